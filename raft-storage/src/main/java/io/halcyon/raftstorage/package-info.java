@@ -1,4 +1,4 @@
-/// Module raft-storage.
+/// Raft replication, the RocksDB store of each replica, and the transport between nodes.
 @NullMarked
 package io.halcyon.raftstorage;
 

@@ -1,11 +1,12 @@
 package io.halcyon.raftstorage.engine;
 
-/// What the last applied entry left behind; written in the same batch as its data (S1).
+/// The store's state after the last applied entry. It is written in the same batch as the entry's
+/// data (S1).
 ///
 /// On disk: `term (8) | index (8) | bound (8) | bound term (8) | closed ts (8) | max ts (8)`.
 ///
 /// @param bound greatest bound B of the applied entries
-/// @param boundTerm term of the entry that carried it
+/// @param boundTerm term of the entry that carried that bound
 /// @param maxTimestamp greatest timestamp of any version or deletion
 record AppliedState(
     long term, long index, long bound, long boundTerm, long closedTs, long maxTimestamp) {

@@ -7,14 +7,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/// Tells without a read that a store knows nothing of an attempt, which is so for nearly all that
-/// ask: each commit looks for its own decision, each prepared key for how it has ended there.
+/// An in-memory filter that avoids reads of transaction attempt records that do not exist. Nearly
+/// all lookups miss: each commit looks up its own decision, and each prepare looks up whether its
+/// attempt is already resolved on the key.
 ///
-/// - `txns` has few records, for a moment each: all their keys are kept.
-/// - `remembered` has those of ten minutes. For each hash of a key the latest creation of a request
-///   is kept of which something is stored; who asks is mostly younger than that.
+/// - `txns` has few, short-lived records, so the filter holds all their keys.
+/// - `remembered` has the records of ten minutes. For each key hash, the filter holds the latest
+///   creation time of a request with a stored record. Most lookups are for newer requests.
 ///
-/// Told by the thread that applies, before the write; asked by any.
+/// The apply thread updates the filter before it writes. Any thread may query it.
 final class AttemptMarks {
   private static final int SLOTS = 1 << 12;
 
@@ -37,7 +38,7 @@ final class AttemptMarks {
     }
   }
 
-  /// Takes note of a key of `txns` that is written, or removed.
+  /// Records that a key of `txns` is about to be written or removed.
   void deciding(byte[] buffer, int offset, int length, boolean stored) {
     Key key = new Key(Arrays.copyOfRange(buffer, offset, offset + length));
     if (stored) {
@@ -47,17 +48,18 @@ final class AttemptMarks {
     }
   }
 
-  /// Returns false if `txns` surely has no record with the key.
+  /// Returns false if `txns` definitely has no record with the key.
   boolean mayHoldTxn(byte[] key) {
     return decided.contains(new Key(key));
   }
 
-  /// Takes note of a key of `remembered`, without its bucket.
+  /// Records a key of `remembered`, given without its bucket.
   void remembering(long createdMillis, byte[] buffer, int offset, int length) {
     created.accumulateAndGet(slot(buffer, offset, length), createdMillis, Math::max);
   }
 
-  /// Takes note of a key of `remembered` as another store had it, which tells only the bucket.
+  /// Records a key of `remembered` that was moved from another store. Only the bucket of its
+  /// creation time is known.
   void rememberingMoved(byte[] buffer, int offset, int length) {
     remembering(
         endOfBucket(buffer, offset),
@@ -66,7 +68,8 @@ final class AttemptMarks {
         length - Layout.BUCKET_BYTES);
   }
 
-  /// Returns false if surely nothing is remembered under the key, of a request made then.
+  /// Returns false if `remembered` definitely has no record under the key for a request created at
+  /// `createdMillis`.
   boolean mayRemember(long createdMillis, byte[] key) {
     return createdMillis <= created.get(slot(key, 0, key.length));
   }

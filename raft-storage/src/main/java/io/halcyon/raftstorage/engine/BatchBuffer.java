@@ -8,15 +8,15 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 
-/// Builds a RocksDB write batch in its serialised form, so that a batch of any size costs three
-/// native calls (make, write, free) and not one or two for each record.
+/// Builds a RocksDB write batch in its serialized form. A batch of any size then costs three native
+/// calls (create, write, free) instead of one or two per record.
 ///
-/// The form is that of RocksDB's write-ahead log and replication interface, which it keeps stable:
-/// `sequence (8, little-endian) | count (4, little-endian) | records`; a record is `tag (1) |
-/// family (varint) | key (varint length, bytes)`, and for a put `| value (varint length, bytes)`. A
-/// test compares it with what RocksDB's own builder makes.
+/// The form is that of RocksDB's write-ahead log and replication interface, which RocksDB keeps
+/// stable: `sequence (8, little-endian) | count (4, little-endian) | records`. A record is `tag (1)
+/// | family (varint) | key (varint length, bytes)`, and for a put `| value (varint length, bytes)`.
+/// A test compares the bytes with those of RocksDB's own builder.
 ///
-/// Not thread-safe; the buffer is kept between batches.
+/// Not thread-safe. The buffer is reused between batches.
 final class BatchBuffer {
   private static final VarHandle LITTLE_INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
@@ -35,10 +35,10 @@ final class BatchBuffer {
   private byte[] buffer = new byte[INITIAL_BYTES];
   private int length = HEADER;
   private int count;
-  // Where the varint that was read last ends.
+  // The position after the varint that was read last.
   private int read;
 
-  /// Sees the records of a batch.
+  /// Visits the records of a batch.
   interface Visitor {
     /// @param valueAt where the value begins; -1 for a deletion
     void record(ColumnFamily family, byte[] buffer, int keyAt, int keyLength, int valueAt);
@@ -163,7 +163,7 @@ final class BatchBuffer {
     System.arraycopy(end, 0, buffer, endAt, end.length);
   }
 
-  /// Hands over the key of every record but those of range deletions, and the value of what is put.
+  /// Visits every record except range deletions.
   void forEach(Visitor visitor) {
     int at = HEADER;
     for (int i = 0; i < count; i++) {
@@ -211,7 +211,8 @@ final class BatchBuffer {
     return at + 8 + keyLength;
   }
 
-  /// Starts a record; returns where its key goes. The length then covers the key only.
+  /// Starts a record and returns the position of its key. The batch's length then includes the key,
+  /// but not yet the value.
   private int begin(byte tag, ColumnFamily family, int keyLength, int valueLength) {
     long needed = (long) length + 1 + 3L * VARINT_BYTES_MAX + keyLength + valueLength;
     if (needed > buffer.length) {

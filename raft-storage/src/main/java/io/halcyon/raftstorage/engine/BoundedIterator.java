@@ -11,21 +11,21 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
-/// An iterator with native bounds (so that it never walks through deletions outside the range), a
-/// reused key buffer, and a status check whenever it ends: an iterator that meets a damaged block
-/// looks exhausted.
+/// A RocksDB iterator with native bounds and a reused key buffer. The bounds keep it from scanning
+/// tombstones outside the range. It checks the status whenever the iteration ends, because an
+/// iterator that hits a damaged block looks exhausted.
 ///
 /// Used by one thread, inside the database's gate.
 final class BoundedIterator implements AutoCloseable {
   private static final int INITIAL_KEY_BYTES = 128;
 
-  /// Else each block of 8 KiB is a call of the system.
+  /// Without readahead, each 8 KiB block costs a system call.
   private static final int READ_AHEAD_BYTES = 128 << 10;
 
-  /// What opening costs, in steps.
+  /// The cost of opening an iterator, in iterator steps.
   private static final int OPEN_STEPS = 16;
 
-  /// A cache-only step gives up after so many tombstones.
+  /// A cache-only step fails after skipping this many tombstones.
   private static final int SKIPPED_MAX = 4096;
 
   private final ReadScope scope = ReadScope.current();
@@ -35,14 +35,14 @@ final class BoundedIterator implements AutoCloseable {
   private byte[] key = new byte[INITIAL_KEY_BYTES];
   private int keyLength;
 
-  /// Whether the blocks that are read are kept in the cache.
+  /// Whether reads fill the block cache.
   enum Caching {
     KEEP,
-    /// For a walk over a whole store, which would push out what clients read.
+    /// Bypasses the cache. A scan of a whole store would evict the blocks that clients read.
     PASS
   }
 
-  /// Opens one that keeps what it reads in the cache.
+  /// Opens an iterator that fills the block cache.
   BoundedIterator(
       Database database,
       ColumnFamily family,
@@ -52,8 +52,8 @@ final class BoundedIterator implements AutoCloseable {
     this(database, family, snapshot, lower, upper, Caching.KEEP);
   }
 
-  /// @param snapshot what to read; null for the state at this moment. That of the thread's {@link
-  ///   ReadScope} comes first
+  /// @param snapshot the snapshot to read; null for the current state. The snapshot of the thread's
+  ///     {@link ReadScope} takes precedence
   /// @param lower first key; empty for none
   /// @param upper key after the last; null for none
   BoundedIterator(
@@ -139,7 +139,7 @@ final class BoundedIterator implements AutoCloseable {
     return value;
   }
 
-  /// Copies the first bytes of the value; returns its whole length.
+  /// Copies as much of the value as fits, and returns the value's full length.
   int value(byte[] target) {
     return iterator.value(target);
   }

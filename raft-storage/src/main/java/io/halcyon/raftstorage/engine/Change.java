@@ -2,7 +2,7 @@ package io.halcyon.raftstorage.engine;
 
 /// One version or deletion of a key.
 ///
-/// @param timestamp when it took effect, packed
-/// @param deleted whether the key was deleted; then the value is empty
+/// @param timestamp packed HLC timestamp of the change
+/// @param deleted whether the key was deleted; the value is then empty
 public record Change(
     byte[] key, long timestamp, boolean deleted, long expiresAtMillis, byte[] value) {}

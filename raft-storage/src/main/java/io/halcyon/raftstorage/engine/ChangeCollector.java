@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Keeps the changes with the least timestamps, whole timestamps only, within a bound: what is
-/// above the bound is left for the next page. At least one timestamp is kept, unless it exceeds the
-/// bound of bytes.
+/// Collects one page of the changes with the lowest timestamps. A page never splits a timestamp,
+/// and changes beyond its limits are left for the next page. It contains at least one timestamp,
+/// unless that timestamp alone exceeds the byte limit.
 final class ChangeCollector {
-  /// Most bytes of the changes in a page.
+  /// The maximum size of the changes in a page.
   static final long BYTES_MAX = 8L * 1024 * 1024;
 
   private static final int CHANGE_OVERHEAD_BYTES = 64;
@@ -20,7 +20,7 @@ final class ChangeCollector {
   private final int limit;
   private final TreeMap<Long, List<Change>> byTimestamp = new TreeMap<>();
 
-  /// Changes above it are left out.
+  /// Changes above this timestamp are omitted.
   private long completeThrough;
 
   private boolean nextTooLarge;

@@ -6,14 +6,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Snapshot;
 
-/// Lists what changed in a range between two timestamps.
+/// Lists the changes in a range between two timestamps.
 ///
-/// A version written after `afterTs` is either still the newest, or was superseded after `afterTs`
-/// too, and so is in a bucket at or above that of `afterTs`. A deletion shows as the flag of the
-/// version that it superseded. So the newest versions of the range and those buckets hold all
-/// changes. Cost: a walk over the whole range in `newest`, which is small for a key or a prefix and
-/// is the price of having no third index to write (ADR-0003). It is saved where nothing has been
-/// written ({@link PrefixMarks}).
+/// A version written after `afterTs` is either still the newest, or was also superseded after
+/// `afterTs`. In the second case it is in a history bucket at or above that of `afterTs`. A
+/// deletion appears as a flag on the version that it superseded. The range's newest versions and
+/// those buckets therefore hold all changes.
+///
+/// The cost is a scan of the whole range in `newest`. That is small for a key or a prefix, and is
+/// the price of not writing a third index (ADR-0003). The scan is skipped if nothing was written to
+/// the range ({@link PrefixMarks}).
 ///
 /// Thread-safe.
 final class ChangeScanner {
@@ -36,15 +38,16 @@ final class ChangeScanner {
     if (end != null && Arrays.compareUnsigned(start, end) >= 0) {
       return collector.page();
     }
-    // One snapshot: a version that moves to history between two looks must not be missed or
-    // doubled.
+    // Use one snapshot, so that a version that moves to history between the two scans is neither
+    // missed nor duplicated.
     Snapshot snapshot = database.snapshot();
     try {
       for (int bucket : HistoryBuckets.from(database, snapshot, Layout.bucket(afterTs))) {
         addSuperseded(collector, snapshot, bucket, start, end);
       }
       addNewest(collector, snapshot, start, end);
-      // Dropping files passes by snapshots: whatever was dropped meanwhile lay below the horizon.
+      // Dropping SST files ignores snapshots. Anything dropped during the scan was below the GC
+      // horizon.
       horizon.check(afterTs);
     } finally {
       database.release(snapshot);
@@ -68,11 +71,11 @@ final class ChangeScanner {
     }
   }
 
-  /// Returns whether anything in a range was written or deleted in `(afterTs, upToTs]`; ends at the
-  /// first that was.
+  /// Returns whether any key in a range was written or deleted in `(afterTs, upToTs]`. Stops at the
+  /// first such key.
   ///
-  /// @param owns whether a key counts
-  /// @param keysMax most keys examined in `newest` and in each bucket of history
+  /// @param owns selects the keys that count
+  /// @param keysMax maximum keys examined in `newest` and in each bucket of history
   ChangeCheck changed(
       byte[] start,
       byte @Nullable [] end,
@@ -97,14 +100,15 @@ final class ChangeScanner {
     }
   }
 
-  /// The timestamps above `after`, up to `upTo`, of keys that count.
+  /// The timestamp interval `(after, upTo]`, with the page limit and the key filter.
   private record Window(long after, long upTo, int keysMax, Predicate<byte[]> owns) {
     boolean has(long ts) {
       return ts > after && ts <= upTo;
     }
   }
 
-  /// History comes first: where it ends the page, it bounds the tombstones that `newest` skips.
+  /// Scans history first. If history ends the page, that also bounds the tombstones that the scan
+  /// of `newest` skips.
   private ChangeCheck page(Window window, Snapshot snapshot, byte[] start, byte @Nullable [] end) {
     byte[] resume = null;
     for (int bucket : HistoryBuckets.from(database, snapshot, Layout.bucket(window.after()))) {
@@ -142,7 +146,7 @@ final class ChangeScanner {
       int examined = 0;
       for (boolean at = iterator.seekToFirst(); at; at = iterator.next()) {
         byte[] key = Layout.historyUserKey(iterator.keyBuffer(), iterator.keyLength());
-        // The first key is always finished, so that the next page starts further on.
+        // Always finish the first key, so that the next page makes progress.
         if (examined++ >= window.keysMax() && !Arrays.equals(key, start)) {
           return new ChangeCheck(false, key);
         }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.rocksdb.RocksDBException;
 
-/// Makes checkpoints and reads what a checkpoint contains.
+/// Creates checkpoints and reads their applied position.
 final class CheckpointFiles {
   private CheckpointFiles() {}
 
@@ -21,7 +21,7 @@ final class CheckpointFiles {
     link(database, target);
     try {
       List<Path> files = list(target);
-      // Entries may have been applied since: the copy says itself what it contains (S1).
+      // Entries may have been applied meanwhile, so read the applied position from the copy (S1).
       AppliedPosition position = position(database.shard(), target, environment, false);
       return new Checkpoint(position.term(), position.index(), files);
 
@@ -37,7 +37,7 @@ final class CheckpointFiles {
     }
   }
 
-  /// The same without reading the copy.
+  /// Creates the hard-linked copy without opening it.
   static void link(Database database, Path target) {
     try (org.rocksdb.Checkpoint checkpoint = org.rocksdb.Checkpoint.create(database.rocks())) {
       Path parent = target.toAbsolutePath().getParent();
@@ -52,7 +52,7 @@ final class CheckpointFiles {
     }
   }
 
-  /// Returns what the store in `directory`, which nobody has open, contains.
+  /// Returns the applied position of the store in `directory`, which must not be open.
   ///
   /// @param everyBlock whether to read all files and verify the checksum of each block
   /// @throws HalcyonException with `Corrupted` if anything is missing or damaged
@@ -74,7 +74,7 @@ final class CheckpointFiles {
     }
   }
 
-  /// Lists the files that make up a store, relative to its directory; not RocksDB's logs and locks.
+  /// Lists a store's files relative to its directory, excluding RocksDB's info logs and lock file.
   private static List<Path> list(Path directory) throws IOException {
     List<Path> names = new ArrayList<>();
     try (Stream<Path> files = Files.list(directory)) {

@@ -2,9 +2,9 @@ package io.halcyon.raftstorage.engine;
 
 import java.nio.charset.StandardCharsets;
 
-/// The column families of a store. Names are on disk: never rename, never reorder the layouts.
+/// The column families of a store. Their names and layouts are on disk and must never change.
 enum ColumnFamily {
-  /// The applied position and the free-form records; RocksDB's unavoidable default family.
+  /// The applied position and the named metadata records. Uses RocksDB's mandatory default family.
   META(0, "default", Access.SMALL),
   /// `key → ts (8) | expires at (8) | value`: the current version; a deleted key has no record.
   NEWEST(1, "newest", Access.POINT),
@@ -19,15 +19,15 @@ enum ColumnFamily {
   OUTCOMES(5, "outcomes", Access.POINT),
   /// `expires at millis (8) | key → ts (8)`: only for newest versions that have a time to live.
   EXPIRY(6, "expiry", Access.RANGE),
-  /// `bucket of creation (4) | key → record`: what is remembered of attempts until it is forgotten
-  /// by age.
+  /// `bucket of creation (4) | key → record`: how attempts ended. Records are dropped by age, below
+  /// the deduplication horizon.
   REMEMBERED(7, "remembered", Access.POINT);
 
-  /// How a family is read, which decides its options.
+  /// The access pattern of a family, which determines its RocksDB options.
   enum Access {
-    /// By exact key, often of keys that are absent: has a bloom filter.
+    /// Point lookups, often of absent keys. The family has a Bloom filter.
     POINT,
-    /// By iterator, and dropped by range.
+    /// Read by iterator and dropped by range.
     RANGE,
     /// Little data, short-lived.
     SMALL
@@ -43,7 +43,7 @@ enum ColumnFamily {
     this.access = access;
   }
 
-  /// Returns what stands for the family in an entry.
+  /// Returns the family's code in log entries.
   byte code() {
     return code;
   }

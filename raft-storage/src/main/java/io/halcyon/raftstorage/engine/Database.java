@@ -32,12 +32,12 @@ import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/// One open RocksDB with its column families: turns its exceptions into failures and remembers the
-/// fatal ones.
+/// One open RocksDB with its column families. Translates RocksDB's exceptions into failures and
+/// records the fatal ones.
 ///
-/// Thread-safe. Callers are inside {@link #gate} while they use it, iterators included.
+/// Thread-safe. Callers must be inside {@link #gate} while they use the database or its iterators.
 final class Database implements AutoCloseable {
-  /// What a get costs, in iterator steps.
+  /// The cost of a get, in iterator steps.
   private static final int GET_STEPS = 4;
 
   private final ShardId shard;
@@ -50,11 +50,11 @@ final class Database implements AutoCloseable {
   private final Map<ColumnFamily, ColumnFamilyHandle> byFamily = new EnumMap<>(ColumnFamily.class);
   private final ServiceGate gate = new ServiceGate();
 
-  /// Its lock keeps a release apart from the close.
+  /// The set's monitor serializes snapshot releases with closing the database.
   private final Set<Snapshot> longSnapshots = new HashSet<>();
 
-  /// Shared by all threads: RocksDB only reads it. Block checksums are verified by default; it is
-  /// said again because everything rests on it.
+  /// Shared by all threads, since RocksDB only reads it. Block checksums are verified by default.
+  /// The option is set explicitly because all corruption detection depends on it.
   private final ReadOptions reads = new ReadOptions().setVerifyChecksums(true);
 
   private final ReadOptions cachedReads = new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER);
@@ -112,8 +112,8 @@ final class Database implements AutoCloseable {
     READ_ONLY
   }
 
-  /// Left to itself, RocksDB creates an empty store wherever it cannot find `CURRENT`, and then
-  /// deletes the tables that are there.
+  /// By default, RocksDB creates an empty store if it cannot find `CURRENT`, and then deletes the
+  /// existing SST files.
   private static boolean isNew(ShardId shard, Path directory) throws IOException {
     if (ReadErrors.exists(directory.resolve("CURRENT"))) {
       return false;
@@ -161,8 +161,8 @@ final class Database implements AutoCloseable {
     return options.of(family);
   }
 
-  /// Returns the lock for dropping whole tables. That drops their tombstones too, and a {@link
-  /// FilePurge} would then keep the records that they hid.
+  /// Returns the lock for dropping whole SST files. That also drops their tombstones, so a
+  /// concurrent {@link FilePurge} would keep the records that the tombstones hid.
   ReentrantLock fileDrops() {
     return fileDrops;
   }
@@ -171,7 +171,8 @@ final class Database implements AutoCloseable {
     return gate;
   }
 
-  /// For what this class does not wrap; exceptions go through {@link #failure}.
+  /// Returns the raw database for operations that this class does not wrap. Pass its exceptions to
+  /// {@link #failure}.
   RocksDB rocks() {
     return rocks;
   }
@@ -191,8 +192,8 @@ final class Database implements AutoCloseable {
     }
   }
 
-  /// Copies as much of a record's value as fits; returns its whole length, or {@link
-  /// RocksDB#NOT_FOUND}. One native call, no allocation on the heap.
+  /// Copies as much of a record's value as fits. Returns the value's full length, or {@link
+  /// RocksDB#NOT_FOUND}. Costs one native call and no heap allocation.
   int get(ColumnFamily family, byte[] buffer, int offset, int length, byte[] target) {
     try {
       int found =
@@ -216,7 +217,7 @@ final class Database implements AutoCloseable {
     return view == null ? reads : view.options();
   }
 
-  /// Precedes every get and iterator that may wait for the disk.
+  /// Must be called before every get and iterator that may wait for the disk.
   void beforeBlockingRead() {
     readPool.blockingReads().increment();
   }
@@ -225,8 +226,8 @@ final class Database implements AutoCloseable {
     return readPool;
   }
 
-  /// Writes a batch without a write-ahead log; a failure is fatal, because what the entry did is
-  /// then not known.
+  /// Writes a batch without a write-ahead log. A failure is fatal, because the entry's effect on
+  /// the store is then unknown.
   void write(byte[] serialized) {
     try (WriteBatch batch = new WriteBatch(serialized)) {
       rocks.write(writes, batch);
@@ -236,7 +237,8 @@ final class Database implements AutoCloseable {
     memtables.written(serialized.length);
   }
 
-  /// Begins a flush of all families, unless writes are stalled: the caller would wait with them.
+  /// Starts a flush of all families. Does nothing during a write stall, which would block the
+  /// caller too.
   void beginFlush() {
     if (property(ColumnFamily.META, StoreProperties.WRITES_STOPPED) > 0
         || property(ColumnFamily.META, StoreProperties.DELAYED_WRITE_RATE) > 0) {
@@ -287,7 +289,8 @@ final class Database implements AutoCloseable {
     snapshot.close();
   }
 
-  /// Takes a snapshot that may be held outside the gate; {@link #close} releases it at the latest.
+  /// Takes a snapshot that may be held outside the gate. {@link #close} releases it if the caller
+  /// has not.
   Snapshot longSnapshot() {
     synchronized (longSnapshots) {
       Snapshot snapshot = snapshot();
@@ -296,7 +299,7 @@ final class Database implements AutoCloseable {
     }
   }
 
-  /// May be called outside the gate, and more than once.
+  /// Idempotent. May be called outside the gate.
   void releaseLongSnapshot(Snapshot snapshot) {
     synchronized (longSnapshots) {
       if (longSnapshots.remove(snapshot)) {
@@ -322,7 +325,7 @@ final class Database implements AutoCloseable {
     return sum;
   }
 
-  /// Returns the number of tables at a level; RocksDB has it as text only.
+  /// Returns the number of SST files at a level. RocksDB reports it only as text.
   long filesAtLevel(int level) {
     long sum = 0;
     try {
@@ -335,7 +338,7 @@ final class Database implements AutoCloseable {
     return sum;
   }
 
-  /// Returns what to throw for an exception of a read; corruption and read errors close the gate.
+  /// Translates the exception of a read. Corruption and read errors also fail the gate.
   RuntimeException failure(RocksDBException e) {
     Status status = e.getStatus();
     if (status != null
@@ -350,7 +353,8 @@ final class Database implements AutoCloseable {
     return new HalcyonException(failure, e);
   }
 
-  /// Returns what to throw for an exception after which the store must not go on.
+  /// Fails the gate and translates the exception. Used for errors after which the store must stop
+  /// serving.
   HalcyonException fatal(RocksDBException e) {
     Failure failure = classify(shard, directory, e);
     gate.fail(failure);
@@ -366,7 +370,7 @@ final class Database implements AutoCloseable {
     if (status == null || status.getCode() != Status.Code.IOError) {
       return new Failure.Internal(detail);
     }
-    // Other I/O errors, of a full disk for instance, leave the stored data intact.
+    // Other I/O errors, such as a full disk, leave the stored data intact.
     return ReadErrors.describesReadError(String.valueOf(e.getMessage()))
         ? ReadErrors.failure(shard, detail)
         : new Failure.Unavailable(detail);
@@ -376,14 +380,15 @@ final class Database implements AutoCloseable {
     return status.getCode() == Status.Code.Corruption;
   }
 
-  /// A table that the manifest names is gone; the Java interface has no status of its own for it.
+  /// Returns whether an SST file listed in the manifest is missing. RocksDB's Java API has no
+  /// status code for this.
   private static boolean isMissingFile(Status status, String detail) {
     return status.getCode() == Status.Code.IOError
         && detail.contains(".sst")
         && detail.contains("No such file or directory");
   }
 
-  /// Waits for callers inside, then frees everything; harmless when repeated.
+  /// Waits for calls in progress, then frees all native resources. Idempotent.
   @Override
   public void close() {
     if (closing.getAndSet(true)) {

@@ -7,14 +7,14 @@ import io.halcyon.raftstorage.entry.EntryReader;
 import java.util.Arrays;
 import org.rocksdb.RocksDB;
 
-/// Turns the effects of an entry into records of one write batch.
+/// Converts the effects of an entry into the records of one write batch.
 ///
-/// A put or delete moves the version that it supersedes from `newest` to `history`. Costs one
-/// native call per put or delete, to read that version, unless it was used lately ({@link
-/// NewestRows}) or lies in a run of keys ({@link OldVersions}); everything else goes into the
-/// batch's buffer, loads too.
+/// A put or delete moves the superseded version from `newest` to `history`. Reading that version
+/// costs one native call, unless the version is cached ({@link NewestRows}) or is part of an
+/// ascending run of keys ({@link OldVersions}). All other effects, including loads, only append to
+/// the batch's buffer.
 ///
-/// Used by the thread that applies; not thread-safe.
+/// Used by the apply thread. Not thread-safe.
 final class EntryApplier {
   private static final int INITIAL_RECORD_BYTES = 4096;
 
@@ -37,7 +37,7 @@ final class EntryApplier {
   /// Greatest timestamp in the store before the entry.
   private long maxTimestamp;
 
-  /// A bound on the timestamps of the deletions among them.
+  /// An upper bound on the timestamps of the store's deletions before the entry.
   private long maxDeletion;
 
   EntryApplier(
@@ -62,9 +62,9 @@ final class EntryApplier {
   /// Adds the records of `entry` to the batch, and leaves the entry rewound.
   ///
   /// @param maxTimestamp greatest timestamp in the store before the entry
-  /// @param maxDeletion a bound on the timestamps of its deletions
-  /// @throws InvariantViolation if two effects on a key are not in ascending order of timestamps,
-  ///   or one of them lies before a write that the store has already
+  /// @param maxDeletion an upper bound on the timestamps of the store's deletions
+  /// @throws InvariantViolation if two effects on a key are not in ascending timestamp order, or
+  ///     one of them is older than a write that the store already has
   void build(EntryReader entry, long maxTimestamp, long maxDeletion) {
     this.entry = entry;
     this.maxDeletion = maxDeletion;
@@ -121,7 +121,7 @@ final class EntryApplier {
     }
     batch.putNewest(buffer, keyOffset, keyLength, next);
     if (at == PendingKeys.ABSENT && oldVersions.wasSequential()) {
-      // Rows that come by the thousand would push out those that are in use.
+      // Bulk writes bypass the row cache, because they would evict hot rows.
       rows.forget(buffer, keyOffset, keyLength);
     } else {
       rows.written(buffer, keyOffset, keyLength, next);
@@ -133,19 +133,19 @@ final class EntryApplier {
     pending.setPut(position, ts, next.expiresAtMillis(), entry.valueOffset(), entry.valueLength());
   }
 
-  /// Returns false if the effect's key, which is absent, has no version above `ts`.
+  /// Returns false if the effect's key, which is absent, definitely has no version above `ts`.
   private boolean mayBeDeletedAfter(long ts) {
     return ts < maxDeletion
         && ts < prefixes.lastWrite(buffer, entry.keyOffset(), entry.keyLength());
   }
 
-  /// What is loaded supersedes nothing, so there is nothing to look for.
+  /// A load supersedes no versions, so it needs no lookups.
   private void load() {
     PairReader pairs = new PairReader(buffer, entry.valueOffset(), entry.valueLength());
     while (pairs.next()) {
       next.set(entry.timestamp(), 0, buffer, pairs.valueOffset(), pairs.valueLength());
       batch.putNewest(buffer, pairs.keyOffset(), pairs.keyLength(), next);
-      // A load that is sent again has another timestamp.
+      // A retried load has a different timestamp.
       rows.forget(buffer, pairs.keyOffset(), pairs.keyLength());
     }
   }
@@ -182,7 +182,7 @@ final class EntryApplier {
     pending.setDeleted(position, ts);
   }
 
-  /// Sets `old` to the newest version of the effect's key; returns whether there is one.
+  /// Sets `old` to the newest version of the effect's key, and returns whether one exists.
   private boolean findOld(int at) {
     if (at != PendingKeys.ABSENT) {
       if (pending.timestamp(at) >= entry.timestamp()) {
@@ -211,7 +211,7 @@ final class EntryApplier {
       return length;
     }
     record = new byte[Integer.highestOneBit(length) * 2];
-    // Only this thread writes, so the record is still the same.
+    // Only this thread writes, so the record has not changed.
     return oldVersions.read(entry.keyOffset(), record);
   }
 
@@ -252,7 +252,8 @@ final class EntryApplier {
         entry.valueLength());
   }
 
-  /// Writes a record as it was in another store. Nobody serves its tokens here yet, or any more.
+  /// Writes or removes a raw record of a token move. This shard does not serve the record's token
+  /// yet, or no longer does.
   private void moved() {
     ColumnFamily family = MovedRecord.family(entry);
     int keyOffset = entry.keyOffset() + 1;

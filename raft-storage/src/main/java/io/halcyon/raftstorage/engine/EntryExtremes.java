@@ -3,15 +3,15 @@ package io.halcyon.raftstorage.engine;
 import io.halcyon.raftstorage.entry.EntryReader;
 import java.nio.ByteBuffer;
 
-/// The greatest numbers in an entry, which decide marks of the whole store.
+/// The values of an entry that update store-wide state: its maximum timestamps, its deduplication
+/// horizon and its split.
 ///
-/// @param timestamp of any version or deletion; 0 if there is none
-/// @param deletion of any deletion; 0 if there is none
-/// @param forgetBeforeMillis mark before which what is remembered may be dropped; 0 if there is
-///   none
+/// @param timestamp greatest timestamp of any version or deletion; 0 if there is none
+/// @param deletion greatest timestamp of any deletion; 0 if there is none
+/// @param forgetBeforeMillis the deduplication horizon that the entry sets; 0 if there is none
 /// @param child the shard that the entry splits off; 0 if there is none
 record EntryExtremes(long timestamp, long deletion, long forgetBeforeMillis, int child) {
-  /// Walks over the entry and leaves it rewound.
+  /// Scans the entry and leaves it rewound.
   static EntryExtremes of(EntryReader entry) {
     long timestamp = 0;
     long deletion = 0;

@@ -3,7 +3,7 @@ package io.halcyon.raftstorage.engine;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The records beside current versions that can hold deleted data, as they are stored. Threads and
+/// Raw access to the records, other than current versions, that can hold deleted data. Threads and
 /// failures are as for {@link ShardStore}.
 public final class ErasableRecords {
   /// A column family; {@link ColumnFamily} has the layouts.
@@ -20,7 +20,7 @@ public final class ErasableRecords {
       this.stored = stored;
     }
 
-    /// Returns what stands for it in an entry.
+    /// Returns the family's code in log entries.
     public byte code() {
       return stored.code();
     }
@@ -34,17 +34,17 @@ public final class ErasableRecords {
     this.writer = writer;
   }
 
-  /// Returns the first key of the bucket that a time lies in.
+  /// Returns the first key of the bucket that contains a time.
   public static byte[] bucketStart(long millis) {
     return Layout.bucketKey(Layout.bucketOfMillis(millis));
   }
 
-  /// Returns the first key after that bucket.
+  /// Returns the first key after the bucket that contains a time.
   public static byte[] bucketEnd(long millis) {
     return Layout.bucketKey(Layout.bucketOfMillis(millis) + 1);
   }
 
-  /// Passes on the keys and values of about `bytesMax` of a range.
+  /// Visits about `bytesMax` of the keys and values in a range.
   ///
   /// @return the next key; null at the end of the range
   public byte @Nullable [] read(
@@ -72,8 +72,9 @@ public final class ErasableRecords {
     }
   }
 
-  /// Deletes the buckets that lie wholly below the GC horizon and the deduplication horizon. Unlike
-  /// garbage collection it does not flush, so the thread that applies may call it.
+  /// Deletes the buckets that are entirely below the GC horizon or the deduplication horizon,
+  /// whichever applies to the family. Unlike garbage collection it does not flush, so the apply
+  /// thread may call it.
   public void deleteOldBuckets() {
     database.gate().enter();
     try {

@@ -2,5 +2,6 @@ package io.halcyon.raftstorage.engine;
 
 /// A key whose newest version is past its time to live.
 ///
-/// @param timestamp of that version, packed: delete the key only if it is still the newest
+/// @param timestamp packed timestamp of that version. Delete the key only if the version is still
+///     the newest
 public record Expired(byte[] key, long timestamp, long expiresAtMillis) {}

@@ -10,22 +10,23 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/// Merges the newest versions of a range with its superseded ones into one page of an export. Used
-/// once, by one thread.
+/// Merges the newest and the superseded versions of a range into one page of an export. Used once,
+/// by one thread.
 ///
-/// Of each key there is at most one record. Without a *since* timestamp it is the version at the
-/// export's timestamp, if there is one that has not expired by then. With one it is that version if
-/// it was written since, else the last deletion since; a version that was written since and has
-/// expired is a deletion, because it must undo what an earlier backup has of the key.
+/// The page has at most one record per key. A full export contains the version at the export's
+/// timestamp, unless that has expired by then. An incremental export contains that version if it
+/// was written after the *since* timestamp, and otherwise the last deletion after it. A version
+/// that was written since and has expired is exported as a deletion, because it must override the
+/// key's value in an earlier backup.
 final class ExportMerge {
-  /// A page ends after so many keys even if few of them are exported, so that no request holds its
-  /// thread for long.
+  /// A page ends after this many keys even if few are exported, so that no request holds its thread
+  /// for long.
   static final int EXAMINED_MAX = 50_000;
 
   private final ExportRange range;
   private final NewestCursor newest;
 
-  /// A day of history has 1,300 buckets, too many to compare for each key.
+  /// A heap, because a day of history has 1,300 buckets, too many to compare for each key.
   private final Queue<SupersededCursor> history =
       new PriorityQueue<>(Comparator.comparing(SupersededCursor::key, Arrays::compareUnsigned));
 
@@ -93,7 +94,7 @@ final class ExportMerge {
     }
   }
 
-  /// @param entry where the value is; null for the newest version
+  /// @param entry the history entry that holds the value; null for the newest version
   private void export(byte[] key, long timestamp, long expiresAt, @Nullable HistoryEntry entry) {
     if (expiresAt == 0 || expiresAt > readMillis) {
       byte[] value = entry == null ? newest.value() : entry.value();
@@ -103,7 +104,7 @@ final class ExportMerge {
     }
   }
 
-  /// Returns the current key's first entry that was superseded after the export.
+  /// Returns the current key's first entry that was superseded after the export's timestamp.
   private @Nullable HistoryEntry supersededLater() {
     HistoryEntry first = null;
     for (SupersededCursor cursor : atKey) {

@@ -2,14 +2,14 @@ package io.halcyon.raftstorage.engine;
 
 import java.util.function.Predicate;
 
-/// What to export for a backup.
+/// The key range and timestamps of a backup export.
 ///
 /// @param start first key, inclusive
 /// @param end key after the last one
-/// @param sinceTs 0 for everything; else only keys written or deleted after it
+/// @param sinceTs 0 for a full export; otherwise only keys written or deleted after it are exported
 /// @param readAt packed HLC timestamp whose state is exported
-/// @param limitBytes the page ends with the record in which it reaches this many bytes
-/// @param owns whether the shard serves the key; others are passed over
+/// @param limitBytes the page ends with the record that reaches this many bytes
+/// @param owns whether the shard serves the key; other keys are skipped
 public record ExportRange(
     byte[] start, byte[] end, long sinceTs, long readAt, int limitBytes, Predicate<byte[]> owns) {
   public ExportRange {

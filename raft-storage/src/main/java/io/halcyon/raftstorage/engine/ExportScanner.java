@@ -6,11 +6,11 @@ import java.util.Arrays;
 import java.util.List;
 import org.rocksdb.Snapshot;
 
-/// Exports the state of a range at a timestamp, or what of it has changed since another one.
+/// Exports the state of a range at a timestamp, or its changes since an earlier timestamp.
 ///
-/// The newest versions and the buckets of history from the earlier of both timestamps on hold all
-/// that is needed, deletions included: see {@link ChangeScanner}. All iterators read one RocksDB
-/// snapshot, because a version moves from one to another when it is superseded.
+/// The newest versions and the history buckets from the earlier timestamp on hold all needed data,
+/// including deletions; see {@link ChangeScanner}. All iterators read one RocksDB snapshot, because
+/// a version moves between column families when it is superseded.
 ///
 /// Thread-safe.
 final class ExportScanner {
@@ -44,7 +44,7 @@ final class ExportScanner {
       for (int bucket : HistoryBuckets.from(database, snapshot, Layout.bucket(oldest))) {
         open(history, snapshot, bucket, range);
       }
-      // Dropping files passes by snapshots, but not by open iterators.
+      // Dropping SST files ignores snapshots, but does not affect open iterators.
       horizon.check(oldest);
       return new ExportMerge(range, newest, history).page();
     } finally {

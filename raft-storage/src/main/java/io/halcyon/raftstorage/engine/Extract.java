@@ -1,15 +1,16 @@
 package io.halcyon.raftstorage.engine;
 
-/// What a {@link RowVisitor} has made of a batch of rows. The store may keep it, and hand it to
-/// later visitors in place of those rows for as long as they do not change.
+/// A batch of rows as decoded by a {@link RowVisitor}. The store may cache it, and give it to later
+/// visitors instead of the rows until they change.
 ///
 /// Immutable.
 public interface Extract {
-  /// Returns how much of the heap it takes, about.
+  /// Returns the approximate heap size.
   long bytes();
 
-  /// Returns one that serves all whom this serves, and if possible those whom `earlier` does.
+  /// Returns a batch that serves every visitor that this batch serves and, if possible, those that
+  /// `earlier` serves.
   ///
-  /// @param earlier was made of the same keys in the same state
+  /// @param earlier a batch decoded from the same keys in the same state
   Extract with(Extract earlier);
 }

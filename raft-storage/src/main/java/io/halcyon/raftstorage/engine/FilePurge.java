@@ -31,8 +31,8 @@ public final class FilePurge {
   private static final Duration POLL = Duration.ofMillis(50);
   private static final Duration DELETION_WAIT = Duration.ofMinutes(10);
 
-  /// A comparison of replicas holds its snapshot while it reads the whole store at the scrub's
-  /// pace.
+  /// A replica comparison holds its snapshot while it reads the whole store at the scrub's rate
+  /// limit.
   private static final Duration SNAPSHOT_WAIT = Duration.ofHours(12);
 
   private final Database database;
@@ -44,7 +44,7 @@ public final class FilePurge {
     this.writer = writer;
   }
 
-  /// Returns a number that is new each time a store is opened.
+  /// Returns an id that changes each time the store is opened.
   public long storeId() {
     return id;
   }
@@ -57,7 +57,7 @@ public final class FilePurge {
     });
   }
 
-  /// Purges what has been deleted so far. Blocks for long, while reads and writes go on.
+  /// Purges all data deleted so far. Blocks for a long time; reads and writes continue meanwhile.
   public void run(long generation) {
     database.fileDrops().lock();
     try {
@@ -99,7 +99,7 @@ public final class FilePurge {
         && database.property(ColumnFamily.META, "rocksdb.oldest-snapshot-sequence") < sequence;
   }
 
-  /// Returns the files that must be either live tables or deleted in the end.
+  /// Compacts all files. Returns the files that must end up either live or deleted.
   private List<Path> rewrite(long sequence, long previous) throws IOException, RocksDBException {
     writer.flush();
     Set<Path> before = liveTables();
@@ -112,7 +112,7 @@ public final class FilePurge {
       }
     }
     List<Path> files = list("{*.sst,MANIFEST-*}");
-    // The MANIFEST has the first and last key of every table that there has been.
+    // The MANIFEST contains the first and last key of every SST file that ever existed.
     database.rocks().setDBOptions(StoreOptions.manifestRolling(true));
     try {
       record(previous);

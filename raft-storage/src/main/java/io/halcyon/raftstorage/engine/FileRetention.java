@@ -8,19 +8,20 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/// Decides how long a replica keeps each staged file: as long as its log may have an entry that
-/// names the file (S3), and for a grace period if none has come. Does no I/O. Thread-safe.
+/// Decides how long a replica retains each staged file. A file stays as long as the log may have an
+/// entry that references it (S3), or for a grace period if no such entry has arrived. Does no I/O.
+/// Thread-safe.
 public final class FileRetention {
-  /// An unclaimed file survives so many sweeps, which come about once a second.
+  /// An unclaimed file survives this many sweeps, which run about once a second.
   public static final int GRACE_SWEEPS = 120;
 
   private enum Use {
     UNCLAIMED,
-    /// The leader is appending its entry.
+    /// The leader is appending the file's entry.
     PROPOSED,
-    /// Its entry may be anywhere in the log.
+    /// The file's entry may be anywhere in the log.
     UNLOCATED,
-    /// Its entry, if any, is at or below the claim's index.
+    /// The file's entry, if any, is at or below the claim's index.
     LOCATED
   }
 
@@ -33,7 +34,7 @@ public final class FileRetention {
   @GuardedBy("this")
   private final Map<SstFile, Claim> claims = new LinkedHashMap<>();
 
-  /// Notes a file that has become durable, or restarts its grace period.
+  /// Registers a file that has become durable, or restarts its grace period.
   public synchronized void staged(SstFile file) {
     claims.computeIfAbsent(file, _ -> new Claim()).sweeps = 0;
   }
@@ -42,17 +43,18 @@ public final class FileRetention {
     return claims.containsKey(file);
   }
 
-  /// Keeps a file for the entry at `index`; returns false if the file is not here.
+  /// Retains a file for the entry at `index`. Returns false if the file is not staged.
   public synchronized boolean claim(SstFile file, long index) {
     return set(file, Use.LOCATED, index);
   }
 
-  /// Keeps a file until {@link #claim} or {@link #claimAnywhere}; returns false if it is not here.
+  /// Retains a file until {@link #claim} or {@link #claimAnywhere}. Returns false if the file is
+  /// not staged.
   public synchronized boolean pin(SstFile file) {
     return set(file, Use.PROPOSED, 0);
   }
 
-  /// Keeps a file for an entry that may be anywhere in the present log, as after a restart.
+  /// Retains a file for an entry that may be anywhere in the current log, as after a restart.
   public synchronized void claimAnywhere(SstFile file) {
     var _ = set(file, Use.UNLOCATED, 0);
   }
@@ -67,10 +69,10 @@ public final class FileRetention {
     return claim != null;
   }
 
-  /// Forgets and returns the files that can be deleted.
+  /// Unregisters and returns the files that can be deleted.
   ///
-  /// @param firstIndex entries before it are purged for good
-  /// @param lastIndex reads where the log ends
+  /// @param firstIndex the entries before this index are durably purged
+  /// @param lastIndex reads the log's last index
   public List<SstFile> sweep(long firstIndex, LongSupplier lastIndex) {
     // The log's end is read after the files are chosen, and outside the monitor.
     for (SstFile file : select(claim -> claim.use == Use.UNLOCATED)) {
@@ -92,7 +94,7 @@ public final class FileRetention {
     }
   }
 
-  /// Returns the size of the files that are kept for the entries from `first` to `last`.
+  /// Returns the size of the files that are retained for the entries from `first` to `last`.
   public long bytesOf(long first, long last) {
     return select(claim -> claim.use == Use.LOCATED && claim.index >= first && claim.index <= last)
         .stream()

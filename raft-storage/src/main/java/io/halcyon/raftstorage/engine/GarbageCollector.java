@@ -4,14 +4,15 @@ import java.util.List;
 import java.util.Map;
 import org.rocksdb.RocksDBException;
 
-/// Drops whole buckets of history, of outcomes and of what is remembered: files that lie in them
-/// are deleted without being read, the rest goes by one range deletion.
+/// Drops whole buckets of `history`, `outcomes` and `remembered`. SST files within the buckets are
+/// deleted without being read, and one range deletion removes the rest.
 ///
-/// Order, so that a crash or a concurrent reader never takes dropped for absent: the horizon is
-/// raised in memory, then made durable by a flush, and only then files go. What a crash brings back
-/// (a range deletion that was not flushed) lies below the horizon and is dropped again.
+/// The order of steps ensures that neither a concurrent reader nor a restart mistakes a dropped
+/// version for an absent one. The horizon is raised in memory, then made durable by a flush, and
+/// only then are files deleted. A crash can undo an unflushed range deletion, but those records are
+/// below the horizon and are dropped again.
 ///
-/// Callers are serialised by the lock of {@link ShardStore}.
+/// Callers are serialized by the lock of {@link ShardStore}.
 final class GarbageCollector {
   private final Database database;
   private final GcHorizon horizon;
@@ -21,8 +22,8 @@ final class GarbageCollector {
     this.horizon = horizon;
   }
 
-  /// Returns whether buckets of history lie wholly below `horizonTs`, so that the caller must flush
-  /// between {@link #raise} and {@link #dropHistory}.
+  /// Returns whether any bucket of history is entirely below `horizonTs`. If so, the caller must
+  /// flush between {@link #raise} and {@link #dropHistory}.
   boolean hasHistoryBelow(long horizonTs) {
     return hasBelow(ColumnFamily.HISTORY, Layout.bucket(horizonTs));
   }
@@ -37,12 +38,12 @@ final class GarbageCollector {
     database.write(batch.serialize());
   }
 
-  /// Drops the buckets of history that lie wholly below `horizonTs`, which is durable.
+  /// Drops the buckets of history that are entirely below `horizonTs`, which must be durable.
   void dropHistory(long horizonTs) {
     drop(ColumnFamily.HISTORY, Layout.bucket(horizonTs));
   }
 
-  /// Drops the outcomes whose buckets lie wholly before `beforeMillis`; older request ids are
+  /// Drops the buckets of outcomes that are entirely before `beforeMillis`. Older request ids are
   /// refused by their age, so nothing needs to be durable first.
   void dropOutcomes(long beforeMillis) {
     int end = Layout.bucketOfMillis(Math.max(0, beforeMillis));
@@ -56,11 +57,12 @@ final class GarbageCollector {
     }
   }
 
-  /// Returns, by family, the first bucket of which nothing has been dropped. Any thread.
+  /// Returns, for each family, the first bucket from which nothing has been dropped. Any thread may
+  /// call this.
   ///
-  /// @param markMillis the replicated mark
-  /// @param outcomesFromMillis older outcomes may have been dropped without a record: by an earlier
-  ///   release, or just before a crash
+  /// @param markMillis the replicated deduplication horizon
+  /// @param outcomesFromMillis older outcomes may have been dropped without a record of that, by an
+  ///     earlier release or just before a crash
   Map<String, Integer> firstCompleteBuckets(long markMillis, long outcomesFromMillis) {
     int outcomes = Layout.bucketOfMillis(Math.max(markMillis, outcomesFromMillis));
     return Map.of(
@@ -74,8 +76,9 @@ final class GarbageCollector {
     return bucket == null ? 0 : (int) Layout.INT.get(bucket, 0);
   }
 
-  /// Drops what is remembered in buckets wholly before the replicated mark: nobody is shown it any
-  /// more. A crash can bring an older mark back, but never a leader that has applied no newer one.
+  /// Drops the buckets of `remembered` that are entirely before the replicated deduplication
+  /// horizon; reads already hide them. A crash can restore an older horizon, but the replica
+  /// applies the newer one again before it can serve as leader.
   void dropRemembered(long markMillis) {
     int end = Layout.bucketOfMillis(markMillis);
     if (hasBelow(ColumnFamily.REMEMBERED, end)) {

@@ -3,9 +3,9 @@ package io.halcyon.raftstorage.engine;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 
-/// The timestamp below which versions may be missing. Raised, durably, before anything is dropped,
-/// and checked by readers after they have looked, so that no reader takes a dropped version for an
-/// absent one.
+/// The timestamp below which versions may have been garbage collected. It is raised durably before
+/// anything is dropped. Readers check it after they read, so no reader mistakes a dropped version
+/// for an absent one.
 ///
 /// Thread-safe.
 final class GcHorizon {

@@ -5,11 +5,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Snapshot;
 
-/// Which buckets of history exist, and what they hold of a range.
+/// Lists the buckets of history and iterates over a key range within one.
 final class HistoryBuckets {
   private HistoryBuckets() {}
 
-  /// Returns the buckets at or above `first` that have entries, ascending; a seek for each.
+  /// Returns the non-empty buckets at or above `first`, in ascending order. Costs one seek per
+  /// bucket.
   static List<Integer> from(Database database, @Nullable Snapshot snapshot, int first) {
     List<Integer> buckets = new ArrayList<>();
     try (BoundedIterator iterator =

@@ -6,9 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Snapshot;
 
-/// Walks over one bucket of history in either direction, key by key; of each key it shows the entry
-/// with the least superseded timestamp above the read. Keys that have none are passed over, but
-/// after many of them it stops at one: else each page of a scan would walk to the end of the range.
+/// Iterates over one bucket of history by key, in either direction. A key's *candidate* is its
+/// entry with the lowest superseded timestamp above the read timestamp. The cursor skips keys
+/// without a candidate, but stops after a limited number of them. Otherwise each page of a scan
+/// would iterate to the end of the range.
 ///
 /// Used by one thread.
 final class HistoryCursor implements AutoCloseable {
@@ -39,7 +40,7 @@ final class HistoryCursor implements AutoCloseable {
   /// Opens a cursor for each bucket that has keys of the range superseded after the read, in
   /// ascending order of buckets.
   ///
-  /// @param passedMax most keys without a candidate that one step passes over
+  /// @param passedMax maximum keys without a candidate that one step skips
   static List<HistoryCursor> open(
       Database database, Snapshot snapshot, ScanRange range, int passedMax) {
     List<HistoryCursor> cursors = new ArrayList<>();
@@ -77,12 +78,12 @@ final class HistoryCursor implements AutoCloseable {
     return candidate;
   }
 
-  /// Returns how many entries were passed over that were no candidates.
+  /// Returns the number of skipped entries that were not candidates.
   long skipped() {
     return skipped;
   }
 
-  /// Moves to the next key that has a candidate, or some way towards it.
+  /// Moves to the next key that has a candidate, or stops earlier at the skip limit.
   void advance() {
     candidate = null;
     for (int passed = 0; atEntry && candidate == null && passed <= passedMax; passed++) {
@@ -96,7 +97,8 @@ final class HistoryCursor implements AutoCloseable {
     valid = candidate != null || atEntry;
   }
 
-  /// Forward, the first entry above the read is the candidate; backward, the last one met.
+  /// The candidate is the first entry above the read timestamp in a forward scan, and the last one
+  /// in a reverse scan.
   private void visit() {
     long superseded = Layout.historySuperseded(iterator.keyBuffer(), iterator.keyLength());
     if (superseded > readAt && (candidate == null || reverse)) {

@@ -4,10 +4,10 @@ import io.halcyon.core.hlc.HlcTimestamp;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Finds what superseded versions a key has.
+/// Looks up the superseded versions of a key.
 ///
-/// Costs one native iterator, and a seek for each bucket from that of the timestamp up to the one
-/// that has the key; buckets that do not exist are jumped over.
+/// A lookup costs one native iterator, and one seek per bucket from the timestamp's bucket to the
+/// one that has the key. Empty buckets are skipped.
 final class HistoryLookup {
   private final Database database;
 
@@ -15,8 +15,8 @@ final class HistoryLookup {
     this.database = database;
   }
 
-  /// Returns the version of `key` with the least superseded timestamp above `ts`, or null: of the
-  /// superseded ones it alone can be the version that was current at `ts`.
+  /// Returns the version of `key` with the lowest superseded timestamp above `ts`, or null. It is
+  /// the only superseded version that can have been current at `ts`.
   ///
   /// @param maxTimestamp greatest timestamp in the store; no bucket lies above it
   @Nullable HistoryEntry firstSupersededAfter(byte[] key, long ts, long maxTimestamp) {
@@ -47,8 +47,9 @@ final class HistoryLookup {
     }
   }
 
-  /// Returns the greatest superseded timestamp of `key` at or below `ts`, 0 if there is none in the
-  /// buckets from `firstBucket` on: where the key is absent at `ts`, that is when it was deleted.
+  /// Returns the greatest superseded timestamp of `key` at or below `ts`, or 0 if the buckets from
+  /// `firstBucket` on have none. If the key is absent at `ts`, this is the timestamp of its
+  /// deletion.
   long lastSupersededUpTo(byte[] key, long ts, int firstBucket) {
     int bucket = Layout.bucket(ts);
     try (BoundedIterator iterator =

@@ -7,11 +7,11 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/// Keys and values as they are on disk; the layouts are at {@link ColumnFamily}. Numbers are
-/// big-endian, so that their byte order is their numeric order.
+/// Encodes the on-disk keys and values; {@link ColumnFamily} documents the layouts. Numbers are
+/// big-endian, so their byte order is their numeric order.
 ///
-/// A key inside a longer key is escaped so that it keeps its order and none is a prefix of another:
-/// `00` becomes `00 FF`, and `00 01` ends it.
+/// A key embedded in a longer key is escaped, which preserves its order and makes it prefix-free:
+/// `00` becomes `00 FF`, and `00 01` terminates the key.
 final class Layout {
   static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -34,7 +34,7 @@ final class Layout {
   static final byte SUPERSEDED_BY_PUT = 0;
   static final byte SUPERSEDED_BY_DELETE = 1;
 
-  /// A bucket spans 2^16 ms, about 66 s: garbage goes away in steps of that.
+  /// A bucket spans 2^16 ms, about 66 s. This is the granularity of garbage collection.
   private static final int BUCKET_MILLIS_BITS = 16;
 
   private static final byte ESCAPE = 0;

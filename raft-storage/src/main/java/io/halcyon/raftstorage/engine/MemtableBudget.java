@@ -11,17 +11,19 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Flushes the store with the largest memtables when those of all stores near their shared limit.
+/// Flushes the store with the largest memtables when the memtables of all stores approach their
+/// shared limit.
 ///
 /// RocksDB's write buffer manager enforces the limit by flushing the store that is being written,
-/// however little it holds. Idle stores would keep the memory, and a busy one would write tiny
-/// tables. The manager acts at seven eighths of the limit, so this acts at three quarters.
+/// however little it holds. Idle stores would keep the memory, and a busy one would write tiny SST
+/// files. The manager acts at seven eighths of the limit, so this class acts at three quarters.
 ///
 /// Thread-safe.
 final class MemtableBudget {
   private static final Logger log = LoggerFactory.getLogger(MemtableBudget.class);
 
-  /// Small records take a few times their size in a memtable, which still fits into the eighth.
+  /// Small records take a few times their size in a memtable. The growth between two checks still
+  /// fits in the one-eighth margin.
   private static final int CHECKS_PER_LIMIT = 64;
 
   private final long thresholdBytes;
@@ -43,7 +45,7 @@ final class MemtableBudget {
     stores.remove(store);
   }
 
-  /// Counts a write to any store. May begin a flush, and does not wait for it.
+  /// Counts a write to any store. May start a flush, but does not wait for it.
   void written(int bytes) {
     if (uncheckedBytes.addAndGet(bytes) >= checkEveryBytes && checking.tryLock()) {
       try {

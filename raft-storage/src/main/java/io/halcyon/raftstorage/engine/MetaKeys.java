@@ -2,8 +2,8 @@ package io.halcyon.raftstorage.engine;
 
 import java.util.Arrays;
 
-/// Keys of the meta family: `00 | name` for the store's own records, `01 | name` for free-form
-/// ones.
+/// Keys of the meta family: `00 | name` for the store's internal records, `01 | name` for the
+/// shard's named metadata.
 final class MetaKeys {
   /// The applied state, {@link AppliedState}.
   static final byte[] APPLIED = {0, 'a'};
@@ -11,7 +11,8 @@ final class MetaKeys {
   /// The garbage collection horizon of this replica, `ts (8)`.
   static final byte[] HORIZON = {0, 'h'};
 
-  /// The mark before which what is remembered may have been dropped, `millis (8)`.
+  /// The deduplication horizon, before which records of requests may have been dropped, `millis
+  /// (8)`.
   static final byte[] FORGOTTEN = {0, 'f'};
 
   /// The bucket before which this replica has dropped outcomes, `bucket (4)`.
@@ -27,7 +28,7 @@ final class MetaKeys {
 
   private MetaKeys() {}
 
-  /// Returns whether a record is content that the log has put there, the same on every replica.
+  /// Returns whether a record was written through the log, and so is the same on every replica.
   static boolean isReplicated(byte[] key) {
     return key[0] == NAMED || Arrays.equals(key, FORGOTTEN);
   }

@@ -4,15 +4,15 @@ import io.halcyon.core.key.StoredKey;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.MalformedEntryException;
 
-/// Records that move between stores as they are: which family one belongs to, and which token.
+/// Decodes the column family and token of raw records that move between stores.
 final class MovedRecord {
   private static final ColumnFamily[] FAMILIES = ColumnFamily.values();
 
   private MovedRecord() {}
 
-  /// Returns the family of the effect that `entry` is at.
+  /// Returns the family of the current effect of `entry`.
   ///
-  /// @throws MalformedEntryException if records of it never move
+  /// @throws MalformedEntryException if records of that family never move
   static ColumnFamily family(EntryReader entry) {
     return family(entry.buffer()[entry.keyOffset()]);
   }
@@ -24,11 +24,11 @@ final class MovedRecord {
     return FAMILIES[code];
   }
 
-  /// Returns the greatest timestamp that the version of a moved record brings; 0 without one.
+  /// Returns the greatest timestamp in a moved version, or 0 if the record is not a version.
   static long timestamp(EntryReader entry) {
     return switch (family(entry)) {
       case NEWEST -> (long) Layout.LONG.get(entry.buffer(), entry.valueOffset());
-      // It was superseded at a timestamp that a newer version, or a deletion, has.
+      // The superseded timestamp is that of a newer version or of a deletion.
       case HISTORY ->
           (long)
               Layout.LONG.get(
@@ -37,7 +37,7 @@ final class MovedRecord {
     };
   }
 
-  /// Returns whether a moved record tells of a deletion at its {@link #timestamp}.
+  /// Returns whether a moved record implies a deletion at its {@link #timestamp}.
   static boolean deletes(EntryReader entry) {
     return family(entry) == ColumnFamily.HISTORY
         && entry.buffer()[entry.valueOffset() + Layout.TIMESTAMP_BYTES]

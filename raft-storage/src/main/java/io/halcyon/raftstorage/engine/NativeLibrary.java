@@ -9,17 +9,17 @@ import java.util.Arrays;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 
-/// Loads RocksDB's library, which has to be copied out of its jar for that. RocksDB itself deletes
-/// the copy when the process ends orderly, so a node that crashes again and again would fill the
-/// temporary directory, until it cannot start any more.
+/// Extracts RocksDB's native library from its jar, loads it and deletes the copy. RocksDB itself
+/// deletes the copy only at a clean exit, so a node in a crash loop would fill the temporary
+/// directory until it could not start.
 final class NativeLibrary {
   private static boolean loaded;
 
   private NativeLibrary() {}
 
-  /// Does nothing the second time.
+  /// Loads the library. Idempotent.
   ///
-  /// @throws UncheckedIOException if the temporary directory cannot take it
+  /// @throws UncheckedIOException if the library cannot be written to the temporary directory
   static synchronized void load() {
     if (loaded) {
       return;
@@ -39,7 +39,7 @@ final class NativeLibrary {
     loaded = true;
   }
 
-  /// Windows refuses that for a library in use.
+  /// Windows refuses to delete a library that is in use.
   private static void delete(File file) {
     File[] content = file.listFiles();
     if (content != null) {

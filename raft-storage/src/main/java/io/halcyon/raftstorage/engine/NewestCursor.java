@@ -4,7 +4,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Snapshot;
 
-/// Walks over the newest versions of a range in either direction. Used by one thread.
+/// Iterates over the newest versions of a range in either direction. Used by one thread.
 final class NewestCursor implements AutoCloseable {
   private final BoundedIterator iterator;
   private final boolean reverse;
@@ -21,18 +21,18 @@ final class NewestCursor implements AutoCloseable {
     this(new BoundedIterator(database, ColumnFamily.NEWEST, snapshot, start, end), reverse);
   }
 
-  /// @param iterator over `newest`; closed with this
+  /// @param iterator an iterator over `newest`, which the cursor closes
   NewestCursor(BoundedIterator iterator, boolean reverse) {
     this.iterator = iterator;
     this.reverse = reverse;
   }
 
-  /// Moves to the first key in the direction of the walk.
+  /// Moves to the first key in the cursor's direction.
   void start() {
     load(reverse ? iterator.seekToLast() : iterator.seekToFirst());
   }
 
-  /// Moves a forward walk to the first key at or after `target`.
+  /// Moves a forward cursor to the first key at or after `target`.
   void seek(byte[] target) {
     load(iterator.seek(target));
   }
@@ -57,7 +57,7 @@ final class NewestCursor implements AutoCloseable {
     return (long) Layout.LONG.get(header, 8);
   }
 
-  /// Returns a copy of the value; a native call of its own.
+  /// Returns a copy of the value. Costs one more native call.
   byte[] value() {
     byte[] record = iterator.value();
     return Arrays.copyOfRange(record, Layout.NEWEST_HEADER, record.length);

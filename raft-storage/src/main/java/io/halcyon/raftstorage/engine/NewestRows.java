@@ -6,17 +6,19 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLong;
 import org.rocksdb.RocksDB;
 
-/// Reads single records of a store's `newest` through the {@link RowCache}, and keeps that and the
-/// store's {@link Stretches} true.
+/// Reads single records of a store's `newest` through the {@link RowCache}. Keeps that cache and
+/// the store's {@link Stretches} consistent with writes.
 ///
-/// Invariant: {@link #get} returns what RocksDB had at some moment during the call, so that readers
-/// who also look at history or intents cannot tell that there is a cache.
+/// Invariant: {@link #get} returns the record that RocksDB had at some moment during the call. The
+/// cache is therefore invisible to readers that also read history or intents.
 ///
-/// The writer tells of each row before it writes its batch. Meanwhile the cache is ahead of the
-/// store, and readers neither use nor fill it: a sequence lock (Lameter, "Effective Synchronization
-/// on Linux/NUMA Systems", 2005) whose readers go to RocksDB instead of trying again.
+/// The writer reports each row before it writes its batch. During that time the cache is ahead of
+/// the store, and readers neither use nor fill it. This is a sequence lock (Lameter, "Effective
+/// Synchronization on Linux/NUMA Systems", 2005) whose readers fall back to RocksDB instead of
+/// retrying.
 ///
-/// {@link #get} and {@link #watch} may be called by any thread, the rest by the one that writes.
+/// Any thread may call {@link #get} and {@link #watch}. The other methods are for the writing
+/// thread.
 final class NewestRows {
   private static final int GROUPS = 16;
   private static final int TABLE_PREFIX_BYTES = 1 + Integer.BYTES;
@@ -25,10 +27,10 @@ final class NewestRows {
   private final RowCache cache;
   private final Stretches stretches;
 
-  /// Odd while a batch is being made and written.
+  /// Odd while a batch is being built and written.
   private final AtomicLong sequence = new AtomicLong();
 
-  /// The cache's owner of each group of tables, so that a load invalidates only its own group.
+  /// The cache owner id of each group of tables, so that a load invalidates only its own group.
   private final AtomicIntegerArray owners = new AtomicIntegerArray(GROUPS);
 
   NewestRows(Database database, RowCache cache, Stretches stretches) {
@@ -38,7 +40,7 @@ final class NewestRows {
     forgetRows();
   }
 
-  /// Copies as much of a key's record as fits; returns its whole length, or {@link
+  /// Copies as much of a key's record as fits. Returns the record's full length, or {@link
   /// RocksDB#NOT_FOUND}.
   int get(byte[] key, int offset, int length, byte[] target) {
     long before = sequence.get();
@@ -53,7 +55,8 @@ final class NewestRows {
     }
     found = database.get(ColumnFamily.NEWEST, key, offset, length, target);
     if (found <= target.length) {
-      // Absence, too: a key that is inserted is looked for by its read, its commit and its entry.
+      // Cache absence too: an inserted key is looked up by its read, by its commit and when its
+      // entry is applied.
       VersionSlice row =
           found == RocksDB.NOT_FOUND ? null : new VersionSlice().setNewest(target, found);
       cache.put(name, row, () -> sequence.get() == before);
@@ -61,7 +64,8 @@ final class NewestRows {
     return found;
   }
 
-  /// Returns a number that changes with every batch. The cache serves a snapshot until then.
+  /// Returns a number that changes with every batch. A snapshot may use the cache until the number
+  /// changes.
   long sequence() {
     return sequence.get();
   }
@@ -70,11 +74,12 @@ final class NewestRows {
     return cachedLength == RowRing.ABSENT ? RocksDB.NOT_FOUND : cachedLength;
   }
 
-  /// Returns a watch that knows of every change in a range which a snapshot taken next lacks.
+  /// Returns a watch that sees every change in a range that is missing from a snapshot taken
+  /// afterwards.
   Stretches.Watch watch(byte[] start, byte[] end) {
     Stretches.Watch watch = stretches.watch(start, end);
     if ((sequence.get() & 1) != 0) {
-      // The batch under way has told of some of its keys already.
+      // The batch in progress has already reported some of its keys.
       watch.spoil();
     }
     return watch;
@@ -84,13 +89,13 @@ final class NewestRows {
     return stretches;
   }
 
-  /// Begins a batch; {@link #endWrite} must follow once RocksDB has it, or has refused it.
+  /// Begins a batch. {@link #endWrite} must follow once RocksDB has written or rejected it.
   void beginWrite() {
     sequence.incrementAndGet();
   }
 
-  /// As {@link #get}, of a key that the batch has not touched yet. The writer may have other
-  /// threads call it while it waits.
+  /// As {@link #get}, for a key that the batch has not written yet. The writer may delegate this
+  /// call to other threads while it waits for them.
   int beforeWrite(byte[] key, int offset, int length, byte[] target) {
     int found = cache.get(name(key, offset, length), target);
     return found == RowRing.MISSING
@@ -98,25 +103,25 @@ final class NewestRows {
         : asOfRocks(found);
   }
 
-  /// Takes note that the batch makes this the key's record.
+  /// Caches the record that the batch writes for the key.
   void written(byte[] key, int offset, int length, VersionSlice row) {
     cache.put(name(key, offset, length), row, () -> true);
     stretches.changing(key, offset, length);
   }
 
-  /// Takes note that the batch changes or removes the key's record.
+  /// Invalidates a key that the batch changes or removes.
   void forget(byte[] key, int offset, int length) {
     cache.remove(name(key, offset, length));
     stretches.changing(key, offset, length);
   }
 
-  /// Takes note that the batch changes any records, or has not been written after all.
+  /// Invalidates all keys, because the batch may change any record or has failed.
   void forgetAll() {
     forgetRows();
     stretches.forgetAll();
   }
 
-  /// Takes note that any records from `first` to `last` change.
+  /// Invalidates the keys from `first` to `last`.
   void forgetRange(byte[] first, byte[] last) {
     int shared = Arrays.mismatch(first, last);
     if (shared >= (first[0] == StoredKey.SQL ? TABLE_PREFIX_BYTES : 1)) {

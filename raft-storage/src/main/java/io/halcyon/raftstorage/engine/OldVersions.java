@@ -7,20 +7,20 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 
-/// Reads the versions that an entry's writes supersede, without waiting for the disk once for each
-/// key. A run of ascending keys is read by a {@link SequentialLookup}. Elsewhere, the first key
-/// that is not in memory has the following ones prefetched in parallel.
+/// Reads the versions that an entry's writes supersede, without one disk wait per key. A run of
+/// ascending keys is read by a {@link SequentialLookup}. For other keys, the first cache miss
+/// triggers a parallel prefetch of the following keys.
 ///
-/// Used by the thread that applies; the store does not change while it builds a batch.
+/// Used by the apply thread. The store does not change while that thread builds a batch.
 final class OldVersions {
   private static final int PREFETCH_KEYS = 1024;
 
-  /// A seek costs about as much as ten gets, and may be in vain.
+  /// A seek costs about as much as ten gets, and is wasted if the keys are sparse.
   static final int RUN_KEYS_MIN = 32;
 
   private static final int PARALLEL_MAX = 16;
 
-  /// A larger record is not kept, but read again from the block cache.
+  /// A larger record is not buffered, but read again from the block cache.
   private static final int RECORD_BYTES_MAX = 4096;
 
   private static final byte[] ABSENT = {};
@@ -38,7 +38,8 @@ final class OldVersions {
   private byte[] @Nullable [] prefetched = new byte[0][];
   private int first;
 
-  // The keys before these were considered for a sequential lookup, and read by one.
+  // Keys before `runEnd` were considered for a sequential lookup. Keys before `sequentialEnd` were
+  // read by one.
   private int runEnd;
   private int sequentialEnd;
   private boolean sequential;
@@ -48,7 +49,7 @@ final class OldVersions {
     this.database = database;
   }
 
-  /// Begins with an entry, and leaves it rewound.
+  /// Prepares for a new entry, and leaves it rewound.
   void reset(EntryReader entry) {
     buffer = entry.buffer();
     if (offsets.length < entry.count()) {
@@ -71,7 +72,7 @@ final class OldVersions {
     entry.rewind();
   }
 
-  /// As {@link NewestRows#beforeWrite}; keys are asked for in the entry's order.
+  /// As {@link NewestRows#beforeWrite}. Keys must be read in the entry's order.
   int read(int keyOffset, byte[] target) {
     int index = Arrays.binarySearch(offsets, 0, count, keyOffset);
     if (index >= runEnd && index >= first + prefetched.length) {
@@ -114,7 +115,7 @@ final class OldVersions {
       for (; index < runEnd; index++) {
         SequentialLookup.Result result = lookup.find(buffer, offsets[index], lengths[index]);
         if (result == SequentialLookup.Result.UNKNOWN) {
-          // Short writes in the same entry may have come before a dense run.
+          // A dense run may follow a few unrelated writes in the same entry.
           runEnd = Math.min(runEnd, Math.max(index, from + RUN_KEYS_MIN));
           break;
         }

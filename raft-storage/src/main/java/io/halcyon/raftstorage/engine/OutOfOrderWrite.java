@@ -2,10 +2,11 @@ package io.halcyon.raftstorage.engine;
 
 import org.jspecify.annotations.Nullable;
 
-/// Writes at a timestamp at or below later writes of the same key: an intent that is resolved late
-/// competes with stored versions by timestamp (docs/internals/two-phase-commit.md#protocol).
+/// Applies a write whose timestamp is at or below that of a stored write of the same key. An intent
+/// that is resolved late is ordered among the stored versions by timestamp
+/// (docs/internals/two-phase-commit.md#protocol).
 ///
-/// With H the version with the least superseded timestamp above ts:
+/// Let H be the version with the lowest superseded timestamp above ts:
 ///
 /// ```
 /// H.ts < ts   H was current at ts: H now ends at ts, a put lasts from ts to H's old end
@@ -14,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// no H        as the last two, with the newest version in place of H
 /// ```
 ///
-/// A deletion of an absent key leaves no trace, so nothing can come to lie before one: the lock
-/// that an intent is must keep such a deletion away. Rare, so it costs what it costs: an iterator.
+/// Deleting an absent key leaves no trace, so a late write cannot be ordered before such a
+/// deletion. The intent, which acts as a lock, must prevent that deletion. Out-of-order writes are
+/// rare, so each may use an iterator.
 final class OutOfOrderWrite {
   private final HistoryLookup history;
   private final BatchBuffer batch;
@@ -26,7 +28,7 @@ final class OutOfOrderWrite {
     this.batch = batch;
   }
 
-  /// Adds a put to history; returns false if it is the key's newest version after all.
+  /// Adds a put to history. Returns false if the put is in fact the key's newest version.
   boolean put(
       byte[] key, VersionSlice version, boolean present, VersionSlice newest, long maxTimestamp) {
     long ts = version.timestamp();
@@ -51,7 +53,8 @@ final class OutOfOrderWrite {
     return true;
   }
 
-  /// Ends in history what was current at `ts`; returns false if that is the key's newest version.
+  /// Ends the history version that was current at `ts`. Returns false if the version to delete is
+  /// the key's newest.
   boolean delete(byte[] key, long ts, boolean present, VersionSlice newest, long maxTimestamp) {
     HistoryEntry covering = history.firstSupersededAfter(key, ts, maxTimestamp);
     if (covering == null) {

@@ -2,12 +2,12 @@ package io.halcyon.raftstorage.engine;
 
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/// Tells without a read that a store has no outcome of a request, which is so for nearly all that
-/// ask: each write looks for its own id (T3).
+/// An in-memory filter that avoids reads of request outcomes that do not exist. Each write looks up
+/// its own request id (T3), and nearly all of these lookups miss.
 ///
-/// A session's requests come in ascending order, by and large. So for each hash of a session the
-/// greatest `bucket | sequence` that is stored is kept, and what lies above it is new. What lies
-/// below, or shares its hash with a busier session, is looked up.
+/// A session's requests arrive mostly in ascending order. For each session hash, the filter holds
+/// the greatest stored `bucket | sequence`, and any request above that is new. A request below it,
+/// or one that shares its hash with a busier session, is looked up in the store.
 ///
 /// Thread-safe.
 final class OutcomeMarks {
@@ -17,7 +17,7 @@ final class OutcomeMarks {
 
   private final AtomicLongArray marks = new AtomicLongArray(1 << SLOT_BITS);
 
-  /// Begins above the last bucket that the store has.
+  /// Initializes every slot to the end of the store's last bucket.
   OutcomeMarks(Database database) {
     long mark = -1;
     try (var outcomes =
@@ -31,12 +31,12 @@ final class OutcomeMarks {
     }
   }
 
-  /// Takes note of a key of {@link ColumnFamily#OUTCOMES}, before it is written.
+  /// Records a key of {@link ColumnFamily#OUTCOMES} before it is written.
   void storing(byte[] key, int at) {
     marks.accumulateAndGet(slot(key, at), rank(key, at), Math::max);
   }
 
-  /// Returns false if the store surely has no record with the key.
+  /// Returns false if the store definitely has no record with the key.
   boolean mayHold(byte[] key) {
     return rank(key, 0) <= marks.get(slot(key, 0));
   }

@@ -3,10 +3,11 @@ package io.halcyon.raftstorage.engine;
 import io.halcyon.core.key.Hashes;
 import java.util.Arrays;
 
-/// What earlier effects of the entry being applied did to keys: the store does not show it yet.
+/// The writes of earlier effects of the entry being applied, which are not yet visible in the
+/// store.
 ///
-/// A hash table over slices of the entry's buffer, in arrays that are kept, so that an effect
-/// allocates nothing. Not thread-safe.
+/// A hash table over slices of the entry's buffer. Its arrays are reused, so an effect allocates
+/// nothing. Not thread-safe.
 final class PendingKeys {
   static final int ABSENT = -1;
   private static final int INITIAL_KEYS = 64;
@@ -26,14 +27,14 @@ final class PendingKeys {
 
   private int size;
 
-  /// Forgets everything, and refers to `buffer` from now on.
+  /// Clears the table and binds it to `buffer`.
   ///
-  /// @param keysMax most keys that will be added
+  /// @param keysMax maximum number of keys that will be added
   void reset(byte[] buffer, int keysMax) {
     this.buffer = buffer;
     size = 0;
     int wanted = Math.max(INITIAL_KEYS, keysMax);
-    // A table much too large is given up: clearing it would cost each small entry.
+    // Shrink an oversized table, because clearing it would slow down every small entry.
     if (wanted > hashes.length || wanted < hashes.length / SPARE_FACTOR) {
       allocate(Integer.highestOneBit(wanted - 1) * 2);
     } else {
@@ -61,7 +62,7 @@ final class PendingKeys {
     return ABSENT;
   }
 
-  /// Adds a key that {@link #find} does not know; returns its position.
+  /// Adds a key that {@link #find} did not find, and returns its position.
   int add(int keyOffset, int keyLength) {
     int hash = Hashes.of(buffer, keyOffset, keyLength);
     int mask = slots.length - 1;

@@ -6,21 +6,21 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 
-/// Reads single keys without an iterator unless the answer lies in history.
+/// Reads single keys. Uses an iterator only if the version is in history.
 ///
-/// **Why no snapshot is needed.** `newest` is read first, `history` after it. If `newest` shows a
-/// version above the timestamp, or none, then the version that was current at the timestamp had
-/// been superseded before that moment, in one batch with its move to history, so that the later
-/// look finds it there. Later writes only add entries with greater superseded timestamps, which the
-/// look passes over. Garbage collection is excluded by checking the horizon after the look.
+/// **Why no snapshot is needed.** The reader reads `newest` first and `history` second. If `newest`
+/// has no version, or one above the read timestamp, then the version that was current at that
+/// timestamp had already been superseded. It moved to history in the same batch, so the second read
+/// finds it there. Later writes only add entries with greater superseded timestamps, which the
+/// lookup skips. Checking the GC horizon after the lookup rules out concurrent garbage collection.
 ///
 /// Thread-safe.
 final class PointReader {
   private static final int SCRATCH_BYTES = 2048;
   private static final int SCRATCH_BYTES_MAX = 64 * 1024;
 
-  /// So far back a deletion is looked for in any case: an answer that depends on anything older
-  /// waits for nobody.
+  /// A deletion is always searched for this many buckets back. A response that depends on an older
+  /// deletion does not have to wait for the floor.
   private static final int BUCKETS_BACK = 2;
 
   private static final ThreadLocal<byte[]> SCRATCH =
@@ -30,11 +30,11 @@ final class PointReader {
   private final HistoryLookup history;
   private final GcHorizon horizon;
 
-  /// Greatest timestamp that is, or is just about to be, in the store: raised before each write.
+  /// The greatest timestamp that is in the store or about to be. It is raised before each write.
   private final LongSupplier maxTimestamp;
 
-  /// Likewise of deletions only: where it lies at or below a read, a key that is absent now was
-  /// absent then, and no look into history is needed.
+  /// The same for deletions only. If it is at or below the read timestamp, a key that is absent now
+  /// was absent then, and history need not be read.
   private final LongSupplier maxDeletion;
 
   PointReader(
@@ -50,7 +50,7 @@ final class PointReader {
     this.maxDeletion = maxDeletion;
   }
 
-  /// Returns the newest version, expired or not; one native call at most.
+  /// Returns the newest version, expired or not. Costs at most one native call.
   @Nullable Version newest(byte[] buffer, int offset, int length) {
     byte[] scratch = SCRATCH.get();
     while (true) {
@@ -64,7 +64,7 @@ final class PointReader {
             (long) Layout.LONG.get(scratch, 8),
             Arrays.copyOfRange(scratch, Layout.NEWEST_HEADER, found));
       }
-      // Again with a larger buffer; meanwhile the version may have been replaced by a longer one.
+      // Retry with a larger buffer. A longer version may have replaced this one meanwhile.
       scratch = new byte[found];
       if (found <= SCRATCH_BYTES_MAX) {
         SCRATCH.set(scratch);
@@ -72,7 +72,8 @@ final class PointReader {
     }
   }
 
-  /// Returns the timestamp of the newest version, -1 if there is none; one native call at most.
+  /// Returns the timestamp of the newest version, or -1 if there is none. Costs at most one native
+  /// call.
   long newestTimestamp(byte[] key) {
     byte[] scratch = SCRATCH.get();
     int found = rows.get(key, 0, key.length, scratch);
@@ -86,7 +87,7 @@ final class PointReader {
     return expired ? null : version;
   }
 
-  /// Returns the version that was in place at `readAt`, expired or not.
+  /// Returns the version that was current at `readAt`, expired or not.
   @Nullable Version stored(byte[] key, long readAt) {
     horizon.check(readAt);
     Version newest = newest(key, 0, key.length);
@@ -95,7 +96,7 @@ final class PointReader {
         : newest;
   }
 
-  /// Returns what {@link #read} finds, and the timestamp that it depends on.
+  /// Returns the result of {@link #read} with the timestamp of the write that determines it.
   ///
   /// @param exactFrom see {@link ShardStore#state}
   KeyState state(byte[] key, long readAt, long exactFrom) {
@@ -118,8 +119,8 @@ final class PointReader {
     return new KeyState(deleted, null);
   }
 
-  /// History may be a day long, with a seek for each minute, and most keys that are absent have
-  /// never been there: of what was deleted long ago a bound will do.
+  /// Returns the timestamp of the key's deletion, or an upper bound if that is old. History may
+  /// span a day, at one seek per minute, and most absent keys never existed.
   private long deletedBy(byte[] key, long readAt, long exactFrom) {
     int oldest = Layout.bucket(horizon.get());
     int first = Math.min(Layout.bucket(readAt) - BUCKETS_BACK, Layout.bucket(exactFrom));
@@ -144,7 +145,7 @@ final class PointReader {
     if (maxDeletion.getAsLong() <= ts) {
       return 0;
     }
-    // Absent: it was deleted by the last write that superseded a version, if there was one.
+    // The key is absent, so the last write that superseded a version, if any, was a deletion.
     long last = 0;
     long from = ts;
     while (true) {

@@ -8,28 +8,28 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
-/// When the keys of each index of a table were last written, at the latest: so that whoever asks
-/// whether a large range has changed need not walk over it if nothing there has. Kept by a hash of
-/// how keys begin; those that collide share the later timestamp, which costs the walk.
+/// Upper bounds on the last write timestamp of each SQL index. A check for changes in a large range
+/// can skip its scan if the index has not been written. Bounds are stored by a hash of the key
+/// prefix. Colliding prefixes share the later timestamp, which only costs a scan.
 ///
-/// Raised by the thread that applies, before the write; read by any.
+/// The apply thread raises the bounds before it writes. Any thread may read them.
 final class PrefixMarks {
   private static final int SLOTS = 1 << 11;
   private static final int PREFIX_BYTES = StoredKey.SQL_PREFIX_BYTES;
 
   private final AtomicLongArray marks = new AtomicLongArray(SLOTS);
 
-  /// Holds for all keys.
+  /// A bound that applies to every prefix.
   private volatile long general;
 
-  /// @param written a bound on the timestamps of all that the store holds
+  /// @param written an upper bound on all timestamps in the store
   PrefixMarks(long written) {
     this.general = written;
   }
 
-  /// Takes note of an entry, and leaves it rewound.
+  /// Raises the bounds for an entry's writes, and leaves the entry rewound.
   ///
-  /// @param greatest timestamp in the entry
+  /// @param greatest the greatest timestamp in the entry
   void raise(EntryReader entry, long greatest) {
     entry.rewind();
     while (entry.next()) {
@@ -45,8 +45,8 @@ final class PrefixMarks {
     entry.rewind();
   }
 
-  /// Returns a bound on the timestamps of all versions and deletions in a range; `Long.MAX_VALUE`
-  /// unless its keys begin alike.
+  /// Returns an upper bound on the timestamps of all versions and deletions in a range, or
+  /// `Long.MAX_VALUE` if its keys do not share a prefix.
   long lastWrite(byte[] start, byte @Nullable [] end) {
     if (start.length < PREFIX_BYTES || end == null) {
       return Long.MAX_VALUE;
@@ -57,7 +57,7 @@ final class PrefixMarks {
         : Math.max(general, marks.get(slot(start, 0)));
   }
 
-  /// Returns a bound on the timestamps of all versions and deletions of a key.
+  /// Returns an upper bound on the timestamps of all versions and deletions of a key.
   long lastWrite(byte[] buffer, int offset, int length) {
     return length < PREFIX_BYTES
         ? Long.MAX_VALUE

@@ -53,7 +53,7 @@ final class PurgeRanges {
     return new RecordPage(effects.finish(0, 0), effects.count(), next);
   }
 
-  /// Passes on the key of each record that the reader's current effect removes.
+  /// Calls `remove` with the key of each record that the reader's current effect removes.
   void expand(EntryReader effect, Consumer<byte[]> remove) {
     ColumnFamily family = MovedRecord.family(effect);
     byte[] first = Arrays.copyOfRange(effect.key(), 1, effect.keyLength());

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// Merges the newest versions of a range with its superseded ones into one page. Used once, by one
 /// thread.
 final class RangeMerge {
-  /// A page ends after so many keys even if few of them were visible, so that no request holds its
-  /// thread for long.
+  /// A page ends after this many keys even if few were visible, so that no request holds its thread
+  /// for long.
   static final int EXAMINED_MAX = 50_000;
 
   private static final byte[] NO_VALUE = new byte[0];
@@ -25,7 +25,7 @@ final class RangeMerge {
   private long shown;
 
   /// @param history in ascending order of buckets
-  /// @param deletion a bound on the timestamps of the deletions that may be missing in the cursors
+  /// @param deletion an upper bound on the timestamps of deletions that the cursors may not show
   RangeMerge(ScanRange range, NewestCursor newest, List<HistoryCursor> history, long deletion) {
     this.range = range;
     this.shown = Math.min(deletion, range.readAt());
@@ -89,7 +89,8 @@ final class RangeMerge {
     }
   }
 
-  /// Returns the key's entry of the lowest bucket: the first that was superseded after the read.
+  /// Returns the key's entry in the lowest bucket, which is the first one superseded after the read
+  /// timestamp.
   private @Nullable HistoryEntry superseded(byte[] key) {
     for (HistoryCursor cursor : history) {
       if (cursor.candidate() != null && Arrays.equals(cursor.key(), key)) {
@@ -99,7 +100,7 @@ final class RangeMerge {
     return null;
   }
 
-  /// @param entry where the value is; null for the newest version
+  /// @param entry the history entry that holds the value; null for the newest version
   private void offer(byte[] key, long timestamp, long expiresAt, @Nullable HistoryEntry entry) {
     if (!range.owns().test(key)) {
       skipped++;
@@ -115,7 +116,7 @@ final class RangeMerge {
     bytes += (long) key.length + value.length;
   }
 
-  /// Moves everything past `key`; returns the key that follows.
+  /// Moves all cursors past `key`, and returns the next key.
   private byte @Nullable [] advance(byte[] key) {
     if (newest.valid() && Arrays.equals(newest.key(), key)) {
       newest.advance();

@@ -4,17 +4,17 @@ import java.util.Arrays;
 import java.util.List;
 import org.rocksdb.Snapshot;
 
-/// Scans a range at a timestamp: a merge of the newest versions with the buckets of history that
-/// hold versions superseded after the timestamp.
+/// Scans a range at a timestamp. It merges the newest versions with the history buckets that hold
+/// versions superseded after the timestamp.
 ///
-/// At or above the last write to the range's index, which is the usual case, `newest` alone
-/// answers, and its iterator is one consistent state by itself. Below, the iterators must agree
-/// with each other, because a write at a past timestamp can move an entry from one bucket to
-/// another; so they read one RocksDB snapshot.
+/// A read at or above the last write to the range's index, which is the usual case, needs only
+/// `newest`. A single iterator is consistent by itself. An older read needs several iterators,
+/// which must agree because an out-of-order write can move an entry between buckets. They therefore
+/// read one RocksDB snapshot.
 ///
 /// Thread-safe.
 final class RangeScanner {
-  /// A short page looks no further ahead in history than it is long, and no page further than this.
+  /// The maximum lookahead in history, in keys. The page's limit also bounds it.
   private static final int PASSED_MAX = 16;
 
   private final Database database;
@@ -27,7 +27,8 @@ final class RangeScanner {
     this.writer = writer;
   }
 
-  /// Returns one page; it may be short, even empty, with a resume key, when much was passed over.
+  /// Returns one page. If many keys were skipped, the page may be short or empty and still have a
+  /// resume key.
   ScanPage scan(ScanRange range) {
     horizon.check(range.readAt());
     if (range.end() != null && Arrays.compareUnsigned(range.start(), range.end()) >= 0) {
@@ -36,7 +37,8 @@ final class RangeScanner {
     if (isCurrent(range)) {
       try (NewestCursor newest =
           new NewestCursor(database, null, range.start(), range.end(), range.reverse())) {
-        // Asked again once the iterator's state is fixed: nothing newer than the read is in it.
+        // Check again now that the iterator's view is fixed, so that the view has nothing newer
+        // than the read.
         if (isCurrent(range)) {
           newest.start();
           return new RangeMerge(range, newest, List.of(), writer.maxDeletion()).page();
@@ -57,7 +59,7 @@ final class RangeScanner {
         new NewestCursor(database, snapshot, range.start(), range.end(), range.reverse())) {
       newest.start();
       history = HistoryCursor.open(database, snapshot, range, Math.min(range.limit(), PASSED_MAX));
-      // Dropping files passes by snapshots, but not by open iterators.
+      // Dropping SST files ignores snapshots, but does not affect open iterators.
       horizon.check(range.readAt());
       return new RangeMerge(range, newest, history, writer.maxDeletion()).page();
     } finally {

@@ -5,17 +5,18 @@ import java.util.Arrays;
 import java.util.List;
 import org.rocksdb.Snapshot;
 
-/// Walks over many rows of a range at a timestamp. {@link Stretches} that earlier walks have left
-/// are not read at all; what lies between them costs four native calls a row, and no object. Only
-/// where rows were superseded since the timestamp are they merged with history, as {@link
-/// RangeScanner} does.
+/// Scans many rows of a range at a timestamp, in batches and through the scan cache. Runs that are
+/// cached in {@link Stretches} are not read at all. The rows between them cost four native calls
+/// each and no allocation. Only rows that were superseded after the timestamp are merged with
+/// history, as in {@link RangeScanner}.
 ///
 /// Thread-safe.
 final class RangeWalker {
   private static final int INITIAL_VALUE_BYTES = 1024;
   private static final long PAGE_BYTES_MAX = 4L << 20;
 
-  /// So many are merged from a changed key on; then the next one is looked for.
+  /// The number of rows merged with history, starting at a changed key, before the scan looks for
+  /// the next changed key.
   private static final int MERGED_ROWS = 1024;
 
   private final Database database;
@@ -33,8 +34,7 @@ final class RangeWalker {
     this.writer = writer;
   }
 
-  /// @param examinedMax the page ends with the batch in which so many keys are reached, shown or
-  ///   not
+  /// @param examinedMax the page ends with the batch that reaches this many keys, visible or not
   WalkEnd walk(byte[] start, byte[] end, long readAt, int examinedMax, RowVisitor visitor) {
     horizon.check(readAt);
     Walk walk = new Walk(start, readAt, examinedMax, visitor);
@@ -49,7 +49,7 @@ final class RangeWalker {
     return new WalkEnd(null, walk.shown);
   }
 
-  /// One page.
+  /// The state of the scan of one page.
   private final class Walk {
     private final long readAt;
     private final int examinedMax;
@@ -63,7 +63,7 @@ final class RangeWalker {
     private long shown;
     private boolean ended;
 
-    // Of the batch under way.
+    // The state of the current batch.
     private int batchRows;
     private long batchBytes;
     private long batchShown;
@@ -76,7 +76,8 @@ final class RangeWalker {
       this.visitor = visitor;
     }
 
-    /// Hands over the stretch that begins here; returns false if none will do.
+    /// Passes the cached run that starts at the current key to the visitor. Returns false if there
+    /// is no usable run.
     boolean overKept(byte[] end) {
       Stretch stretch = stretches.around(at);
       if (stretch == null || stretch.endsAfter(end)) {
@@ -96,7 +97,7 @@ final class RangeWalker {
       return true;
     }
 
-    /// Reads some rows before a key.
+    /// Reads some rows before `end` from RocksDB.
     void overStored(byte[] end) {
       ScanRange range =
           new ScanRange(
@@ -115,7 +116,7 @@ final class RangeWalker {
           if (readAt < writer.lastWrite(at, end)) {
             history = HistoryCursor.open(database, snapshot, range, examinedMax);
           }
-          // Dropping files passes by snapshots, but not by open iterators.
+          // Dropping SST files ignores snapshots, but does not affect open iterators.
           horizon.check(readAt);
           byte[] changed =
               history.stream().map(HistoryCursor::key).min(Arrays::compareUnsigned).orElse(end);
@@ -161,7 +162,7 @@ final class RangeWalker {
       }
     }
 
-    /// Adds rows to a batch and moves behind them; returns how many keys that were.
+    /// Adds rows to a batch and advances past them. Returns the number of keys examined.
     private int batch(BoundedIterator iterator) {
       batchRows = 0;
       batchBytes = 0;
@@ -186,7 +187,8 @@ final class RangeWalker {
       }
       long timestamp = (long) Layout.LONG.get(record, 0);
       long expiresAt = (long) Layout.LONG.get(record, 8);
-      // A later read would see other rows, although nothing is written.
+      // A batch with a newer or expiring row is not cacheable: a later read would see different
+      // rows without any write.
       batchLasts &= timestamp <= readAt && expiresAt == 0;
       if (timestamp > readAt) {
         return true;

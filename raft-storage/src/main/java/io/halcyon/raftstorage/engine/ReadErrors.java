@@ -83,7 +83,7 @@ public final class ReadErrors {
     }
   }
 
-  /// Reading a directory fails like a read error does.
+  /// Reading a directory throws the same exception as a read error.
   private static boolean isDirectory(Path file, IOException failedRead) {
     try {
       return StrictFiles.isDirectory(file);

@@ -12,16 +12,16 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The platform threads on which a process waits for its disks. Their number is the I/O queue
-/// depth, so it far exceeds the cores; idle ones end. Fewer may read much at once, as the heap
-/// allows. Callers bound what they queue.
+/// The platform threads on which a process does blocking disk reads. The thread count is the I/O
+/// queue depth, so it far exceeds the number of cores. Idle threads exit. The heap size limits how
+/// many large reads run at once. Callers must bound the tasks that they queue.
 ///
-/// Thread-safe. A task given after {@link #close} is dropped.
+/// Thread-safe. A task submitted after {@link #close} is dropped.
 final class ReadPool implements Executor, AutoCloseable {
   private static final int THREADS = Math.max(64, 4 * Runtime.getRuntime().availableProcessors());
   private static final int IDLE_SECONDS = 30;
 
-  /// A large read takes up to about a quarter of this, with its encoded answer.
+  /// A large read takes up to about a quarter of this, including its encoded response.
   private static final long HEAP_PER_LARGE_READ = 128 << 20;
 
   private final Semaphore largeReads =
@@ -47,8 +47,8 @@ final class ReadPool implements Executor, AutoCloseable {
     threads.execute(() -> ReadScope.limited(largeReads, task));
   }
 
-  /// Runs `part` for each number below `count` in parallel and waits for all. The caller takes
-  /// parts too, so it never waits behind the queue.
+  /// Runs `part` for each number below `count` in parallel and waits for all. The caller also runs
+  /// parts, so it never waits behind the queue.
   void runAll(int count, IntConsumer part) {
     AtomicInteger next = new AtomicInteger();
     Semaphore done = new Semaphore(0);

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.Snapshot;
 
-/// How the calling thread reads stores: blocking (the default), from memory only, or from a
-/// snapshot. It belongs to the thread because that is what may or may not wait.
+/// The calling thread's read mode: blocking (the default), cache-only, or on a snapshot. The mode
+/// is thread-local because whether a read may block depends on its thread.
 public final class ReadScope {
-  /// The work of one cache-only scope, in iterator steps: a few milliseconds.
+  /// The work budget of one cache-only scope, in iterator steps. It amounts to a few milliseconds.
   private static final int STEPS_MAX = 8192;
 
-  /// A task of the read pool that has read more is a large one.
+  /// A read pool task that has read more than this counts as a large read.
   private static final int SMALL_BYTES = 256 << 10;
 
   private static final ThreadLocal<ReadScope> CURRENT = ThreadLocal.withInitial(ReadScope::new);
@@ -27,7 +27,7 @@ public final class ReadScope {
   private int stepsLeft;
   private @Nullable View view;
 
-  // Of the read pool's task; null on other threads.
+  // The permits for large reads while a read pool task runs; null on other threads.
   private @Nullable Semaphore largeReads;
   private long bytes;
 
@@ -75,7 +75,8 @@ public final class ReadScope {
     }
   }
 
-  /// Runs a task that takes a permit once it has read much, and keeps it to its end.
+  /// Runs a task that acquires a permit once it becomes a large read, and holds the permit until it
+  /// finishes.
   static void limited(Semaphore largeReads, Runnable task) {
     ReadScope scope = current();
     scope.largeReads = largeReads;

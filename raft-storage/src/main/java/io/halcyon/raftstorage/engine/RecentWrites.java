@@ -19,15 +19,16 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// An in-memory index of where a store's newest versions were written lately, so that a continuous
-/// backup reads only those keys. Followers keep it too, for the time when they lead.
+/// An in-memory index of a store's recently written keys, so that a continuous backup reads only
+/// those keys. Followers maintain it too, in case they become leader.
 ///
-/// The latest writes are known key by key. Older ones are merged into one span for each SQL index
-/// and chunk, and the oldest are forgotten. Less memory thus costs reads, never a change.
+/// The latest writes are indexed by key. Older ones are merged into one span per SQL index and
+/// chunk, and the oldest are evicted. Less memory thus causes more reads, but never a missed
+/// change.
 ///
-/// Written by the thread that applies; thread-safe.
+/// Written by the apply thread. Thread-safe.
 final class RecentWrites {
-  /// The merged spans may take this fraction of the memory of the keys.
+  /// The merged spans may use the keys' memory budget divided by this.
   private static final int MERGED_DIVISOR = 4;
 
   private final Budget budget;
@@ -37,7 +38,7 @@ final class RecentWrites {
   private final SpanLog merged = new SpanLog();
   private long completeAfter;
 
-  /// The memory of all stores of a node, in equal shares. Thread-safe.
+  /// The memory budget of a node, divided equally among its stores. Thread-safe.
   static final class Budget {
     private static final long SHARE_BYTES_MAX = 8 << 20;
 
@@ -48,7 +49,7 @@ final class RecentWrites {
       this.bytes = bytes;
     }
 
-    /// @param written a bound on the timestamps of all that the store holds
+    /// @param written an upper bound on all timestamps in the store
     RecentWrites open(long written) {
       RecentWrites opened = new RecentWrites(this, written);
       users.add(opened);
@@ -65,7 +66,8 @@ final class RecentWrites {
     this.completeAfter = written;
   }
 
-  /// Notes an entry before it is applied, and leaves it rewound. Deletions are found in history.
+  /// Indexes an entry before it is applied, and leaves it rewound. Deletions are not indexed,
+  /// because history has them.
   synchronized void add(EntryReader entry) {
     byte[] buffer = entry.buffer();
     entry.rewind();
@@ -133,7 +135,7 @@ final class RecentWrites {
     return spans;
   }
 
-  /// Leaves its share of memory to the other stores.
+  /// Releases this store's part of the memory budget.
   void close() {
     budget.users.remove(this);
   }

@@ -2,9 +2,9 @@ package io.halcyon.raftstorage.engine;
 
 import org.jspecify.annotations.Nullable;
 
-/// Some records of a store, as effects that another store, or this one, applies.
+/// A page of a store's raw records, encoded as effects for this store or another to apply.
 ///
-/// @param effects an entry in the layout of `raftstorage.entry`, with nothing but record effects
-/// @param count number of the effects
-/// @param next where the next page begins; null after the last
+/// @param effects an entry in the layout of `raftstorage.entry` that has only record effects
+/// @param count the number of effects
+/// @param next the cursor of the next page; null after the last
 public record RecordPage(byte[] effects, int count, byte @Nullable [] next) {}

@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Scans the families without versions: intents, transaction records, the expiry index.
+/// Scans the column families without MVCC versions: intents, transaction records and the expiry
+/// index.
 ///
-/// Each scan is one iterator, so one consistent state. Thread-safe.
+/// Each scan uses one iterator, so it sees one consistent state. Thread-safe.
 final class RecordScanner {
   private final Database database;
   private final PointReader points;
@@ -46,7 +47,7 @@ final class RecordScanner {
     return records;
   }
 
-  /// Returns keys whose newest version expired at or before `nowMillis`, the longest expired first.
+  /// Returns keys whose newest version expired at or before `nowMillis`, in order of expiry.
   List<Expired> expired(long nowMillis, int limit, Predicate<byte[]> owns) {
     checkLimit(limit);
     List<Expired> expired = new ArrayList<>();
@@ -62,7 +63,8 @@ final class RecordScanner {
     return expired;
   }
 
-  /// The index follows the newest version in the same batch; the iterator may be a moment older.
+  /// The index is written in the same batch as the newest version, but the iterator's view may be
+  /// slightly older.
   private void addIfNewest(
       List<Expired> expired, byte[] indexKey, byte[] value, Predicate<byte[]> owns) {
     long expiresAt = (long) Layout.LONG.get(indexKey, 0);

@@ -6,14 +6,14 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The records of `newest` that the stores of a process have read or written last. One that is
-/// found here costs a tenth of one from RocksDB, even from its memory.
+/// A process-wide cache of the most recently read or written records of `newest`. A hit costs a
+/// tenth of a RocksDB get, even one served from memory.
 ///
-/// One bound serves all stores, so a busy one has what the others do not need. Rows belong to an
-/// *owner*; a store that takes a new owner has forgotten all its rows at once. {@link NewestRows}
-/// keeps them true.
+/// All stores share one size limit, so a busy store can use the memory that others do not need.
+/// Each row belongs to an *owner* id. A store invalidates all its rows at once by switching to a
+/// new owner id. {@link NewestRows} keeps the cache consistent with the store.
 ///
-/// Thread-safe: each ring is its own lock.
+/// Thread-safe: each ring is guarded by its own monitor.
 final class RowCache {
   private static final int RING_BYTES_MIN = 1 << 20;
   private static final int RINGS_MAX = 64;
@@ -23,19 +23,19 @@ final class RowCache {
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
 
-  /// @param bytes bound of the memory for rows, a power of two; 0 to keep nothing. Their table
-  ///   takes an eighth more
+  /// @param bytes memory limit for rows, a power of two; 0 disables the cache. The hash table takes
+  ///     an eighth more
   RowCache(long bytes) {
     rings = new RowRing[bytes == 0 ? 0 : Math.clamp(bytes / RING_BYTES_MIN, 1, RINGS_MAX)];
     Arrays.setAll(rings, _ -> new RowRing(Math.toIntExact(bytes / rings.length)));
   }
 
-  /// Returns an owner that has no rows.
+  /// Returns a new owner id, which has no rows.
   int newOwner() {
     return owners.incrementAndGet();
   }
 
-  /// Copies as much of a row's record as fits; returns its whole length, or {@link
+  /// Copies as much of a row's record as fits. Returns the record's full length, or {@link
   /// RowRing#MISSING}.
   int get(RowRing.Name name, byte[] target) {
     int length = RowRing.MISSING;
@@ -49,9 +49,10 @@ final class RowCache {
     return length;
   }
 
-  /// Keeps a row if it is `current`, which is asked while nobody else can change that row here.
+  /// Caches a row if `current` returns true. `current` is called under the lock that guards the
+  /// row.
   ///
-  /// @param row null if the key has none
+  /// @param row null if the key is absent
   void put(RowRing.Name name, @Nullable VersionSlice row, BooleanSupplier current) {
     if (rings.length > 0) {
       RowRing ring = rings[name.ring(rings.length)];

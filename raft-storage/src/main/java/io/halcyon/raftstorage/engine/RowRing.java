@@ -4,23 +4,23 @@ import io.halcyon.core.ring.Tokens;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// One part of the {@link RowCache}: records of `newest` by owner and key.
+/// One stripe of the {@link RowCache}: records of `newest` by owner and key.
 ///
-/// Rows lie one after the other in a ring of segments, whose memory is taken as they are first
-/// used; the oldest segment is written over. A row that is written again stays where it is if it
-/// fits there. An eight-way set-associative table has their positions.
+/// Rows are appended to a ring buffer of segments, which are allocated on first use. The oldest
+/// segment is overwritten. An updated row stays in place if it fits. An eight-way set-associative
+/// table holds the rows' positions.
 ///
-/// Row: `owner (4) | key length (2) | room for the record (2) | record length (2) | key | record`.
+/// Row: `owner (4) | key length (2) | record capacity (2) | record length (2) | key | record`.
 ///
 /// Not thread-safe.
 final class RowRing {
-  /// Longest key and value together that are kept.
+  /// The maximum combined size of a cached key and value.
   static final int ROW_BYTES_MAX = 4096;
 
-  /// What {@link #get} returns for a row that is not here.
+  /// The result of {@link #get} for a cache miss.
   static final int MISSING = -1;
 
-  /// The length of the record of a key that is known to have none.
+  /// The record length of a key that is cached as absent.
   static final int ABSENT = 0;
 
   private static final int KEY_LENGTH_AT = 4;
@@ -29,10 +29,10 @@ final class RowRing {
   private static final int HEADER = 10;
   private static final int SEGMENT_BYTES = 16 * 1024;
 
-  /// As many as one line of the processor's cache holds.
+  /// The number of slots in one CPU cache line.
   private static final int WAYS = 8;
 
-  /// One place in the table for so many bytes of rows.
+  /// The table has one slot per this many bytes of rows.
   private static final int BYTES_PER_PLACE = 64;
 
   private static final int TAG_BITS = 16;
@@ -42,10 +42,10 @@ final class RowRing {
 
   private final byte[][] segments;
 
-  /// Where the next row is written, counted from the first one ever.
+  /// The position of the next row. It only grows, and is mapped onto the ring.
   private long head;
 
-  /// Names a row by its owner and a slice that has its key.
+  /// A cache key: an owner id and a slice that holds the row's key.
   static final class Name {
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
@@ -54,7 +54,8 @@ final class RowRing {
     private final int offset;
     private final int length;
 
-    /// The lowest bits choose the place, those from the 32nd the ring, the highest are the tag.
+    /// The lowest bits select the slot, the bits from 32 up select the ring, and the highest bits
+    /// are the tag.
     private final long hash;
 
     Name(int owner, byte[] key, int offset, int length) {
@@ -65,13 +66,13 @@ final class RowRing {
       this.hash = (Tokens.of(key, offset, length) + owner) * GOLDEN_RATIO;
     }
 
-    /// Returns which of so many rings, a power of two, has the row.
+    /// Returns the index of the row's ring. `rings` must be a power of two.
     int ring(int rings) {
       return (int) (hash >>> Integer.SIZE) & (rings - 1);
     }
   }
 
-  /// @param bytes bound of the memory for rows, a power of two of at least 64 KiB
+  /// @param bytes memory limit for rows, a power of two of at least 64 KiB
   RowRing(int bytes) {
     if (Integer.bitCount(bytes) != 1 || bytes < 4 * SEGMENT_BYTES) {
       throw new IllegalArgumentException("not a power of two of at least 64 KiB: " + bytes);
@@ -80,7 +81,8 @@ final class RowRing {
     segments = new byte[bytes / SEGMENT_BYTES][];
   }
 
-  /// Copies as much of a row's record as fits; returns its whole length, or {@link #MISSING}.
+  /// Copies as much of a row's record as fits. Returns the record's full length, or {@link
+  /// #MISSING}.
   int get(Name name, byte[] target) {
     int place = place(name);
     if (place < 0) {
@@ -95,9 +97,9 @@ final class RowRing {
     return length;
   }
 
-  /// Keeps a row in place of the one before; one that is too large only takes that away.
+  /// Inserts or replaces a row. A row that is too large only evicts the previous one.
   ///
-  /// @param row null if the key has none
+  /// @param row null if the key is absent
   void put(Name name, @Nullable VersionSlice row) {
     int place = place(name);
     if (name.length + (row == null ? 0 : row.length()) > ROW_BYTES_MAX) {
@@ -129,7 +131,8 @@ final class RowRing {
     }
   }
 
-  /// Makes room for a row at the head of the ring, writes its name, and returns its position.
+  /// Allocates space for a row at the head of the ring, writes its owner and key, and returns its
+  /// position.
   private long append(Name name, int recordLength) {
     int bytes = HEADER + name.length + recordLength;
     if (within(head) + bytes > SEGMENT_BYTES) {
@@ -151,7 +154,7 @@ final class RowRing {
     return position;
   }
 
-  /// Returns the place of a row, or -1.
+  /// Returns the table slot of a row, or -1.
   private int place(Name name) {
     int first = firstWay(name);
     int tag = tag(name);
@@ -164,7 +167,8 @@ final class RowRing {
     return -1;
   }
 
-  /// Returns whether the row at a position has not been written over, and is the one named.
+  /// Returns whether the row at a position has not been overwritten and has the given owner and
+  /// key.
   private boolean has(long position, Name name) {
     if (position / SEGMENT_BYTES <= (head - 1) / SEGMENT_BYTES - segments.length) {
       return false;
@@ -178,7 +182,7 @@ final class RowRing {
             segment, start, start + name.length, name.key, name.offset, name.offset + name.length);
   }
 
-  /// Returns the place to give up for a new row: that of the oldest one, if none is free.
+  /// Returns the slot for a new row: a free one, or else that of the oldest row.
   private int victim(Name name) {
     int victim = firstWay(name);
     for (int place = victim + 1; place % WAYS != 0; place++) {

@@ -1,24 +1,27 @@
 package io.halcyon.raftstorage.engine;
 
-/// Takes the rows of a walk in two steps: it makes an {@link Extract} of each batch of them, and is
-/// then given that, or one that the store has kept from an earlier walk.
+/// Consumes the rows of a batched scan in two steps. First the visitor decodes each batch into an
+/// {@link Extract}. Then it receives that batch, or one that the store has cached from an earlier
+/// scan.
 public interface RowVisitor {
-  /// Returns whether a key is to be shown; others are passed over. Cheap: called for every key.
+  /// Returns whether to include a key; other keys are skipped. Called for every key, so it must be
+  /// cheap.
   boolean wants(byte[] key, int keyLength);
 
   /// Adds a row to the batch. The arrays are reused for the next row.
   ///
-  /// @return whether the batch may be longer
+  /// @return whether the batch can take more rows
   boolean add(byte[] key, int keyLength, byte[] value, int valueOffset, int valueLength);
 
-  /// Ends the batch, which has a row at least.
+  /// Finishes the batch, which has at least one row.
   Extract extract();
 
-  /// Returns whether what somebody has made of some rows is as good as the rows that this wants.
+  /// Returns whether this visitor can use a cached batch, which another visitor may have decoded,
+  /// instead of the rows.
   boolean accepts(Extract extract);
 
-  /// Takes the next rows.
+  /// Consumes the next batch.
   ///
-  /// @return whether to go on; false ends the page behind them
+  /// @return whether to continue; false ends the page after this batch
   boolean take(Extract extract);
 }

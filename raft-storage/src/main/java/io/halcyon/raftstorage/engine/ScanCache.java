@@ -8,13 +8,14 @@ import java.util.SequencedMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/// The room that the {@link Stretches} of all stores of a process share.
+/// The memory budget and eviction policy that the {@link Stretches} of all stores of a process
+/// share.
 ///
-/// What has been used lately does not make way. So of a table that is too large the first part
-/// stays, where by recency alone each part would be gone before its turn comes again, and the
-/// collector gets little garbage that has grown old. Time is that of the reads.
+/// Recently used runs are never evicted. For a table larger than the cache, the first part
+/// therefore stays cached, whereas plain LRU would evict each part before its next use. This also
+/// creates little old-generation garbage for the JVM. Time is taken from the read timestamps.
 ///
-/// Thread-safe; its monitor also guards all changes of {@link Stretches}.
+/// Thread-safe. Its monitor also guards all changes of {@link Stretches}.
 final class ScanCache {
   static final long IDLE_MILLIS = 10_000;
 
@@ -22,7 +23,7 @@ final class ScanCache {
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
 
-  /// When each was last used, the earliest first.
+  /// The last use of each run, least recent first.
   @GuardedBy("this")
   private final SequencedMap<Stretch, Long> used = new LinkedHashMap<>();
 
@@ -32,14 +33,14 @@ final class ScanCache {
   @GuardedBy("this")
   private long nowMillis;
 
-  /// @param bytesMax 0 to keep nothing
+  /// @param bytesMax 0 disables the cache
   ScanCache(long bytesMax) {
     this.bytesMax = bytesMax;
   }
 
-  /// Keeps a stretch if there is room, or can be made.
+  /// Caches a run if it fits, after evicting idle runs if necessary.
   ///
-  /// @param earlier what it would take the place of; that stays if this is not kept
+  /// @param earlier the run to replace; it stays if the new one is not cached
   synchronized void offer(Stretch stretch, @Nullable Stretch earlier, long readAt) {
     if (earlier != null) {
       use(earlier, readAt);
@@ -61,7 +62,7 @@ final class ScanCache {
     stretch.enter();
   }
 
-  /// Takes note that a read has got a stretch in place of its keys.
+  /// Records a cache hit on a run.
   synchronized void hit(Stretch stretch, long readAt) {
     hits.add(stretch.rows().keys());
     use(stretch, readAt);
@@ -79,7 +80,7 @@ final class ScanCache {
     misses.add(keys);
   }
 
-  /// Harmless if it is gone already.
+  /// Evicts a run. Idempotent.
   synchronized void remove(Stretch stretch) {
     if (used.remove(stretch) != null) {
       bytes -= stretch.bytes();
@@ -91,12 +92,12 @@ final class ScanCache {
     return bytes;
   }
 
-  /// Returns how many keys walks have not had to read.
+  /// Returns the number of keys that scans got from the cache.
   long hits() {
     return hits.sum();
   }
 
-  /// Returns how many they have read.
+  /// Returns the number of keys that scans read from RocksDB.
   long misses() {
     return misses.sum();
   }

@@ -3,18 +3,18 @@ package io.halcyon.raftstorage.engine;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// What to scan.
+/// The parameters of a scan.
 ///
 /// @param start first key, inclusive
 /// @param end key after the last one; null for no end
-/// @param reverse whether to go from the end to the start
-/// @param readAt HLC timestamp, packed, at which to read
-/// @param limit most items in the page, at least 1
+/// @param reverse whether to scan from the end to the start
+/// @param readAt packed HLC timestamp at which to read
+/// @param limit maximum items in the page, at least 1
 /// @param limitBytes the page ends once its keys and values reach this many bytes; at least one
-///   item is returned whatever its size
-/// @param keysOnly whether to leave out the values
-/// @param owns whether the shard serves the key; others are passed over. Called on the scanning
-///   thread for each candidate, so it must be cheap
+///     item is returned whatever its size
+/// @param keysOnly whether to omit the values
+/// @param owns whether the shard serves the key; other keys are skipped. Called on the scanning
+///     thread for each candidate, so it must be cheap
 public record ScanRange(
     byte[] start,
     byte @Nullable [] end,

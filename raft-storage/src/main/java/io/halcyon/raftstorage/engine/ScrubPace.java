@@ -1,10 +1,10 @@
 package io.halcyon.raftstorage.engine;
 
-/// Slows down whoever reads stored bytes only to see whether they are still right.
+/// Limits the rate at which a scrub reads stored data to verify it.
 @FunctionalInterface
 public interface ScrubPace {
-  /// Tells that this many bytes were read; may block to keep to the pace.
+  /// Reports that this many bytes were read. May block to enforce the rate limit.
   ///
-  /// @return whether to go on
+  /// @return whether to continue the scrub
   boolean read(long bytes);
 }

@@ -8,12 +8,13 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Status;
 
-/// Looks up ascending keys in `newest` with one iterator. Where they lie close together, as in a
-/// restore or a large transaction, a step costs a fraction of a get. It gives up where they do not.
+/// Looks up ascending keys in `newest` with one iterator. If the keys are dense, as in a restore or
+/// a large transaction, a step costs a fraction of a get. The lookup gives up if they are sparse.
 ///
 /// Used by one thread, inside the database's gate.
 final class SequentialLookup implements AutoCloseable {
-  /// A step gives up after so many tombstones: the front of a queue has any number.
+  /// A step gives up after this many tombstones. The head of a queue table can have any number of
+  /// them.
   static final int TOMBSTONES_MAX = 256;
 
   /// With more steps than this for each key, gets are cheaper.
@@ -24,7 +25,7 @@ final class SequentialLookup implements AutoCloseable {
   enum Result {
     FOUND,
     ABSENT,
-    /// The lookup has given up, and must not be asked again.
+    /// The lookup has given up, and must not be called again.
     UNKNOWN
   }
 
@@ -49,7 +50,7 @@ final class SequentialLookup implements AutoCloseable {
     this.current = iterator.isValid() ? iterator.key() : null;
   }
 
-  /// Moves to a key that is greater than the one before.
+  /// Moves to a key, which must be greater than the previous one.
   Result find(byte[] buffer, int offset, int length) {
     stepsLeft += STEPS_PER_KEY;
     while (current != null) {
@@ -67,7 +68,7 @@ final class SequentialLookup implements AutoCloseable {
     return reachedEnd() ? Result.ABSENT : Result.UNKNOWN;
   }
 
-  /// Copies as much of the found record as fits; returns its whole length.
+  /// Copies as much of the found record as fits, and returns its full length.
   int record(byte[] target) {
     return iterator.value(target);
   }

@@ -7,10 +7,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the callers inside the native library, so that a store is not freed under them, and keeps
-/// the first fatal failure: after it nobody enters any more.
+/// Counts the calls in progress in the native library, so that a store is not freed while in use.
+/// Also records the first fatal failure, after which all calls are rejected.
 ///
-/// Thread-safe; two atomic additions per operation.
+/// Thread-safe. Costs two atomic additions per operation.
 final class ServiceGate {
   private static final long CLOSED = Long.MIN_VALUE / 2;
 
@@ -18,9 +18,9 @@ final class ServiceGate {
   private final AtomicReference<@Nullable Failure> fatal = new AtomicReference<>();
   private final CountDownLatch drained = new CountDownLatch(1);
 
-  /// Enters; each call is paired with one {@link #leave}.
+  /// Enters the gate. Each successful call must be paired with one {@link #leave}.
   ///
-  /// @throws HalcyonException if the store is closed or has failed; then the caller is not inside
+  /// @throws HalcyonException if the store is closed or has failed; the caller is then not inside
   void enter() {
     if (users.incrementAndGet() <= 0) {
       leave();
@@ -39,7 +39,7 @@ final class ServiceGate {
     }
   }
 
-  /// Refuses everyone from now on; the first failure is the one that is told.
+  /// Rejects all further calls. Only the first failure is reported.
   void fail(Failure failure) {
     fatal.compareAndSet(null, failure);
   }
@@ -48,7 +48,8 @@ final class ServiceGate {
     return fatal.get();
   }
 
-  /// Refuses new callers and waits for those inside; returns false if it was closed before.
+  /// Rejects new calls and waits for those in progress. Returns false if the gate was already
+  /// closed.
   boolean close() {
     long before = users.getAndUpdate(n -> n < 0 ? n : n + CLOSED);
     if (before < 0) {
@@ -59,7 +60,7 @@ final class ServiceGate {
       try {
         drained.await();
       } catch (InterruptedException e) {
-        // Freeing the store under a reader would crash the process, so the wait goes on.
+        // Keep waiting: freeing the store during a read would crash the process.
         interrupted = true;
       }
     }

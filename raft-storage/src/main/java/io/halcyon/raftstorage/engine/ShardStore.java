@@ -17,25 +17,25 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The store of one shard replica: versions of keys, intents, transaction records, outcomes.
+/// The store of one shard replica: MVCC versions, intents, transaction records and request
+/// outcomes.
 ///
 /// **S1**: the position of the last applied entry is in the same batch as the entry's data, and all
-/// column families are flushed atomically; there is no write-ahead log but the Raft log. After a
-/// crash the store is exactly what it was after some applied entry, and replay goes on from there.
+/// column families are flushed atomically. The Raft log is the only write-ahead log. After a crash
+/// the store is in exactly its state after some applied entry, and replay continues from there.
 /// {@link SstIngester} has the one exception.
 ///
-/// **Reads** see all that {@link #apply} has returned for, and may see what it is about to return
-/// for; who may read at which timestamp is the caller's matter (C1). A read at a timestamp that no
-/// write can reach any more sees the same for ever; below the garbage horizon it is refused.
+/// **Reads** see every entry for which {@link #apply} has returned, and may see the entry being
+/// applied. The caller must check that it may read at a timestamp (C1). A read at a timestamp that
+/// no write can reach any more is repeatable. A read below the GC horizon is refused.
 ///
-/// **Threads**: one thread applies; everything else comes from any thread, concurrently. Calls
-/// block in native code, except under {@link ReadScope#cacheOnly}. {@link #close} waits for calls
-/// inside.
+/// **Threads**: one thread applies entries. Any thread may call the other methods concurrently.
+/// Calls block in native code, except under {@link ReadScope#cacheOnly}. {@link #close} waits for
+/// calls in progress.
 ///
 /// **Failures**: every method throws {@link HalcyonException}: `Unavailable` when closed,
-/// `Corrupted` when stored bytes are damaged or unreadable, `Unavailable` for other I/O errors.
-/// After `Corrupted`, and after a failed write, the store serves nothing any more and repeats the
-/// failure.
+/// `Corrupted` when stored bytes are damaged or unreadable, and `Unavailable` for other I/O errors.
+/// After `Corrupted` or a failed write, every call throws the same failure.
 public final class ShardStore implements AutoCloseable {
   private final ShardId shard;
   private final StorageEnvironment environment;
@@ -56,7 +56,7 @@ public final class ShardStore implements AutoCloseable {
   private final GarbageCollector garbage;
   private final FilePurge filePurge;
 
-  /// Held by the one that drops data.
+  /// Held while raising the GC horizon or dropping data.
   private final ReentrantLock garbageLock = new ReentrantLock();
 
   private ShardStore(ShardId shard, Database database, StorageEnvironment environment) {
@@ -93,8 +93,8 @@ public final class ShardStore implements AutoCloseable {
     }
   }
 
-  /// Reads a whole store that nobody has open (a received checkpoint), verifies the checksum of
-  /// every block, and returns what the store contains.
+  /// Verifies the checksum of every block of a store that is not open, such as a received
+  /// checkpoint. Returns the store's applied position.
   ///
   /// @throws HalcyonException with `Corrupted` if anything is missing or damaged
   public static AppliedPosition verify(
@@ -108,11 +108,11 @@ public final class ShardStore implements AutoCloseable {
 
   /// Applies the effects of a log entry atomically with its position.
   ///
-  /// An entry at or below the applied index is ignored; one that was evaluated in another term than
-  /// the log gives it is a no-op (S2). The entry is left rewound.
+  /// An entry at or below the applied index is ignored. An entry whose evaluated term differs from
+  /// its term in the log is a no-op (S2). The entry is left rewound.
   ///
-  /// Timestamps of a key may come in any order over entries (a late one goes into history), but
-  /// within one entry they ascend strictly.
+  /// Across entries, a key's timestamps may arrive in any order; a late write goes into history.
+  /// Within one entry they must ascend strictly.
   ///
   /// @return whether the effects were applied
   public boolean apply(long term, long index, EntryReader entry) {
@@ -133,13 +133,14 @@ public final class ShardStore implements AutoCloseable {
     }
   }
 
-  /// Merges some small files if the store has many; returns whether to call again.
+  /// Merges some small files if the store has many. Returns whether to call again.
   public boolean compactSmallFiles() {
     return guarded(
         () -> SmallFileCompaction.step(database, environment.config().openFilesMax() / 2));
   }
 
-  /// Notes a log entry without effects; recorded with the next batch or flush.
+  /// Advances the applied position over a log entry without effects. The next batch or flush writes
+  /// the position.
   public void skip(long term, long index) {
     writer.skip(term, index);
   }
@@ -195,13 +196,12 @@ public final class ShardStore implements AutoCloseable {
     return writer.maxDeletion();
   }
 
-  /// Returns the timestamp below which reads are refused.
+  /// Returns the GC horizon, below which reads are refused.
   public long gcHorizon() {
     return horizon.get();
   }
 
-  /// Returns the newest version of a key, also if its time to live has passed; null if it is
-  /// absent.
+  /// Returns the newest version of a key, even an expired one, or null if the key is absent.
   public @Nullable Version newest(byte[] key) {
     return newest(key, 0, key.length);
   }
@@ -215,10 +215,10 @@ public final class ShardStore implements AutoCloseable {
     }
   }
 
-  /// Returns the version that is visible at `readAt`; null if the key was absent, or expired at the
-  /// physical part of `readAt`.
+  /// Returns the version that is visible at `readAt`, or null if the key was absent or had expired
+  /// at the physical part of `readAt`.
   ///
-  /// @throws HalcyonException with `OutOfRange` if `readAt` lies below the garbage horizon
+  /// @throws HalcyonException with `OutOfRange` if `readAt` is below the GC horizon
   public @Nullable Version read(byte[] key, long readAt) {
     gate.enter();
     try {
@@ -228,11 +228,10 @@ public final class ShardStore implements AutoCloseable {
     }
   }
 
-  /// Returns the version that a change of a key took the place of, also if its time to live had
-  /// passed; null if there was none.
+  /// Returns the version that a change superseded, even an expired one, or null if there was none.
   ///
   /// @param changedAt the change's timestamp
-  /// @throws HalcyonException with `OutOfRange` if that lies at or below the garbage horizon
+  /// @throws HalcyonException with `OutOfRange` if `changedAt` is at or below the GC horizon
   public @Nullable Version replaced(byte[] key, long changedAt) {
     gate.enter();
     try {
@@ -242,11 +241,12 @@ public final class ShardStore implements AutoCloseable {
     }
   }
 
-  /// Returns what a key is at `readAt`, and the timestamp that this depends on.
+  /// Returns the state of a key at `readAt`, with the timestamp of the write that determines it.
   ///
-  /// @param exactFrom the timestamp of a deletion is exact if it is at or above this, and else
-  ///   below it; costs an iterator if the key is absent, unless it is {@link KeyState#NEVER_EXACT}
-  /// @throws HalcyonException with `OutOfRange` if `readAt` lies below the garbage horizon
+  /// @param exactFrom a deletion at or above this timestamp is reported exactly, and an older one
+  ///     as some timestamp below it. Costs an iterator for an absent key, unless the value is
+  ///     {@link KeyState#NEVER_EXACT}
+  /// @throws HalcyonException with `OutOfRange` if `readAt` is below the GC horizon
   public KeyState state(byte[] key, long readAt, long exactFrom) {
     gate.enter();
     try {
@@ -259,7 +259,7 @@ public final class ShardStore implements AutoCloseable {
   /// Returns the timestamp of the last version or deletion of `key` if it is above `ts`, else 0.
   /// The deletion of an absent key changes nothing and does not count.
   ///
-  /// @throws HalcyonException with `OutOfRange` if `ts` lies below the garbage horizon
+  /// @throws HalcyonException with `OutOfRange` if `ts` is below the GC horizon
   public long lastWriteAfter(byte[] key, long ts) {
     return guarded(() -> {
       horizon.check(ts);
@@ -273,44 +273,45 @@ public final class ShardStore implements AutoCloseable {
 
   /// Returns one page of a range in key order.
   ///
-  /// @throws HalcyonException with `OutOfRange` if `readAt` lies below the garbage horizon
+  /// @throws HalcyonException with `OutOfRange` if `readAt` is below the GC horizon
   public ScanPage scan(ScanRange range) {
     return guarded(() -> ranges.scan(range));
   }
 
-  /// Hands out rows of a range in key order and in batches, some of them from earlier walks.
+  /// Passes the rows of a range to the visitor in key order and in batches, some of them from the
+  /// scan cache.
   ///
-  /// @param examinedMax the page ends after about so many keys, wanted or not
-  /// @throws HalcyonException with `OutOfRange` if `readAt` lies below the garbage horizon
+  /// @param examinedMax the page ends after about this many keys, including skipped ones
+  /// @throws HalcyonException with `OutOfRange` if `readAt` is below the GC horizon
   public WalkEnd walk(byte[] start, byte[] end, long readAt, int examinedMax, RowVisitor visitor) {
     return guarded(() -> walker.walk(start, end, readAt, examinedMax, visitor));
   }
 
-  /// Returns what changed in a range in `(afterTs, upToTs]`: every version and every deletion.
+  /// Returns every version and deletion of a range in `(afterTs, upToTs]`.
   ///
-  /// Costs a walk over the range's newest keys, and over its history since `afterTs`.
+  /// Costs a scan of the range's newest versions, and of its history since `afterTs`.
   ///
-  /// @param limit most changes, unless a single timestamp has more
-  /// @throws HalcyonException with `OutOfRange` if `afterTs` lies below the garbage horizon
+  /// @param limit maximum changes, unless a single timestamp has more
+  /// @throws HalcyonException with `OutOfRange` if `afterTs` is below the GC horizon
   public ChangePage changes(
       byte[] start, byte @Nullable [] end, long afterTs, long upToTs, int limit) {
     return guarded(() -> changes.changes(start, end, afterTs, upToTs, limit));
   }
 
-  /// Returns the first changes of one timestamp in a range; fails as [#changes].
+  /// Returns the first changes of one timestamp in a range. Fails as [#changes] does.
   ///
-  /// @param keysMax most keys examined in `newest` and in each bucket of history
+  /// @param keysMax maximum keys examined in `newest` and in each bucket of history
   public ChangeSlice changesAt(byte[] start, byte @Nullable [] end, long timestamp, int keysMax) {
     return guarded(() -> changes.changesAt(start, end, timestamp, keysMax));
   }
 
   /// Returns one page of a backup of a range, in key order.
   ///
-  /// With a *since* timestamp it costs a walk over the range's newest keys, and over its history
-  /// since then.
+  /// An incremental export costs a scan of the range's newest versions, and of its history after
+  /// the *since* timestamp.
   ///
-  /// @throws HalcyonException with `OutOfRange` if the range's earlier timestamp lies below the
-  ///   garbage horizon
+  /// @throws HalcyonException with `OutOfRange` if the range's earlier timestamp is below the GC
+  ///     horizon
   public ExportPage export(ExportRange range) {
     return guarded(() -> exports.export(range));
   }
@@ -323,12 +324,12 @@ public final class ShardStore implements AutoCloseable {
     return guarded(() -> exports.versions(range, resumeTs, writer.recent()));
   }
 
-  /// Returns whether anything in a range was written or deleted in `(afterTs, upToTs]`. The
-  /// deletion of an absent key changes nothing and does not count.
+  /// Returns whether any key in a range was written or deleted in `(afterTs, upToTs]`. The deletion
+  /// of an absent key changes nothing and does not count.
   ///
-  /// @param keysMax the page ends after about so many keys
-  /// @param owns whether the shard serves a key; others do not count
-  /// @throws HalcyonException with `OutOfRange` if `afterTs` lies below the garbage horizon
+  /// @param keysMax the page ends after about this many keys
+  /// @param owns whether the shard serves a key; other keys do not count
+  /// @throws HalcyonException with `OutOfRange` if `afterTs` is below the GC horizon
   public ChangeCheck changed(
       byte[] start,
       byte @Nullable [] end,
@@ -339,13 +340,13 @@ public final class ShardStore implements AutoCloseable {
     return guarded(() -> changes.changed(start, end, afterTs, upToTs, keysMax, owns));
   }
 
-  /// Runs `reads` so that their gets and scans of this store see one state, whatever is applied
-  /// meanwhile. They must read no other store.
+  /// Runs `reads` on one snapshot of this store, unaffected by entries applied meanwhile. They must
+  /// not read another store.
   public <T> T onSnapshot(Supplier<T> reads) {
     return guarded(() -> ReadScope.onSnapshot(database, rows.sequence(), reads));
   }
 
-  /// Returns the outcome that is remembered for a request, or null.
+  /// Returns the stored outcome of a request, or null.
   public byte @Nullable [] outcome(RequestId id) {
     byte[] key = Layout.outcomeKey(id);
     byte[] record =
@@ -353,7 +354,7 @@ public final class ShardStore implements AutoCloseable {
     return record == null ? null : Arrays.copyOfRange(record, Long.BYTES, record.length);
   }
 
-  /// Returns a free-form record of the shard, or null.
+  /// Returns a named metadata record of the shard, or null.
   public byte @Nullable [] meta(byte[] name) {
     return record(ColumnFamily.META, MetaKeys.named(name));
   }
@@ -362,8 +363,8 @@ public final class ShardStore implements AutoCloseable {
     return record(ColumnFamily.INTENTS, key);
   }
 
-  /// Returns the first intents of a range in key order, or against it, until they have `bytes`;
-  /// `end` null means to the last.
+  /// Returns the first intents of a range in forward or reverse key order, until their size reaches
+  /// `bytes`. A null `end` means no upper bound.
   public List<StoredRecord> intents(
       byte[] start, byte @Nullable [] end, boolean reverse, int bytes) {
     return guarded(() -> records.intents(start, end, reverse, bytes));
@@ -373,13 +374,14 @@ public final class ShardStore implements AutoCloseable {
     return guarded(() -> attempts.mayHoldTxn(key) ? database.get(ColumnFamily.TXNS, key) : null);
   }
 
-  /// Returns the first transaction records of a range in key order; `end` null means to the last.
+  /// Returns the first transaction records of a range in key order. A null `end` means no upper
+  /// bound.
   public List<StoredRecord> txns(byte[] start, byte @Nullable [] end, int limit) {
     return guarded(() -> records.scan(ColumnFamily.TXNS, start, end, limit));
   }
 
-  /// Returns what is remembered under `key` of a request made at `createdMillis`, or null; also
-  /// what lies before the mark and has not been dropped yet.
+  /// Returns the record of `remembered` under `key` for a request created at `createdMillis`, or
+  /// null. Also returns records before the deduplication horizon that have not been dropped yet.
   public byte @Nullable [] remembered(long createdMillis, byte[] key) {
     return guarded(() ->
         attempts.mayRemember(createdMillis, key)
@@ -387,54 +389,56 @@ public final class ShardStore implements AutoCloseable {
             : null);
   }
 
-  /// Returns the mark before which what is remembered may have been dropped; it never falls.
+  /// Returns the deduplication horizon, before which records of requests may have been dropped. It
+  /// never decreases.
   public long forgottenBeforeMillis() {
     return writer.forgottenBeforeMillis();
   }
 
-  /// Returns keys whose newest version expired at or before `nowMillis`, the longest expired first.
+  /// Returns keys whose newest version expired at or before `nowMillis`, in order of expiry.
   ///
-  /// @param owns whether the shard serves a key; others are passed over
+  /// @param owns whether the shard serves a key; other keys are skipped
   public List<Expired> expired(long nowMillis, int limit, Predicate<byte[]> owns) {
     return guarded(() -> records.expired(nowMillis, limit, owns));
   }
 
-  /// Begins to take note of every record that is written to some tokens; replaces whoever did so
-  /// before. What is written by then is found by {@link #walk}.
+  /// Starts tracking every write to some tokens, and replaces any previous tracker. {@link #walk}
+  /// finds the records that were written earlier.
   public TouchedRecords follow(TokenSet tokens) {
     TouchedRecords touched = new TouchedRecords(tokens);
     writer.follow(touched);
-    // In this order: whatever lies outside the bounds is noted.
+    // Take the bounds after tracking has started, so that every record outside them is tracked.
     touched.before(guarded(() -> WalkBounds.of(database, writer.maxTimestamp())));
     return touched;
   }
 
-  /// Ends what {@link #follow} has begun.
+  /// Stops the tracking that {@link #follow} started.
   public void unfollow(TouchedRecords touched) {
     writer.unfollow(touched);
   }
 
-  /// Returns a page of all records of some tokens as they are, as effects that set them in another
-  /// store, or that remove them from this one.
+  /// Returns a page of the raw records of some tokens, as effects that write them to another store
+  /// or remove them from this one.
   ///
-  /// @param cursor where the last page has ended; empty for the first
-  /// @param removing whether the effects are to remove the records
+  /// @param cursor where the previous page ended; empty for the first
+  /// @param removing whether the effects remove the records
   public RecordPage records(TokenSet tokens, byte[] cursor, int limitBytes, boolean removing) {
     return guarded(() -> byToken.page(tokens, WalkBounds.NONE, cursor, limitBytes, removing));
   }
 
-  /// The same of the tokens that are followed, but for most of what has been touched since.
+  /// Returns a page of the raw records of the tracked tokens. Omits most records written since
+  /// tracking started.
   public RecordPage walk(TouchedRecords touched, byte[] cursor, int limitBytes) {
     return guarded(
         () -> byToken.page(touched.tokens(), touched.before(), cursor, limitBytes, false));
   }
 
-  /// Takes records out of those that were touched, and returns what they are now.
+  /// Dequeues records from the tracker, and returns their current values.
   public RecordPage records(TouchedRecords touched, int limitBytes) {
     return guarded(() -> byToken.touched(touched, limitBytes));
   }
 
-  /// Refuses reads below a timestamp from now on; kept over restarts with the next flush.
+  /// Raises the GC horizon, below which reads are refused. The next flush makes it durable.
   public void raiseHorizon(long horizonTs) {
     garbageLock.lock();
     try {
@@ -451,12 +455,13 @@ public final class ShardStore implements AutoCloseable {
     }
   }
 
-  /// Drops versions that were superseded before `horizonTs` and outcomes of requests made before
-  /// `outcomesBeforeMillis`, in whole buckets of about 66 s. Local to this replica: reads below the
-  /// horizon are refused from now on, also after a restart. May flush.
+  /// Drops versions superseded before `horizonTs` and outcomes of requests created before
+  /// `outcomesBeforeMillis`, in whole buckets of about 66 s. This is local to the replica, which
+  /// from now on refuses reads below the horizon, even after a restart. May flush.
   ///
-  /// Once the log has set a mark ({@link #forgottenBeforeMillis}), that and not the argument says
-  /// which outcomes go: what a leader has not forgotten must be found by its successor.
+  /// Once the log has set a deduplication horizon ({@link #forgottenBeforeMillis}), that horizon
+  /// decides which outcomes are dropped, and the argument is ignored. A new leader must find every
+  /// outcome that its predecessor still had.
   public void collectGarbage(long horizonTs, long outcomesBeforeMillis) {
     garbageLock.lock();
     try {
@@ -480,7 +485,7 @@ public final class ShardStore implements AutoCloseable {
     }
   }
 
-  /// Writes everything applied so far to disk and waits; moves {@link #durable}.
+  /// Writes all applied entries to disk and waits. Advances {@link #durable}.
   public void flush() {
     gate.enter();
     try {
@@ -490,17 +495,18 @@ public final class ShardStore implements AutoCloseable {
     }
   }
 
-  /// Verifies the checksum of every block on disk, at the caller's pace; blocks for long.
+  /// Verifies the checksum of every block on disk, at the throttle's rate. Blocks for a long time.
   ///
-  /// @return false if the pace ended it early
+  /// @return false if the throttle stopped the scrub early
   public boolean scrub(ScrubPace pace) {
     return TableScrub.run(database, pace);
   }
 
-  /// Begins to hash what has been applied so far. Only takes a snapshot, so the thread that applies
-  /// may call it between two entries.
+  /// Starts hashing the entries applied so far. It only takes a snapshot, so the apply thread may
+  /// call it between two entries.
   ///
-  /// @param outcomesFromMillis tells, at the end, from when on outcomes are certainly still kept
+  /// @param outcomesFromMillis called when the hash is complete; returns the time from which
+  ///     outcomes are certainly still stored
   public StoreHasher hasher(LongSupplier outcomesFromMillis) {
     writer.hashing();
     return guarded(() ->
@@ -511,8 +517,8 @@ public final class ShardStore implements AutoCloseable {
                     writer.forgottenBeforeMillis(), outcomesFromMillis.getAsLong())));
   }
 
-  /// Makes a consistent copy in `target`, which must not exist, by hard links after a flush. It
-  /// contains at least what was applied when the call began.
+  /// Flushes the store and creates a consistent, hard-linked copy in `target`, which must not
+  /// exist. The copy contains at least the entries applied before the call.
   public Checkpoint checkpoint(Path target) {
     return guarded(() -> {
       writer.flush();
@@ -536,7 +542,7 @@ public final class ShardStore implements AutoCloseable {
     return guarded(() -> StoreProperties.stats(database, writer, horizon));
   }
 
-  /// Returns about how many bytes the newest versions of a range take, in files and in memory.
+  /// Returns the approximate size of the newest versions of a range, in files and memtables.
   public long bytesOf(byte[] start, byte[] end) {
     return guarded(() -> StoreProperties.bytesOf(database, start, end));
   }
@@ -546,7 +552,7 @@ public final class ShardStore implements AutoCloseable {
     gate.fail(unreadable.failure(shard));
   }
 
-  /// Returns the failure after which the store refuses service, or null.
+  /// Returns the fatal failure that stopped the store, or null.
   public @Nullable Failure failure() {
     return gate.failure();
   }
@@ -588,7 +594,7 @@ public final class ShardStore implements AutoCloseable {
     }
   }
 
-  /// Waits for calls inside, flushes what is left, and frees the store; harmless when repeated.
+  /// Waits for calls in progress, flushes the remaining data, and frees the store. Idempotent.
   @Override
   public void close() {
     database.close();

@@ -7,8 +7,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Snapshot;
 
-/// Reads one [ChangeSlice]. Each bucket of history, and then `newest`, is examined up to a bound or
-/// to where an earlier one has stopped, so all slices together cost about one walk of the range.
+/// Reads one [ChangeSlice]. It scans each bucket of history and then `newest`, up to a limit or to
+/// the key at which an earlier scan stopped. All slices together therefore cost about one scan of
+/// the range.
 final class SliceScanner {
   private static final long BYTES_MAX = 2 << 20;
 
@@ -77,7 +78,7 @@ final class SliceScanner {
     }
   }
 
-  /// The first key is always finished, so that the next slice starts further on.
+  /// Always finishes the first key, so that the next slice makes progress.
   private boolean stopsAt(byte[] key, int examined, long bytes) {
     if ((examined < keysMax && bytes < BYTES_MAX) || Arrays.equals(key, start)) {
       return false;

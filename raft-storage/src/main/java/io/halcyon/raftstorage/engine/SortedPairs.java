@@ -6,9 +6,9 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 
-/// The pairs of a load in key order, with only the last of equal keys. Immutable.
+/// The key-value pairs of a load in key order. For duplicate keys, the last pair wins. Immutable.
 final class SortedPairs {
-  /// Where a pair lies in the buffer; its value follows its key.
+  /// The location of a pair in the buffer. Its value follows its key.
   record Pair(int keyOffset, int keyLength, int valueLength) {
     int valueOffset() {
       return keyOffset + keyLength;

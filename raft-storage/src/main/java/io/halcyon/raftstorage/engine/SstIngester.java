@@ -16,14 +16,14 @@ import org.rocksdb.SstFileReaderIterator;
 import org.rocksdb.Status;
 
 /// Applies an ingestion: links its file into the store, or copies the records into the entry's
-/// batch. The content is the same either way, so each replica decides alone.
+/// batch. The content is the same either way, so each replica decides independently.
 ///
-/// A linked file is durable before the applied index is, the one exception to S1. That is safe
-/// because a file that overlaps a memtable is never linked: no earlier entry that is replayed
-/// writes its keys. Its own entry writes the same records again. Until then reads skip them, since
-/// they lie above every timestamp that earlier entries have closed.
+/// A linked file is durable before the applied index is, which is the one exception to S1. That is
+/// safe because a file that overlaps a memtable is never linked, so no earlier entry that is
+/// replayed writes its keys. Replaying the file's own entry writes the same records again. Until
+/// then reads skip them, since they are above every timestamp that earlier entries have closed.
 ///
-/// Used by the thread that applies.
+/// Used by the apply thread.
 final class SstIngester {
   /// Far below the count at which RocksDB delays writes.
   static final int LEVEL_0_FILES_MAX = 12;
@@ -56,7 +56,8 @@ final class SstIngester {
 
   /// Returns false if the file overlaps a memtable: the shard's writes would wait for its flush.
   private static boolean link(Database database, Path path) throws RocksDBException, IOException {
-    // RocksDB removes the name that it is given, and the log still needs the file.
+    // RocksDB deletes the path that it ingests, and the log still needs the file, so pass it a hard
+    // link.
     Path link = Files.createLink(path.resolveSibling(path.getFileName() + ".link"), path);
     try (var options = new IngestExternalFileOptions()) {
       options.setMoveFiles(true).setAllowBlockingFlush(false).setWriteGlobalSeqno(false);

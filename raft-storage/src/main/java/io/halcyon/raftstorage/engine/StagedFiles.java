@@ -22,12 +22,12 @@ import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The SST files that a replica's log entries name, in a directory beside its store
-/// (docs/internals/ingestion.md). A file gets its final name only when it is whole and synced.
+/// The SST files that a replica's log entries reference, in a directory next to its store
+/// (docs/internals/ingestion.md). A file gets its final name only when it is complete and synced.
 ///
-/// Thread-safe. Everything but {@link #retention} blocks on the disk.
+/// Thread-safe. All methods except {@link #retention} block on the disk.
 public final class StagedFiles implements AutoCloseable {
-  /// What the directory's name adds to that of the store.
+  /// The directory's name is the store's name with this suffix.
   public static final String SUFFIX = ".staged";
 
   private static final Pattern NAME = Pattern.compile("([0-9a-f]{32})\\.sst");
@@ -36,7 +36,7 @@ public final class StagedFiles implements AutoCloseable {
   private final Path directory;
   private final FileRetention retention = new FileRetention();
 
-  /// Keeps the directory's names in step with the retention's.
+  /// Keeps the directory's file names consistent with the retention state.
   private final ReentrantLock names = new ReentrantLock();
 
   @GuardedBy("names")
@@ -47,7 +47,8 @@ public final class StagedFiles implements AutoCloseable {
     this.directory = directory;
   }
 
-  /// Finds the files of a store, and deletes partial ones. The first file creates the directory.
+  /// Finds the staged files of a store, and deletes partial ones. The directory is created with the
+  /// first file.
   public static StagedFiles open(ShardId shard, Path store) throws IOException {
     var staged = new StagedFiles(shard, directoryOf(store));
     if (StrictFiles.isDirectory(staged.directory)) {
@@ -56,7 +57,7 @@ public final class StagedFiles implements AutoCloseable {
           staged.recover(path);
         }
       }
-      // The process may have been killed between a change of names and its sync.
+      // The process may have been killed between a rename or deletion and the directory's sync.
       DurableFiles.force(staged.directory);
       DurableFiles.force(staged.directory.resolve(".."));
     }
@@ -116,10 +117,10 @@ public final class StagedFiles implements AutoCloseable {
     }
   }
 
-  /// Makes the leader's file durable here; harmless when repeated.
+  /// Durably stores a file received from the leader. Idempotent.
   ///
   /// @param content backed by an array
-  /// @throws IOException if the content does not match its checksum, or the disk refuses it
+  /// @throws IOException if the content does not match its checksum, or the write fails
   public void receive(SstFile file, ByteBuffer content) throws IOException {
     if (!file.matches(content)) {
       throw new IOException("the received " + file + " does not match its length or checksum");

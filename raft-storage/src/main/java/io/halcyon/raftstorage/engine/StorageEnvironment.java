@@ -15,8 +15,9 @@ import org.rocksdb.Statistics;
 import org.rocksdb.TickerType;
 import org.rocksdb.WriteBufferManager;
 
-/// What all stores of a process share: block cache, memtable budget (charged to the cache), row
-/// cache, scan cache, limit of background writes, statistics, background threads.
+/// The resources that all stores of a process share: the block cache, the memtable budget (charged
+/// to that cache), the row cache, the scan cache, the rate limiter for background writes,
+/// statistics and background threads.
 ///
 /// Thread-safe. Close it after the stores that were opened with it.
 public final class StorageEnvironment implements AutoCloseable {
@@ -46,7 +47,7 @@ public final class StorageEnvironment implements AutoCloseable {
             : new RateLimiter(config.compactionBytesPerSecond());
     this.statistics =
         config.statistics()
-            // Counters only: a histogram would cost each operation two readings of the clock.
+            // Counters only: a histogram would cost each operation two clock reads.
             ? new Statistics(EnumSet.allOf(HistogramType.class))
             : null;
     Env env = Env.getDefault();

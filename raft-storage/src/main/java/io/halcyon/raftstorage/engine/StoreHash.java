@@ -7,11 +7,11 @@ import java.util.Map;
 /// Hashes of the replicated content of a store at one log index.
 ///
 /// Each replica drops old history and outcomes by its own clock, a bucket at a time. These families
-/// therefore have a hash for each bucket, and two stores are comparable from the later of their
-/// first complete buckets on.
+/// therefore have one hash per bucket. Two stores are comparable from the later of their first
+/// complete buckets on.
 ///
-/// @param parts in the order of families and buckets; none for what has no record
-/// @param firstCompleteBuckets by family; 0 for one that is not listed
+/// @param parts ordered by family and bucket; empty families and buckets are omitted
+/// @param firstCompleteBuckets by family; 0 for a family that is not listed
 public record StoreHash(List<Part> parts, Map<String, Integer> firstCompleteBuckets) {
   /// @param bucket 0 in a family without buckets
   /// @param sha256 of the records, in hexadecimal

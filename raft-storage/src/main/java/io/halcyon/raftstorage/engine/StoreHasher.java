@@ -14,18 +14,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Snapshot;
 
-/// Computes a {@link StoreHash} from a snapshot, a step at a time, while the store goes on.
+/// Computes a {@link StoreHash} incrementally from a snapshot, while the store keeps serving.
 ///
-/// It hashes records as iterators return them, so flushes and compactions make no difference.
-/// Records of tokens that are moving in or out come and go through the log, and count like others.
-/// What a replica keeps for itself, such as its garbage horizon, is left out.
+/// It hashes records as iterators return them, so flushes and compactions do not affect the hash.
+/// Records of moving tokens are written and removed through the log, so they are hashed like any
+/// others. Replica-local records, such as the GC horizon, are excluded.
 ///
 /// Thread-safe. The snapshot keeps superseded records on disk until {@link #close}.
 public final class StoreHasher implements AutoCloseable {
   private static final List<ColumnFamily> FAMILIES = List.of(ColumnFamily.values());
   private static final byte[] FIRST_KEY = {};
 
-  /// A record costs about as much as so many bytes more.
+  /// The fixed cost of hashing a record, in bytes.
   private static final int RECORD_BYTES = 16;
 
   private final Database database;
@@ -40,17 +40,17 @@ public final class StoreHasher implements AutoCloseable {
   private boolean closed;
   private @Nullable StoreHash result;
 
-  /// Takes the snapshot; the caller is inside the gate.
+  /// Takes the snapshot. The caller must be inside the gate.
   ///
-  /// @param firstCompleteBuckets asked at the end, because garbage collection deletes whole files
-  ///   whatever snapshots there are
+  /// @param firstCompleteBuckets called at the end, because garbage collection deletes whole files
+  ///     regardless of snapshots
   StoreHasher(Database database, Supplier<Map<String, Integer>> firstCompleteBuckets) {
     this.database = database;
     this.firstCompleteBuckets = firstCompleteBuckets;
     this.snapshot = database.longSnapshot();
   }
 
-  /// Hashes about `bytesMax` more; returns how many bytes that were.
+  /// Hashes about `bytesMax` more bytes, and returns the actual number.
   ///
   /// @throws HalcyonException as any read of the store, and with `Unavailable` once closed
   public synchronized long step(long bytesMax) {
@@ -142,7 +142,7 @@ public final class StoreHasher implements AutoCloseable {
     }
   }
 
-  /// Releases the snapshot; harmless when repeated, and after the store has been closed.
+  /// Releases the snapshot. Idempotent, and safe after the store has been closed.
   @Override
   public synchronized void close() {
     closed = true;

@@ -16,9 +16,9 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.TickerType;
 
-/// Meters of the stores of a process: counters over all of them, and gauges per shard.
+/// The metrics of the stores of a process: counters over all stores, and gauges per shard.
 ///
-/// Names begin with `halcyon.storage`. Thread-safe. Gauges ask RocksDB when they are read.
+/// Names begin with `halcyon.storage`. Thread-safe. Gauges query RocksDB when they are read.
 public final class StoreMetrics {
   private final MeterRegistry registry;
   private final Map<ShardId, List<Meter>> byShard = new ConcurrentHashMap<>();
@@ -125,7 +125,7 @@ public final class StoreMetrics {
       ShardStore current = store.get();
       return current == null ? 0 : value.applyAsDouble(current);
     } catch (HalcyonException _) {
-      // Being replaced or closed: a gauge must not throw.
+      // The store is being replaced or closed, and a gauge must not throw.
       return 0;
     }
   }

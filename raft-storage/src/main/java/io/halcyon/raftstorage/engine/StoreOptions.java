@@ -20,39 +20,40 @@ import org.rocksdb.Options;
 import org.rocksdb.SstPartitionerFixedPrefixFactory;
 import org.rocksdb.TablePropertiesCollectorFactory;
 
-/// The one place that holds RocksDB's options: whoever opens a store, also read-only or as a tool,
-/// opens it with these, because other options can damage it.
+/// All of the RocksDB options. Every caller that opens a store must use them, including read-only
+/// callers and tools, because other options can damage the store.
 ///
-/// Owns the native option objects; closed after the database.
+/// Owns the native option objects. Close it after the database.
 final class StoreOptions implements AutoCloseable {
   private static final long KIB = 1024;
   private static final long MIB = 1024 * KIB;
   private static final int BLOOM_BITS_PER_KEY = 10;
 
-  /// Share of a memtable that its bloom filter has: about 12 bits for a record of 75 bytes.
+  /// The fraction of a memtable used for its Bloom filter: about 12 bits for a record of 75 bytes.
   private static final double MEMTABLE_FILTER_SHARE = 0.02;
 
-  /// A file is compacted when 3/8 of any 8,192 consecutive records are deletions: queue tables and
-  /// resolved intents.
+  /// A file is compacted when 3/8 of any 8,192 consecutive records are deletions. Queue tables and
+  /// resolved intents cause this.
   private static final long DELETION_WINDOW = 8192;
 
   private static final long DELETION_TRIGGER = 3072;
 
-  /// A bucket of history or of outcomes is written for a minute, all over its keys, and then no
-  /// more: the usual four files would be merged into the whole bucket again and again, at every
-  /// replica of a busy node at the same time. Reads look into a few more files instead.
+  /// The base number of level-0 files that triggers a compaction in bucketed families. A bucket
+  /// receives writes across its whole key range for a minute, and then none. With the default of
+  /// four files, every replica of a busy node would repeatedly rewrite the whole bucket at the same
+  /// time. Reads check a few more files instead.
   private static final int BUCKET_FILES = 12;
 
-  /// Outcomes are so small that a file of the usual size has many buckets, which would all be
-  /// written again with the newest.
+  /// Outcomes are so small that a file of the usual size would span many buckets. Compacting the
+  /// newest bucket would rewrite all of them.
   private static final long OUTCOME_FILE_BYTES = 2 * MIB;
 
-  /// `bucket | session` of {@link ColumnFamily#OUTCOMES}: a session's outcomes come in ascending
-  /// order, so the place of the last one is the place of the next, and the search for it is spared.
+  /// The prefix `bucket | session` of {@link ColumnFamily#OUTCOMES}. A session's outcomes arrive in
+  /// ascending order, so the previous insert position is a hint that saves the memtable search.
   private static final String OUTCOME_SESSION = "rocksdb.FixedPrefix.12";
 
-  /// A write stall holds up every table of a shard. With more than three memtables RocksDB delays
-  /// writes in proportion to their size before it stops them, so small ones keep moving.
+  /// A write stall blocks every table of a shard. With more than three memtables, RocksDB delays
+  /// writes in proportion to their size before it stops them, so small writes keep making progress.
   private static final int MEMTABLES_MAX = 5;
 
   /// The default is the rate limit of compactions, which is too high to prevent a stop.
@@ -89,12 +90,12 @@ final class StoreOptions implements AutoCloseable {
         .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
         .setMaxLogFileSize(MIB)
         .setKeepLogFileNum(2)
-        // One thread applies, so the machinery for concurrent writers only costs.
+        // Only the apply thread writes, so support for concurrent writers is pure overhead.
         .setAllowConcurrentMemtableWrite(false)
         .setEnableWriteThreadAdaptiveYield(false);
     environment.shareWith(database);
-    // Replicas get the same writes. With the same size all would flush, and compact, at the same
-    // moments, and no majority would be quick then.
+    // Randomize the size. Replicas get the same writes, so with equal sizes all would flush and
+    // compact at the same time, and no quorum would be fast.
     long most = config.shardWriteBufferBytes();
     long writeBuffer = most - Randomness.unseeded().nextLong(most / 3);
     for (ColumnFamily family : ColumnFamily.values()) {
@@ -102,8 +103,8 @@ final class StoreOptions implements AutoCloseable {
     }
   }
 
-  /// Returns the options with which every flush starts a new MANIFEST, or else the usual ones.
-  /// RocksDB can change them while it runs, but the Java builder does not list them.
+  /// Returns the options with which every flush starts a new MANIFEST, or the normal options.
+  /// RocksDB can change them at run time, but the Java builder does not expose them.
   static MutableDBOptions manifestRolling(boolean always) {
     String[] names = {"max_manifest_file_size", "max_manifest_space_amp_pct"};
     String[] values = {
@@ -154,15 +155,15 @@ final class StoreOptions implements AutoCloseable {
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
         .setTableFormatConfig(table(family, environment));
     if (family.access() == ColumnFamily.Access.POINT) {
-      // Each write looks for its own id, in vain; that costs a third without the walk in the
-      // memtable.
+      // Each write looks up its own request id, which is normally absent. The filter skips the
+      // memtable search and cuts that cost to a third.
       options
           .setMemtableWholeKeyFiltering(true)
           .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_SHARE);
     }
     if (family == ColumnFamily.NEWEST) {
-      // A table with the last pairs and the first keys of SQL would overlap all pairs that are
-      // added in order, and have them written once more.
+      // Partition SST files by the first key byte. A file with the last key-value pairs and the
+      // first SQL keys would overlap all pairs appended in order, and cause them to be rewritten.
       options.setSstPartitionerFactory(own(new SstPartitionerFixedPrefixFactory(1)));
     }
     boolean outcomes = family == ColumnFamily.OUTCOMES || family == ColumnFamily.REMEMBERED;
@@ -170,12 +171,14 @@ final class StoreOptions implements AutoCloseable {
       options.setTargetFileSizeBase(OUTCOME_FILE_BYTES);
     }
     if (outcomes || family == ColumnFamily.HISTORY) {
-      // With the same number, all replicas of a cluster under even load compact at about one time.
+      // Randomize the trigger. Otherwise all replicas of an evenly loaded cluster would compact at
+      // about the same time.
       int files = BUCKET_FILES + Randomness.unseeded().nextInt(BUCKET_FILES);
       options.setLevel0FileNumCompactionTrigger(files);
     }
     if (family == ColumnFamily.HISTORY) {
-      // Most of it is dropped within minutes, before it has left the first level.
+      // Do not compress the first level: most history is dropped within minutes, before it leaves
+      // that level.
       options.setCompressionPerLevel(
           List.of(CompressionType.NO_COMPRESSION, CompressionType.LZ4_COMPRESSION));
     }
@@ -218,13 +221,13 @@ final class StoreOptions implements AutoCloseable {
             .setCacheIndexAndFilterBlocksWithHighPriority(true)
             .setPinL0FilterAndIndexBlocksInCache(true)
             .setOptimizeFiltersForMemory(true);
-    // Intents are few until a large transaction writes millions, and every write looks for one.
+    // Intents are few until a large transaction writes millions, and every write looks one up.
     if (family.access() == ColumnFamily.Access.POINT || family == ColumnFamily.INTENTS) {
       table.setFilterPolicy(own(new BloomFilter(BLOOM_BITS_PER_KEY))).setWholeKeyFiltering(true);
     }
     if (family == ColumnFamily.NEWEST || family == ColumnFamily.INTENTS) {
-      // In pieces of 4 KiB: once they no longer fit the cache, each read would else load the whole
-      // filter and index of a table.
+      // Partition indexes and filters into 4 KiB blocks. Otherwise, once they exceed the cache,
+      // each read would load a file's whole filter and index.
       table.setIndexType(IndexType.kTwoLevelIndexSearch).setPartitionFilters(true);
     }
     return table;

@@ -18,7 +18,7 @@ public final class StoreSplits {
   }
 
   /// Returns the child if the last applied entry splits this shard. Only then is a checkpoint of
-  /// this store the child's first state.
+  /// this store the child's initial state.
   public Optional<ShardId> child() {
     database.gate().enter();
     try {
@@ -45,8 +45,9 @@ public final class StoreSplits {
 
   /// Returns the effects that purge the records of `tokens` from the next part of the store.
   ///
-  /// @param cursor where the last page ended; empty for the first
-  /// @param readBytesMax about how much each replica reads to apply them
+  /// @param cursor where the previous page ended; empty for the first
+  /// @param readBytesMax the approximate number of bytes that each replica reads to apply the
+  ///     effects
   public RecordPage planPurge(TokenSet tokens, byte[] cursor, int readBytesMax) {
     database.gate().enter();
     try {
@@ -56,8 +57,8 @@ public final class StoreSplits {
     }
   }
 
-  /// Rewrites the files that hold purged records. Blocks for long, and fails if the store is closed
-  /// meanwhile.
+  /// Rewrites the files that hold purged records. Blocks for a long time, and fails if the store is
+  /// closed meanwhile.
   public void compact() {
     database.gate().enter();
     try {

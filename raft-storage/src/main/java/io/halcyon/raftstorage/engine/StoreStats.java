@@ -1,6 +1,6 @@
 package io.halcyon.raftstorage.engine;
 
-/// What one store holds; RocksDB's estimates.
+/// The statistics of one store. Key counts and sizes are RocksDB's estimates.
 public record StoreStats(
     long keys,
     long liveBytes,

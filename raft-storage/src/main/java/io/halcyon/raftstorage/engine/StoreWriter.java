@@ -10,11 +10,11 @@ import io.halcyon.raftstorage.entry.Ingestion;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Writes entries to the store, each as one batch with its position (S1), and knows what has been
-/// applied and what is on disk.
+/// Writes each entry to the store as one batch with its position (S1), and tracks the applied and
+/// durable positions.
 ///
-/// Thread-safe: the lock orders the applying thread and those that flush, so that an older position
-/// is never written over a newer one. Readers see volatile fields.
+/// Thread-safe. The lock serializes the apply thread and flushing threads, so that an older
+/// position never overwrites a newer one. Readers use volatile fields.
 final class StoreWriter {
   private final Database database;
   private final NewestRows rows;
@@ -33,19 +33,19 @@ final class StoreWriter {
   @GuardedBy("lock")
   private final byte[] encoded = new byte[AppliedState.BYTES];
 
-  /// The position that the store's own record has; skipped entries only move {@link #applied}.
+  /// The index in the store's applied-state record. Skipped entries advance only {@link #applied}.
   @GuardedBy("lock")
   private long recordedIndex;
 
   private volatile AppliedState applied;
   private volatile AppliedPosition durable;
 
-  /// Raised before a write, whereas {@link #applied} follows it: a reader that looks here after it
-  /// has looked into the store knows a bound on what it can have seen.
+  /// Raised before a write, whereas {@link #applied} is updated after it. A reader that reads this
+  /// field after reading the store gets an upper bound on the timestamps that it has seen.
   private volatile long maxTimestamp;
 
-  /// A bound on the timestamps of all deletions, raised like {@link #maxTimestamp}. It is not
-  /// stored: an opened store begins with the greatest timestamp of any write.
+  /// An upper bound on the timestamps of all deletions, raised like {@link #maxTimestamp}. It is
+  /// not persisted: after opening, it starts at the greatest timestamp of any write.
   private volatile long maxDeletion;
 
   private volatile long forgottenBeforeMillis;
@@ -53,7 +53,7 @@ final class StoreWriter {
   /// The index at which the store was last hashed.
   private volatile long hashedIndex;
 
-  /// Takes note of what is written to tokens that are to move; null if none are.
+  /// Tracks writes to moving tokens; null if no tokens are moving.
   private volatile @Nullable TouchedRecords touched;
 
   StoreWriter(
@@ -99,7 +99,7 @@ final class StoreWriter {
     return maxTimestamp;
   }
 
-  /// As {@link #maxTimestamp}, of a range.
+  /// As {@link #maxTimestamp}, for a range.
   long lastWrite(byte[] start, byte @Nullable [] end) {
     return Math.min(maxTimestamp, prefixes.lastWrite(start, end));
   }
@@ -142,7 +142,8 @@ final class StoreWriter {
           maxTimestamp = after.maxTimestamp();
           prefixes.raise(entry, extremes.timestamp());
           rows.forgetRange(ingestion.first(), ingestion.last());
-          // A token move learns of records from the batch.
+          // A token move tracks writes through the batch, so the file must not be linked during a
+          // move.
           SstIngester.apply(database, ingestion.file(), touched == null, batch);
         }
         applier(entry).build(entry, before.maxTimestamp(), maxDeletion);
@@ -172,7 +173,7 @@ final class StoreWriter {
     }
   }
 
-  /// Notes that the store is hashed at the applied index.
+  /// Records that the store is being hashed at the applied index.
   void hashing() {
     hashedIndex = applied.index();
   }
@@ -190,7 +191,7 @@ final class StoreWriter {
     }
   }
 
-  /// Flushes what has been applied by now, skipped entries included.
+  /// Flushes all entries applied so far, including skipped ones.
   void flush() {
     AppliedState flushed;
     lock.lock();
@@ -214,7 +215,7 @@ final class StoreWriter {
     }
   }
 
-  /// Has every later write told to `follower`, in place of who was told before.
+  /// Reports every later write to `follower`, which replaces any previous tracker.
   void follow(TouchedRecords follower) {
     lock.lock();
     try {
@@ -246,7 +247,7 @@ final class StoreWriter {
     database.write(batch.serialize());
     TouchedRecords follower = touched;
     if (follower != null) {
-      // After the write, so that whoever reads what it names finds it.
+      // Report after the write, so that a reader of the tracked keys finds the new records.
       batch.forEach(follower);
     }
     recordedIndex = state.index();

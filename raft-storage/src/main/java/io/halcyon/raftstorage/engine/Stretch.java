@@ -3,9 +3,10 @@ package io.halcyon.raftstorage.engine;
 import java.util.Arrays;
 import java.util.Map;
 
-/// All newest versions between two keys, as an {@link Extract}. Immutable; equal to itself only.
+/// A run in the scan cache: all newest versions between two keys, decoded as an {@link Extract}.
+/// Immutable, and compared by identity.
 final class Stretch {
-  /// This object, and its places in the maps of its store and of the cache.
+  /// The size of this object and of its entries in the store's map and the cache's map.
   private static final int OVERHEAD_BYTES = 256;
 
   private final Map<byte[], Stretch> home;
@@ -13,21 +14,22 @@ final class Stretch {
   private final long bytes;
 
   /// @param end the key after the last
-  /// @param keys how many there are, wanted or not
-  /// @param shown no key has changed after this timestamp: reads from then on see just these rows
+  /// @param keys the number of keys, including skipped ones
+  /// @param shown no key has changed after this timestamp, so reads at or above it see exactly
+  ///     these rows
   record Rows(byte[] start, byte[] end, int keys, long shown, Extract extract) {
     boolean hasBoundsOf(Rows other) {
       return Arrays.equals(start, other.start) && Arrays.equals(end, other.end);
     }
 
-    /// @param earlier has the same bounds, and nothing in them has changed since
+    /// @param earlier has the same bounds, and no key within them has changed since
     Rows with(Rows earlier) {
       return new Rows(
           start, end, keys, Math.max(shown, earlier.shown), extract.with(earlier.extract));
     }
   }
 
-  /// @param home where it is found by its first key while it is kept
+  /// @param home the map that indexes the run by its first key while it is cached
   Stretch(Map<byte[], Stretch> home, Rows rows) {
     this.home = home;
     this.rows = rows;

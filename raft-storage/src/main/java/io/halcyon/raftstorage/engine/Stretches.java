@@ -9,19 +9,22 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/// What is kept of one store's walks (docs/internals/mvcc-storage.md#scan-cache): stretches of
-/// `newest` that do not overlap.
+/// One store's part of the scan cache (docs/internals/mvcc-storage.md#scan-cache): non-overlapping
+/// runs of `newest`.
 ///
-/// Invariant: no key of a stretch that is found here has changed since it was read. The writer
-/// tells of each key before RocksDB has it, first the walks under way and then the map; a walk puts
-/// a stretch into the map only if it has been told of none of its keys.
+/// Invariant: no key of a cached run has changed since the run was read. The writer reports each
+/// key before it writes to RocksDB, first to the scans in progress and then to the map. A scan adds
+/// a run to the map only if none of its keys was reported.
 ///
-/// Thread-safe. The writer takes the cache's monitor only for keys that concern somebody.
+/// Thread-safe. The writer takes the cache's monitor only for keys in a cached run or a watched
+/// range.
 final class Stretches {
-  /// Fewer keys are read again, and so become part of a longer stretch sooner or later.
+  /// Shorter runs are not cached. Their keys are read again, and eventually become part of a longer
+  /// run.
   static final int KEYS_MIN = 256;
 
-  /// Unless their values are as large as this, like the vectors of one list of an index.
+  /// A shorter run is cached if its values total this size, like the vectors in one list of a
+  /// vector index.
   private static final int VALUE_BYTES_MIN = 16 << 10;
 
   private final ScanCache cache;
@@ -33,13 +36,13 @@ final class Stretches {
     this.cache = cache;
   }
 
-  /// Returns the stretch in which a key lies; null if there is none.
+  /// Returns the run that contains a key, or null.
   @Nullable Stretch around(byte[] key) {
     Map.Entry<byte[], Stretch> floor = kept.floorEntry(key);
     return floor != null && floor.getValue().endsAfter(key) ? floor.getValue() : null;
   }
 
-  /// Returns the first key after this one at which a stretch begins or ends, `end` at the latest.
+  /// Returns the first key after `key` at which a run begins or ends, or `end` if that is lower.
   byte[] boundary(byte[] key, byte[] end) {
     Stretch around = around(key);
     byte[] next = around == null ? kept.higherKey(key) : around.rows().end();
@@ -50,7 +53,7 @@ final class Stretches {
     return cache;
   }
 
-  /// Takes note that a key is about to change.
+  /// Invalidates a key that is about to change.
   void changing(byte[] buffer, int offset, int length) {
     if (watches.isEmpty() && kept.isEmpty()) {
       return;
@@ -65,7 +68,7 @@ final class Stretches {
     }
   }
 
-  /// Takes note that any keys from `first` to `last` are about to change.
+  /// Invalidates the keys from `first` to `last`, which are about to change.
   void changing(byte[] first, byte[] last) {
     for (Watch watch : watches) {
       if (Arrays.compareUnsigned(watch.start, last) <= 0
@@ -80,13 +83,13 @@ final class Stretches {
     kept.subMap(first, true, last, true).values().forEach(cache::remove);
   }
 
-  /// Takes note that any keys are about to change, or that the store is closed.
+  /// Invalidates all runs, because any key may change or the store is closing.
   void forgetAll() {
     watches.forEach(Watch::spoil);
     kept.values().forEach(cache::remove);
   }
 
-  /// Begins to take note of changes in a range; see {@link NewestRows#watch}.
+  /// Starts tracking the changes in a range; see {@link NewestRows#watch}.
   Watch watch(byte[] start, byte[] end) {
     Watch watch = new Watch(start, end);
     watches.add(watch);
@@ -97,14 +100,14 @@ final class Stretches {
     return Arrays.compareUnsigned(key, start) >= 0 && Arrays.compareUnsigned(key, end) < 0;
   }
 
-  /// Knows which keys of a range have changed while it is walked over.
+  /// Tracks the keys of a range that change while the range is scanned.
   final class Watch implements AutoCloseable {
     private static final int CHANGED_MAX = 64;
 
     private final byte[] start;
     private final byte[] end;
 
-    // Both are guarded by the cache's monitor.
+    // Both fields are guarded by the cache's monitor.
     private final List<byte[]> changed = new ArrayList<>();
     private volatile boolean spoilt;
 
@@ -122,14 +125,15 @@ final class Stretches {
       }
     }
 
-    /// Any key may have changed.
+    /// Marks the whole range as possibly changed.
     void spoil() {
       synchronized (cache) {
         spoilt = true;
       }
     }
 
-    /// Keeps rows that were read since this began, unless they have changed or overlap others.
+    /// Caches rows that were read since the watch began, unless they have changed or overlap other
+    /// runs.
     void offer(Stretch.Rows rows, long valueBytes, long readAt) {
       synchronized (cache) {
         if (spoilt

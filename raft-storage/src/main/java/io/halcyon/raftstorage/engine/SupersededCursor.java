@@ -3,9 +3,10 @@ package io.halcyon.raftstorage.engine;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Walks over one bucket of history in key order, for an export. Of each key it tells which version
-/// was superseded first after the export's timestamp, and when the key was last deleted between the
-/// export's two timestamps. It stops at every key, or each page would walk to the range's end.
+/// Iterates over one bucket of history in key order, for an export. For each key it reports the
+/// first version superseded after the export's timestamp, and the last deletion between the
+/// export's two timestamps. It stops at every key; otherwise each page would iterate to the end of
+/// the range.
 ///
 /// Used by one thread.
 final class SupersededCursor implements AutoCloseable {
@@ -39,12 +40,14 @@ final class SupersededCursor implements AutoCloseable {
     return key;
   }
 
-  /// Returns the version that was superseded first after the export; null if there is none here.
+  /// Returns the first version superseded after the export's timestamp, or null if this bucket has
+  /// none.
   @Nullable HistoryEntry supersededLater() {
     return later;
   }
 
-  /// Returns when the key was last deleted in between; 0 if it was not, as far as is known here.
+  /// Returns the timestamp of the key's last deletion between the two timestamps, or 0 if this
+  /// bucket has none.
   long deletedAt() {
     return deletedAt;
   }
@@ -63,7 +66,7 @@ final class SupersededCursor implements AutoCloseable {
     }
   }
 
-  /// Entries of a key come in the order in which they were superseded.
+  /// A key's entries are ordered by superseded timestamp.
   private void visit() {
     long superseded = Layout.historySuperseded(iterator.keyBuffer(), iterator.keyLength());
     if (superseded > readAt) {

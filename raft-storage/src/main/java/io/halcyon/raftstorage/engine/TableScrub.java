@@ -6,17 +6,17 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 
-/// Verifies the checksum of every block of an open store's tables, past all caches: what nobody
-/// reads would otherwise rot unnoticed until it is the last good copy.
+/// Verifies the checksum of every block of an open store's SST files, bypassing all caches.
+/// Otherwise damage to unread data would go unnoticed until that replica is the last copy.
 ///
-/// One table at a time, because RocksDB's own check of a whole store knows no pace.
+/// Verifies one file at a time, because RocksDB's check of a whole store cannot be throttled.
 final class TableScrub {
   private TableScrub() {}
 
-  /// Returns false if the pace ended it early.
+  /// Returns false if the throttle stopped the scrub early.
   ///
-  /// @throws io.halcyon.core.failure.HalcyonException with `Corrupted`; the store is then closed to
-  ///   everyone
+  /// @throws io.halcyon.core.failure.HalcyonException with `Corrupted`; the store then rejects all
+  ///     calls
   static boolean run(Database database, ScrubPace pace) {
     for (LiveFileMetaData table : tables(database)) {
       verify(database, table);

@@ -8,15 +8,15 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads all records of some tokens, whatever family they are in, for a movement to another shard.
+/// Reads the records of some tokens from all column families, for a move to another shard.
 ///
-/// A page is no consistent state: what is written meanwhile is noted by {@link TouchedRecords} and
-/// read again. Keys are not stored by token, so a whole walk reads every record of the store; what
-/// is remembered of transactions lies by token within its buckets, but there is little of it.
+/// A page is not a consistent snapshot: {@link TouchedRecords} tracks concurrent writes, which are
+/// read again. Keys are not ordered by token, so a full scan reads every record of the store. Only
+/// `remembered` is ordered by token within its buckets, but it is small.
 ///
 /// Thread-safe.
 final class TokenRecords {
-  /// In the order of the walk. Versions come before what tells when they expire.
+  /// The families in scan order. Versions come before their expiry index.
   static final List<ColumnFamily> WALK =
       List.of(
           ColumnFamily.HISTORY,
@@ -27,10 +27,10 @@ final class TokenRecords {
           ColumnFamily.REMEMBERED,
           ColumnFamily.OUTCOMES);
 
-  /// A page ends after passing over this much, too: nobody waits long for one.
+  /// A page also ends after scanning this many bytes, which bounds its latency.
   private static final long PASSED_BYTES_MAX = 32 << 20;
 
-  /// A step costs about as much as so many bytes.
+  /// The cost of an iterator step, in bytes.
   static final int STEP_BYTES = 128;
 
   private static final byte[] NONE = {};
@@ -98,8 +98,8 @@ final class TokenRecords {
     return new RecordPage(effects.finish(0, 0), effects.count(), next);
   }
 
-  /// Returns what some of the touched records are now. There may be more; the page's `next` is null
-  /// when none are left at the moment.
+  /// Returns the current values of some of the tracked records. The page's `next` is null if the
+  /// tracker is empty at the moment.
   RecordPage touched(TouchedRecords touched, int limitBytes) {
     EntryWriter effects = new EntryWriter().begin(0);
     while (effects.bytes() < limitBytes) {

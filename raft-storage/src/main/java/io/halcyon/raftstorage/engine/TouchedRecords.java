@@ -9,10 +9,11 @@ import java.util.List;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
-/// Which records of some tokens have been written since it began, each named once however often it
-/// was: what has to be copied again. Bounded; if more is written than it holds it says so.
+/// Tracks the records of moving tokens that were written since tracking began, and so must be
+/// copied again. Each record is listed once. The size is bounded, and the tracker reports an
+/// overflow.
 ///
-/// Thread-safe: the thread that applies adds, whoever copies takes.
+/// Thread-safe: the apply thread adds records, and the copying thread takes them.
 public final class TouchedRecords implements BatchBuffer.Visitor {
   private static final long BYTES_MAX = 64L << 20;
   private static final int RECORD_OVERHEAD = 96;
@@ -23,11 +24,11 @@ public final class TouchedRecords implements BatchBuffer.Visitor {
   @GuardedBy("this")
   private final SequencedSet<Key> records = new LinkedHashSet<>();
 
-  /// Those that were taken, and may not have arrived at the target.
+  /// The records that were taken, but may not have reached the target.
   @GuardedBy("this")
   private final List<Key> underWay = new ArrayList<>();
 
-  /// Of both.
+  /// The size of both collections.
   @GuardedBy("this")
   private long bytes;
 
@@ -44,7 +45,7 @@ public final class TouchedRecords implements BatchBuffer.Visitor {
     return tokens;
   }
 
-  /// Returns bounds of what the store had before anything was noted here.
+  /// Returns the bounds of the store's content at the start of tracking.
   WalkBounds before() {
     return before;
   }
@@ -55,7 +56,7 @@ public final class TouchedRecords implements BatchBuffer.Visitor {
 
   @Override
   public void record(ColumnFamily family, byte[] buffer, int keyAt, int keyLength, int valueAt) {
-    // Outcomes are never deleted one by one, so they always have their value here.
+    // Outcomes are never deleted individually, so they always have a value here.
     boolean moves = family != ColumnFamily.META && (family != ColumnFamily.OUTCOMES || valueAt > 0);
     if (moves
         && tokens.contains(MovedRecord.token(family, buffer, keyAt, keyLength, buffer, valueAt))) {
@@ -75,14 +76,14 @@ public final class TouchedRecords implements BatchBuffer.Visitor {
     }
   }
 
-  /// Takes note of nothing any more.
+  /// Stops tracking.
   synchronized void end() {
     incomplete = true;
     records.clear();
     underWay.clear();
   }
 
-  /// Removes and returns the record that was touched first; null if there is none.
+  /// Removes and returns the oldest tracked record, or null if there is none.
   synchronized byte @Nullable [] take() {
     if (records.isEmpty()) {
       return null;
@@ -91,7 +92,7 @@ public final class TouchedRecords implements BatchBuffer.Visitor {
     return underWay.getLast().bytes();
   }
 
-  /// Forgets the records that were taken: the target has them.
+  /// Discards the records in flight, because the target has them.
   public synchronized void arrived() {
     for (Key name : underWay) {
       bytes -= name.bytes().length + RECORD_OVERHEAD;
@@ -99,7 +100,7 @@ public final class TouchedRecords implements BatchBuffer.Visitor {
     underWay.clear();
   }
 
-  /// Has the records that were taken since the last {@link #arrived} wait again.
+  /// Requeues the records that were taken since the last {@link #arrived}.
   public synchronized void mayBeLost() {
     List<Key> again = List.copyOf(underWay);
     arrived();
@@ -111,7 +112,7 @@ public final class TouchedRecords implements BatchBuffer.Visitor {
     return records.size();
   }
 
-  /// Returns whether more may have been written than was noted: everything must be copied anew.
+  /// Returns whether writes may have been missed. Everything must then be copied again.
   public synchronized boolean incomplete() {
     return incomplete;
   }

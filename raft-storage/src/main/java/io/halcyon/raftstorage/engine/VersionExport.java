@@ -30,13 +30,13 @@ final class VersionExport implements AutoCloseable {
   private final RecordWriter records = new RecordWriter(64 << 10);
   private int examined;
 
-  /// The current key's changes up to this timestamp are exported, or not wanted.
+  /// The current key's changes up to this timestamp are already exported, or out of range.
   private long doneTs;
 
-  /// An iterator over one bucket of history, and the entry that it is at.
+  /// An iterator over one bucket of history, with its current entry.
   private record Bucket(BoundedIterator iterator, byte[] key, long supersededTs) {}
 
-  /// @param resumeTs an earlier page has the changes of the range's first key up to it
+  /// @param resumeTs an earlier page has the changes of the range's first key up to this timestamp
   /// @param written see {@link RecentWrites#after}; null to read all newest versions
   VersionExport(
       Database database,
@@ -56,7 +56,7 @@ final class VersionExport implements AutoCloseable {
             false);
   }
 
-  /// Adds a bucket of history, which is closed with this.
+  /// Adds an iterator over a bucket of history, which this export closes.
   void add(BoundedIterator bucket) {
     opened.add(bucket);
     if (bucket.seekToFirst()) {

@@ -1,6 +1,6 @@
 package io.halcyon.raftstorage.engine;
 
-/// A version whose value is a slice of somebody's buffer; reused, so that applying an effect
+/// A version whose value is a slice of an external buffer. It is reused, so that applying an effect
 /// allocates nothing. Not thread-safe.
 final class VersionSlice {
   private long timestamp;
@@ -48,7 +48,7 @@ final class VersionSlice {
     return length;
   }
 
-  /// Writes the record that `newest` has for this version.
+  /// Writes this version in the record format of `newest`.
   void writeNewest(byte[] target, int at) {
     Layout.LONG.set(target, at, timestamp);
     Layout.LONG.set(target, at + 8, expiresAtMillis);

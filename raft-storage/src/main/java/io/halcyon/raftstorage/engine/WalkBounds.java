@@ -5,12 +5,14 @@ import java.util.EnumMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Tells records that a store cannot have had at some moment. A walk beside {@link TouchedRecords}
-/// leaves them out; else it would never reach the end of a store that grows faster than it goes.
+/// The last key of each family and the greatest timestamp of a store at one moment. Records beyond
+/// these bounds were written later. The initial copy of a token move skips them, because {@link
+/// TouchedRecords} tracks them. Otherwise it would never finish on a store that grows faster than
+/// it is scanned.
 ///
 /// Immutable.
 final class WalkBounds {
-  /// Leaves nothing out.
+  /// Bounds that exclude nothing.
   static final WalkBounds NONE = new WalkBounds(Long.MAX_VALUE, Map.of());
 
   private static final byte[] FIRST_KEY = {0};
@@ -23,9 +25,9 @@ final class WalkBounds {
     this.ends = ends;
   }
 
-  /// Returns those of this moment.
+  /// Returns the store's current bounds.
   ///
-  /// @param timestamp a bound on all timestamps in the store
+  /// @param timestamp an upper bound on all timestamps in the store
   static WalkBounds of(Database database, long timestamp) {
     Map<ColumnFamily, byte[]> ends = new EnumMap<>(ColumnFamily.class);
     for (ColumnFamily family : ColumnFamily.values()) {
@@ -38,14 +40,15 @@ final class WalkBounds {
     return new WalkBounds(timestamp, ends);
   }
 
-  /// Returns the key at which a family ended; null for none.
+  /// Returns the exclusive end key of a family, or null if it is unbounded.
   byte @Nullable [] end(ColumnFamily family) {
     return ends.get(family);
   }
 
-  /// Returns whether a record is a version that was written, or superseded, later.
+  /// Returns whether a record is a version that was written or superseded after the bounds were
+  /// taken.
   ///
-  /// @param value its first eight bytes at least
+  /// @param value at least the first eight bytes of the record's value
   boolean isLater(ColumnFamily family, byte[] key, int keyLength, byte[] value) {
     return switch (family) {
       case NEWEST -> (long) Layout.LONG.get(value, 0) > timestamp;

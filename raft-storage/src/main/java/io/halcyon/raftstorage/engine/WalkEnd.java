@@ -2,10 +2,10 @@ package io.halcyon.raftstorage.engine;
 
 import org.jspecify.annotations.Nullable;
 
-/// How far a walk over a range has come.
+/// The result of one page of a batched scan.
 ///
-/// @param resumeKey the first key that was not looked at; null when the range is exhausted
-/// @param shown what the rows depend on, as in {@link ScanPage}
+/// @param resumeKey the first key that was not examined; null when the range is exhausted
+/// @param shown the greatest timestamp that the rows depend on, as in {@link ScanPage}
 public record WalkEnd(byte @Nullable [] resumeKey, long shown) {
   // Not compact: javac drops the annotation of an array parameter of a compact constructor.
   public WalkEnd(byte @Nullable [] resumeKey, long shown) {

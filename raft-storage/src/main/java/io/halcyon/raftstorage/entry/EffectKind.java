@@ -1,14 +1,14 @@
 package io.halcyon.raftstorage.entry;
 
-/// What one effect of an entry does to the store.
+/// The kinds of effect that an entry can have on the store.
 public enum EffectKind {
   /// Writes a version of a key.
   PUT(1),
   /// Deletes a key as of a timestamp.
   DELETE(2),
-  /// Remembers the outcome of a request id (T3).
+  /// Stores the outcome of a request id (T3).
   OUTCOME(3),
-  /// Sets or, with an empty value, removes a free-form record of the shard.
+  /// Sets a named metadata record of the shard, or removes it if the value is empty.
   META(4),
   /// Sets the intent record of a key.
   INTENT_PUT(5),
@@ -16,20 +16,20 @@ public enum EffectKind {
   /// Sets a transaction record.
   TXN_PUT(7),
   TXN_REMOVE(8),
-  /// Remembers a record for as long as what was created when it was is not forgotten.
+  /// Stores a record until the deduplication horizon passes the creation time of its request.
   REMEMBER(9),
-  /// Raises the mark below which what is remembered may be dropped.
+  /// Raises the deduplication horizon.
   FORGET_BEFORE(10),
-  /// Sets a record of the store as it was in another shard's store: tokens are moving.
+  /// Writes a raw record that was copied from another shard's store during a token move.
   RECORD_PUT(11),
   RECORD_REMOVE(12),
   /// Writes versions of many keys that had none before.
   LOAD(13),
-  /// Removes the newest versions of a range of keys that nobody reads any more.
+  /// Removes the newest versions of a key range that is no longer read.
   DROP(14),
   /// As `LOAD`, but the keys are in a staged SST file.
   INGEST(15),
-  /// Marks the store after this entry as the first state of a new shard.
+  /// Marks the store after this entry as the initial state of a new shard.
   SPLIT(20),
   /// Removes the records of some tokens from a key range of one column family.
   PURGE(21);

@@ -3,14 +3,14 @@ package io.halcyon.raftstorage.entry;
 import io.halcyon.core.id.RequestId;
 import java.util.Arrays;
 
-/// Walks over one log entry that {@link EntryWriter} built, without copying it.
+/// Iterates over the effects of one log entry that {@link EntryWriter} built, without copying it.
 ///
-/// The constructor checks the whole structure (version, every length, the count, no trailing
-/// bytes), so that a malformed entry is refused before any of its effects is seen. Bytes that are
-/// flipped inside a key or a value are not detected here: the log's checksum does that.
+/// The constructor validates the whole structure (version, every length, the count, no trailing
+/// bytes), so a malformed entry is rejected before any effect is read. Corrupted bytes inside a key
+/// or value are not detected here; the log's checksum detects them.
 ///
-/// Accessors other than the entry's own refer to the effect that {@link #next} moved to. Not
-/// thread-safe; the buffer must not change while the reader is in use.
+/// Except for the header's accessors, all accessors refer to the effect that {@link #next} moved
+/// to. Not thread-safe. The buffer must not change while the reader is in use.
 public final class EntryReader {
   private final byte[] buffer;
   private final int start;
@@ -44,8 +44,8 @@ public final class EntryReader {
     check();
   }
 
-  /// Returns the term in which the entry was evaluated; in a log entry of another term it is a
-  /// no-op (S2).
+  /// Returns the term in which the entry was evaluated. If it was appended in another term, the
+  /// entry is a no-op (S2).
   public long evaluatedTerm() {
     return (long) EntryWriter.LONG.get(buffer, start + 1);
   }
@@ -93,7 +93,8 @@ public final class EntryReader {
     return kind;
   }
 
-  /// Returns a copy of the key (or a meta record's name); empty for an outcome, a mark and a load.
+  /// Returns a copy of the key, or of a meta record's name. It is empty for `OUTCOME`,
+  /// `FORGET_BEFORE` and `LOAD`.
   public byte[] key() {
     return Arrays.copyOfRange(buffer, keyOffset, keyOffset + keyLength);
   }
@@ -134,12 +135,12 @@ public final class EntryReader {
     return kind == EffectKind.PUT ? (long) EntryWriter.LONG.get(buffer, effect + 11) : 0;
   }
 
-  /// Returns when the request was made that a remembered record belongs to; 0 for other effects.
+  /// Returns the creation time of the request of a `REMEMBER` effect; 0 for other effects.
   public long createdMillis() {
     return kind == EffectKind.REMEMBER ? (long) EntryWriter.LONG.get(buffer, effect + 3) : 0;
   }
 
-  /// Returns the mark below which what is remembered may be dropped; 0 for other effects.
+  /// Returns the deduplication horizon of a `FORGET_BEFORE` effect; 0 for other effects.
   public long forgetBeforeMillis() {
     return kind == EffectKind.FORGET_BEFORE ? (long) EntryWriter.LONG.get(buffer, effect + 1) : 0;
   }

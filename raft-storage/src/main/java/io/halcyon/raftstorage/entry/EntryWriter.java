@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/// Builds one log entry in a buffer that it keeps for the next one; the layout is in the package's
-/// documentation. Effects are applied in the order in which they were added.
+/// Builds one log entry at a time in a reused buffer. The package's documentation has the layout.
+/// Effects are applied in the order in which they were added.
 ///
 /// Not thread-safe.
 public final class EntryWriter {
@@ -44,7 +44,7 @@ public final class EntryWriter {
   private int count;
   private long evaluatedTerm;
 
-  /// Starts an empty entry that was evaluated in `evaluatedTerm`; what was not finished is dropped.
+  /// Starts an empty entry that was evaluated in `evaluatedTerm`. Discards any unfinished entry.
   public EntryWriter begin(long evaluatedTerm) {
     if (evaluatedTerm < 0) {
       throw new IllegalArgumentException("term must not be negative: " + evaluatedTerm);
@@ -87,9 +87,9 @@ public final class EntryWriter {
     System.arraycopy(key, 0, buffer, at + DELETE_HEADER, key.length);
   }
 
-  /// Remembers the outcome of a request for the retry window.
+  /// Stores the outcome of a request for the retry window.
   ///
-  /// @param token of the request's first key, with which the memory moves to another shard
+  /// @param token of the request's first key; the outcome moves between shards with this token
   public void outcome(RequestId id, long token, byte[] outcome) {
     int length = Long.BYTES + outcome.length;
     int at = effect(EffectKind.OUTCOME, OUTCOME_HEADER + length);
@@ -101,7 +101,7 @@ public final class EntryWriter {
     System.arraycopy(outcome, 0, buffer, at + OUTCOME_HEADER + Long.BYTES, outcome.length);
   }
 
-  /// Sets a free-form record of the shard; an empty value removes it.
+  /// Sets a named metadata record of the shard. An empty value removes the record.
   public void meta(byte[] name, byte[] value) {
     record(EffectKind.META, name, value);
   }
@@ -122,10 +122,10 @@ public final class EntryWriter {
     remove(EffectKind.TXN_REMOVE, key);
   }
 
-  /// Remembers `record` under `key` until a mark above `createdMillis` lets it be forgotten.
+  /// Stores `record` under `key` until the deduplication horizon passes `createdMillis`.
   ///
-  /// @param createdMillis when the request that it belongs to was made; whoever looks it up must
-  ///   know it
+  /// @param createdMillis the creation time of the record's request, which a lookup must also
+  ///     supply
   public void remember(byte[] key, long createdMillis, byte[] record) {
     checkKey(key);
     int at = effect(EffectKind.REMEMBER, REMEMBER_HEADER + key.length + record.length);
@@ -136,8 +136,8 @@ public final class EntryWriter {
     System.arraycopy(record, 0, buffer, at + REMEMBER_HEADER + key.length, record.length);
   }
 
-  /// Lets be dropped what is remembered of requests made before `millis`; a mark below the store's
-  /// own has no effect.
+  /// Raises the deduplication horizon, so that records of requests created before `millis` may be
+  /// dropped. A value below the store's horizon has no effect.
   public void forgetBefore(long millis) {
     if (millis < 0) {
       throw new IllegalArgumentException("mark must not be negative: " + millis);
@@ -146,16 +146,16 @@ public final class EntryWriter {
     LONG.set(buffer, at + 1, millis);
   }
 
-  /// Sets a record of a store's family as it is in another store.
+  /// Writes a raw record, copied from another store, to a column family.
   ///
-  /// @param keyLength how much of `key` is the record's key
+  /// @param keyLength the length of the record's key within `key`
   public void putRecord(byte family, byte[] key, int keyLength, byte[] value) {
     int at = record(EffectKind.RECORD_PUT, RECORD_HEADER, family, key, keyLength, value.length);
     INT.set(buffer, at + 3, value.length);
     System.arraycopy(value, 0, buffer, at + RECORD_HEADER + 1 + keyLength, value.length);
   }
 
-  /// Removes a record of a store's family.
+  /// Removes a raw record from a column family.
   public void removeRecord(byte family, byte[] key, int keyLength) {
     var _ = record(EffectKind.RECORD_REMOVE, REMOVE_HEADER, family, key, keyLength, 0);
   }
@@ -172,7 +172,7 @@ public final class EntryWriter {
     return at;
   }
 
-  /// Makes the store after this entry the first state of the shard `child`.
+  /// Marks the store after this entry as the initial state of the shard `child`.
   public void split(ShardId child) {
     remove(EffectKind.SPLIT, ByteBuffer.allocate(Integer.BYTES).putInt(child.value()).array());
   }
@@ -196,7 +196,7 @@ public final class EntryWriter {
     count += entry.count();
   }
 
-  /// Adds versions of keys that have none, and of which nobody knows yet.
+  /// Bulk-loads versions of keys that have none and are not yet visible to any reader.
   ///
   /// @param pairs keys and values, in the layout of {@link io.halcyon.core.wire.PairWriter}
   public void load(byte[] pairs, long ts) {
@@ -227,7 +227,7 @@ public final class EntryWriter {
     target.put(ingestion.last());
   }
 
-  /// Removes all keys from `start` to before `end`, of which nobody reads any version any more.
+  /// Removes all keys in `[start, end)`. No version of them may be read any more.
   public void drop(byte[] start, byte[] end) {
     record(EffectKind.DROP, start, end);
   }

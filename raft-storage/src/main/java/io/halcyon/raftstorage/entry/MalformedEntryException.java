@@ -1,7 +1,7 @@
 package io.halcyon.raftstorage.entry;
 
-/// Bytes that do not follow the entry layout: the log or its writer is damaged, so nothing of the
-/// entry may be applied.
+/// Thrown for bytes that do not follow the entry layout. The log is damaged or its writer is
+/// faulty, so no part of the entry may be applied.
 public final class MalformedEntryException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

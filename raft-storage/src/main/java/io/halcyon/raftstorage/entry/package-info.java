@@ -1,5 +1,5 @@
-/// The bytes of one log entry: what the leader evaluated, as effects that replicas apply blindly
-/// (S2).
+/// The format of a log entry: the effects that the leader evaluated, which replicas apply without
+/// evaluation (S2).
 ///
 /// Layout, numbers big-endian:
 ///
@@ -25,12 +25,12 @@
 /// PURGE:             21 | key length (2) | length (4) | family (1) | first key | tokens | last key
 /// ```
 ///
-/// The key length of a record counts its family. Only the first effect may be an `INGEST`.
+/// The key length of a record includes its family byte. Only the first effect may be an `INGEST`.
 ///
-/// Codes are never used again for anything else. A reader that does not know a code refuses the
-/// whole entry: it can not tell how long the effect is, and must not apply half of an entry.
+/// Codes are never reused. A reader that does not know a code rejects the whole entry, because it
+/// cannot determine the effect's length and must not apply part of an entry.
 ///
-/// This package knows nothing of RocksDB or of Raft. Start reading at {@link EntryWriter}.
+/// This package does not depend on RocksDB or Raft. Start reading at {@link EntryWriter}.
 @NullMarked
 package io.halcyon.raftstorage.entry;
 

@@ -11,17 +11,17 @@ public final class ApplyFailures {
 
   private ApplyFailures() {}
 
-  /// The first stall at an entry. Opening the replica again may end it.
+  /// Returns the failure for the first stall at an entry. Reopening the replica may fix it.
   public static Failure stalled(String detail) {
     return new Failure.Unavailable(STALL + detail);
   }
 
-  /// Another stall at the same entry. The replica has to be rebuilt.
+  /// Returns the failure for a repeated stall at the same entry. The replica must be rebuilt.
   public static Failure stalledAgain(ShardId shard, String detail) {
     return new Failure.Corrupted(shard, STALL + detail);
   }
 
-  /// Applying has thrown an unexpected exception. The replica has to be rebuilt.
+  /// Returns the failure for an unexpected exception during apply. The replica must be rebuilt.
   public static Failure threw(String detail) {
     return new Failure.Internal(EXCEPTION + detail);
   }

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a replica of an {@link InMemoryShard} keeps over a restart: its term and its log, of which
-/// the entries up to `baseIndex` have been purged.
+/// The state of a replica of an {@link InMemoryShard} that survives a restart: its term and its
+/// log. The entries up to `baseIndex` have been purged.
 final class InMemoryDisk {
   /// @param bytes null for an entry without effect
   record Entry(long term, byte @Nullable [] bytes) {}
@@ -49,22 +49,23 @@ final class InMemoryDisk {
     }
   }
 
-  /// Starts anew behind a checkpoint.
+  /// Clears the log, which then continues after a checkpoint.
   void reset(long index, long termAtIndex) {
     entries.clear();
     baseIndex = index;
     baseTerm = termAtIndex;
   }
 
-  /// Raft paper, section 5.4.1: whether a voter with the log `other` may vote for the owner of
-  /// this.
+  /// Returns whether a voter with the log `other` may vote for this log's owner (Raft paper,
+  /// section 5.4.1).
   boolean upToDateFor(InMemoryDisk other) {
     long mine = term(lastIndex());
     long theirs = other.term(other.lastIndex());
     return mine != theirs ? mine > theirs : lastIndex() >= other.lastIndex();
   }
 
-  /// Returns the last index up to which both logs are the same, -1 if this one cannot tell.
+  /// Returns the last index up to which both logs match, or -1 if this log is purged beyond that
+  /// index.
   long agreement(InMemoryDisk other) {
     for (long i = Math.min(lastIndex(), other.lastIndex()); i >= baseIndex; i--) {
       if (i <= other.baseIndex || term(i) == other.term(i)) {

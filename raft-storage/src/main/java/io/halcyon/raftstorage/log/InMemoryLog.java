@@ -24,8 +24,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// One replica of an {@link InMemoryShard}: the port without Ratis, disk syncs, threads or time,
-/// for simulations. Not thread-safe.
+/// One replica of an {@link InMemoryShard}, for simulations. It implements the log without Ratis,
+/// disk syncs, threads or clocks. Not thread-safe.
 public final class InMemoryLog implements ReplicatedLog {
   record Ports(LogListener listener, CheckpointSource checkpoints) {}
 
@@ -36,7 +36,7 @@ public final class InMemoryLog implements ReplicatedLog {
   private final Ports ports;
   private final TreeMap<Long, CompletableFuture<Outcome>> pending = new TreeMap<>();
 
-  /// A leader's knowledge of the others, of its own term only.
+  /// The leader's match index for each other replica, valid only in its term.
   private final Map<NodeId, Long> matches = new HashMap<>();
 
   private Role role = Role.FOLLOWER;
@@ -119,7 +119,7 @@ public final class InMemoryLog implements ReplicatedLog {
     waiting.forEach(future -> future.complete(new Outcome.Unknown(reason)));
   }
 
-  /// Recognises the leader; returns whether that is new.
+  /// Adopts the sender as leader. Returns whether the leader or term changed.
   boolean hear(InMemoryLog sender) {
     if (disk.term == sender.disk.term && sender.node.equals(leader)) {
       return false;
@@ -159,7 +159,7 @@ public final class InMemoryLog implements ReplicatedLog {
     return true;
   }
 
-  /// Fetches and installs a checkpoint; returns false, to be tried again, if that failed.
+  /// Fetches and installs a checkpoint. Returns false on failure, and the caller retries.
   boolean install(InMemoryLog from) {
     try {
       AppliedPosition position =
@@ -228,12 +228,12 @@ public final class InMemoryLog implements ReplicatedLog {
     ports.listener().failed(failure);
   }
 
-  /// Purges the log up to what the store has on disk.
+  /// Purges the log up to the store's durable position.
   public void purge() {
     disk.purge(Math.min(home.store().durable().index(), applied));
   }
 
-  // ---- the port
+  // ---- ReplicatedLog
 
   @Override
   public CompletableFuture<Outcome> propose(byte[] entry) {

@@ -12,14 +12,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A shard's Raft group in one process, under a test's control: nothing happens unless {@link
-/// #step}, {@link #settle} or {@link #elect} is called, and the same calls have the same effects.
+/// A shard's Raft group in one process, driven deterministically by a test. Nothing happens unless
+/// {@link #step}, {@link #settle} or {@link #elect} is called, and the same calls have the same
+/// effects.
 ///
-/// Follows the Raft paper (Ongaro and Ousterhout 2014, sections 5.2 to 5.4), with elections called
-/// by the test instead of by time-outs, and messages that are delivered whole or not at all. What a
-/// replica keeps on disk survives {@link InMemoryLog#close}; its memory does not.
+/// Follows the Raft paper (Ongaro and Ousterhout 2014, sections 5.2 to 5.4), except that the test
+/// starts elections instead of timeouts. Messages are delivered completely or not at all. A
+/// replica's persistent state survives {@link InMemoryLog#close}; its volatile state does not.
 ///
-/// Not thread-safe: shard, logs and listeners belong to one thread.
+/// Not thread-safe: the shard, its logs and their listeners belong to one thread.
 public final class InMemoryShard {
   private record Link(NodeId from, NodeId to) {}
 
@@ -71,9 +72,10 @@ public final class InMemoryShard {
     open.remove(node);
   }
 
-  /// Holds an election that `candidate` starts.
+  /// Runs an election that `candidate` starts.
   ///
-  /// @return whether it won; its leader-ready news follows when its first entry is applied
+  /// @return whether the candidate won; its `leaderReady` callback follows when its first entry is
+  ///     applied
   public boolean elect(NodeId candidate) {
     InMemoryLog own = open.get(candidate);
     if (own == null || own.stopped() || !members.contains(candidate)) {
@@ -114,7 +116,7 @@ public final class InMemoryShard {
     return a.equals(b) || (!cut.contains(new Link(a, b)) && !cut.contains(new Link(b, a)));
   }
 
-  /// From now on the nodes of `side` and all others do not hear each other.
+  /// Partitions the nodes of `side` from all others.
   public void partition(Set<NodeId> side) {
     for (NodeId a : all()) {
       for (NodeId b : all()) {
@@ -136,9 +138,9 @@ public final class InMemoryShard {
     return all;
   }
 
-  /// Does the next thing there is to do: one delivery, one commit or one entry applied.
+  /// Performs one step: delivers a message, commits, or applies an entry.
   ///
-  /// @return whether there was anything
+  /// @return whether there was any work
   public boolean step() {
     for (InMemoryLog log : List.copyOf(open.values())) {
       if (log.leading() && (deliver(log) || commit(log))) {
@@ -179,7 +181,7 @@ public final class InMemoryShard {
     return false;
   }
 
-  /// Brings a follower's log up to the leader's; returns whether anything changed.
+  /// Brings a follower's log up to date with the leader's. Returns whether anything changed.
   private boolean deliver(InMemoryLog leader, InMemoryLog follower) {
     boolean news = follower.hear(leader);
     InMemoryDisk from = leader.disk();
@@ -195,7 +197,8 @@ public final class InMemoryShard {
     return follower.learnCommit(leader.commitIndex()) || news;
   }
 
-  /// Commits what a majority has, if the last of it is of the leader's term (section 5.4.2).
+  /// Commits up to the last entry that a quorum has, if that entry is from the leader's term
+  /// (section 5.4.2).
   private boolean commit(InMemoryLog leader) {
     List<Long> positions = new ArrayList<>();
     for (NodeId member : members) {
@@ -209,7 +212,7 @@ public final class InMemoryShard {
         && leader.learnCommit(majority);
   }
 
-  /// Brings `target` up to date and has it elected.
+  /// Brings `target` up to date and runs an election for it.
   boolean transfer(InMemoryLog leader, NodeId target) {
     InMemoryLog follower = open.get(target);
     if (follower == null || !connected(leader.node(), target)) {

@@ -6,32 +6,33 @@ import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.entry.EntryReader;
 import org.jspecify.annotations.Nullable;
 
-/// What a replica hears from its log. Called on threads of the log: calls must be short and must
-/// not throw; a throwing call stops the replica like a failed store.
+/// Callbacks from a log to its replica. They run on the log's threads, so they must be short and
+/// must not throw. A callback that throws stops the replica, as a failed store does.
 ///
-/// {@link #applied} comes on the apply thread in log order. The leadership calls come in an order
-/// of their own, one at a time; a term that {@link #leaderReady} has named is led until {@link
-/// #leadershipLost}.
+/// {@link #applied} runs on the apply thread in log order. The leadership callbacks run one at a
+/// time, and are not ordered with {@link #applied}. The replica leads from {@link #leaderReady}
+/// until {@link #leadershipLost}.
 public interface LogListener {
-  /// The store is open: once before anything else, and again whenever a checkpoint has replaced it;
-  /// what the store contains was not announced by {@link #applied}. Called on the apply thread or,
-  /// at the start, by the thread that opens the log.
+  /// Called when the store is open: once before any other callback, and again whenever a checkpoint
+  /// has replaced the store. The store's existing content is not reported through {@link #applied}.
+  /// Runs on the apply thread or, the first time, on the thread that opens the log.
   void restored(ShardStore store);
 
-  /// An entry was applied, and the store has it. Not called for entries without effect: no-ops,
-  /// configurations, entries of a stale term; nor for what the store had before a restart.
+  /// Called after an entry was applied to the store. Not called for entries without effect (no-ops,
+  /// configurations, entries of a stale term), nor for entries that the store had before a restart.
   ///
-  /// @param entry valid during the call only
+  /// @param entry valid only during the call
   void applied(long term, long index, EntryReader entry);
 
-  /// This replica leads `term` and has applied everything of earlier terms; proposals evaluated in
-  /// `term` are accepted from now on.
+  /// Called when this replica leads `term` and has applied all entries of earlier terms. Proposals
+  /// evaluated in `term` are accepted from now on.
   void leaderReady(long term);
 
-  /// This replica leads no longer. May come late: rule C1 must not rely on it.
+  /// Called when this replica is no longer the leader. The call may be late, so rule C1 must not
+  /// rely on it.
   void leadershipLost();
 
-  /// The leader, as far as known, or null.
+  /// Called when the known leader changes. `leader` is null if there is none.
   void leaderChanged(@Nullable NodeId leader, long term);
 
   /// Returns whether the shard began with another shard's data. A replica with an empty store then
@@ -40,15 +41,15 @@ public interface LogListener {
     return false;
   }
 
-  /// The log was forced to disk, which took this long. Called by the thread that writes the log,
-  /// for every force: it must cost next to nothing.
+  /// Called after each fsync of the log, with its duration. Runs on the log writer thread, so it
+  /// must be very cheap.
   default void synced(long nanos) {}
 
-  /// The log has stopped itself and keeps its files. Called at most once, and last: a log that is
-  /// opened on them again has a listener of its own.
+  /// Called when the log has stopped itself; its files remain. This is the last callback and runs
+  /// at most once. A log that is reopened on the same files has its own listener.
   ///
-  /// @param failure `Corrupted` if stored data is damaged: replace it from the other replicas;
-  ///   `Unavailable` if the disk refused, or the log ended by itself: the same files can be opened
-  ///   again; `Internal` if it met a bug; see also {@link ApplyFailures}
+  /// @param failure `Corrupted` if stored data is damaged, and the replica must be rebuilt from the
+  ///     others. `Unavailable` if a disk write failed or Raft closed the log, and the same files
+  ///     can be reopened. `Internal` for a bug. See also {@link ApplyFailures}
   void failed(Failure failure);
 }

@@ -7,11 +7,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// What a replica knows of its log at one moment; the parts may be some microseconds apart.
+/// A snapshot of a replica's Raft state. Its parts may be read some microseconds apart.
 ///
 /// @param term Raft's current term
-/// @param leader the leader as far as known
-/// @param ready whether this replica leads and has applied everything of earlier terms
+/// @param leader the leader, if known
+/// @param ready whether this replica leads and has applied all entries of earlier terms
 public record LogStatus(
     Role role,
     long term,
@@ -20,8 +20,8 @@ public record LogStatus(
     Progress progress,
     Membership membership) {
 
-  /// A replica's part in Raft. A learner receives the log and has no vote; a stopped replica does
-  /// nothing any more.
+  /// A replica's role in Raft. A learner receives the log but does not vote. A stopped replica does
+  /// nothing.
   public enum Role {
     LEADER,
     FOLLOWER,
@@ -33,14 +33,14 @@ public record LogStatus(
   /// Positions in the log.
   ///
   /// @param lastIndex the last entry in this replica's log, committed or not
-  /// @param durableIndex what the store has on disk: a restart replays from there
+  /// @param durableIndex the last entry that the store has on disk; a restart replays from there
   /// @param logBytes size of the log's files
   public record Progress(
       long lastIndex, long commitIndex, long appliedIndex, long durableIndex, long logBytes) {}
 
-  /// Who takes part.
+  /// The voters and learners of the group.
   ///
-  /// @param followers the others' progress, known to a leader only; else empty
+  /// @param followers the other replicas' progress on the leader; empty elsewhere
   public record Membership(
       List<NodeId> members, List<NodeId> learners, List<FollowerProgress> followers) {
     public Membership {
@@ -49,10 +49,11 @@ public record LogStatus(
       followers = List.copyOf(followers);
     }
 
-    /// Returns why `nextMembers` and `nextLearners` must not follow this membership, or empty.
+    /// Returns why a change from this membership to `nextMembers` and `nextLearners` is invalid, or
+    /// empty if it is valid.
     ///
-    /// Voters change one at a time (Ongaro's thesis, section 4.1), and are learners first, so that
-    /// a new one has the log before its vote counts.
+    /// Voters change one at a time (Ongaro's thesis, section 4.1). A new voter must be a learner
+    /// first, so that it has the log before its vote counts.
     public Optional<String> refusal(List<NodeId> nextMembers, List<NodeId> nextLearners) {
       Set<NodeId> added = new TreeSet<>(nextMembers);
       members.forEach(added::remove);
@@ -73,7 +74,7 @@ public record LogStatus(
     }
   }
 
-  /// How far the leader knows a follower or learner to be.
+  /// The leader's view of the progress of a follower or learner.
   ///
   /// @param matchIndex the entries up to here are on the follower's disk
   public record FollowerProgress(NodeId node, long matchIndex) {}

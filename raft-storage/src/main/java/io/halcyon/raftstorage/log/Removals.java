@@ -4,16 +4,16 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.ShardId;
 
 /// The failures with which a log stops when its replica has left the group. They are expected after
-/// a replica move, and only the cluster state tells whether there was one.
+/// a replica move, and only the cluster state shows whether a move took place.
 public final class Removals {
   private Removals() {}
 
-  /// The replica has applied its own removal.
+  /// Returns the failure for a replica that has applied its own removal.
   public static Failure certain(ShardId shard) {
     return new Failure.Internal("the replica of " + shard + " was removed from its group");
   }
 
-  /// Raft has closed the replica without giving a reason.
+  /// Returns the failure for a replica that Raft has closed without giving a reason.
   public static Failure possible(ShardId shard) {
     return new Failure.Unavailable(
         "Raft closed the replica of "

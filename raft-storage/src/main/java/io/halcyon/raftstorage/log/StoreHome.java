@@ -23,21 +23,22 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Where a replica's store lives, and how a fetched checkpoint takes its place.
+/// Manages the directory of a replica's store, and replaces the store with a fetched checkpoint.
 ///
-/// A checkpoint is written aside, verified, and renamed to its ready name; from that rename on it
-/// will be installed, now or by the next {@link #open} after a crash. The states on disk:
+/// A checkpoint is written to a separate directory, verified, and renamed to its ready name. That
+/// rename commits the install, which completes now or in the next {@link #open} after a crash. The
+/// directories are:
 ///
 /// ```
 /// DIR            the store
-/// DIR.fetching   a checkpoint that is not whole yet: the next attempt goes on with it
-/// DIR.ready      a verified checkpoint that is to replace the store
-/// DIR.retired    the store that was replaced: deleted at the next occasion
+/// DIR.fetching   an incomplete checkpoint; the next attempt resumes it
+/// DIR.ready      a verified checkpoint that will replace the store
+/// DIR.retired    the replaced store, which is about to be deleted
 /// DIR.staged     the files that log entries ingest
 /// ```
 ///
-/// {@link #store} may be called by any thread; the other methods by one thread at a time, except
-/// that {@link #receive} may run beside reads, {@link #discardUnneeded} and {@link #close}.
+/// Any thread may call {@link #store}. The other methods are for one thread at a time, except that
+/// {@link #receive} may run concurrently with reads, {@link #discardUnneeded} and {@link #close}.
 public final class StoreHome implements AutoCloseable {
   private static final String FETCHING = ".fetching";
   private static final String READY = ".ready";
@@ -54,24 +55,25 @@ public final class StoreHome implements AutoCloseable {
   private volatile @Nullable ShardStore store;
   private final ReentrantLock receiving = new ReentrantLock();
 
-  /// What the store had when a checkpoint was last wanted.
+  /// The store's applied index when a checkpoint was last requested.
   private volatile long stuckAt;
 
   private @Nullable Thread receiver; // guarded by this
   private volatile boolean closed;
 
-  /// Whether a checkpoint has been damaged: one of the store's own tables may be to blame.
+  /// Whether a fetched checkpoint was damaged. A reused SST file of the local store may be the
+  /// cause.
   private volatile boolean distrusted;
 
-  /// Where the checkpoint ends that is ready, until it has been installed; else {@link #NONE}.
+  /// The index of the checkpoint that is ready but not yet installed; otherwise {@link #NONE}.
   private volatile long readyIndex = NONE;
 
   private volatile AppliedPosition durable = new AppliedPosition(0, 0);
 
-  /// Has the last word on a checkpoint.
+  /// Makes the final decision whether to install a checkpoint.
   @FunctionalInterface
   public interface Need {
-    /// Returns whether it is to be installed; nothing must stand in its way then.
+    /// Returns whether to install the checkpoint. If so, the log must be prepared for the install.
     boolean confirm(AppliedPosition checkpoint) throws IOException;
   }
 
@@ -102,7 +104,7 @@ public final class StoreHome implements AutoCloseable {
     return home;
   }
 
-  /// Returns the store as of now.
+  /// Returns the current store.
   ///
   /// @throws HalcyonException with `Unavailable` during a swap and after {@link #close}
   public ShardStore store() {
@@ -117,13 +119,14 @@ public final class StoreHome implements AutoCloseable {
     return staged;
   }
 
-  /// Returns why the store serves nothing any more, or null while it does.
+  /// Returns the fatal failure that stopped the store, or null.
   public @Nullable Failure failure() {
     ShardStore current = store;
     return current == null ? null : current.failure();
   }
 
-  /// Returns what the store has on disk; during a swap and after {@link #close} the last known.
+  /// Returns the store's durable position. During a swap and after {@link #close}, returns the last
+  /// known one.
   public AppliedPosition durable() {
     ShardStore current = store;
     if (current != null) {
@@ -134,10 +137,11 @@ public final class StoreHome implements AutoCloseable {
 
   /// Fetches a checkpoint that covers the log up to `minIndex`, verifies it and marks it as ready.
   ///
-  /// @param need is asked about a checkpoint that is whole
-  /// @return what the checkpoint contains; nothing if it is empty or not needed, or the last one
-  ///   has yet to be installed
-  /// @throws IOException if the checkpoint could not be fetched whole, is damaged or too old
+  /// @param need called once the checkpoint is complete
+  /// @return the checkpoint's position; empty if the checkpoint is empty or not needed, or if the
+  ///     previous one is not yet installed
+  /// @throws IOException if the checkpoint could not be fetched completely, is damaged or is too
+  ///     old
   public Optional<AppliedPosition> receive(
       CheckpointSource source, NodeId from, long minIndex, Need need) throws IOException {
     receiving.lock();
@@ -146,7 +150,7 @@ public final class StoreHome implements AutoCloseable {
       if (closed) {
         throw new IOException("the store of " + shard + " is closed");
       }
-      // The log may have been purged for the last one already.
+      // Do not replace a ready checkpoint: the log may already have been purged up to it.
       return readyIndex == NONE ? receiveNow(source, from, minIndex, need) : Optional.empty();
     } finally {
       receivedBy(null);
@@ -183,15 +187,16 @@ public final class StoreHome implements AutoCloseable {
     return Optional.of(position);
   }
 
-  /// Puts the store's tables where the source may use them. If the log has gone on too far during
-  /// one fetch, the next so takes only what has changed.
+  /// Hard-links the store's SST files into the fetch directory, so that the source can reuse them.
+  /// If the log advanced too far during one fetch, the next then transfers only the changed files.
   private void offerTables() throws IOException {
     try (var tables = Files.newDirectoryStream(directory, "*.sst")) {
       for (Path table : tables) {
         try {
           Files.createLink(fetching.resolve(table.getFileName()), table);
         } catch (FileAlreadyExistsException | NoSuchFileException _) {
-          // An earlier attempt has fetched one of that name, or it has just been compacted.
+          // An earlier attempt has fetched a file of that name, or a compaction has just deleted
+          // the file.
         }
       }
     }
@@ -207,7 +212,7 @@ public final class StoreHome implements AutoCloseable {
     }
   }
 
-  /// Deletes the part of a checkpoint that has been fetched, if the store has got on without it.
+  /// Deletes a partially fetched checkpoint if the store has made progress without it.
   public void discardUnneeded() throws IOException {
     if (store().appliedIndex() > stuckAt && receiving.tryLock()) {
       try {
@@ -219,11 +224,11 @@ public final class StoreHome implements AutoCloseable {
     }
   }
 
-  /// Replaces the store by the checkpoint that {@link #receive} made ready, if that is newer.
-  /// Either way the store has on disk afterwards what the checkpoint had, so that the log may go.
+  /// Replaces the store with the checkpoint that {@link #receive} prepared, if that is newer. In
+  /// either case the store is then durable up to the checkpoint's index, so the log may be purged.
   ///
   /// @return whether the store was replaced
-  /// @throws HalcyonException if the new store cannot be opened; the replica must stop then
+  /// @throws HalcyonException if the new store cannot be opened; the replica must then stop
   public boolean install() throws IOException {
     if (readyIndex == NONE) {
       return false;
@@ -261,8 +266,8 @@ public final class StoreHome implements AutoCloseable {
     return closed;
   }
 
-  /// Ends a fetch and waits for that, as the next to open this place would write to the same files;
-  /// then closes the store. Calling it twice is harmless.
+  /// Cancels any fetch and waits for it, because the next instance for this directory would write
+  /// to the same files. Then closes the store. Idempotent.
   @Override
   public void close() {
     synchronized (this) {
@@ -288,13 +293,14 @@ public final class StoreHome implements AutoCloseable {
     }
   }
 
-  /// Deletes the store and all that belongs to it; only after {@link #close}.
+  /// Deletes the store and its sibling directories. Call only after {@link #close}.
   public void delete() throws IOException {
     deleteCheckpoints(directory);
     deleteTree(directory);
   }
 
-  /// Deletes what lies beside a store that is not open: the next one there would install it.
+  /// Deletes the sibling directories of a store that is not open. Otherwise the next store there
+  /// would install a leftover checkpoint.
   public static void deleteCheckpoints(Path store) throws IOException {
     for (String suffix : List.of(FETCHING, READY, RETIRED, StagedFiles.SUFFIX)) {
       deleteTree(store.resolveSibling(store.getFileName() + suffix));
@@ -313,7 +319,7 @@ public final class StoreHome implements AutoCloseable {
     return parent;
   }
 
-  /// Deletes a file or directory with all that is in it, if it exists.
+  /// Deletes a file or directory recursively, if it exists.
   public static void deleteTree(Path path) throws IOException {
     if (!StrictFiles.exists(path, LinkOption.NOFOLLOW_LINKS)) {
       return;

@@ -1,7 +1,7 @@
-/// The port through which a replica uses its replicated log, declared where it is called for.
+/// The interface through which a replica uses its replicated log.
 ///
-/// Owns the contract of proposing, leadership news, membership changes and checkpoints. Must not
-/// know which Raft implementation stands behind it. Start reading at {@link
+/// Defines the contract for proposals, leadership events, membership changes and checkpoints. Must
+/// not depend on a Raft implementation. Start reading at {@link
 /// io.halcyon.raftstorage.log.ReplicatedLog}; its implementations are `raftstorage.ratis.RatisLog`
 /// (production) and {@link io.halcyon.raftstorage.log.InMemoryLog} (simulation).
 @NullMarked

@@ -8,7 +8,7 @@ import org.apache.ratis.util.AwaitForSignal;
 final class ApplyThread {
   private ApplyThread() {}
 
-  /// Has the thread close the state machine after its current entry. Otherwise closing a division
+  /// Makes the thread close the state machine after its current entry. Otherwise closing a division
   /// waits until every committed entry is applied, even one that is missing from the log.
   @SuppressWarnings("unchecked")
   static void stop(RaftServer.Division division) {

@@ -8,13 +8,13 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Detects a replica that has committed entries and applies none of them. Raft does not: such a
-/// replica goes on voting and sending heartbeats.
+/// Detects a replica that has committed entries but applies none. Raft does not detect this: such a
+/// replica keeps voting and sending heartbeats.
 ///
-/// Time is counted in checks, one a second, so that a pause of the whole process does not count.
-/// One watchdog serves all openings of a replica. Thread-safe.
+/// Time is counted in checks, one per second, so that a pause of the whole process does not count.
+/// The watchdog survives reopenings of its replica. Thread-safe.
 final class ApplyWatchdog {
-  /// From this many checks without progress the replica does not stand for election.
+  /// After this many checks without progress, the replica does not stand for election.
   private static final long SUSPECT_CHECKS = 2;
 
   private final ShardId shard;
@@ -28,12 +28,13 @@ final class ApplyWatchdog {
     this.timeout = timeout;
   }
 
-  /// Starts the timeout again, because the replica is being opened or is fetching a checkpoint.
+  /// Restarts the timeout, because the replica is being opened or is fetching a checkpoint.
   synchronized void reset() {
     checksWithoutProgress = 0;
   }
 
-  /// Returns why the replica has to stop, if it has to. Indexes are -1 before the first entry.
+  /// Returns the failure with which the replica must stop, if any. Indexes are -1 before the first
+  /// entry.
   synchronized Optional<Failure> check(long applied, long committed) {
     boolean waiting = applied < committed && applied == appliedBefore;
     checksWithoutProgress = waiting ? checksWithoutProgress + 1 : 0;

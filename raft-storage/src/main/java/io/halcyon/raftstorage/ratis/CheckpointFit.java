@@ -14,24 +14,24 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What becomes of a follower's log when a checkpoint comes: Ongaro and Ousterhout, "In Search of
-/// an Understandable Consensus Algorithm" (2014), figure 13, steps 6 and 7.
+/// Trims a follower's log so that a checkpoint can be installed. See Ongaro and Ousterhout, "In
+/// Search of an Understandable Consensus Algorithm" (2014), figure 13, steps 6 and 7.
 ///
-/// Ratis takes it for granted that the log ends no later than the checkpoint. Of one that is longer
-/// it forgets how much is on the disk, and keeps entries that were never committed as if they had
-/// been.
+/// Ratis assumes that the log ends no later than the checkpoint. With a longer log it loses track
+/// of the flush index, and treats uncommitted entries as committed.
 final class CheckpointFit {
   private static final Logger logger = LoggerFactory.getLogger(CheckpointFit.class);
 
   private CheckpointFit() {}
 
-  /// Sees to it that the log ends before a checkpoint does, unless it has all of that. To be called
-  /// while the checkpoint counts as being fetched, when no entries are taken; may wait for the
-  /// disk.
+  /// Ensures that the log ends before the checkpoint, unless the log already contains the
+  /// checkpoint's last entry. Must be called while the fetch is still in progress, when the replica
+  /// accepts no entries. May wait for the disk.
   ///
-  /// It stays so until the install: a follower that lacks a committed entry cannot be elected.
+  /// The log stays that way until the install, because a follower that lacks a committed entry
+  /// cannot be elected.
   ///
-  /// @return whether the checkpoint is to be installed
+  /// @return whether to install the checkpoint
   static boolean makeWay(RaftServer.Division division, AppliedPosition checkpoint)
       throws IOException {
     RaftLog log = division.getRaftLog();
@@ -45,7 +45,7 @@ final class CheckpointFit {
       if (own == null || own.getTerm() == checkpoint.term()) {
         return last == null || last.getIndex() < checkpoint.index();
       }
-      // Another entry has been committed in its place.
+      // A different entry was committed at this index.
       cut = log.truncate(checkpoint.index());
     }
     try {
@@ -59,10 +59,9 @@ final class CheckpointFit {
     }
   }
 
-  /// Deletes a log that nobody has open if the store has gone beyond it, as a crash during an
-  /// install leaves it. Ratis would keep its last file, and refuse every entry for the gap. Also
-  /// deletes files that were purged and have come back after a loss of power, without those that
-  /// followed them.
+  /// Deletes a log that is not open if the store is ahead of it, as after a crash during an
+  /// install. Ratis would keep the last segment, and reject every entry because of the gap. Also
+  /// deletes purged segments that reappeared after a power loss without their successors.
   ///
   /// @param current the log's directory
   static void dropOvertaken(Path current, AppliedPosition stored) throws IOException {

@@ -5,14 +5,15 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.AwaitForSignal;
 
-/// Wakes a replica's apply thread, in place of Ratis's own class
+/// Wakes a replica's apply thread. Replaces Ratis's own class
 /// (docs/internals/raft-and-ratis.md#workarounds).
 ///
-/// That one forgets a signal which comes between the thread's look at the commit index and its
-/// wait, and makes up for it by looking ten times a second: now and then a shard stands still for
-/// 100 ms, and an idle one never rests. This one remembers, so the thread can sleep longer.
+/// Ratis's class loses a signal that arrives between the thread's check of the commit index and its
+/// wait. It compensates by polling ten times a second, so a shard occasionally stalls for 100 ms,
+/// and an idle shard keeps waking up. This class retains the signal, so the thread can sleep
+/// longer.
 ///
-/// Thread-safe; one thread waits.
+/// Thread-safe. Only one thread waits.
 final class CommitSignal extends AwaitForSignal {
   private static final int LONGER = 10;
 
@@ -22,7 +23,7 @@ final class CommitSignal extends AwaitForSignal {
     super(name);
   }
 
-  /// Takes over in a division that runs. Its thread comes here when its present wait has ended.
+  /// Installs the signal in a running division. The apply thread uses it from its next wait on.
   static void takeOver(RaftServer.Division division) {
     Internals.set(
         ApplyThread.updater(division), "awaitForSignal", new CommitSignal(division.getMemberId()));

@@ -6,8 +6,8 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.statemachine.SnapshotInfo;
 
-/// What the store has on disk, as Ratis's notion of a snapshot: replay starts after it, and the log
-/// may be purged up to it. It has no files: followers fetch checkpoints instead.
+/// The store's durable position, presented to Ratis as a snapshot. Replay starts after it, and the
+/// log may be purged up to it. It has no files, because followers fetch checkpoints instead.
 record DurablePoint(TermIndex position) implements SnapshotInfo {
   static DurablePoint of(AppliedPosition durable) {
     return new DurablePoint(TermIndex.valueOf(durable.term(), durable.index()));

@@ -8,12 +8,12 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.ProtoUtils;
 
-/// Makes the requests by which a replica brings an election about beside Ratis's timer.
+/// Builds the requests with which a replica triggers an election without waiting for Ratis's timer.
 public final class ElectionRequests {
   private ElectionRequests() {}
 
-  /// Returns Raft's TimeoutNow (Ongaro, "Consensus: Bridging Theory and Practice", 2014, section
-  /// 3.10): `heir` stands at once, if it follows `leader` and has the entry `last`.
+  /// Returns a TimeoutNow request (Ongaro, "Consensus: Bridging Theory and Practice", 2014, section
+  /// 3.10). `heir` starts an election immediately if it follows `leader` and has the entry `last`.
   public static StartLeaderElectionRequestProto timeoutNow(
       RaftServer.Division replica, RaftPeerId leader, RaftPeerId heir, TermIndex last) {
     return StartLeaderElectionRequestProto.newBuilder()
@@ -33,7 +33,7 @@ public final class ElectionRequests {
         .build();
   }
 
-  /// Returns the head of a request within the group of a replica.
+  /// Returns the header of a request within a replica's group.
   public static RaftRpcRequestProto header(
       RaftServer.Division replica, RaftPeerId from, RaftPeerId to) {
     return RaftRpcRequestProto.newBuilder()

@@ -9,13 +9,14 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
-/// Reads an entry where Ratis keeps it, without a copy if it lies in one array.
+/// Reads an entry from Ratis's byte string, without copying if it is backed by one array.
 final class EntryBytes extends ByteOutput {
   private byte @Nullable [] array;
   private int offset;
   private int length;
 
-  /// @throws io.halcyon.raftstorage.entry.MalformedEntryException if the bytes are no entry
+  /// @throws io.halcyon.raftstorage.entry.MalformedEntryException if the bytes are not a valid
+  ///     entry
   static EntryReader reader(ByteString bytes) {
     var found = new EntryBytes();
     try {

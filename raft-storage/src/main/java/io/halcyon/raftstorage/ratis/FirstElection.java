@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 /// Elects the first leader of a split's child without waiting for an election timeout.
 ///
 /// The replicas open at slightly different times, so one of them polls the others for pre-votes and
-/// stands once it has a majority. Only speed depends on it: Ratis's timer runs as well.
+/// starts an election once it has a quorum. This is only an optimization: Ratis's timer runs as
+/// well.
 final class FirstElection {
   private static final Logger log = LoggerFactory.getLogger(FirstElection.class);
   private static final long POLL_NANOS = Duration.ofMillis(10).toNanos();

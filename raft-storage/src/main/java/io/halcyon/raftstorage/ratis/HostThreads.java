@@ -12,11 +12,11 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The threads that a host's replicas share beside Ratis's own: one for news, a few for flushes,
-/// one for each checkpoint that is wanted, one that watches. What waits for them is bounded by the
-/// number of replicas, since each has at most one task of a kind.
+/// The threads that a host's replicas share in addition to Ratis's own: one for listener events, a
+/// few for flushes, one per checkpoint fetch, and one for periodic checks. Their queues are bounded
+/// by the number of replicas, since each replica has at most one task of each kind.
 ///
-/// Tasks that come after {@link #close} are dropped.
+/// Tasks submitted after {@link #close} are dropped.
 final class HostThreads implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HostThreads.class);
   private static final long CLOSE_SECONDS = 10;
@@ -59,7 +59,7 @@ final class HostThreads implements AutoCloseable {
     var _ = watch.schedule(() -> logged(check), delay.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /// A check that throws must not end all later ones.
+  /// A check that throws must not cancel the later ones.
   private static void logged(Runnable check) {
     try {
       check.run();

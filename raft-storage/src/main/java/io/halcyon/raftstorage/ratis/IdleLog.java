@@ -4,19 +4,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 
-/// Decides what the log of an idle shard gives back. {@link LogRetention} bounds a busy one.
+/// Decides which segments of an idle shard's log to purge. {@link LogRetention} bounds a busy log.
 ///
 /// A log is idle while its open segment stays the same file of the same length. That length grows
-/// by a preallocation at a time, so a trickle of small entries does not count as activity.
+/// by one preallocation at a time, so a trickle of small entries does not count as activity.
 ///
 /// Only closed segments can be purged, and the log always keeps its last entry. A large open
-/// segment therefore goes in three steps: every replica seals it after half the idle time, the
-/// leader appends a no-op after the whole, and the closed segment is purged after another. One more
-/// no-op follows each purge, for replicas that lagged and sealed late.
+/// segment is therefore removed in three steps. Every replica seals it after half the idle time,
+/// the leader appends a no-op after the full idle time, and the closed segment is purged after
+/// another idle time. One more no-op follows each purge, for replicas that lagged and sealed late.
 ///
 /// Used by one thread at a time.
 final class IdleLog {
-  /// An absent replica holds the log for so many times the idle time.
+  /// An absent replica prevents purging for this many times the idle time.
   private static final int ABSENCE_FACTOR = 20;
 
   private final Duration purgeAfter;
@@ -39,12 +39,12 @@ final class IdleLog {
     observedNanos = nowNanos;
   }
 
-  /// Notes that segments are being purged, for whatever reason.
+  /// Records that segments are being purged, for any reason.
   void purged() {
     purgedNanos = OptionalLong.of(observedNanos);
   }
 
-  /// Returns whether a seal or a no-op is still to come.
+  /// Returns whether a seal or a no-op is still pending.
   boolean hasPendingSteps() {
     return hasLargeOpenSegment() || purgedNanos.isPresent();
   }
@@ -57,7 +57,8 @@ final class IdleLog {
     return hasLargeOpenSegment() && idleFor(purgeAfter.dividedBy(2));
   }
 
-  /// Returns whether the leader is to append a no-op now; the one after a purge is due only once.
+  /// Returns whether the leader should append a no-op now. The no-op after a purge is reported only
+  /// once.
   boolean takeNoOp() {
     if (!idleFor(purgeAfter)) {
       return false;
@@ -69,11 +70,12 @@ final class IdleLog {
     return hasLargeOpenSegment();
   }
 
-  /// Returns the last entry that can go once the store is flushed, or {@link LogRetention#NOTHING}.
+  /// Returns the last entry that can be purged once the store is flushed, or {@link
+  /// LogRetention#NOTHING}.
   ///
-  /// @param neededIndex the first entry that stays in any case
-  /// @param commonIndex the last entry that all replicas have, absent ones too; it stays, because
-  ///   an append names the entry before it
+  /// @param neededIndex the first entry that must be retained
+  /// @param commonIndex the last entry that all replicas have, including absent ones. It is
+  ///     retained, because an append references the preceding entry
   long purgeable(List<LogRetention.Segment> closed, long neededIndex, long commonIndex) {
     if (!idleFor(purgeAfter)) {
       return LogRetention.NOTHING;

@@ -4,8 +4,8 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.function.Supplier;
 
-/// Reaches what Ratis does not make public (docs/internals/raft-and-ratis.md#workarounds). Each
-/// method throws a `LinkageError` if its member is not there.
+/// Accesses private members of Ratis by reflection (docs/internals/raft-and-ratis.md#workarounds).
+/// Each method throws a `LinkageError` if its member does not exist.
 public final class Internals {
   private Internals() {}
 
@@ -18,7 +18,7 @@ public final class Internals {
     }
   }
 
-  /// Returns what reads a field each time it is asked.
+  /// Returns a supplier that reads the field's current value.
   public static Supplier<Object> watch(Object owner, String field) {
     try {
       Field found = field(owner, field);

@@ -19,12 +19,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
-/// Cuts the damaged log of a stopped replica after its last good entry, for a shard that has no
-/// other replica to be repaired from.
+/// Truncates the damaged log of a stopped replica after its last good entry, for a shard that has
+/// no other replica to repair it from.
 ///
 /// The entries that the store has applied are not needed, so damage among them loses nothing. The
-/// new log holds the unbroken run of entries that continues the store. The caller holds the lock of
-/// the node's directory. Not thread-safe.
+/// new log holds the contiguous entries that follow the store's position. The caller holds the lock
+/// of the node's directory. Not thread-safe.
 public final class LogCut {
   private static final int PAGE = 4096;
 
@@ -56,16 +56,16 @@ public final class LogCut {
       kept.add(unapplied.get(next));
     }
     this.lastKept = next - 1;
-    // Without a mark, a damaged end may be one more entry.
+    // Without a sync mark, a damaged tail may hide one more entry.
     this.lastKnown = Math.max(known, synced.isEmpty() && !endsClean ? next : lastKept);
   }
 
-  /// Plans the cut of a replica's log; changes nothing.
+  /// Plans the truncation of a replica's log, without changing anything.
   ///
-  /// @param directory that of {@link RatisHost.Setup}
-  /// @param stored what the replica's store has applied
-  /// @return empty if the log is not damaged; a torn tail is no damage
-  /// @throws HalcyonException with `Corrupted` if the log or its term and vote are gone
+  /// @param directory the directory of {@link RatisHost.Setup}
+  /// @param stored the applied position of the replica's store
+  /// @return empty if the log is not damaged; a torn tail does not count as damage
+  /// @throws HalcyonException with `Corrupted` if the log, or its term and vote, are missing
   public static Optional<LogCut> plan(
       Path directory, String clusterId, ShardId shard, AppliedPosition stored) throws IOException {
     Path current = StoppedLog.group(directory, clusterId, shard).resolve("current");
@@ -110,7 +110,7 @@ public final class LogCut {
     }
   }
 
-  /// Returns what is wrong with the log.
+  /// Returns a description of the damage.
   public String damage() {
     return damage;
   }
@@ -125,9 +125,10 @@ public final class LogCut {
     return lastKnown - lastKept;
   }
 
-  /// Cuts the log. After a crash in between, planning and cutting again gives the same log.
+  /// Truncates the log. After a crash midway, planning and applying again gives the same log.
   ///
-  /// @param originals an empty directory on the same file system that keeps the files as they were
+  /// @param originals an empty directory on the same file system, which receives hard links to the
+  ///     original files
   public void apply(Path originals) throws IOException {
     List<Path> files = LogSegments.files(current);
     for (Path file : files) {

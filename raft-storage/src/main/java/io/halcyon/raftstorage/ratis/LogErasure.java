@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Set;
 import org.apache.ratis.server.RaftServer;
 
-/// Has a replica purge its whole present log, with the staged files, for an erasure. The open
-/// segment is sealed, and goes once a later entry has been applied.
+/// Purges a replica's whole current log and its staged files, for an erasure. The open segment is
+/// sealed, and is purged once a later entry has been applied.
 ///
 /// Thread-safe.
 final class LogErasure {
@@ -22,10 +22,11 @@ final class LogErasure {
   @GuardedBy("this")
   private final Set<Path> staged = new HashSet<>();
 
-  /// The entries up to this one have yet to go.
+  /// The entries up to this index still have to be purged.
   private volatile long lastIndex = LogRetention.NOTHING;
 
-  /// Returns whether everything is gone that was there at the first call for a generation.
+  /// Advances the erasure. Returns whether everything that existed at the first call for this
+  /// generation is gone.
   synchronized boolean advance(long wanted, RaftServer.Division division, StagedFiles files)
       throws IOException {
     if (wanted > generation) {
@@ -37,7 +38,8 @@ final class LogErasure {
       return true;
     }
     Path current = division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
-    // In this order: a segment that is closed in between is seen twice, not missed.
+    // Check the open segment first, so that a segment closed in between is seen twice instead of
+    // missed.
     if (mustGo(LogSegments.open(current).firstIndex())) {
       SegmentSeal.sealOpenSegment(division);
       return false;
@@ -47,7 +49,7 @@ final class LogErasure {
     }
     DurableFiles.force(current);
     staged.retainAll(Set.copyOf(files.list()));
-    // A file that is left may belong to a later entry.
+    // A remaining file may belong to a later entry.
     lastIndex = staged.isEmpty() ? LogRetention.NOTHING : division.getRaftLog().getNextIndex() - 1;
     return staged.isEmpty();
   }
@@ -60,9 +62,10 @@ final class LogErasure {
     return lastIndex != LogRetention.NOTHING;
   }
 
-  /// Returns the last entry that can go once the store is flushed, or {@link LogRetention#NOTHING}.
+  /// Returns the last entry that can be purged once the store is flushed, or {@link
+  /// LogRetention#NOTHING}.
   ///
-  /// @param neededIndex the first entry that stays in any case
+  /// @param neededIndex the first entry that must be retained
   long purgeable(List<LogRetention.Segment> closed, long neededIndex) {
     return closed.stream()
         .filter(segment -> mustGo(segment.firstIndex()))

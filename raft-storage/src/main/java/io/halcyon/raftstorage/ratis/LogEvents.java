@@ -13,12 +13,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Hands one replica's news to its listener.
+/// Delivers one replica's events to its listener.
 ///
-/// Ratis announces leadership on several threads, some of which hold the lock of its server, and a
-/// loss may overtake the gain that it ends. So leadership news goes through a serial executor, and
-/// is checked there against the present: a gain that is over is not told, a loss is told only after
-/// its gain. Applied entries go straight through, on the apply thread.
+/// Ratis reports leadership changes on several threads, some of which hold its server's lock, and a
+/// loss may be reported before the corresponding gain. Leadership events therefore go through a
+/// serial executor, which checks them against the current state. A gain that has already ended is
+/// dropped, and a loss is delivered only after its gain. Applied entries are delivered directly, on
+/// the apply thread.
 final class LogEvents {
   private static final Logger log = LoggerFactory.getLogger(LogEvents.class);
 
@@ -27,7 +28,7 @@ final class LogEvents {
   private final Executor serial;
   private volatile boolean closed;
 
-  /// The term told to the listener, 0 if none; used on the serial executor only.
+  /// The term that the listener was told it leads, or 0. Used only on the serial executor.
   private long ledTerm;
 
   LogEvents(ShardId shard, LogListener listener, Executor serial) {
@@ -52,7 +53,7 @@ final class LogEvents {
     listener.synced(nanos);
   }
 
-  /// @param leads tells whether this replica leads the given term at the moment
+  /// @param leads tests whether this replica currently leads the given term
   void leaderReady(long term, LongPredicate leads) {
     tell(() -> {
       if (leads.test(term)) {
@@ -80,7 +81,7 @@ final class LogEvents {
     tell(() -> listener.leaderChanged(leader, term));
   }
 
-  /// Tells of the failure, and of the lost leadership before it; nothing is told afterwards.
+  /// Delivers the loss of leadership, if any, and then the failure. No event follows.
   void failed(Failure failure) {
     (Removals.mayExplain(shard, failure) ? log.atWarn() : log.atError())
         .addKeyValue("shard", shard)
@@ -96,7 +97,7 @@ final class LogEvents {
     });
   }
 
-  /// Nothing is told from now on, except what is being told at the moment.
+  /// Stops delivering events. A delivery in progress still completes.
   void close() {
     closed = true;
   }

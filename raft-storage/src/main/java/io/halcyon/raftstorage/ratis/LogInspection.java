@@ -22,7 +22,7 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
 
-/// Reads a replica's status out of Ratis.
+/// Reads a replica's status from Ratis.
 final class LogInspection {
   private LogInspection() {}
 
@@ -30,7 +30,7 @@ final class LogInspection {
     try {
       return read(division, machine);
     } catch (IllegalStateException _) {
-      // Ratis refuses to say anything about a log that has been closed.
+      // Ratis throws for any query of a closed log.
       return new LogStatus(
           Role.STOPPED,
           division.getInfo().getCurrentTerm(),
@@ -72,7 +72,7 @@ final class LogInspection {
     }
   }
 
-  /// For Ratis a new replica is starting until it gets its vote.
+  /// In Ratis, a new replica stays in the state STARTING until it becomes a voter.
   private static Role waiting(DivisionInfo info) {
     return info.getLifeCycleState() == LifeCycle.State.STARTING ? Role.LEARNER : Role.STOPPED;
   }
@@ -119,8 +119,9 @@ final class LogInspection {
     return peers.stream().map(peer -> GroupNames.node(peer.getId())).sorted().toList();
   }
 
-  /// Returns the first entry that a follower needs which has answered within an election's time;
-  /// `Long.MAX_VALUE` without one. An append names the entry before it, so that counts, too.
+  /// Returns the first entry needed by any follower that has responded within an election timeout,
+  /// or `Long.MAX_VALUE` if there is no such follower. An append references the preceding entry, so
+  /// that entry is needed too.
   static long neededIndex(RaftServer.Division division) {
     long patience = division.properties().maxRpcTimeoutMs();
     return followers(division, follower -> follower.getLastRpcElapsedTimeMs() < patience).stream()
@@ -129,8 +130,8 @@ final class LogInspection {
         .orElse(Long.MAX_VALUE);
   }
 
-  /// Returns the last entry that every member, present or not, is known to have committed.
-  /// Followers know it too, because the leader's appends carry the commit indices of all.
+  /// Returns the last entry that every member, reachable or not, is known to have committed.
+  /// Followers know it too, because the leader's appends carry every member's commit index.
   static long commonIndex(RaftServer.Division division) {
     Map<RaftPeerId, Long> committed = new HashMap<>();
     for (var info : division.getCommitInfos()) {
@@ -143,8 +144,8 @@ final class LogInspection {
         .orElse(0);
   }
 
-  /// Ratis gives names and indices in two lists of the same order; while the membership changes
-  /// they may differ in length, and nothing is known for that moment.
+  /// Ratis returns ids and match indexes in two parallel lists. During a membership change their
+  /// lengths may differ, and the result is then empty.
   private static List<FollowerProgress> followers(
       RaftServer.Division division, Predicate<ServerRpcProto> wanted) {
     long[] matches = division.getInfo().getFollowerMatchIndices();

@@ -17,16 +17,17 @@ import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.util.TimeDuration;
 
-/// Ratis's metrics switched off, but for one: they cost 6 to 28 percent of the CPU of a write, and
-/// we measure ourselves. Only Ratis knows how long a log's fsync takes, so that is passed on.
+/// Disables Ratis's metrics, which add significant CPU cost to each write; Halcyon has its own. The
+/// exception is the duration of a log's fsync, which only Ratis knows and which this class
+/// forwards.
 ///
-/// Loaded by Ratis through `ServiceLoader`, one for the process. Thread-safe.
+/// Ratis loads one instance per process through `ServiceLoader`. Thread-safe.
 public final class LogMetricRegistries extends MetricRegistries {
   private static final Timekeeper.Context STOPPED = () -> 0;
   private static final Timekeeper TIMER = () -> STOPPED;
   private static final LongCounter COUNTER = new SilentCounter();
 
-  /// Names of Ratis: `RaftLogMetricsBase.RATIS_LOG_WORKER_METRICS` and
+  /// Ratis's metric names `RaftLogMetricsBase.RATIS_LOG_WORKER_METRICS` and
   /// `SegmentedRaftLogMetrics.RAFT_LOG_SYNC_TIME`.
   private static final String LOG_WORKER = "log_worker";
 
@@ -34,9 +35,10 @@ public final class LogMetricRegistries extends MetricRegistries {
 
   private final Map<String, LongConsumer> onSync = new ConcurrentHashMap<>();
 
-  /// Has the durations, in nanoseconds, of a log's fsyncs told from when the log is opened next.
+  /// Registers a listener for the durations of a log's fsyncs, in nanoseconds. Takes effect when
+  /// the log is next opened.
   ///
-  /// @param member the name that Ratis gives the replica
+  /// @param member Ratis's id of the replica
   static void tellSyncs(RaftGroupMemberId member, LongConsumer listener) {
     if (MetricRegistries.global() instanceof LogMetricRegistries own) {
       own.onSync.put(member.toString(), listener);

@@ -2,17 +2,17 @@ package io.halcyon.raftstorage.ratis;
 
 import java.util.List;
 
-/// Decides how much of a shard's log stays. An entry has between a hundred bytes and megabytes, so
-/// both entries and bytes are bounded. A follower that is catching up holds the log back, or the
-/// entries after its checkpoint would be gone each time it has fetched one.
+/// Decides how much of a shard's log to retain. Entries range from a hundred bytes to megabytes, so
+/// both their count and their size are bounded. A follower that is catching up delays purging.
+/// Otherwise the entries after its checkpoint would be gone each time it finished a fetch.
 record LogRetention(long flushEntries, long retainedEntries, long bytesMax) {
-  /// No entry can go.
+  /// No entry can be purged.
   static final long NOTHING = -1;
 
-  /// How many times its usual bound a log may reach for a follower's sake, at least.
+  /// For a lagging follower, a log may grow to at least this multiple of its byte limit.
   private static final int HELD_FACTOR = 4;
 
-  /// The same for its entries, of each of which Ratis keeps a record in the heap.
+  /// The corresponding factor for the entry count. Ratis keeps a record of each entry on the heap.
   private static final int HELD_ENTRIES_FACTOR = 10;
 
   /// A log file that is no longer written to.
@@ -22,11 +22,12 @@ record LogRetention(long flushEntries, long retainedEntries, long bytesMax) {
     return new LogRetention(config.flushEntries(), config.retainedEntries(), config.logBytesMax());
   }
 
-  /// Returns the last entry that can go once the store is flushed, or {@link #NOTHING}.
+  /// Returns the last entry that can be purged once the store is flushed, or {@link #NOTHING}.
   ///
-  /// @param closed the oldest first
-  /// @param neededIndex the first entry that a follower which answers still needs
-  /// @param worthBytes how much log is better kept for that follower than a checkpoint sent
+  /// @param closed the closed segments, oldest first
+  /// @param neededIndex the first entry that a responsive follower still needs
+  /// @param worthBytes the log size up to which retaining the log for that follower is better than
+  ///     sending a checkpoint
   long purgeable(List<Segment> closed, long appliedIndex, long neededIndex, long worthBytes) {
     if (closed.isEmpty()) {
       return NOTHING;
@@ -40,7 +41,7 @@ record LogRetention(long flushEntries, long retainedEntries, long bytesMax) {
       boolean unwanted =
           (large && left > bytesMax / 2)
               || (many && segment.lastIndex() <= appliedIndex - retainedEntries);
-      // No more than the excess goes: one that fetches a checkpoint needs the newest part.
+      // Purge only the excess: a follower that is fetching a checkpoint needs the newest part.
       boolean excess =
           left > heldMax || appliedIndex - segment.lastIndex() > HELD_ENTRIES_FACTOR * flushEntries;
       long limit = excess ? appliedIndex : Math.min(appliedIndex, neededIndex - 1);

@@ -15,15 +15,16 @@ import java.util.concurrent.TimeUnit;
 
 /// Verifies the checksum of every entry in the files of a log that is in use.
 ///
-/// The end of the open file may be half written at any moment. So what looks wrong is looked at
-/// again: a write under way is whole, or longer, after seconds; damage stays where it is.
+/// The tail of the open segment may be partly written at any moment, so a bad entry is checked
+/// again. A write in progress completes or advances within seconds, whereas damage stays at the
+/// same position.
 final class LogScrub {
   private static final int LOOKS = 3;
   private static final long LOOK_AGAIN_MILLIS = 1_000;
 
   private LogScrub() {}
 
-  /// Returns false if the pace ended it early.
+  /// Returns false if the throttle stopped the scrub early.
   ///
   /// @throws HalcyonException with `Corrupted` on damage or a read error
   static boolean run(ShardId shard, Path current, ScrubPace pace)
@@ -52,7 +53,7 @@ final class LogScrub {
           ? Optional.of("log file " + file.getFileName() + " is damaged at byte " + wrong)
           : Optional.empty();
     } catch (NoSuchFileException _) {
-      // Closed under another name, or purged: the next round reads it, if it is still there.
+      // The segment was renamed on closing, or purged. The next scrub reads it if it still exists.
       return Optional.empty();
     }
   }

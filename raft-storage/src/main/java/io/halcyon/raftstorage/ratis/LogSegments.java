@@ -21,10 +21,10 @@ import org.slf4j.LoggerFactory;
 
 /// Reads and repairs Ratis's log files without Ratis; {@link SegmentScan} has their format.
 ///
-/// A crash in the middle of a write leaves a torn tail: entries that were never synced, and so
-/// never acknowledged. Ratis takes those for corruption, so {@link #settle} removes them before
-/// Ratis opens the log. A tail is torn if it lies above the {@link SyncMark} and looks partly
-/// written. Without a mark, only a last entry that is cut short counts as torn.
+/// A crash during a write leaves a torn tail: entries that were never synced, and so never
+/// acknowledged. Ratis treats those as corruption, so {@link #settle} removes them before Ratis
+/// opens the log. A tail is torn if it is above the {@link SyncMark} and looks partly written.
+/// Without a sync mark, only a truncated last entry counts as torn.
 final class LogSegments {
   private static final Logger log = LoggerFactory.getLogger(LogSegments.class);
 
@@ -41,8 +41,8 @@ final class LogSegments {
 
   private LogSegments() {}
 
-  /// Returns what is wrong with the log in `current`, if anything: an end that a kill tore off is
-  /// not.
+  /// Returns a description of any damage to the log in `current`. A torn tail does not count as
+  /// damage.
   static Optional<String> damage(Path current) throws IOException {
     for (Path file : files(current)) {
       Optional<String> damage = damage(current, file, SegmentScan.of(file));
@@ -70,8 +70,9 @@ final class LogSegments {
         : firstIndex(file) + scan.count() > synced.get().index() && scan.looksPartlyWritten();
   }
 
-  /// Returns what is wrong with the end of a log that nobody has open: damage in its last file, or
-  /// synced entries that neither it nor the store has. Ratis would accept some of both.
+  /// Returns a description of any damage at the end of a log that is not open: a damaged last file,
+  /// or synced entries that neither the log nor the store has. Ratis would accept some cases of
+  /// both.
   ///
   /// @param storedIndex the last entry that the store has
   static Optional<String> damageAtEnd(Path current, long storedIndex) throws IOException {
@@ -93,14 +94,14 @@ final class LogSegments {
         : Optional.empty();
   }
 
-  /// Returns the {@link #damage} of a log that nobody has open, or else its {@link #gap}.
+  /// Returns the {@link #damage} of a log that is not open, or else its {@link #gap}.
   static Optional<String> damageOrGap(Path current, long storedIndex) throws IOException {
     Optional<String> damage = damage(current);
     return damage.isPresent() ? damage : gap(current, storedIndex);
   }
 
-  /// Returns where a file of a log that nobody has open continues neither the one before it nor, if
-  /// it is the first, the store.
+  /// Returns a description of the first gap in a log that is not open: between two files, or
+  /// between the store and the first file.
   ///
   /// @param storedIndex the last entry that the store has
   static Optional<String> gap(Path current, long storedIndex) throws IOException {
@@ -121,7 +122,7 @@ final class LogSegments {
     return Optional.empty();
   }
 
-  /// Returns what is missing between the last entry of a store and the first of its log.
+  /// Returns a description of any gap between a store's last entry and its log's first.
   static Optional<String> gapAfterStore(long startIndex, long storedIndex) {
     return startIndex > storedIndex + 1
         ? Optional.of("the log starts at " + startIndex + ", the store ends at " + storedIndex)
@@ -132,13 +133,14 @@ final class LogSegments {
     return Long.parseLong(file.getFileName().toString().replaceAll("^[^0-9]+|-.*", ""));
   }
 
-  /// Makes the open log file in `current` what Ratis takes it for: durable as far as it reads.
+  /// Recovers the open segment in `current`, so that all its readable entries are durable, as Ratis
+  /// assumes.
   ///
-  /// A torn end is removed. The rest is written again and forced to disk, as a process that was
-  /// killed may not have forced it, and as pages that a disk has refused, since it was full for
-  /// instance, count as written from then on (Rebello et al., "Can Applications Recover from fsync
-  /// Failures?", ATC 2020). A damaged file is left as it is. One that was complete, and has lost
-  /// its new name with the power, gets it again.
+  /// A torn tail is removed. The rest is rewritten and synced, for two reasons: a killed process
+  /// may not have synced it, and the kernel marks pages as clean after a failed write, for example
+  /// to a full disk (Rebello et al., "Can Applications Recover from fsync Failures?", ATC 2020). A
+  /// damaged file is left unchanged. A complete segment whose rename was lost in a power failure is
+  /// renamed again.
   static void settle(Path current) throws IOException {
     List<Path> files = files(current);
     for (Path file : files) {
@@ -181,7 +183,7 @@ final class LogSegments {
     }
   }
 
-  /// Returns where the first entry begins that is not right, -1 if all are.
+  /// Returns the position of the first bad entry, or -1 if there is none.
   static long firstWrong(Path file) throws IOException {
     SegmentScan scan = SegmentScan.of(file);
     return scan.clean() ? -1 : scan.goodBytes();
@@ -194,14 +196,15 @@ final class LogSegments {
         .toList();
   }
 
-  /// Returns whether a log that nobody has open ends before an entry; false if its end is damaged.
+  /// Returns whether a log that is not open ends before `index`. Returns false if its tail is
+  /// damaged.
   static boolean endsBefore(Path current, long index) throws IOException {
     Path last =
         files(current).stream().max(Comparator.comparingLong(LogSegments::firstIndex)).orElse(null);
     return last != null && firstIndex(last) + entries(last).size() <= index && firstWrong(last) < 0;
   }
 
-  /// Lists the files that are no longer written to, the oldest first; while the log is in use, too.
+  /// Lists the closed segments, oldest first. Safe while the log is in use.
   static List<LogRetention.Segment> closed(Path current) throws IOException {
     List<LogRetention.Segment> closed = new ArrayList<>();
     for (Path file : files(current)) {
@@ -228,12 +231,12 @@ final class LogSegments {
     return Open.NONE;
   }
 
-  /// Returns the entries of a file, as far as they are right.
+  /// Returns the entries of a file up to the first bad one.
   static List<LogEntryProto> entries(Path file) throws IOException {
     return SegmentScan.of(file).entries();
   }
 
-  /// Continues a log that nobody has open with a new file, which is there whole or not at all.
+  /// Atomically appends a new segment to a log that is not open.
   static void append(Path current, List<LogEntryProto> entries) throws IOException {
     for (Path file : files(current)) {
       if (file.getFileName().toString().startsWith(OPEN)) {
@@ -243,7 +246,7 @@ final class LogSegments {
     writeOpen(current, entries);
   }
 
-  /// Writes an open file of at least one entry, whole or not at all; returns its path.
+  /// Atomically writes an open segment with at least one entry, and returns its path.
   static Path writeOpen(Path current, List<LogEntryProto> entries) throws IOException {
     Path file = current.resolve(OPEN + entries.getFirst().getIndex());
     DurableFiles.write(file, SegmentScan.encode(entries));
@@ -263,15 +266,15 @@ final class LogSegments {
             "log_" + entries.getFirst().getIndex() + "-" + entries.getLast().getIndex()));
   }
 
-  /// Deletes the files of a log that nobody has open; the directory is not forced.
+  /// Deletes the files of a log that is not open. Does not sync the directory.
   static void deleteAll(Path current) throws IOException {
     for (Path file : files(current)) {
       Files.delete(file);
     }
   }
 
-  /// Returns the files before the last gap of a log that nobody has open, if what follows that
-  /// continues the store; else none.
+  /// Returns the files before the last gap of a log that is not open, if the files after the gap
+  /// continue the store. Otherwise returns none.
   static List<Path> beforeNeedlessGap(Path current, AppliedPosition stored) throws IOException {
     List<Path> files = inOrder(current);
     for (int i = files.size() - 1; i > 0; i--) {
@@ -289,7 +292,7 @@ final class LogSegments {
         : firstIndex(file) + entries(file).size();
   }
 
-  /// Returns whether files begin just behind the store's last entry, or have that very entry.
+  /// Returns whether the files begin right after the store's last entry, or contain that entry.
   private static boolean continues(List<Path> files, AppliedPosition stored) throws IOException {
     for (Path file : files.reversed()) {
       if (firstIndex(file) <= stored.index()) {

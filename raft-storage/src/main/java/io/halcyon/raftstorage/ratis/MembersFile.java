@@ -15,11 +15,11 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
-/// A second copy of Ratis's file with the last entry that names a group's members
+/// A second copy of Ratis's file that holds a group's latest configuration entry
 /// (docs/internals/raft-and-ratis.md#workarounds).
 ///
-/// When the disk is full Ratis leaves its own file empty or old, and goes on. Once the log is
-/// purged, or has given way to a checkpoint, the replica would not know its members any more.
+/// When the disk is full, Ratis leaves its own file empty or stale and continues. Once the log is
+/// purged or replaced by a checkpoint, the replica would no longer know its members.
 ///
 /// Thread-safe.
 final class MembersFile {
@@ -42,7 +42,7 @@ final class MembersFile {
         .reduce(BinaryOperator.maxBy(Comparator.comparingLong(LogEntryProto::getIndex)));
   }
 
-  /// Mends Ratis's file of a log that nobody has open.
+  /// Repairs Ratis's file in a log that is not open.
   static void settle(Path current) throws IOException {
     Optional<LogEntryProto> latest = read(current);
     if (latest.isPresent() && !latest.equals(entry(current.resolve(RATIS)))) {
@@ -50,7 +50,8 @@ final class MembersFile {
     }
   }
 
-  /// Deletes both copies of a log that nobody has open, and that has a later word on its members.
+  /// Deletes both copies in a log that is not open and that contains a superseding configuration
+  /// entry.
   static void delete(Path current) throws IOException {
     Files.deleteIfExists(current.resolve(RATIS));
     Files.deleteIfExists(current.resolve(OWN));
@@ -69,7 +70,7 @@ final class MembersFile {
     }
   }
 
-  /// Saves what Ratis has just tried to.
+  /// Saves the configuration that Ratis has just tried to save.
   synchronized void save(long index, RaftConfigurationProto members) throws IOException {
     LogEntryProto entry =
         LogEntryProto.newBuilder().setIndex(index).setConfigurationEntry(members).build();
@@ -79,8 +80,8 @@ final class MembersFile {
     }
   }
 
-  /// Saves members that were applied, unless they or later ones are: that may have failed before
-  /// the replica was last opened.
+  /// Saves an applied configuration unless it or a later one is already saved. Saving may have
+  /// failed before the replica was last opened.
   synchronized void catchUp(RaftConfiguration members) throws IOException {
     if (members.getLogEntryIndex() > written.getIndex()) {
       save(

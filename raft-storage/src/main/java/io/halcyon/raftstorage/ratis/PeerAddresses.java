@@ -3,7 +3,7 @@ package io.halcyon.raftstorage.ratis;
 import io.halcyon.core.id.NodeId;
 import java.net.InetSocketAddress;
 
-/// Tells at which address a node's Raft server is reached. Called by any thread; must not block.
+/// Resolves the address of a node's Raft server. Any thread may call it. Must not block.
 @FunctionalInterface
 public interface PeerAddresses {
   /// @throws IllegalArgumentException if the node is unknown

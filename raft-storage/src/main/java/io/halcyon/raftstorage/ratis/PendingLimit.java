@@ -5,15 +5,15 @@ import java.util.Optional;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.ResourceSemaphore;
 
-/// Stands before one of a leader's limits of pending requests, so that a share of it may be given
-/// back after it was closed (docs/internals/raft-and-ratis.md#workarounds).
+/// Wraps one of a leader's pending-request semaphores, so that permits may be released after it was
+/// closed (docs/internals/raft-and-ratis.md#workarounds).
 ///
-/// Ratis closes the limits when the leader steps down. If its apply thread is answering a request
-/// just then, an assertion fails there: the request is never answered, and the entry, which was
-/// applied, is logged as one that could not be.
+/// Ratis closes the semaphores when the leader steps down. If the apply thread is completing a
+/// request at that moment, an assertion fails. The request then gets no response, and the applied
+/// entry is logged as failed.
 ///
-/// Passes on what Ratis asks of these limits, not all that a semaphore can do. Thread-safe.
-@SuppressWarnings("serial") // Semaphore is serializable; this one never is serialized
+/// Delegates only the methods that Ratis calls on these semaphores. Thread-safe.
+@SuppressWarnings("serial") // Semaphore is serializable; this one is never serialized
 final class PendingLimit extends ResourceSemaphore {
   private final ResourceSemaphore limit;
 
@@ -22,7 +22,7 @@ final class PendingLimit extends ResourceSemaphore {
     this.limit = limit;
   }
 
-  /// Takes over for the present term, if the division leads it.
+  /// Installs the wrappers for the current term, if the division is the leader.
   static void takeOver(RaftServer.Division division) {
     var leader = (Optional<?>) Internals.call(Internals.get(division, "role"), "getLeaderState");
     if (leader.isEmpty()) {

@@ -6,8 +6,8 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
-/// One entry on its way through the log. Ratis carries it as the request's message, unchanged, as
-/// long as request and leader are in one process.
+/// A proposed entry that is in flight. Ratis passes this object unchanged as the request's message,
+/// because the request and the leader are in one process.
 ///
 /// The first outcome wins. Thread-safe.
 final class Proposal implements Message {
@@ -35,7 +35,7 @@ final class Proposal implements Message {
     return outcome;
   }
 
-  /// From now on the entry may be in some log.
+  /// Records that the entry may be in a log from now on.
   void appending() {
     appended = true;
   }

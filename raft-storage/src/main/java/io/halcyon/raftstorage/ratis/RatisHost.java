@@ -43,19 +43,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The Raft server of a process: hosts one replica of each of many shards.
+/// The Raft server of a process. It hosts one replica of each of many shards.
 ///
-/// Groups are added one by one with {@link #open}, after a restart too ({@link #existing} names
-/// them), because Ratis's own search for groups at its start lets one damaged log stop them all. So
-/// it is started on an empty directory and only then told where the logs are.
+/// Groups are added one by one with {@link #open}, also after a restart, when {@link #existing}
+/// lists them. Ratis's own discovery of groups at startup is avoided, because one damaged log would
+/// stop them all. The server therefore starts on an empty directory, and is pointed to the logs
+/// afterwards.
 ///
 /// Thread-safe. {@link #open}, {@link #remove} and {@link #close} block and must not be called from
 /// a listener.
 public final class RatisHost implements AutoCloseable {
-  /// What Ratis adds to an entry in the log, at most.
+  /// The maximum overhead that Ratis adds to an entry in the log.
   static final int ENTRY_OVERHEAD_BYTES = 1024;
 
-  /// The directory that has one for the log of each group.
+  /// The parent directory of the groups' log directories.
   static final String GROUPS = "groups";
 
   /// A stalled replica gets this many times `node.raft.apply-timeout` to close.
@@ -77,11 +78,11 @@ public final class RatisHost implements AutoCloseable {
   private final ConcurrentHashMap<ShardId, RatisLog> logs = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<ShardId, ApplyWatchdog> watchdogs = new ConcurrentHashMap<>();
 
-  /// Who and where this server is.
+  /// The identity, directory and dependencies of this server.
   ///
-  /// @param clusterId servers of different clusters refuse each other
+  /// @param clusterId servers of different clusters reject each other
   /// @param directory holds the logs of all groups
-  /// @param transport how servers talk to each other
+  /// @param transport the transport between servers
   public record Setup(
       String clusterId,
       NodeId self,
@@ -149,10 +150,11 @@ public final class RatisHost implements AutoCloseable {
 
   /// Opens this node's replica of `shard`, new or existing.
   ///
-  /// @param members the voters of a new shard, the same list at each; empty for a replica that a
-  ///   leader is going to add as a learner. An existing log knows its members better
-  /// @throws HalcyonException with `Corrupted` if log or store are damaged: both are left as they
-  ///   are, and the other shards are not affected
+  /// @param members the voters of a new shard, which must be the same on each of them; empty for a
+  ///     replica that a leader will add as a learner. An existing log's own configuration takes
+  ///     precedence
+  /// @throws HalcyonException with `Corrupted` if the log or the store is damaged. Both are left
+  ///     unchanged, and other shards are not affected
   public ReplicatedLog open(
       ShardId shard,
       List<NodeId> members,
@@ -202,8 +204,8 @@ public final class RatisHost implements AutoCloseable {
     DurableFiles.createDirectories(groups.resolve(names.group(shard).getUuid().toString()));
   }
 
-  /// Has the open replica of a group that started from a checkpoint stand for election as soon as a
-  /// majority would vote for it. Returns at once.
+  /// Makes the open replica of a group that started from a checkpoint stand for election as soon as
+  /// a quorum would vote for it. Does not block.
   public void campaign(ShardId shard) {
     RatisLog log = logs.get(shard);
     RaftServer.Division division = division(shard);
@@ -275,7 +277,7 @@ public final class RatisHost implements AutoCloseable {
     }
   }
 
-  /// Ratis would wait for ever for entries that were purged but are not in the store.
+  /// Ratis would wait forever for entries that were purged but are not in the store.
   private void refuseGap(ShardId shard, ShardStateMachine machine) {
     RaftServer.Division division = machine.division();
     if (division != null) {
@@ -338,10 +340,10 @@ public final class RatisHost implements AutoCloseable {
         .toList();
   }
 
-  /// Purges a replica's log as it is at the first call for a generation. That takes several calls,
+  /// Purges a replica's log as of the first call for a generation. This takes several calls,
   /// between which the leader must append entries.
   ///
-  /// @return whether it is gone; false if the replica is not open
+  /// @return whether the purge is complete; false if the replica is not open
   public boolean eraseLog(ShardId shard, long generation) throws IOException {
     RatisLog log = logs.get(shard);
     RaftServer.Division division = log == null ? null : log.machine().division();
@@ -354,7 +356,7 @@ public final class RatisHost implements AutoCloseable {
     }
   }
 
-  /// Returns where the logs of damaged replicas are kept.
+  /// Returns the directory that holds the logs of damaged replicas.
   public Path removedLogs() {
     return setup.directory().resolve("removed");
   }
@@ -364,9 +366,10 @@ public final class RatisHost implements AutoCloseable {
     return Optional.ofNullable(logs.get(shard)).map(RatisLog::store);
   }
 
-  /// Closes this node's replica of `shard` and takes it out of the directory of logs.
+  /// Closes this node's replica of `shard` and removes its log from the groups directory.
   ///
-  /// @param deleteData whether log and store are deleted; otherwise the log is kept under `removed`
+  /// @param deleteData whether the log and the store are deleted; otherwise the log is moved to
+  ///     `removed`
   public void remove(ShardId shard, boolean deleteData) {
     RatisLog log = logs.remove(shard);
     watchdogs.remove(shard);
@@ -395,7 +398,7 @@ public final class RatisHost implements AutoCloseable {
     }
   }
 
-  /// Deletes the log that {@link #remove} has kept of a shard, if any.
+  /// Deletes the shard's log that {@link #remove} has set aside, if any.
   public void deleteRemovedLog(ShardId shard) throws IOException {
     StoreHome.deleteTree(
         setup.directory().resolve("removed").resolve(names.group(shard).getUuid().toString()));
@@ -423,8 +426,8 @@ public final class RatisHost implements AutoCloseable {
     }
   }
 
-  /// Reads everything that the open replicas have on disk, at the given pace, and stops those that
-  /// are damaged, as a damaged read would. Blocks for long; may run beside everything else.
+  /// Reads all files of the open replicas at the throttle's rate, and stops damaged replicas as a
+  /// failed read would. Blocks for a long time. May run concurrently with all other calls.
   ///
   /// @return whether every file of every replica was read and found intact
   public boolean scrub(ScrubPace pace) throws InterruptedException {
@@ -467,7 +470,7 @@ public final class RatisHost implements AutoCloseable {
         });
   }
 
-  /// Fails the replica whose thread has died, so that it is opened again: Ratis would go on without
+  /// Fails the replica whose thread has died, so that it is reopened. Ratis would continue without
   /// the thread, as a leader that commits nothing or a follower that never stands for election.
   private void threadDied(Thread thread, Throwable cause) {
     for (RatisLog log : logs.values()) {
@@ -481,8 +484,8 @@ public final class RatisHost implements AutoCloseable {
     }
   }
 
-  /// Completes, with the reason, when the server has stopped without {@link #close}. No replica can
-  /// be opened any more: only a new server helps.
+  /// Returns a future that completes with the reason if the server stops without {@link #close}.
+  /// After that, replicas can be opened only on a new server.
   public CompletableFuture<Failure> whenDead() {
     return died;
   }
@@ -513,7 +516,7 @@ public final class RatisHost implements AutoCloseable {
     return log == null ? null : log.machine().division();
   }
 
-  /// Closes all replicas and the server. Calling it twice is harmless.
+  /// Closes all replicas and the server. Idempotent.
   @Override
   public void close() {
     closing = true;

@@ -27,11 +27,12 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/// A replica's log by Ratis: one division of the process's {@link RatisHost}.
+/// A replica's log, implemented by one Ratis division of the process's {@link RatisHost}.
 ///
-/// Entries go straight to the division on the calling thread: Ratis's public way over the server
-/// object would hand each entry to another thread and block for it. The append under Ratis's lock,
-/// hence the order of one thread's proposals, is done when {@link #propose} returns.
+/// Entries are submitted directly to the division on the calling thread. Ratis's public API on the
+/// server object would hand each entry to another thread and block for it. When {@link #propose}
+/// returns, the entry has been appended under Ratis's lock, which preserves the order of one
+/// thread's proposals.
 final class RatisLog implements ReplicatedLog {
   private final ShardId shard;
   private final RatisHost host;
@@ -82,7 +83,7 @@ final class RatisLog implements ReplicatedLog {
     try {
       Ingestion built = machine.staged().build(store(), pairs, timestamp);
       if (built.file().bytes() > host.config().entryBytesMax()) {
-        // The transport is only known to carry messages as large as an entry.
+        // The transport is only guaranteed to carry messages up to the size of an entry.
         return CompletableFuture.failedFuture(
             new IOException(built.file() + " exceeds node.raft.entry-bytes-max"));
       }
@@ -94,8 +95,8 @@ final class RatisLog implements ReplicatedLog {
     }
   }
 
-  /// Appends an entry that every replica skips, if this one leads and has committed its whole log.
-  /// The entry claims to be evaluated in term 0, which no leader has (S2).
+  /// Appends an entry that every replica skips, if this replica leads and has committed its whole
+  /// log. The entry's evaluated term is 0, which no leader has (S2).
   void appendNoOp() {
     var entries = division.getRaftLog();
     if (ready() && entries.getLastCommittedIndex() == entries.getNextIndex() - 1) {
@@ -128,7 +129,8 @@ final class RatisLog implements ReplicatedLog {
     return proposal.outcome();
   }
 
-  /// The apply thread has completed the proposal if the entry was applied while this replica led.
+  /// Handles Ratis's reply. If the entry was applied while this replica led, the apply thread has
+  /// already completed the proposal.
   private void answered(Proposal proposal, RaftClientReply reply, Throwable thrown) {
     if (!proposal.outcome().isDone()) {
       proposal.complete(
@@ -214,7 +216,7 @@ final class RatisLog implements ReplicatedLog {
 
   @Override
   public CompletableFuture<Void> changeMembers(List<NodeId> members, List<NodeId> learners) {
-    // More at once has lost data in Ratis: RATIS-1912, -2146, -2274, -2283.
+    // Larger membership changes have lost data in Ratis: RATIS-1912, -2146, -2274, -2283.
     var problem = LogInspection.membership(division).refusal(members, learners);
     if (problem.isPresent()) {
       return CompletableFuture.failedFuture(

@@ -14,17 +14,17 @@ import org.apache.ratis.server.RaftServerConfigKeys.Snapshot;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/// Translates {@link RaftConfig} into Ratis's properties: the only place that names their keys.
+/// Translates {@link RaftConfig} into Ratis's properties.
 ///
-/// Many defaults of Ratis are wrong for a database (storage under a temporary directory, no purge,
-/// short election timeouts, much memory per group), so whatever matters is set, and {@link #check}
-/// asserts at the start what safety depends on.
+/// Many of Ratis's defaults are wrong for a database: storage in a temporary directory, no purging,
+/// short election timeouts, and much memory per group. Every relevant property is therefore set
+/// explicitly, and {@link #check} asserts the safety-critical ones at startup.
 final class RatisProperties {
   private static final int WRITE_BUFFER_MARGIN = 64 * 1024;
 
-  /// Ratis fills so much of a log file with zeros ahead of its entries, so that most syncs need not
-  /// write the file's length. The zeros go to the disk, too, unless an entry covers them at once:
-  /// with more of them large entries would be written twice.
+  /// Ratis preallocates this much of a log file with zeros, so that most syncs need not write the
+  /// file's length. The zeros are written to disk too, unless an entry overwrites them immediately.
+  /// A larger value would make large entries be written twice.
   private static final long PREALLOCATED_BYTES = 128 * 1024;
 
   private static final int FORCE_SYNC_ENTRIES = 4096;
@@ -46,7 +46,7 @@ final class RatisProperties {
     return properties;
   }
 
-  /// Sets where groups that are added from now on keep their log.
+  /// Sets the log directory for groups that are added from now on.
   static void useStorage(RaftProperties properties, Path directory) {
     RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
     RaftServerConfigKeys.setRemovedGroupsDir(
@@ -58,7 +58,7 @@ final class RatisProperties {
     Duration max = config.electionTimeoutMax();
     Rpc.setTimeoutMin(properties, time(min));
     Rpc.setTimeoutMax(properties, time(max));
-    // A fresh or restarted cluster has no leader to wait for.
+    // A new or restarted cluster has no leader to wait for.
     Rpc.setFirstElectionTimeoutMin(properties, time(min.multipliedBy(3).dividedBy(10)));
     Rpc.setFirstElectionTimeoutMax(properties, time(max.dividedBy(2)));
     Rpc.setRequestTimeout(properties, time(config.requestTimeout()));
@@ -78,7 +78,7 @@ final class RatisProperties {
   private static void log(RaftProperties properties, RaftConfig config) {
     Log.setUseMemory(properties, false);
     Log.setUnsafeFlushEnabled(properties, false);
-    // Asynchronous flush marks unsynced entries as flushed and ignores a failed force.
+    // Asynchronous flush marks unsynced entries as flushed and ignores a failed fsync.
     Log.setAsyncFlushEnabled(properties, false);
     Log.setLogMetadataEnabled(properties, false);
     Log.setForceSyncNum(properties, FORCE_SYNC_ENTRIES);
@@ -108,7 +108,7 @@ final class RatisProperties {
     RaftServerConfigKeys.Watch.setElementLimit(properties, 1);
     Log.setQueueElementLimit(properties, 2 * config.pendingEntriesMax());
     Log.setQueueByteLimit(properties, SizeInBytes.valueOf(config.pendingBytesMax()));
-    // Retries are recognised by our own request ids (T3); a call id is never used twice.
+    // Halcyon deduplicates retries by its own request ids (T3), and never reuses a call id.
     RaftServerConfigKeys.RetryCache.setExpiryTime(properties, RETRY_CACHE);
     RaftServerConfigKeys.Read.ReadAfterWriteConsistent.setWriteIndexCacheExpiryTime(
         properties, RETRY_CACHE);
@@ -122,7 +122,7 @@ final class RatisProperties {
     Snapshot.setCreationGap(properties, 1);
   }
 
-  /// Asserts what acknowledged writes depend on, as Ratis will read it.
+  /// Asserts the properties on which acknowledged writes depend, reading them as Ratis does.
   static void check(RaftProperties properties) {
     require(!Log.useMemory(properties), Log.USE_MEMORY_KEY);
     require(!Log.unsafeFlushEnabled(properties), Log.UNSAFE_FLUSH_ENABLED_KEY);

@@ -3,12 +3,13 @@ package io.halcyon.raftstorage.ratis;
 import io.halcyon.core.id.NodeId;
 import org.apache.ratis.util.Daemon;
 
-/// The parent of the thread groups of a server's divisions: it learns of every thread that an
-/// exception ends.
+/// The parent thread group of a server's divisions. It reports every Ratis thread that dies of an
+/// uncaught exception.
 final class RatisThreads extends ThreadGroup {
   private final Thread.UncaughtExceptionHandler onDeath;
 
-  /// @param onDeath told of Ratis's own threads only; others inherit the group by chance
+  /// @param onDeath called only for Ratis's own threads; other threads may inherit the group by
+  ///     accident
   RatisThreads(NodeId node, Thread.UncaughtExceptionHandler onDeath) {
     super(node + "-raft");
     this.onDeath = onDeath;

@@ -6,22 +6,23 @@ import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.RaftGroupId;
 
-/// How Ratis's servers talk to each other, and what is learnt from their messages.
+/// The transport between Ratis servers. It also tracks entry arrivals and commit indexes from their
+/// messages.
 public interface RatisTransport {
-  /// Names the RPC type with all its settings in `properties`, and puts the live objects that its
-  /// factory needs into `parameters`.
+  /// Sets the RPC type and its settings in `properties`, and puts the objects that its factory
+  /// needs into `parameters`.
   ///
-  /// @param self where this server listens
+  /// @param self the address on which this server listens
   void configure(RaftProperties properties, Parameters parameters, InetSocketAddress self);
 
-  /// A checkpoint of a group has been fetched: it counts as an arrival.
+  /// Records that a checkpoint of a group has been fetched, which counts as an arrival of entries.
   void fetched(RaftGroupId group);
 
-  /// Returns a moment of the process's monotonic clock at or after which no entry of another leader
-  /// has arrived for a group; empty if this transport does not know.
+  /// Returns a time on the process's monotonic clock since which no entry of another leader has
+  /// arrived for a group. Empty if unknown.
   OptionalLong lastArrivalNanos(RaftGroupId group);
 
-  /// Returns an entry of a group that another leader had committed at most two seconds before it
-  /// was last heard; 0 if this transport knows none.
+  /// Returns an index of a group that another leader had committed at most two seconds before its
+  /// last message, or 0 if none is known.
   long dueIndex(RaftGroupId group);
 }

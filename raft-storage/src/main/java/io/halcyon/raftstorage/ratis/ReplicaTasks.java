@@ -29,9 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// What one replica does beside applying: flushing its store and purging its log, fetching a
-/// checkpoint, looking for the reason of a failure. At most one flush and one fetch are under way
-/// per replica.
+/// The background tasks of one replica: flushing its store, purging its log, fetching a checkpoint,
+/// and diagnosing a failure. At most one flush and one fetch are in progress per replica.
 final class ReplicaTasks {
   private static final Logger log = LoggerFactory.getLogger(ReplicaTasks.class);
 
@@ -46,7 +45,8 @@ final class ReplicaTasks {
   private final AtomicBoolean flushing = new AtomicBoolean();
   private final AtomicBoolean syncing = new AtomicBoolean();
 
-  /// Until more than this is applied there is nothing to trim; -1 if there may be.
+  /// There is nothing to trim until the applied index exceeds this; -1 if there may be something
+  /// now.
   private volatile long trimmedAt = -1;
 
   /// @param fetched called when a checkpoint has been fetched, before it is used
@@ -73,7 +73,7 @@ final class ReplicaTasks {
     return threads.fetch();
   }
 
-  /// Syncs the log's mark in the background.
+  /// Syncs the log's sync mark in the background.
   void sync(SyncMark mark) {
     if (mark.isDirty() && syncing.compareAndSet(false, true)) {
       background()
@@ -84,7 +84,7 @@ final class ReplicaTasks {
     }
   }
 
-  /// Has the store flushed and the log purged in the background, if either is due.
+  /// Flushes the store and purges the log in the background, if either is due.
   void trim(RaftServer.Division division, StoreHome home, MembersFile saved, Runnable appendNoOp) {
     if (flushing.compareAndSet(false, true)) {
       threads.disk().execute(() -> trimNow(division, home, saved, appendNoOp));
@@ -109,7 +109,8 @@ final class ReplicaTasks {
       }
       List<LogRetention.Segment> closed =
           StagedFileCleanup.withFiles(LogSegments.closed(files), staged);
-      // With as much log as the store has, a fetch ends if it is faster than clients write.
+      // With a log as large as the store, a fetch catches up as long as it is faster than client
+      // writes.
       long worth = Math.min(store.stats().sstBytes(), files.toFile().getUsableSpace());
       long needed = LogInspection.neededIndex(division);
       idle.observe(
@@ -139,8 +140,8 @@ final class ReplicaTasks {
       }
       trimmedAt = closed.isEmpty() && !idle.hasPendingSteps() ? applied : -1;
     } catch (HalcyonException | IOException | IllegalStateException e) {
-      // A store that is being swapped or closed is tried again; of a disk the next write tells
-      // more.
+      // The next run retries if the store was being swapped or closed. The next write reports a
+      // failing disk.
       log.atLevel(e instanceof IOException || home.failure() != null ? Level.WARN : Level.DEBUG)
           .addKeyValue("why", e.toString())
           .log("log could not be purged");
@@ -176,12 +177,13 @@ final class ReplicaTasks {
     }
   }
 
-  /// Fetches a checkpoint that covers the log up to `minIndex`. The result is its position, or null
-  /// if there is nothing to install: the leader is empty, the own log has as much, or the fetch has
-  /// failed. The leader asks again if its log will not do.
+  /// Fetches a checkpoint that covers the log up to `minIndex`. The result is the checkpoint's
+  /// position, or null if there is nothing to install: the leader is empty, the local log already
+  /// covers the checkpoint, or the fetch failed. The leader sends another notice if its log is
+  /// still insufficient.
   ///
-  /// Ratis asks for no other before it has taken the result, and would log an exceptional one as an
-  /// error.
+  /// Ratis requests no other checkpoint before it has consumed the result. It would log an
+  /// exceptional result as an error.
   CompletableFuture<@Nullable TermIndex> fetch(
       RaftServer.Division division, StoreHome home, NodeId from, long minIndex) {
     return CompletableFuture.<@Nullable TermIndex>supplyAsync(
@@ -206,7 +208,7 @@ final class ReplicaTasks {
     }
   }
 
-  /// Returns why Ratis closed a replica that nobody asked it to close.
+  /// Returns the reason why Ratis closed a replica unexpectedly.
   Failure closedByItself(ShardId shard, @Nullable RaftStorage storage, boolean member) {
     if (!member) {
       return Removals.certain(shard);

@@ -14,11 +14,11 @@ import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.jspecify.annotations.Nullable;
 
-/// What Ratis's replies and exceptions mean to a proposer.
+/// Translates Ratis's replies and exceptions into proposal outcomes and failures.
 ///
-/// What decides is not the kind of the exception but whether the entry had reached the log: a
-/// `NotLeaderException` comes both before the append and when a leader with the entry in its log
-/// steps down, after which the next leader may commit it.
+/// The outcome depends on whether the entry reached the log, not on the exception's type. A
+/// `NotLeaderException` occurs both before the append and when a leader steps down with the entry
+/// in its log, in which case the next leader may commit it.
 final class Replies {
   private static final Duration RETRY_AFTER = Duration.ofMillis(20);
 

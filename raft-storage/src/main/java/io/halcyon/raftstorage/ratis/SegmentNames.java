@@ -7,19 +7,19 @@ import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/// Forces the name of a log file to disk before its first entries count as written
-/// (docs/internals/raft-and-ratis.md#workarounds). Ratis forces the file only, which by fsync(2)
-/// need not put it into its directory.
+/// Syncs the log's directory before the first entries of a new segment count as written
+/// (docs/internals/raft-and-ratis.md#workarounds). Ratis syncs only the file, and fsync(2) does not
+/// guarantee that its directory entry is durable.
 ///
-/// Used by the thread that writes the log.
+/// Used by the log writer thread.
 final class SegmentNames {
   private final Path current;
   private final Supplier<RaftServer.@Nullable Division> division;
   private @Nullable Supplier<Object> stream;
   private @Nullable Object named;
 
-  /// @param current the log's directory, whose own name and its group's are forced now
-  /// @param division null before it runs
+  /// @param current the log's directory; its own directory entry and its group's are synced now
+  /// @param division returns null until the division runs
   SegmentNames(Path current, Supplier<RaftServer.@Nullable Division> division) throws IOException {
     this.current = current;
     this.division = division;
@@ -27,7 +27,7 @@ final class SegmentNames {
     DurableFiles.force(current.resolve("../.."));
   }
 
-  /// Called before entries are forced; costs nothing unless they are in another file than the last.
+  /// Syncs the directory if the log has moved to a new segment. Called before each sync of entries.
   void force() throws IOException {
     Object writing = writing();
     @SuppressWarnings("ReferenceEquality") // Ratis has a new stream for each file

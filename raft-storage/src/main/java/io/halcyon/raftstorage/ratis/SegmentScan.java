@@ -14,7 +14,7 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
-/// The frames of one log file, as far as their checksums hold, and the shape of what follows.
+/// Parses one log file up to the first bad checksum, and classifies the bytes that follow.
 ///
 /// A file is `"RaftLog1" | frames | zeros`; the zeros are preallocated space. A frame is `length
 /// (varint) | entry | crc32c (4 B, big-endian)`, with the checksum over length and entry.
@@ -74,7 +74,7 @@ final class SegmentScan {
     return file.toByteArray();
   }
 
-  /// Returns the length of the header and the intact frames that follow it.
+  /// Returns the length of the *good part*: the header and the intact frames that follow it.
   int goodBytes() {
     return goodBytes;
   }
@@ -102,7 +102,7 @@ final class SegmentScan {
     return entries;
   }
 
-  /// Returns the entries of all intact frames, including those behind damage.
+  /// Returns the entries of all intact frames, including those after the damage.
   List<LogEntryProto> salvage() throws IOException {
     List<LogEntryProto> entries = entries();
     for (int at = nextEntry(goodBytes); at < end; at = nextEntry(frameEnd(at))) {
@@ -117,8 +117,8 @@ final class SegmentScan {
     return lacksSector() || lacksEnd();
   }
 
-  /// Returns whether the file stops inside its last frame, at a page boundary or for good, as a
-  /// killed `write` leaves it.
+  /// Returns whether the data stops inside the last frame, at a page boundary or at the end of the
+  /// file, as after a killed `write`.
   boolean looksCutShort() {
     if (!lacksEnd()) {
       return false;
@@ -132,7 +132,8 @@ final class SegmentScan {
     int next = Math.min(bytes.length, Math.max(frameEnd(goodBytes), goodBytes + 1));
     for (int from = goodBytes; from < next; from = (from / SECTOR + 1) * SECTOR) {
       int to = Math.min(bytes.length, (from / SECTOR + 1) * SECTOR);
-      // Behind the last data, zeros are also what a damaged length would point into.
+      // Zeros after the last data prove nothing, because a damaged length could also point into
+      // them.
       if (to < end && IntStream.range(from, to).allMatch(at -> bytes[at] == 0)) {
         return true;
       }
@@ -231,7 +232,8 @@ final class SegmentScan {
     return ByteBuffer.allocate(CHECKSUM_BYTES).putInt((int) checksum.getValue()).array();
   }
 
-  /// Returns where the frame at `position` ends by its length, -1 if that is no length.
+  /// Returns the end of the frame at `position` according to its length field, or -1 if that field
+  /// is invalid.
   private int frameEnd(int position) {
     long length = 0;
     for (int i = 0; i < VARINT_BYTES_MAX && position + i < bytes.length; i++) {

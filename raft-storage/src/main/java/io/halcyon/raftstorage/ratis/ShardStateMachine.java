@@ -43,19 +43,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One replica's state machine: applies entries to the store, and turns Ratis's callbacks into the
-/// port's news.
+/// One replica's Ratis state machine. It applies entries to the store, and translates Ratis's
+/// callbacks into listener events.
 ///
-/// S2 is kept twice: an entry whose evaluated term has passed is refused before it is appended, and
-/// one that stands in the log with another term is skipped on every replica alike.
+/// S2 is enforced twice. An entry whose evaluated term is over is rejected before it is appended,
+/// and an entry that is in the log with a different term is skipped on every replica.
 ///
-/// Failures: whatever the store or the listener throws stops this replica only. It is `Unavailable`
-/// if the disk refused, so that the same files may serve again. Nothing is thrown at Ratis while
-/// entries are applied: if the division is being closed just then, its apply thread spins and the
-/// close never ends. {@link #close} is also how we learn that Ratis closed one by itself, for
-/// example after a long pause of the process.
+/// Failures: any exception from the store or the listener stops only this replica. The failure is
+/// `Unavailable` if a disk write failed, so that the same files can be reopened. No exception is
+/// thrown to Ratis while entries are applied: if the division were closing at that moment, its
+/// apply thread would spin and the close would never finish. {@link #close} also detects that Ratis
+/// has closed a division on its own, for example after a long pause of the process.
 ///
-/// Threads: apply and reinitialize come on the division's apply thread, the rest on any.
+/// Threads: apply and reinitialize run on the division's apply thread, and the other callbacks on
+/// any thread.
 final class ShardStateMachine extends BaseStateMachine
     implements LogReadListener, Candidacy, StagedFileOwner {
   private static final Logger log = LoggerFactory.getLogger(ShardStateMachine.class);
@@ -69,7 +70,7 @@ final class ShardStateMachine extends BaseStateMachine
   private final AtomicBoolean checkingLog = new AtomicBoolean();
   private volatile boolean closing;
 
-  /// Why the store has missed something. It gets nothing further.
+  /// The failure that made the store miss an entry or a checkpoint. No further entries are applied.
   private volatile @Nullable Failure broken;
 
   private volatile boolean member = true;
@@ -79,7 +80,7 @@ final class ShardStateMachine extends BaseStateMachine
   private volatile @Nullable MembersFile membersFile;
   private volatile @Nullable SyncMark syncMark;
 
-  /// What counts as applied and durable while the store is empty.
+  /// The position that counts as applied and durable while the store is empty.
   private volatile AppliedPosition replayStart = ReplayStart.BEFORE_ENTRY_ZERO;
 
   /// Term of the last configuration entry applied; used on the apply thread only.
@@ -129,7 +130,7 @@ final class ShardStateMachine extends BaseStateMachine
     getLifeCycle().transition(LifeCycle.State.RUNNING);
   }
 
-  /// Returns Ratis's side of this replica, or null before it runs.
+  /// Returns this replica's Ratis division, or null before it runs.
   RaftServer.@Nullable Division division() {
     RaftServer.Division known = division;
     if (known == null && getServer().isDone()) {
@@ -210,7 +211,7 @@ final class ShardStateMachine extends BaseStateMachine
     return transaction;
   }
 
-  /// Called before each force of the log, which fails if this does.
+  /// Called before each sync of the log. The sync fails if this does.
   @Override
   public CompletableFuture<Void> flush(long index) {
     try {
@@ -305,7 +306,7 @@ final class ShardStateMachine extends BaseStateMachine
     return known == null ? tasks.closedByItself(shard, storage, member) : known;
   }
 
-  /// Stops this replica for good; only the first failure counts.
+  /// Permanently stops this replica. Only the first failure is reported.
   void fail(Failure failure) {
     if (!closing && failed.compareAndSet(false, true)) {
       events.failed(failure);
@@ -317,7 +318,7 @@ final class ShardStateMachine extends BaseStateMachine
     failAndClose(new Failure.Unavailable("the log cannot be written: " + cause));
   }
 
-  /// Stops this replica, without waiting for that.
+  /// Fails this replica and closes it asynchronously.
   private void failAndClose(Failure failure) {
     fail(failure);
     RaftServer.Division own = division();
@@ -326,8 +327,8 @@ final class ShardStateMachine extends BaseStateMachine
     }
   }
 
-  /// Looks for what nobody is told of: a division that ended without closing its state machine, a
-  /// store that a read or a flush found damaged while nothing is being applied.
+  /// Polls for failures that no callback reports: a division that stopped without closing its state
+  /// machine, or damage that a read or flush found while no entry is being applied.
   void watch() {
     RaftServer.Division own = division();
     if (own == null || closing || failed.get()) {
@@ -363,7 +364,7 @@ final class ShardStateMachine extends BaseStateMachine
     return stall.isPresent();
   }
 
-  /// Reads tables and log files whole, and stops this replica on damage or a read error.
+  /// Reads all SST files and log files, and stops this replica on damage or a read error.
   ///
   /// @return whether everything was read and is intact
   boolean scrub(ScrubPace pace) throws InterruptedException {
@@ -394,7 +395,8 @@ final class ShardStateMachine extends BaseStateMachine
     return false;
   }
 
-  /// The store was closed or swapped meanwhile, or a file could not be opened.
+  /// Logs that the store was closed or swapped during the scrub, or that a file could not be
+  /// opened.
   private void scrubIncomplete(Exception e) {
     if (!closing) {
       log.atWarn()
@@ -404,7 +406,8 @@ final class ShardStateMachine extends BaseStateMachine
     }
   }
 
-  /// Checks the log's files at once, since the follower would otherwise wait for the next scrub.
+  /// Checks the log's files immediately, since the follower would otherwise wait for the next
+  /// scrub.
   @Override
   public void logReadFailed() {
     if (checkingLog.compareAndSet(false, true)) {
@@ -478,7 +481,7 @@ final class ShardStateMachine extends BaseStateMachine
     return durable.term() == 0 ? null : DurablePoint.of(durable);
   }
 
-  /// Keeps the log within its bounds and its sync mark on disk; returns at once.
+  /// Enforces the log's retention and syncs its sync mark, both in the background.
   void trim(Runnable appendNoOp) {
     RaftServer.Division own = division();
     if (own != null && !closing && !failed.get()) {
@@ -487,14 +490,14 @@ final class ShardStateMachine extends BaseStateMachine
     }
   }
 
-  /// Ratis takes null for "nothing to install".
+  /// Ratis interprets null as "nothing to install".
   @Override
   @SuppressWarnings("NullAway")
   public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
       RoleInfoProto role, TermIndex firstInLog) {
     RaftServer.Division own = Objects.requireNonNull(division());
     if (own.getRaftLog().contains(firstInLog)) {
-      // The leader's log will do. It has missed that entries got through.
+      // The leader's log is sufficient. The leader has missed the acknowledgements of some entries.
       return CompletableFuture.completedFuture(null);
     }
     var leader = RaftPeerId.valueOf(role.getFollowerInfo().getLeaderInfo().getId().getId());
@@ -509,7 +512,7 @@ final class ShardStateMachine extends BaseStateMachine
     getLifeCycle().compareAndTransition(LifeCycle.State.PAUSING, LifeCycle.State.PAUSED);
   }
 
-  /// Installs the checkpoint that was fetched; nothing is being applied meanwhile.
+  /// Installs the fetched checkpoint. No entry is applied meanwhile.
   @Override
   public void reinitialize() {
     try {
@@ -523,14 +526,15 @@ final class ShardStateMachine extends BaseStateMachine
       adopt(home.store());
       getLifeCycle().compareAndTransition(LifeCycle.State.STARTING, LifeCycle.State.RUNNING);
     } catch (IOException | RuntimeException | Error e) {
-      // Ratis closes the division; the failure is told then, so that nobody else begins to.
+      // Ratis closes the division. The failure is reported then, so that no other thread starts to
+      // close it.
       throw new HalcyonException(breaks(e, "installing a checkpoint"), e);
     }
   }
 
   // ---- closing
 
-  /// Announces that a close is wanted: no failure is told from now on.
+  /// Marks the replica as being closed on purpose. No failure is reported from now on.
   void closing() {
     closing = true;
     events.close();

@@ -12,8 +12,8 @@ import org.apache.ratis.server.raftlog.RaftLog;
 /// Ties a replica's staged files to its log: they count towards the size of their entries'
 /// segments, and are deleted after them. Used by one thread at a time.
 final class StagedFileCleanup {
-  /// Ingesting entries are tiny, so their segment is sealed when its files reach this part of the
-  /// log's bound.
+  /// Ingestion entries are tiny, so their segment is sealed when its files reach the log's byte
+  /// limit divided by this.
   private static final int SEGMENTS_PER_LOG = 8;
 
   private final long segmentFileBytesMax;
@@ -30,7 +30,8 @@ final class StagedFileCleanup {
     List<LogRetention.Segment> closed = LogSegments.closed(current);
     long first = closed.isEmpty() ? start : Math.min(start, closed.getFirst().firstIndex());
     if (first > purgedBefore) {
-      // A segment must not come back after a power loss without its files.
+      // Make the purge durable first, so that a segment cannot reappear after a power loss without
+      // its files.
       DurableFiles.force(current);
       purgedBefore = first;
     }

@@ -27,11 +27,11 @@ import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.SizeInBytes;
 
-/// The log of a replica whose node does not run, for the recovery of a shard that has lost its
-/// majority (docs/internals/raft-and-ratis.md#lost-quorum). The caller holds the lock of the node's
+/// The log of a replica on a stopped node, for the recovery of a shard that has lost its quorum
+/// (docs/internals/raft-and-ratis.md#lost-quorum). The caller holds the lock of the node's
 /// directory. Not thread-safe.
 public final class StoppedLog {
-  /// Lost replicas may have known of later terms than this one has; none will have come that far.
+  /// Lost replicas may have seen later terms than this replica, but not this many more.
   private static final long TERMS_SKIPPED = 1_000_000;
 
   private final Path group;
@@ -39,7 +39,7 @@ public final class StoppedLog {
   private AppliedPosition last;
   private LogEntryProto configuration = LogEntryProto.getDefaultInstance();
 
-  /// Whether the store has all that the files have and more, as after a checkpoint.
+  /// Whether the store is ahead of all log files, as after a checkpoint.
   private boolean overtaken = true;
 
   private StoppedLog(Path group, AppliedPosition stored) {
@@ -48,11 +48,11 @@ public final class StoppedLog {
     this.last = stored;
   }
 
-  /// Reads a replica's log; changes nothing.
+  /// Reads a replica's log, without changing anything.
   ///
-  /// @param directory that of {@link RatisHost.Setup}
-  /// @param stored what the replica's store has applied
-  /// @param entries is shown each entry that takes effect if it is committed, in no order
+  /// @param directory the directory of {@link RatisHost.Setup}
+  /// @param stored the applied position of the replica's store
+  /// @param entries called, in no particular order, with each entry that takes effect if committed
   /// @throws HalcyonException with `Corrupted` if the log is missing or damaged, or lacks a file
   public static StoppedLog read(
       Path directory,
@@ -79,7 +79,7 @@ public final class StoppedLog {
     return directory.resolve(RatisHost.GROUPS).resolve(name);
   }
 
-  /// Reads all entries, unless there is damage, which it returns.
+  /// Reads all entries. Returns a description of the damage if there is any.
   private Optional<String> load(AppliedPosition stored, Consumer<EntryReader> entries)
       throws IOException {
     if (!StrictFiles.isDirectory(current)) {
@@ -120,7 +120,7 @@ public final class StoppedLog {
     return last;
   }
 
-  /// Returns the voters; none if they are not known, or just changing.
+  /// Returns the voters, or an empty list if they are unknown or a change is in progress.
   public List<NodeId> voters() {
     RaftConfigurationProto members = configuration.getConfigurationEntry();
     return members.getOldPeersCount() > 0
@@ -131,11 +131,12 @@ public final class StoppedLog {
             .toList();
   }
 
-  /// Makes this replica the only voter of its group. When it is opened it commits all that it has,
-  /// and whatever only others had is lost. May be repeated after a crash, with the log read anew.
+  /// Makes this replica the only voter of its group. When it is opened it commits all its entries,
+  /// and entries that only other replicas had are lost. May be repeated after a crash, after
+  /// reading the log again.
   ///
-  /// @param address where the node listens for its peers
-  /// @param entry makes one more entry to append, for the term that it is given
+  /// @param address the address on which the node listens for its peers
+  /// @param entry builds one more entry to append, for the given term
   public void makeOnlyVoter(NodeId self, String address, LongFunction<byte[]> entry)
       throws IOException {
     long term = skipTerms();
@@ -158,7 +159,7 @@ public final class StoppedLog {
                 .setConfigurationEntry(RaftConfigurationProto.newBuilder().addPeers(voter))
                 .build(),
             after(2, term).setStateMachineLogEntry(effects).build()));
-    // The notice of a checkpoint may have left members of a greater index than these.
+    // A snapshot notice may have left a saved configuration with a greater index than the new one.
     MembersFile.delete(current);
   }
 

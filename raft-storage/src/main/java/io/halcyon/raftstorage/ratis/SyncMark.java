@@ -14,14 +14,15 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Records how far a replica's log has been synced, in a file beside it.
+/// Records how far a replica's log has been synced, in a file next to the log.
 ///
-/// A bad frame at or below the mark may have been acknowledged and is damage, whatever it looks
-/// like. One above the mark can be a torn write. The log's bytes alone cannot tell the two apart.
+/// A bad frame at or below the mark may have been acknowledged, so it is damage, whatever it looks
+/// like. A bad frame above the mark can be a torn write. The log's bytes alone cannot tell the two
+/// apart.
 ///
-/// The mark is written after each sync of the log and itself synced once a second, so it costs a
-/// commit no second sync. It survives the end of the process; after a power loss it can be a second
-/// behind. Releases that do not know the file ignore it.
+/// The mark is written after each sync of the log, but is itself synced only once a second, so a
+/// commit needs no additional sync. It survives a process crash. After a power loss it can be a
+/// second behind. Releases that do not know the file ignore it.
 ///
 /// On disk: `term (8) | index (8) | crc32c (4)`. Thread-safe.
 final class SyncMark implements AutoCloseable {
@@ -30,20 +31,20 @@ final class SyncMark implements AutoCloseable {
   private static final int CHECKED_BYTES = 2 * Long.BYTES;
   private static final int BYTES = CHECKED_BYTES + Integer.BYTES;
 
-  /// @param term Raft's current term when the mark was written; the leader of a later one may have
-  ///   truncated the log without the mark following
+  /// @param term Raft's current term when the mark was written; the leader of a later term may have
+  ///     truncated the log without the mark being updated
   /// @param index the last entry that was synced
   record Position(long term, long index) {}
 
   private final Path path;
 
-  /// Not a channel, which an interrupt of any user would close.
+  /// Not a channel, because interrupting any thread that uses a channel closes it.
   private final RandomAccessFile file;
 
   private final AtomicBoolean dirty = new AtomicBoolean();
   private final AtomicBoolean failing = new AtomicBoolean();
 
-  /// Held while syncing, so that the thread that writes the log never waits for that.
+  /// A separate lock for syncing, so that the log writer thread never waits for the mark's sync.
   private final Object syncLock = new Object();
 
   private Position written = new Position(0, -1); // guarded by this
@@ -55,7 +56,7 @@ final class SyncMark implements AutoCloseable {
     this.file = new RandomAccessFile(path.toFile(), "rw");
   }
 
-  /// Returns the mark of a log; empty if it has none that is intact.
+  /// Returns the mark of a log, or empty if it is missing or damaged.
   static Optional<Position> read(Path current) throws IOException {
     Path path = current.resolve(NAME);
     if (!ReadErrors.exists(path)) {
@@ -67,13 +68,13 @@ final class SyncMark implements AutoCloseable {
         : Optional.empty();
   }
 
-  /// Deletes the mark of a log that nobody has open; the directory is not forced.
+  /// Deletes the mark of a log that is not open. Does not sync the directory.
   static void delete(Path current) throws IOException {
     Files.deleteIfExists(current.resolve(NAME));
   }
 
-  /// Follows the flush index of a running division. Ratis has no callback for a sync that has
-  /// succeeded, so this wraps the one by which its log writer announces a new flush index.
+  /// Tracks the flush index of a running division. Ratis has no callback for a successful sync, so
+  /// this wraps the one with which its log writer announces a new flush index.
   void follow(RaftServer.Division division) {
     RaftLog raftLog = division.getRaftLog();
     Runnable update =
@@ -133,7 +134,7 @@ final class SyncMark implements AutoCloseable {
     }
   }
 
-  /// The log does not depend on its mark, and reports a failing disk itself.
+  /// Only logs the failure. The log does not depend on its mark, and reports a failing disk itself.
   private void failed(IOException e) {
     if (failing.compareAndSet(false, true)) {
       log.atWarn()

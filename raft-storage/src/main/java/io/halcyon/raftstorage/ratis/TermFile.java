@@ -13,13 +13,13 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 
-/// Keeps a replica's term and vote, in Ratis's file and format, in place of Ratis's own class
+/// Stores a replica's term and vote in Ratis's file and format. Replaces Ratis's own class
 /// (docs/internals/raft-and-ratis.md#workarounds).
 ///
-/// When the disk is full, that one renames an empty file over the good one, and the replica goes on
-/// in a term which it will not remember. This one keeps the old file and has the replica stopped.
-/// Entries of the new term may get into the log until then, so the term is never taken to be below
-/// the log's.
+/// When the disk is full, Ratis's class renames an empty file over the good one, and the replica
+/// continues in a term that it will not remember. This class keeps the old file and stops the
+/// replica. Entries of the new term may reach the log before the replica stops, so the reported
+/// term is never below the log's last term.
 ///
 /// Thread-safe.
 final class TermFile implements RaftStorageMetadataFile {
@@ -38,15 +38,15 @@ final class TermFile implements RaftStorageMetadataFile {
     this.lastEntryTerm = lastEntryTerm;
     this.failed = failed;
     this.written = storage.getMetadataFile().getMetadata();
-    // Ratis takes a file that it cannot stat for a missing one, and would forget the vote.
+    // Ratis treats a file that it cannot stat as missing, and would forget the vote.
     if (written.getTerm() < term(storage.getStorageDir().getCurrentDir().toPath())) {
       throw new IOException(file + " exists, but was not read");
     }
   }
 
-  /// Takes over the file of a storage that has just been opened. There is no public way to.
+  /// Installs this class in a storage that has just been opened. Ratis has no public API for that.
   ///
-  /// @param failed told when the file cannot be written; must not block
+  /// @param failed called when the file cannot be written; must not block
   @SuppressWarnings("unchecked")
   static void takeOver(
       RaftStorage storage, LongSupplier lastEntryTerm, Consumer<IOException> failed)
@@ -55,7 +55,7 @@ final class TermFile implements RaftStorageMetadataFile {
     ((AtomicReference<Object>) Internals.get(Internals.get(storage, "metaFile"), "ref")).set(own);
   }
 
-  /// Returns whether the file in a log's directory is there and tells no term and vote.
+  /// Returns whether the file exists in a log's directory but lacks the term or the vote.
   static boolean damaged(Path current) throws IOException {
     Path file = current.resolve(NAME);
     if (!ReadErrors.exists(file)) {

@@ -1,10 +1,11 @@
-/// Raft by Apache Ratis behind the port of {@link io.halcyon.raftstorage.log}.
+/// Implements {@link io.halcyon.raftstorage.log} with Apache Ratis.
 ///
-/// Owns everything that knows of Ratis: its settings, the server of a process, the state machine,
-/// the meaning of its exceptions. Must not know what entries mean beyond their evaluated term.
+/// Owns all code that depends on Ratis: its settings, the server of a process, the state machine,
+/// and the translation of its exceptions. Must not interpret entries beyond their evaluated term.
 /// Start reading at {@link io.halcyon.raftstorage.ratis.RatisHost}.
 ///
-/// Ratis's linearizable reads and leases are not used: docs/internals/raft-and-ratis.md says why.
+/// Ratis's linearizable reads and leases are not used; docs/internals/raft-and-ratis.md explains
+/// why.
 @NullMarked
 package io.halcyon.raftstorage.ratis;
 

@@ -10,25 +10,27 @@ import io.halcyon.txn.record.Value;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/// Writes what the participant proposes as effects of a log entry. The leader does it; replicas
-/// apply the effects blindly (S2), whatever they would compute themselves.
+/// Encodes the changes that the participant proposes as effects of a log entry. This runs on the
+/// leader; replicas apply the effects without evaluating anything (S2).
 ///
-/// Any number of proposals may go into one entry, as long as no two of them write the same key: the
-/// participant keeps a key to itself while a change of it is in flight.
+/// One entry may hold any number of proposals, as long as no two write the same key. The
+/// participant ensures this by reserving a key while a change to it is in flight.
 ///
-/// Immutable; thread-safe as long as the entry is not shared.
+/// Immutable. Thread-safe as long as the entry is not shared.
 public final class ChangeWriter {
   private final RecordKeys keys;
 
-  /// @param tokens the token of a stored key; the same function as that of {@link StoredShardState}
+  /// @param tokens maps a stored key to its token; must be the same function as that of {@link
+  ///     StoredShardState}
   public ChangeWriter(ToLongFunction<byte[]> tokens) {
     this.keys = new RecordKeys(tokens);
   }
 
-  /// Adds the effects of `changes` to `entry`, in their order.
+  /// Adds the effects of `changes` to `entry`, in order.
   ///
-  /// @throws IllegalArgumentException if a change can not be stored: a key that is empty or longer
-  ///   than an effect allows, a negative timestamp, a winner of another request
+  /// @throws IllegalArgumentException if a change cannot be stored: its key is empty or too long
+  ///     for an effect, its timestamp is negative, or its winning attempt belongs to another
+  ///     request
   public void write(List<Change> changes, EntryWriter entry) {
     for (Change change : changes) {
       write(change, entry);
@@ -69,8 +71,8 @@ public final class ChangeWriter {
     }
   }
 
-  /// The record of a commit stays until it is removed, that of an abort goes with the retry window:
-  /// so they are kept in different places.
+  /// A commit record stays until it is removed, whereas an abort record expires with the retry
+  /// window. They are therefore stored in different column families.
   private void record(Change.PutRecord put, EntryWriter entry) {
     byte[] record = RecordBytes.outcome(put.outcome());
     switch (put.outcome()) {

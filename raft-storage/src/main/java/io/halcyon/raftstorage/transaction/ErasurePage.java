@@ -25,7 +25,7 @@ public final class ErasurePage {
   /// Bounds how long the page's entry occupies a replica's apply thread.
   private static final int SWEEP_BYTES = 256 << 10;
 
-  /// From the creation time in a transaction's id to the id's end.
+  /// The distance from the creation time in a transaction id to the id's end.
   private static final int CREATED_FROM_END = RecordKeys.TXN_ID_BYTES - 2 * Long.BYTES;
 
   /// The creation time of a plain write's request, which is not stored.
@@ -44,16 +44,16 @@ public final class ErasurePage {
   private long newestMillis;
   private boolean oldIntents;
 
-  /// @param horizon versions that were superseded at or before it are to go, and the records of
-  ///   requests that were created before it
+  /// @param horizon the erasure removes versions superseded at or before this timestamp, and the
+  ///     records of requests created before it
   public ErasurePage(ShardStore store, long horizon) {
     this.store = store;
     this.horizon = horizon;
     this.requestMillis = HlcTimestamp.millisOf(horizon);
   }
 
-  /// Looks for requests that are dated after the horizon, by clients whose clocks are ahead.
-  /// Intents come first, because resolving one makes a record of a later family.
+  /// Finds requests that clients with fast clocks have dated after the horizon. Intents are scanned
+  /// first, because resolving one creates a record in a family that is scanned later.
   public byte[] survey(byte[] cursor) {
     byte[] recent = ErasableRecords.bucketStart(requestMillis);
     return read(
@@ -65,12 +65,12 @@ public final class ErasurePage {
         new Range(Family.OUTCOMES, recent, null, (_, value) -> note(createdOfOutcome(value))));
   }
 
-  /// Returns when the newest request that the page has seen was created.
+  /// Returns the creation time of the newest request in the page.
   public long newestMillis() {
     return newestMillis;
   }
 
-  /// Looks for {@link #hasOldIntents}.
+  /// Scans the intents to compute {@link #hasOldIntents}.
   public byte[] intents(byte[] cursor) {
     return read(cursor, READ_BYTES, new Range(Family.INTENTS, NONE, null, this::noteIntent));
   }
@@ -80,11 +80,11 @@ public final class ErasurePage {
     return oldIntents;
   }
 
-  /// Adds the effects that remove what does not go with whole buckets. No shard may have an old
-  /// intent any more, since commit records are removed.
+  /// Adds the effects that remove the records that dropping whole buckets does not cover. No shard
+  /// may still have an old intent, since commit records are removed.
   ///
   /// @param redact replaces a plain write's stored response. The outcome itself must stay: its
-  ///   request may be dated after the horizon, and would be applied again (T3)
+  ///     request may be dated after the horizon, and would be applied again (T3)
   public byte[] sweep(byte[] cursor, UnaryOperator<byte[]> redact, EntryWriter effects) {
     byte[] start = ErasableRecords.bucketStart(requestMillis);
     byte[] end = ErasableRecords.bucketEnd(requestMillis);

@@ -47,7 +47,7 @@ final class RecordBytes {
     };
   }
 
-  /// Encodes what a request came to; the request itself is the key.
+  /// Encodes the outcome of a request. The request id itself is in the key.
   static byte[] requestOutcome(RequestOutcome outcome) {
     byte[] answer = outcome.answer().bytes();
     return ByteBuffer.allocate(1 + 4 * Long.BYTES + Integer.BYTES + answer.length)
@@ -61,7 +61,7 @@ final class RecordBytes {
         .array();
   }
 
-  /// Codes are on disk, therefore not the ordinals.
+  /// Returns the on-disk code of a cause. Ordinals are not used, because they could change.
   static byte code(TxnOutcome.Cause cause) {
     return switch (cause) {
       case COORDINATOR -> 1;

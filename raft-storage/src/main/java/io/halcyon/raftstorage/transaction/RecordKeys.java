@@ -20,7 +20,7 @@ final class RecordKeys {
 
   private final ToLongFunction<byte[]> tokens;
 
-  /// @param tokens the token of a stored key; must give the same for ever
+  /// @param tokens maps a stored key to its token; the mapping must never change
   RecordKeys(ToLongFunction<byte[]> tokens) {
     this.tokens = tokens;
   }
@@ -39,7 +39,7 @@ final class RecordKeys {
     return key(txn.anchor(), ABORTED, txn.id());
   }
 
-  /// Returns the key in `remembered` of an attempt that is over on `key`.
+  /// Returns the key in `remembered` of an attempt that has been resolved on `key`.
   byte[] resolved(TxnId txn, Key key) {
     return key(key, RESOLVED, txn);
   }
@@ -54,7 +54,7 @@ final class RecordKeys {
         .putInt(txn.attempt());
   }
 
-  /// @param kind {@link #NO_KIND} where all are of one
+  /// @param kind {@link #NO_KIND} in a family that has only one kind of record
   private byte[] key(Key key, byte kind, TxnId txn) {
     byte[] bytes = key.bytes();
     int kindBytes = kind == NO_KIND ? 0 : Byte.BYTES;

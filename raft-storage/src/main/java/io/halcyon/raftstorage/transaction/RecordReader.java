@@ -13,8 +13,8 @@ import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Value;
 import java.nio.ByteBuffer;
 
-/// Decodes one record that {@link RecordBytes} made. Whatever does not follow the layout to the
-/// last byte is refused with `Corrupted`: it was damaged, or a later version has written it.
+/// Decodes one record that {@link RecordBytes} encoded. A record that does not follow the layout
+/// exactly is rejected with `Corrupted`: it is damaged, or a later release wrote it.
 final class RecordReader {
   private final ShardId shard;
   private final String what;

@@ -28,23 +28,24 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What a shard's participant sees of its replica's store.
+/// The participant's view of its replica's store.
 ///
-/// A key that has expired at the physical part of the read is shown as deleted by the version that
-/// has expired. The deletion of an absent key changes nothing, so it counts for neither {@link
-/// #lastWriteAfter} nor {@link #changed}.
+/// A key that has expired at the physical part of the read timestamp appears as deleted at the
+/// expired version's timestamp. The deletion of an absent key changes nothing, so it counts for
+/// neither {@link #lastWriteAfter} nor {@link #changed}.
 ///
-/// **Costs**, in native calls: `at` and `lastWriteAfter` of an existing key 1, of an absent one 2
-/// and 1; `intent` 1; `outcome`, `resolved` and `record` 1 if there is one, else mostly none. An
-/// iterator is opened only for a key that has been overwritten since the read, for an absent key if
-/// anything in the shard has been deleted since the read, and for an absent key that has an intent.
+/// **Costs**, in native calls: `at` and `lastWriteAfter` cost 1 for an existing key, and 2 and 1
+/// for an absent one. `intent` costs 1. `outcome`, `resolved` and `record` cost 1 if the record
+/// exists, and otherwise usually none. An iterator is opened only for a key that was overwritten
+/// after the read timestamp, for an absent key if any key of the shard was deleted after it, and
+/// for an absent key that has an intent.
 ///
-/// **Failures**: as those of {@link ShardStore}: reads below the garbage horizon are refused with
-/// `OutOfRange`, records that do not follow their layout with `Corrupted`.
+/// **Failures** are those of {@link ShardStore}. Reads below the GC horizon fail with `OutOfRange`,
+/// and malformed records with `Corrupted`.
 ///
-/// Thread-safe, but what two calls return belongs together only if nothing is applied in between to
-/// what they ask about; the participant waits for keys with changes in flight, or has its read
-/// {@link #run} on a snapshot.
+/// Thread-safe, but two calls are consistent only if no entry that affects their keys is applied in
+/// between. The participant therefore waits for keys with changes in flight, or uses {@link #run}
+/// to read on a snapshot.
 public final class StoredShardState implements ShardState {
   /// A page of a scan ends once its keys and values reach this many bytes.
   private static final long PAGE_BYTES_MAX = 1L << 20;
@@ -56,8 +57,9 @@ public final class StoredShardState implements ShardState {
   private final RecordKeys keys;
   private final Predicate<byte[]> owns;
 
-  /// @param tokens the token of a stored key; the same function as that of {@link ChangeWriter}
-  /// @param owns whether the shard serves a key; in ranges, others are passed over (R1)
+  /// @param tokens maps a stored key to its token; must be the same function as that of {@link
+  ///     ChangeWriter}
+  /// @param owns whether the shard serves a key; range reads skip other keys (R1)
   public StoredShardState(ShardStore store, ToLongFunction<byte[]> tokens, Predicate<byte[]> owns) {
     this.store = store;
     this.keys = new RecordKeys(tokens);
@@ -75,7 +77,8 @@ public final class StoredShardState implements ShardState {
     Intent intent =
         mayHaveIntent && state.version() == null && state.timestamp() > 0 ? intent(key) : null;
     if (intent != null) {
-      // A reader compares it with the timestamp at which the intent has committed.
+      // The reader compares the deletion's timestamp with the intent's commit timestamp, so it must
+      // be exact.
       state = store.state(key.bytes(), readAt, intent.preparedAt());
     }
     var version = state.version();
@@ -110,7 +113,7 @@ public final class StoredShardState implements ShardState {
     return ReadScope.blocking(reads);
   }
 
-  /// Runs a participant's read on one snapshot; blocks. A failure is left in the read.
+  /// Runs a participant's read on one snapshot. Blocks. A failure is stored in the read.
   public void run(AsyncRead read) {
     try {
       store.onSnapshot(() -> {
@@ -122,8 +125,9 @@ public final class StoredShardState implements ShardState {
     }
   }
 
-  /// Returns a page that may be short, even empty, with a rest, when much was passed over or is
-  /// large: no request holds the participant for long.
+  /// Returns one page. If many keys were skipped or values are large, the page may be short or
+  /// empty and still have a remaining span. This keeps a request from blocking the participant for
+  /// long.
   @Override
   public Page scan(Span span, long readAt, int limit, boolean reverse) {
     ScanPage page =
@@ -169,7 +173,7 @@ public final class StoredShardState implements ShardState {
         .map(record -> RecordReader.intent(store.shard(), new Key(record.key()), record.value()));
   }
 
-  /// @param rest what is left of their span; null if nothing is
+  /// @param rest the remaining span; null if there is none
   private record IntentPage(List<StoredRecord> records, @Nullable Span rest) {
     static final IntentPage NONE = new IntentPage(List.of(), null);
   }
@@ -209,7 +213,7 @@ public final class StoredShardState implements ShardState {
       return null;
     }
     RequestOutcome outcome = RecordReader.requestOutcome(store.shard(), request, record);
-    // The stored key has the time of creation in coarse steps only.
+    // The stored key contains only the bucket of the creation time, so compare the exact id.
     return outcome.winner().request().equals(request) ? outcome : null;
   }
 
@@ -228,8 +232,8 @@ public final class StoredShardState implements ShardState {
     return forgotten(request) ? null : store.remembered(request.createdMillis(), key);
   }
 
-  /// Whether a request lies before the mark: its memories may be dropped or not yet, which must
-  /// make no difference between replicas.
+  /// Returns whether a request is before the deduplication horizon. Its records may or may not have
+  /// been dropped yet, and all replicas must behave the same either way.
   private boolean forgotten(RequestId request) {
     return request.createdMillis() < store.forgottenBeforeMillis();
   }

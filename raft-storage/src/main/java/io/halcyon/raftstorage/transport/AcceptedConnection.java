@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A connection that a peer has dialled: its requests come in, replies go back on it.
+/// A connection that a peer has dialled. It receives the peer's requests and carries their replies.
 ///
-/// Until the greeting is accepted, only a frame of a greeting's size is read. Owned by its event
-/// loop, except for answers, which come from any thread.
+/// Until the greeting is accepted, frames are limited to the size of a greeting. Owned by its event
+/// loop, except that any thread may send a response.
 @SuppressWarnings("FutureReturnValueIgnored") // closing and scheduling on the event loop
 final class AcceptedConnection implements FrameSink {
   private static final Logger log = LoggerFactory.getLogger(AcceptedConnection.class);
@@ -35,7 +35,7 @@ final class AcceptedConnection implements FrameSink {
   private boolean clockAnswerScheduled;
   private long lastReceivedNanos;
 
-  /// @param welcomed told who has dialled, once its greeting is accepted
+  /// @param welcomed called with the dialling node once its greeting is accepted
   AcceptedConnection(
       PeerContext context,
       Channel channel,
@@ -215,7 +215,8 @@ final class AcceptedConnection implements FrameSink {
       }
       answered(bytes);
       if (channel.isOpen() && !outbox.offer(Outgoing.plain(kind, service, id, body))) {
-        // The requester must not wait for ever: it learns of the loss by the connection's end.
+        // Close the connection, so that the requester learns of the lost response instead of
+        // waiting for it.
         channel.close();
       }
     }

@@ -1,9 +1,9 @@
 package io.halcyon.raftstorage.transport;
 
-/// Answers one request; exactly one call, from any thread.
+/// Sends the response to one request. Call exactly one method, from any thread.
 public interface Answer {
   void ok(PeerMessage body);
 
-  /// @param detail for people; cut off at 1 KiB
+  /// @param detail a human-readable message; truncated to 1,024 characters
   void fail(String detail);
 }

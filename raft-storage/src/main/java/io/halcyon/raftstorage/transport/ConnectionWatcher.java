@@ -3,12 +3,12 @@ package io.halcyon.raftstorage.transport;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 
-/// Learns of the connections that this node has dialled. Called on the peer's event loop: must not
-/// block.
+/// Callbacks for the connections that this node has dialled. They run on the peer's event loop, and
+/// must not block.
 public interface ConnectionWatcher {
-  /// The connection is up; requests go out from now on.
+  /// Called when the connection is up and requests can be sent.
   default void connected(Incarnation peer) {}
 
-  /// The connection is lost; it is dialled again by itself.
+  /// Called when the connection is lost. The transport reconnects automatically.
   default void disconnected(NodeId peer) {}
 }

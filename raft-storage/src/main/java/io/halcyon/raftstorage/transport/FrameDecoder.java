@@ -7,10 +7,11 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Cuts the byte stream into frames, checks them, and hands their parts to a {@link FrameSink}.
+/// Splits the byte stream into frames, validates them, and passes their parts to a {@link
+/// FrameSink}.
 ///
-/// Memory grows with the bytes that have arrived, never with a length that was only announced. The
-/// first violation closes the connection.
+/// Memory use grows with the bytes that have arrived, never with an announced length. The first
+/// protocol violation closes the connection.
 @SuppressWarnings("FutureReturnValueIgnored") // closing and scheduling on the event loop
 final class FrameDecoder extends ByteToMessageDecoder {
   private static final Logger log = LoggerFactory.getLogger(FrameDecoder.class);

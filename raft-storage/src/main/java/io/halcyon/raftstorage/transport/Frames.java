@@ -16,12 +16,13 @@ import java.util.zip.CRC32C;
 final class Frames {
   static final int LENGTH_BYTES = 4;
 
-  /// Bytes of crc, flags and hlc: the least value of the length field.
+  /// The size of crc, flags and hlc, which is the minimum value of the length field.
   static final int HEADER_BYTES = 4 + 1 + 8;
 
   static final int MESSAGE_HEADER_BYTES = 1 + 1 + 8 + 4;
 
-  /// The receiver shall send its clock reading back. Flag 2 is reserved: older releases set it.
+  /// Asks the receiver to send its clock reading back. Flag 2 is reserved, because older releases
+  /// set it.
   static final byte FLAG_ANSWER_CLOCK = 1;
 
   private static final int CRC_OFFSET = LENGTH_BYTES;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// The body of HELLO and WELCOME: `magic u32 | version u16 | node i64 | incarnation i64 | addressee
 /// i64 | length u8 | cluster id`.
 ///
-/// @param to the node that the sender believes to speak with
+/// @param to the node that the sender expects at the other end
 record Greeting(int version, Incarnation from, NodeId to, String clusterId) {
   static final int VERSION = 1;
   static final int BYTES_MAX = 4 + 2 + 8 + 8 + 8 + 1 + PeerIdentity.CLUSTER_ID_BYTES_MAX;
@@ -29,7 +29,7 @@ record Greeting(int version, Incarnation from, NodeId to, String clusterId) {
         .array();
   }
 
-  /// Returns null if the bytes are no greeting.
+  /// Returns null if the bytes are not a valid greeting.
   static @Nullable Greeting decode(byte[] body) {
     try {
       ByteBuffer in = ByteBuffer.wrap(body);
@@ -47,7 +47,7 @@ record Greeting(int version, Incarnation from, NodeId to, String clusterId) {
     }
   }
 
-  /// Returns why `own` must not talk to the sender of this greeting, or null if it may.
+  /// Returns why `own` must reject the sender of this greeting, or null if it may accept it.
   @Nullable String refusal(PeerIdentity own) {
     if (version != VERSION) {
       return "protocol version " + version + ", here " + VERSION;

@@ -8,6 +8,6 @@ import io.halcyon.core.id.NodeId;
 public interface LinkFilter {
   LinkFilter ALL = (from, to) -> true;
 
-  /// Asked for every frame, by the sender and by the receiver. Thread-safe, fast.
+  /// Called for every frame, by the sender and by the receiver. Must be thread-safe and fast.
   boolean passes(NodeId from, NodeId to);
 }

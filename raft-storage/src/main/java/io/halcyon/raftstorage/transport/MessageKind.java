@@ -2,7 +2,8 @@ package io.halcyon.raftstorage.transport;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a message in a frame is; the code is its position in the protocol.
+/// The kinds of message in a frame. The code is the value on the wire, and equals the ordinal plus
+/// one.
 enum MessageKind {
   HELLO(1),
   WELCOME(2),

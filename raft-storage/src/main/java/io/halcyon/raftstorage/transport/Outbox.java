@@ -17,14 +17,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Collects messages for one connection and turns what has come together into frames.
+/// Queues the messages for one connection and batches them into frames.
 ///
-/// Adaptive batch: the first message schedules a flush at the tail of the event loop's turn; what
-/// is queued by then, or while an earlier frame is still being written, leaves in one frame. A lone
-/// message leaves at once, and no timer is involved. The clock is read when the frame is finished.
+/// Batching is adaptive. The first message schedules a flush at the end of the event loop's
+/// iteration. All messages queued by then, or while an earlier frame is still being written, are
+/// sent in one frame. A single message is sent immediately, without a timer. The clock is read when
+/// the frame is finished.
 ///
-/// {@link #offer} and {@link #clock} may be called by any thread; everything else belongs to the
-/// event loop.
+/// Any thread may call {@link #offer} and {@link #clock}. The other methods belong to the event
+/// loop.
 @SuppressWarnings("FutureReturnValueIgnored") // closing and scheduling on the event loop
 final class Outbox {
   private static final Logger log = LoggerFactory.getLogger(Outbox.class);
@@ -50,8 +51,8 @@ final class Outbox {
   private long framesSent;
   private long lastSentNanos;
 
-  /// @param sent told of every message that has been put into a frame, before the frame is written
-  /// @param unsendable told of messages whose body could not be written
+  /// @param sent called for every message added to a frame, before the frame is written
+  /// @param unsendable called for messages whose body could not be written
   Outbox(
       PeerContext context,
       SingleThreadIoEventLoop loop,
@@ -79,10 +80,10 @@ final class Outbox {
     return true;
   }
 
-  /// Sends a clock reading of at least `atLeast` unless that has been done; rides on whatever
-  /// leaves next, else in a frame of its own.
+  /// Sends a clock reading, unless one of at least `atLeast` has been sent. The reading is
+  /// piggybacked on the next frame, or sent in its own.
   ///
-  /// @param ask the receiver shall send its reading back
+  /// @param ask whether to request the receiver's reading in return
   void clock(boolean ask, long atLeast) {
     if ((ask ? clockAsked : clockSent) >= atLeast) {
       return;
@@ -95,7 +96,7 @@ final class Outbox {
     return queuedBytes.get();
   }
 
-  /// Returns how many frames left since {@link #attach}.
+  /// Returns the number of frames sent since {@link #attach}.
   long framesSent() {
     return framesSent;
   }
@@ -123,7 +124,7 @@ final class Outbox {
     clockRequests.set(0);
   }
 
-  /// Takes out the messages that have not been sent and whose deadline is before `nanos`.
+  /// Removes and returns the unsent messages whose deadline is before `nanos`.
   List<Outgoing> drainDue(long nanos) {
     List<Outgoing> due = new ArrayList<>();
     for (var messages = queue.iterator(); messages.hasNext(); ) {
@@ -137,7 +138,7 @@ final class Outbox {
     return due;
   }
 
-  /// Takes out everything that has not been sent.
+  /// Removes and returns all unsent messages.
   List<Outgoing> drain() {
     List<Outgoing> all = new ArrayList<>();
     for (Outgoing message = poll(); message != null; message = poll()) {
@@ -258,7 +259,8 @@ final class Outbox {
     return message;
   }
 
-  /// Writes one message past the queue: greetings, before a channel is attached.
+  /// Writes one message directly, bypassing the queue. Used for the handshake, before a channel is
+  /// attached.
   static void writeAlone(PeerContext context, Channel channel, MessageKind kind, byte[] body) {
     ByteBuf frame = channel.alloc().directBuffer(FRAME_BYTES_MIN + body.length);
     Frames.begin(frame);

@@ -2,7 +2,7 @@ package io.halcyon.raftstorage.transport;
 
 import org.jspecify.annotations.Nullable;
 
-/// One message on its way into a frame.
+/// A message that is queued for sending.
 ///
 /// @param size bytes of the body
 /// @param deadlineNanos monotonic time at which a request fails

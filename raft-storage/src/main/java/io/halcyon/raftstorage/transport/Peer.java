@@ -23,17 +23,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The dialling side of the connection to one peer: requests go out, replies come in.
+/// The dialling side of the connection to one peer. It sends requests and receives their replies.
 ///
 /// | state | event | next |
 /// |---|---|---|
-/// | waiting | backoff over, the peer has called in or moved | dialling |
+/// | waiting | backoff over, or the peer has dialled this node or moved | dialling |
 /// | dialling | WELCOME | connected |
 /// | dialling | failure, refusal, timeout | waiting |
 /// | connected | connection lost, silence, clock refused | waiting |
 ///
-/// A lost connection fails what was outstanding ({@link PeerFailure.Lost}) and what was queued
-/// ({@link PeerFailure.NotSent}); messages queued while there is no connection wait for one until
+/// A lost connection fails the requests in flight ({@link PeerFailure.Lost}) and the queued ones
+/// ({@link PeerFailure.NotSent}). Messages queued while there is no connection wait for one until
 /// their deadline. Owned by its event loop, except where noted.
 @SuppressWarnings("FutureReturnValueIgnored") // closing and scheduling on the event loop
 final class Peer {
@@ -51,9 +51,9 @@ final class Peer {
   private volatile boolean closed;
   private @Nullable Channel channel;
   private @Nullable Future<?> backoff;
-  // While TCP is being set up.
+  // The channel whose TCP connection is being established.
   private @Nullable Channel dialling;
-  // Where the peer was thought to be at the last attempt, and which of these that went to.
+  // The peer's known addresses at the last attempt, and a counter that selects the one to dial.
   private List<InetSocketAddress> places = List.of();
   private int turn;
   private int attempts;
@@ -105,7 +105,7 @@ final class Peer {
     } else if (!outbox.offer(request)) {
       handler.failed(new PeerFailure.NotSent("queue to " + node + " is full"));
     } else if (closed) {
-      // It may have slipped in behind the drain of close().
+      // The request may have been queued after close() drained the queue.
       loop.execute(this::close);
     }
   }
@@ -156,7 +156,7 @@ final class Peer {
       return;
     }
     InetSocketAddress address = now.get(Math.floorMod(turn, now.size()));
-    // A look-up may block for seconds, so it does not run on the event loop.
+    // A DNS lookup may block for seconds, so it does not run on the event loop.
     Thread.ofVirtual().name("halcyon-peer-resolve").start(() -> resolve(address));
   }
 
@@ -234,14 +234,14 @@ final class Peer {
     backoff = loop.schedule(this::dial, jittered, TimeUnit.MILLISECONDS);
   }
 
-  /// The peer has dialled this node, so it is there: no need to wait any longer. Any thread.
+  /// Ends the backoff, because the peer has dialled this node and so is up. Any thread.
   void calledIn() {
     if (!loop.isShuttingDown()) {
       loop.execute(this::endBackoff);
     }
   }
 
-  /// Gives up waiting for an address that the peer has left: nothing may ever answer from there.
+  /// Redials if the peer's addresses have changed, because the old address may never respond.
   void followIfMoved() {
     if (connected == null && !addresses.addressesOf(node).equals(places)) {
       if (dialling != null) {
@@ -266,8 +266,8 @@ final class Peer {
     channel = null;
     boolean lost = connected != null;
     outbox.detach();
-    // Taken out before the loss can be seen: who sees it and sends again waits for the next
-    // connection, and is not swept away with what the broken one left behind.
+    // Drain the queue before the disconnect becomes visible. A caller that sees the disconnect and
+    // resends then waits for the next connection, instead of being failed with the old messages.
     List<Outgoing> queued = lost ? outbox.drain() : List.of();
     connected = null;
     if (lost) {
@@ -347,7 +347,7 @@ final class Peer {
     }
   }
 
-  /// Takes what the peer sends back.
+  /// Handles the frames that the peer sends back.
   private final class Inbound implements FrameSink {
     private final Channel from;
     private long hlc;

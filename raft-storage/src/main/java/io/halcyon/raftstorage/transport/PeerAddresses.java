@@ -4,12 +4,12 @@ import io.halcyon.core.id.NodeId;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-/// Tells where a node listens for its peers.
+/// Resolves the addresses on which a node listens for its peers.
 ///
-/// Asked anew before every attempt to connect, so that a node may move. Thread-safe; never blocks.
+/// Called before every connection attempt, so that a node may move. Thread-safe, and never blocks.
 @FunctionalInterface
 public interface PeerAddresses {
-  /// Returns where `node` may be, the likeliest place first; none while that is unknown. They are
-  /// tried in turn, and an unresolved host name is resolved at each attempt.
+  /// Returns the possible addresses of `node`, the most likely first, or an empty list if none is
+  /// known. They are tried in order, and an unresolved host name is resolved at each attempt.
   List<InetSocketAddress> addressesOf(NodeId node);
 }

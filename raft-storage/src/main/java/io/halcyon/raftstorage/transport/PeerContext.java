@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// What all connections of one transport share. Thread-safe.
+/// The state that all connections of one transport share. Thread-safe.
 @SuppressWarnings("FutureReturnValueIgnored") // closing and scheduling on the event loop
 final class PeerContext {
   private static final int SERVICES_MAX = 256;
@@ -63,9 +63,9 @@ final class PeerContext {
     return services.get(number);
   }
 
-  /// Has a new connection read: protected, if this node's are.
+  /// Sets up the pipeline of a new connection, with TLS if this node uses it.
   ///
-  /// @param dialling whether this end has opened it
+  /// @param dialling whether this end has opened the connection
   void read(Channel channel, boolean dialling, FrameSink sink) {
     PeerSecurity security = identity.security();
     if (security != null) {
@@ -80,7 +80,7 @@ final class PeerContext {
     return filter.get().passes(from, to);
   }
 
-  /// Hands a clock reading on; a refused one closes the connection.
+  /// Passes a clock reading to the listener. A refused reading closes the connection.
   boolean heard(Channel channel, Incarnation from, long reading) {
     if (listener.heard(from, reading)) {
       return true;

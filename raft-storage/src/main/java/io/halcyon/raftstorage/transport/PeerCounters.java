@@ -2,7 +2,7 @@ package io.halcyon.raftstorage.transport;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/// What the transport has done since it started; plain counters, read by whoever makes metrics.
+/// Counters of the transport since its start, which the metrics classes read.
 public final class PeerCounters {
   final LongAdder framesSent = new LongAdder();
   final LongAdder framesReceived = new LongAdder();

@@ -2,7 +2,7 @@ package io.halcyon.raftstorage.transport;
 
 import java.io.IOException;
 
-/// A {@link PeerFailure} at the border to code that wants exceptions.
+/// Wraps a {@link PeerFailure} for callers that expect exceptions.
 public final class PeerFailureException extends IOException {
   private static final long serialVersionUID = 1L;
   private final transient PeerFailure failure;

@@ -4,10 +4,10 @@ import io.halcyon.core.id.Incarnation;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// Who this process is when it greets a peer, and how it proves that.
+/// The identity of this process in peer handshakes, and its means of authentication.
 ///
 /// @param clusterId processes of another cluster are refused; 1 to 128 bytes in UTF-8
-/// @param security null: connections are not protected, and nothing is proved
+/// @param security null for connections without TLS or authentication
 public record PeerIdentity(String clusterId, Incarnation self, @Nullable PeerSecurity security) {
   static final int CLUSTER_ID_BYTES_MAX = 128;
 
@@ -18,7 +18,7 @@ public record PeerIdentity(String clusterId, Incarnation self, @Nullable PeerSec
     }
   }
 
-  /// Names a process whose connections are not protected.
+  /// Creates an identity for connections without TLS.
   public PeerIdentity(String clusterId, Incarnation self) {
     this(clusterId, self, null);
   }

@@ -3,10 +3,10 @@ package io.halcyon.raftstorage.transport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// The body of a message to a peer, written straight into the frame when that is flushed.
+/// The body of a message to a peer. It is written directly into the frame when that is flushed.
 ///
-/// The transport calls {@link #size} on the sending thread and {@link #writeTo} once on an event
-/// loop; what the message refers to must not change in between.
+/// The transport calls {@link #size} on the sending thread, and {@link #writeTo} once on an event
+/// loop. The message's data must not change in between.
 public interface PeerMessage {
   /// Returns the exact number of bytes that {@link #writeTo} puts.
   int size();

@@ -2,8 +2,8 @@ package io.halcyon.raftstorage.transport;
 
 import javax.net.ssl.SSLEngine;
 
-/// Protects connections between nodes: both ends show that they are nodes of this cluster before a
-/// byte is read.
+/// Provides mutual TLS between nodes. Both ends authenticate as nodes of this cluster before any
+/// frame is read.
 @FunctionalInterface
 public interface PeerSecurity {
   /// @param dialling whether this end has opened the connection

@@ -30,16 +30,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Carries all messages between this node and its peers over one connection pair for each.
+/// Carries all messages between this node and its peers, over one pair of connections per peer.
 ///
-/// Every node listens, and dials those that it has something to ask; requests travel on the
-/// requester's connection and their replies come back on it. Messages to one peer that come
-/// together leave in one frame ({@link Outbox}); every frame carries the sender's clock reading,
-/// which the receiver hands to its {@link PeerListener} before it looks at the contents, so that
-/// the news of rule C2 costs nothing where there is traffic.
+/// Every node listens, and dials the peers to which it sends requests. A request and its reply use
+/// the requester's connection. Concurrent messages to one peer are batched into one frame ({@link
+/// Outbox}). Every frame carries the sender's clock reading, which the receiver passes to its
+/// {@link PeerListener} before it processes the content. The clock gossip for rule C2 is therefore
+/// free where there is traffic.
 ///
-/// Delivery: at most once, in order for each peer while a connection lasts; a request ends with
-/// exactly one call of its {@link ReplyHandler}. Nothing is retried. Queues are bounded by bytes.
+/// Delivery is at most once, and in order for each peer while a connection lasts. A request
+/// completes with exactly one call of its {@link ReplyHandler}. Nothing is retried. Queues are
+/// bounded by bytes.
 ///
 /// Thread-safe. Handlers, services and listeners run on event loops.
 @SuppressWarnings("FutureReturnValueIgnored") // closing and scheduling on the event loop
@@ -107,22 +108,22 @@ public final class PeerTransport implements AutoCloseable {
     return context.identity.self();
   }
 
-  /// Returns where this node listens.
+  /// Returns the address on which this node listens.
   public InetSocketAddress localAddress() {
     return (InetSocketAddress) listening.localAddress();
   }
 
-  /// Serves requests and one-way messages of a number from 0 to 255.
+  /// Registers the service for requests and one-way messages with a number from 0 to 255.
   public void serve(int number, PeerService service) {
     context.serve(number, service);
   }
 
-  /// Ends {@link #serve}; does nothing if another service has taken the number.
+  /// Undoes {@link #serve}. Does nothing if another service has taken the number.
   public void unserve(int number, PeerService service) {
     context.unserve(number, service);
   }
 
-  /// Tells `watcher` of connections from now on.
+  /// Registers `watcher` for future connection events.
   public void watch(ConnectionWatcher watcher) {
     context.watchers.add(watcher);
   }
@@ -131,12 +132,12 @@ public final class PeerTransport implements AutoCloseable {
     context.watchers.remove(watcher);
   }
 
-  /// Makes sure that a connection to `peer` is kept up from now on.
+  /// Maintains a connection to `peer` from now on.
   public void open(NodeId peer) {
     peer(peer);
   }
 
-  /// Has peers that are not connected be dialled at once if they are elsewhere now.
+  /// Immediately redials the disconnected peers whose addresses have changed.
   public void addressesChanged() {
     for (Peer peer : peers.values()) {
       if (!peer.loop().isShuttingDown()) {
@@ -145,7 +146,7 @@ public final class PeerTransport implements AutoCloseable {
     }
   }
 
-  /// Closes the connection to `peer` and fails what waits for it.
+  /// Closes the connection to `peer` and fails its pending requests.
   public void forget(NodeId peer) {
     Peer gone = peers.remove(peer);
     if (gone != null) {
@@ -180,7 +181,7 @@ public final class PeerTransport implements AutoCloseable {
     peer(to).request(service, body, timeout.toNanos(), handler);
   }
 
-  /// The same with a future, which fails with a {@link PeerFailureException}.
+  /// Sends a request and returns a future, which fails with a {@link PeerFailureException}.
   public CompletableFuture<byte[]> request(
       NodeId to, int service, PeerMessage body, Duration timeout) {
     var result = new CompletableFuture<byte[]>();
@@ -203,9 +204,9 @@ public final class PeerTransport implements AutoCloseable {
     return result;
   }
 
-  /// Sends a message that nobody answers.
+  /// Sends a message that has no response.
   ///
-  /// @return false if there is no connection or the queue is full; true promises nothing
+  /// @return false if there is no connection or the queue is full; true does not guarantee delivery
   public boolean oneWay(NodeId to, int service, PeerMessage body) {
     return !closed && peer(to).oneWay(service, body);
   }
@@ -215,10 +216,10 @@ public final class PeerTransport implements AutoCloseable {
     return context.clock;
   }
 
-  /// Sends `to`, if connected, a clock reading and has it send its own back at once: with what
-  /// leaves anyway, else in a tiny frame.
+  /// Sends a clock reading to `to`, if connected, and requests its reading in return. The request
+  /// is piggybacked on other traffic, or sent in a small frame of its own.
   ///
-  /// @param atLeast nothing is sent if it has been asked with a reading that great
+  /// @param atLeast nothing is sent if an earlier request carried at least this reading
   public void askClock(NodeId to, long atLeast) {
     Peer known = peers.get(to);
     if (known != null) {
@@ -226,7 +227,7 @@ public final class PeerTransport implements AutoCloseable {
     }
   }
 
-  /// Returns the thread that handles everything of `peer`: what it runs is serial with replies.
+  /// Returns the event loop of `peer`. Its tasks run serially with that peer's replies.
   public ScheduledExecutorService eventLoop(NodeId peer) {
     return peer(peer).loop();
   }
@@ -318,7 +319,7 @@ public final class PeerTransport implements AutoCloseable {
         }
       });
     } catch (RuntimeException e) {
-      // The sweep is a periodic task: one failing must not end it for ever.
+      // An exception must not cancel the periodic sweep.
       log.atError().setCause(e).log("sweep of peer connections failed");
     }
   }

@@ -1,8 +1,9 @@
 package io.halcyon.raftstorage.transport;
 
-/// Takes the outcome of one request: exactly one call, on the peer's event loop; must not block.
+/// Receives the outcome of one request. It is called exactly once, on the peer's event loop, and
+/// must not block.
 ///
-/// If the queue is full, {@link #failed} is called by the sending thread itself.
+/// If the queue is full, the sending thread itself calls {@link #failed}.
 public interface ReplyHandler {
   void received(byte[] body);
 

@@ -1,10 +1,10 @@
-/// The peer transport: one connection pair between two nodes carries everything they say.
+/// The peer transport: one pair of connections carries all messages between two nodes.
 ///
-/// Owns dialling, the handshake, frames, coalescing, bounds and the clocks that ride in every frame
-/// header (rule C2). Must not know Raft or shards: services register by number and exchange byte
-/// arrays. The only package that may import Netty. Start reading at {@link
+/// Owns dialling, the handshake, framing, batching, queue limits and the clock reading in every
+/// frame header (rule C2). Must not depend on Raft or shards: services register by number and
+/// exchange byte arrays. The only package that may import Netty. Start reading at {@link
 /// io.halcyon.raftstorage.transport.PeerTransport}, then {@link
-/// io.halcyon.raftstorage.transport.Outbox} for how frames come to be.
+/// io.halcyon.raftstorage.transport.Outbox} for how frames are built.
 @NullMarked
 package io.halcyon.raftstorage.transport;
 

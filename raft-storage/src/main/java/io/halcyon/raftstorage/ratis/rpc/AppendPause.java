@@ -1,11 +1,11 @@
 package io.halcyon.raftstorage.ratis.rpc;
 
-/// For how many ticks a follower gets nothing but heartbeats after something went wrong. Owned by
-/// the follower's event loop.
+/// The backoff of one follower's appends: the number of ticks for which it gets only heartbeats
+/// after an error. Owned by the follower's event loop.
 final class AppendPause {
   private static final int TICKS_MAX = 8;
 
-  /// Finding where two logs agree takes some rejections.
+  /// Finding the index at which two logs match takes several rejections.
   private static final int QUICK_RETRIES = 10;
 
   private int errors;
@@ -28,8 +28,8 @@ final class AppendPause {
     ticks = 0;
   }
 
-  /// The follower has rejected an append. That never prolongs a pause: heartbeats go on during it,
-  /// and are rejected until what it holds back has been sent.
+  /// Records that the follower rejected an append. This never extends a backoff, because heartbeats
+  /// continue during one and are rejected until the delayed entries have been sent.
   void rejected() {
     errors++;
     if (errors > QUICK_RETRIES && !lasts()) {
@@ -37,7 +37,7 @@ final class AppendPause {
     }
   }
 
-  /// An append has got no answer.
+  /// Records that an append got no response.
   void failed() {
     errors++;
     ticks = Math.min(errors, TICKS_MAX);

@@ -4,10 +4,10 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.apache.ratis.server.raftlog.RaftLog;
 
-/// The appends with entries that are on their way to one follower, oldest first.
+/// The appends with entries that are in flight to one follower, oldest first.
 ///
-/// Open for one at a time until one has succeeded since the start or the last reset, then up to the
-/// configured bounds. Owned by the follower's event loop.
+/// The window allows one append at a time until one has succeeded since the start or the last
+/// reset. After that it allows the configured maximum. Owned by the follower's event loop.
 final class AppendWindow {
   private final RaftRpcConfig config;
   private final Set<SentAppend> pending = new LinkedHashSet<>();
@@ -50,7 +50,7 @@ final class AppendWindow {
     return pending.isEmpty() ? RaftLog.INVALID_LOG_INDEX : pending.iterator().next().firstIndex();
   }
 
-  /// Returns for how long the oldest append has been on its way; 0 without one.
+  /// Returns how long the oldest append has been in flight, or 0 if there is none.
   long oldestNanos() {
     return pending.isEmpty() ? 0 : pending.iterator().next().elapsedNanos();
   }
@@ -59,7 +59,7 @@ final class AppendWindow {
     proven = true;
   }
 
-  /// Forgets what is on its way; replies to it no longer count here.
+  /// Discards the appends in flight. The window ignores their replies.
   void reset() {
     pending.clear();
     bytes = 0;

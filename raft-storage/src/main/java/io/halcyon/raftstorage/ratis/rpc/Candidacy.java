@@ -1,7 +1,7 @@
 package io.halcyon.raftstorage.ratis.rpc;
 
-/// Implemented by a state machine whose replica may vote but must not always be elected.
+/// Implemented by a state machine whose replica may vote but is not always eligible for election.
 public interface Candidacy {
-  /// Returns whether the replica may ask for votes. Must not block.
+  /// Returns whether the replica may request votes. Must not block.
   boolean mayStand();
 }

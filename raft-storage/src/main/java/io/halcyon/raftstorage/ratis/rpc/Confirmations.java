@@ -14,22 +14,24 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
-/// Sees to it that a replica confirms only entries that are on its disk
+/// Ensures that a follower acknowledges only entries that are on its disk
 /// (docs/internals/raft-and-ratis.md#disk-faults).
 ///
-/// Ratis waits for the disk only on behalf of entries that are new to its log. One that is sent
-/// again, because the first answer took too long, it would confirm from memory.
+/// Ratis waits for the disk only for entries that are new to its log. If the leader resends an
+/// entry because the first response was slow, Ratis would acknowledge it from memory.
 ///
-/// One for each time that a replica is opened. {@link #append} and {@link #notice} are called by
-/// the holder of its {@link Lane}, {@link #isWriting} by anybody.
+/// There is one instance per opening of a replica. Only the holder of the replica's {@link Lane}
+/// calls {@link #append} and {@link #notice}. Any thread may call {@link #isWriting}.
 final class Confirmations {
   private final RaftServer.Division division;
   private final AtomicBoolean started;
 
-  /// The answer to the last append that has changed the log. The log's writer keeps the order.
+  /// The response to the last append that changed the log. The log writer completes appends in
+  /// order.
   private volatile CompletableFuture<?> writing = CompletableFuture.completedFuture(null);
 
-  /// Where the log began, at most, of the leader for which a snapshot is being fetched; else 0.
+  /// While a snapshot is being fetched, an upper bound on the first log index of the leader that
+  /// requested it; otherwise 0.
   private long fetchingFor;
 
   Confirmations(RaftServer.Division division) {
@@ -41,20 +43,20 @@ final class Confirmations {
     return division;
   }
 
-  /// Returns whether the replica has started. Before that Ratis refuses appends, each with an error
-  /// in the log, but acts on a notice, and the start fails.
+  /// Returns whether the replica has started. Before that, Ratis rejects appends and logs an error
+  /// for each, but it acts on a snapshot notice, which fails the start.
   boolean started() {
     return started.get();
   }
 
-  /// Returns whether something of a leader's is on its way to the disk. That may be a cut of the
-  /// log; until it is made, Ratis's flush index is that of the entries which are to go.
+  /// Returns whether a change from a leader is still being written to disk. The change may be a
+  /// truncation. Until that completes, Ratis's flush index refers to the entries being removed.
   boolean isWriting() {
     return !writing.isDone();
   }
 
-  /// Hands a notice to fetch a snapshot to Ratis. While one is being fetched, that would refuse all
-  /// notices of a leader whose log begins earlier, and never install it.
+  /// Passes a snapshot notice to Ratis. During a fetch, Ratis would reject all notices from a
+  /// leader whose log begins earlier, and never install the snapshot.
   InstallSnapshotReplyProto notice(InstallSnapshotRequestProto request) throws IOException {
     InstallSnapshotRequestProto.Builder notice = request.toBuilder();
     var first = notice.getNotificationBuilder().getFirstAvailableTermIndexBuilder();
@@ -64,7 +66,8 @@ final class Confirmations {
       fetchingFor = reply.getResult() == InstallSnapshotResult.IN_PROGRESS ? first.getIndex() : 0;
     }
     TermIndex wanted = TermIndex.valueOf(request.getNotification().getFirstAvailableTermIndex());
-    // A leader that has missed confirmations would go on asking for what its log begins with.
+    // A leader that has missed acknowledgements would keep sending notices for the start of its
+    // log.
     return reply.getResult() == InstallSnapshotResult.SNAPSHOT_UNAVAILABLE && isOnDisk(wanted)
         ? reply.toBuilder()
             .setResult(InstallSnapshotResult.ALREADY_INSTALLED)
@@ -78,8 +81,8 @@ final class Confirmations {
     return !isWriting() && log.contains(entry) && log.getFlushIndex() >= entry.getIndex();
   }
 
-  /// Hands an append to Ratis. The answer is a failure if it would confirm too much; the leader
-  /// tries again then.
+  /// Passes an append to Ratis. The response fails if it would acknowledge entries that are not on
+  /// disk, and the leader then retries.
   CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
       throws IOException {
     RaftServer server = division.getRaftServer();

@@ -6,15 +6,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
-/// When entries of another leader last arrived, group by group, by the process's monotonic clock.
+/// Records for each group when entries of another leader last arrived, on the process's monotonic
+/// clock.
 ///
-/// Noted before Ratis sees the entries, and after a checkpoint has been fetched: whatever is in the
-/// log or the store was proposed before that. Thread-safe.
+/// The time is recorded before Ratis sees the entries, and after a checkpoint has been fetched.
+/// Every entry in the log or the store was therefore proposed before that time. Thread-safe.
 final class EntryArrivals {
   private final Map<ByteString, Long> lastNanos = new ConcurrentHashMap<>();
   private volatile OptionalLong begun = OptionalLong.empty();
 
-  /// The server is about to start; what its logs contain came before.
+  /// Records the server's start. The entries in its logs arrived earlier.
   void begin(long nowNanos) {
     begun = OptionalLong.of(nowNanos);
   }
@@ -23,7 +24,8 @@ final class EntryArrivals {
     lastNanos.merge(group, nowNanos, (a, b) -> b - a > 0 ? b : a);
   }
 
-  /// Returns the last moment, that of the start if nothing has arrived since; empty before it.
+  /// Returns the time of the last arrival, or of the start if nothing has arrived since. Empty
+  /// before the start.
   OptionalLong last(RaftGroupId group) {
     Long last = lastNanos.get(group.toByteString());
     return last == null ? begun : OptionalLong.of(last);

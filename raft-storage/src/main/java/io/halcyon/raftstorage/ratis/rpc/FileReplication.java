@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Carries staged files from leaders to followers (docs/internals/ingestion.md).
+/// Replicates staged files from leaders to followers (docs/internals/ingestion.md).
 ///
-/// A message is `group (16) | term (8) | file (16) | content`, and its answer says that the file is
-/// durable. Each peer has its own few sending threads, so a silent one delays no other, and files
-/// take a bounded part of the queue that they share with appends.
+/// A message is `group (16) | term (8) | file (16) | content`, and its response confirms that the
+/// file is durable. Each peer has a few dedicated sending threads. An unresponsive peer therefore
+/// delays no other, and files take a bounded part of the queue that they share with appends.
 ///
 /// Thread-safe.
 public final class FileReplication {
@@ -61,12 +61,12 @@ public final class FileReplication {
     this.timeout = timeout;
   }
 
-  /// Returns that of a server on a {@link HalcyonTransport}.
+  /// Returns the file replication of a server that uses a {@link HalcyonTransport}.
   public static FileReplication of(RaftServer server) {
     return ((PeerRaftRpc) server.getServerRpc()).files();
   }
 
-  /// Its threads end when they are idle, so it needs no closing.
+  /// Returns a pool whose threads exit when idle, so it need not be closed.
   private static Executor pool(String name, int threads) {
     var pool =
         new ThreadPoolExecutor(
@@ -85,9 +85,9 @@ public final class FileReplication {
     return Ingestion.fileOf(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
   }
 
-  /// Keeps the files of entries that a follower is about to append (S3). Does not block.
+  /// Retains the files of entries that a follower is about to append (S3). Does not block.
   ///
-  /// @throws IOException if one is not here; the leader then sends it again
+  /// @throws IOException if a file is not staged; the leader then resends it
   static void claimFiles(RaftServer.Division division, List<LogEntryProto> entries)
       throws IOException {
     if (division.getStateMachine() instanceof StagedFileOwner owner) {
@@ -108,7 +108,7 @@ public final class FileReplication {
     senders.remove(sender);
   }
 
-  /// Sends a leader's file to its followers; completes when a majority of the voters has it.
+  /// Sends a leader's file to its followers. Completes when a quorum of the voters has it.
   public CompletableFuture<Void> copyToMajority(RaftServer.Division division, SstFile file) {
     List<NodeId> voters =
         division.getRaftConf().getCurrentPeers().stream()
@@ -189,7 +189,7 @@ public final class FileReplication {
     }
   }
 
-  /// Serves a transfer.
+  /// Handles an incoming file transfer.
   void receive(Incarnation from, byte[] body, Answer answer) {
     if (body.length < HEADER_BYTES) {
       answer.fail("a file transfer of " + body.length + " bytes is too short");

@@ -19,14 +19,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gets staged files to one follower before their entries, for one term of its leader. The follower
-/// enforces that order (S3), so what is remembered here only spares transfers.
+/// Sends staged files to one follower before their entries, during one term of its leader. The
+/// follower enforces that order (S3), so this class's state only avoids redundant transfers.
 ///
-/// {@link #sendAhead} is for any thread; the rest belongs to the follower's event loop.
+/// Any thread may call {@link #sendAhead}. The other methods belong to the follower's event loop.
 final class FileSender {
   private static final Logger log = LoggerFactory.getLogger(FileSender.class);
 
-  /// A follower with so many transfers pending gets further files when it reaches their entries.
+  /// A follower with this many pending transfers gets further files only when it reaches their
+  /// entries.
   private static final int PENDING_MAX = 16;
 
   private static final int REMEMBERED_MAX = 1024;
@@ -39,7 +40,7 @@ final class FileSender {
   private final Runnable arrived;
   private final AtomicInteger pending = new AtomicInteger();
 
-  /// Of the files whose entries have yet to be sent.
+  /// The transfers of files whose entries have not been sent yet.
   @GuardedBy("this")
   private final SequencedMap<SstFile, CompletableFuture<Void>> transfers = new LinkedHashMap<>();
 
@@ -87,7 +88,8 @@ final class FileSender {
     var _ = transfers.remove(file);
   }
 
-  /// Returns how many of the first entries may be sent now, and sends the files of the next ones.
+  /// Returns how many leading entries may be sent now, and starts sending the files of the
+  /// following ones.
   int sendable(List<LogEntryProto> entries) {
     int count = entries.size();
     if (!(division.getStateMachine() instanceof StagedFileOwner)) {
@@ -111,7 +113,7 @@ final class FileSender {
     return count;
   }
 
-  /// Returns whether entries must wait for a file. Begins a pause if its transfer has failed.
+  /// Returns whether entries must wait for a file. Starts a backoff if its transfer has failed.
   boolean holdsBack(AppendPause pause) {
     Awaited last = awaited;
     if (last == null || !last.transfer.isDone()) {

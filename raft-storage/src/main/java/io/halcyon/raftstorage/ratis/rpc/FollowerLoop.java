@@ -16,15 +16,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Drives the log appenders of all groups towards one node, on that node's event loop.
+/// Drives the log appenders of all groups that replicate to one node, on that node's event loop.
 ///
-/// One tick for all of them, and every fourth is a *beat*, at which the heartbeats of all groups
-/// leave in one frame; likewise one timer for their rounds. The tick runs only while there are
-/// appenders, and at the same instants towards all nodes, which wakes their loop once.
+/// The appenders share one tick. On every fourth tick, a *beat*, the heartbeats of all groups are
+/// sent in one frame. They also share one timer for their rounds. The tick runs only while there
+/// are appenders. It fires at the same instants for all nodes, so a shared event loop wakes only
+/// once.
 final class FollowerLoop {
   private static final Logger log = LoggerFactory.getLogger(FollowerLoop.class);
 
-  /// After so many ticks a heartbeat is due.
+  /// A heartbeat is due after this many ticks.
   private static final int TICKS_PER_BEAT = 4;
 
   private final BooleanSupplier connected;
@@ -77,13 +78,14 @@ final class FollowerLoop {
     appenders.clear();
   }
 
-  /// On the loop: every appender may go on at once.
+  /// Lets every appender resume immediately. Runs on the event loop.
   void connected() {
     appenders.forEach(PipelinedLogAppender::onConnected);
   }
 
-  /// On the loop: tells the appender when the round ends, which begins now unless one is under way.
-  @SuppressWarnings("FutureReturnValueIgnored") // the loop's end cancels it
+  /// Notifies the appender when the current round ends, and starts a round if none is in progress.
+  /// Runs on the event loop.
+  @SuppressWarnings("FutureReturnValueIgnored") // the loop's shutdown cancels it
   void joinRound(PipelinedLogAppender appender) {
     if (inRound.add(appender) && inRound.size() == 1) {
       loop.schedule(this::endRound, roundNanos, TimeUnit.NANOSECONDS);
@@ -110,7 +112,8 @@ final class FollowerLoop {
     tick = null;
     startTicking();
     boolean beat = number % TICKS_PER_BEAT == 0;
-    // Each takes what falls due before the next of its kind; a quarter of a tick is not worth it.
+    // Send the heartbeats that fall due before the next tick or beat, except in its last quarter of
+    // a tick.
     long slackMillis = (beat ? TICKS_PER_BEAT : 1) * tickMillis - tickMillis / 4;
     appenders.forEach(appender -> appender.onTick(slackMillis));
   }

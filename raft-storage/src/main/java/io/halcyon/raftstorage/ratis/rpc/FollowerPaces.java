@@ -5,29 +5,29 @@ import io.halcyon.core.id.NodeId;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Knows which voters of one group answer its leader soonest, and so make the majority that an
-/// entry waits for. The others are *spare*: they can be given many entries at a time, for one
-/// message and one fsync. Moraru et al. call that thrifty ("There Is More Consensus in Egalitarian
+/// Tracks which voters of one group respond to its leader fastest, and so form the quorum that an
+/// entry waits for. The others are *spare*: they can receive many entries at a time, with one
+/// message and one fsync. Moraru et al. call this thrifty ("There Is More Consensus in Egalitarian
 /// Parliaments", SOSP 2013).
 ///
-/// Only speed depends on it: every follower gets every entry, and any majority commits.
+/// This is only an optimization: every follower gets every entry, and any quorum commits.
 ///
 /// Thread-safe.
 final class FollowerPaces {
-  /// A measurement counts for this part of the mean.
+  /// A new sample has the weight 1 / SMOOTHING in the moving average.
   private static final int SMOOTHING = 8;
 
-  /// A spare follower must take less than this share of another's time to take its place, or equals
-  /// would change places all the time.
+  /// A spare follower replaces a needed one only if its latency is below this fraction of the
+  /// other's. This keeps equally fast followers from flapping.
   private static final double CLEARLY_FASTER = 0.75;
 
-  /// What a follower is to its leader.
+  /// A follower's role in the leader's fastest quorum.
   enum Part {
-    /// Its answers commit entries.
+    /// The follower's acknowledgements commit entries.
     NEEDED,
-    /// Others make a majority sooner.
+    /// Other followers form a quorum sooner.
     SPARE,
-    /// It has no vote, or has not answered since it last failed.
+    /// The follower has no vote, or has not responded since its last failure.
     UNKNOWN
   }
 
@@ -43,13 +43,13 @@ final class FollowerPaces {
   @GuardedBy("this")
   private final Map<NodeId, Pace> paces = new HashMap<>();
 
-  /// A voter has acknowledged an append after so long.
+  /// Records the latency of a voter's acknowledgement.
   synchronized void answered(NodeId voter, long nanos) {
     Pace pace = paces.computeIfAbsent(voter, _ -> new Pace());
     pace.nanos = pace.nanos == 0 ? nanos : pace.nanos + (nanos - pace.nanos) / SMOOTHING;
   }
 
-  /// A follower has left an append unanswered for so long, so far.
+  /// Records how long a follower's oldest append has been unacknowledged so far.
   synchronized void silent(NodeId follower, long nanos) {
     Pace pace = paces.get(follower);
     if (pace != null) {
@@ -57,14 +57,14 @@ final class FollowerPaces {
     }
   }
 
-  /// A follower cannot be counted on until it answers again.
+  /// Excludes a follower from the fastest quorum until it responds again.
   synchronized void lost(NodeId follower) {
     paces.remove(follower);
   }
 
-  /// Decides what a follower is for the next entries.
+  /// Decides a follower's role for the next entries.
   ///
-  /// @param voters how many the group has, the leader included
+  /// @param voters the number of voters in the group, including the leader
   synchronized Part part(NodeId follower, int voters) {
     Pace own = paces.get(follower);
     if (own == null) {

@@ -9,7 +9,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
-/// Creates the parts that Ratis asks an RPC type for.
+/// Creates the server RPC and the log appenders of Halcyon's RPC type for Ratis.
 final class HalcyonRpcFactory implements ServerFactory {
   private final RpcType type;
   private final PeerTransport transport;

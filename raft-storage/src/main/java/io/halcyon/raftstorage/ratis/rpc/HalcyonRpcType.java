@@ -20,13 +20,13 @@ public final class HalcyonRpcType implements RpcType {
 
   /// Makes a server that is built with `properties` and `parameters` use `transport`.
   ///
-  /// The server registers its services at the transport when it starts and removes them when it
-  /// closes; the transport itself is neither started nor closed.
+  /// The server registers its services with the transport when it starts, and removes them when it
+  /// closes. It neither starts nor closes the transport.
   ///
-  /// Also lets followers append on the calling thread: by default Ratis holds each append back
-  /// until the one before it is on disk, over two thread hand-offs, which denies pipelined appends
-  /// a common fsync. The order that this is meant to protect is kept by {@link Lane}, and that
-  /// nothing is confirmed before it is on disk by {@link Confirmations}.
+  /// Also lets followers append on the calling thread. By default Ratis delays each append until
+  /// the previous one is on disk, with two thread hand-offs, which keeps pipelined appends from
+  /// sharing an fsync. Instead, {@link Lane} preserves the order of appends, and {@link
+  /// Confirmations} ensures that only entries on disk are acknowledged.
   public static void select(
       RaftProperties properties,
       Parameters parameters,

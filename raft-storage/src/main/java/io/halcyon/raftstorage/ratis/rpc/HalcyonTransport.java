@@ -8,10 +8,10 @@ import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.RaftGroupId;
 
-/// Lets Raft servers talk over the peer transport, which must have been started and is closed by
-/// its owner after the Raft server.
+/// Connects Raft servers through the peer transport. The owner must start the peer transport first,
+/// and close it after the Raft server.
 ///
-/// @param counters filled by the server
+/// @param counters updated by the server
 public record HalcyonTransport(
     PeerTransport transport, RaftRpcConfig config, RaftRpcCounters counters)
     implements RatisTransport {

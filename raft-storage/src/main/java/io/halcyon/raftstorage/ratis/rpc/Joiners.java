@@ -4,15 +4,15 @@ import java.lang.reflect.Method;
 import java.util.concurrent.Executor;
 import org.apache.ratis.server.leader.LogAppender;
 
-/// Brings the joining of a replica to its end as soon as that has answered.
+/// Completes the addition of a replica to a group as soon as the replica responds.
 ///
-/// Ratis would add even a learner only when it has caught up, which takes hours for a large store,
-/// and refuse meanwhile to change other members or to hand the group over. After that it would take
-/// it to be joining for as long as the leader stays, even when it votes. There is no public way to
-/// say otherwise. Whether a learner may vote is for our callers to judge.
+/// Ratis adds even a learner only after it has caught up, which takes hours for a large store.
+/// Meanwhile it refuses other membership changes and leadership transfers. It would then treat the
+/// replica as bootstrapping for the rest of the leader's term, even once it votes, and has no
+/// public API to change that. Halcyon's callers decide when a learner may vote.
 ///
-/// And it looks whether a joiner has fallen silent only when that answers, or when the leader has
-/// nothing else to do. A busy leader would refuse all other changes of its members for good.
+/// Ratis also checks a joining replica for a timeout only when the replica responds, or when the
+/// leader is idle. A busy leader would refuse all other membership changes forever.
 final class Joiners {
   private static final Method CATCH_UP = catchUp();
 
@@ -30,17 +30,17 @@ final class Joiners {
     }
   }
 
-  /// Ends the joining of an appender's follower, which has answered.
+  /// Marks an appender's follower, which has responded, as caught up.
   ///
-  /// @param blocking where to wait for the group's lock
+  /// @param blocking the executor on which to wait for the group's lock
   static void admit(LogAppender appender, Executor blocking) {
     if (joins(appender)) {
       blocking.execute(() -> admitNow(appender));
     }
   }
 
-  /// The look can be asked for only while the follower joins, and must find that it does no more:
-  /// the leader's thread takes it under the same lock.
+  /// The check can be requested only while the follower is bootstrapping, but must find that it has
+  /// caught up. The leader's thread runs the check under the same lock, so it sees both steps.
   private static void admitNow(LogAppender appender) {
     synchronized (appender.getServer()) {
       if (!appender.isRunning()) {
@@ -55,7 +55,7 @@ final class Joiners {
     }
   }
 
-  /// Has the leader look at an appender's follower if that is joining; called periodically.
+  /// Makes the leader check an appender's follower if that is bootstrapping. Called periodically.
   static void check(LogAppender appender) {
     if (joins(appender)) {
       appender.getLeaderState().onFollowerSuccessAppendEntries(appender.getFollower());

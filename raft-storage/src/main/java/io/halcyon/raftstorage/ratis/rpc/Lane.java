@@ -6,12 +6,12 @@ import java.util.concurrent.Executor;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/// Lets one thread at a time hand appends and snapshot notices of one group to Ratis, in order.
+/// Passes the appends and snapshot notices of one group to Ratis in order, one thread at a time.
 ///
-/// Ratis checks an append's term under the group's lock but appends to the log outside of it; two
-/// at once could interleave. So whoever finds the lane free may go ahead on its own thread, and
-/// while anything is queued or running, later messages queue up behind it. Thread-safe; what is
-/// queued is bounded by the transport's bound on requests in progress.
+/// Ratis checks an append's term under the group's lock but appends to the log outside of it, so
+/// two concurrent appends could interleave. A thread that finds the serializer free proceeds
+/// inline. While any task is queued or running, later messages are queued behind it. Thread-safe.
+/// The queue is bounded by the transport's limit on requests in progress.
 final class Lane {
   private final Executor executor;
   private final Queue<Runnable> tasks = new ArrayDeque<>();
@@ -22,12 +22,13 @@ final class Lane {
     this.executor = executor;
   }
 
-  /// Returns the group's replica as last seen; it may have been closed since.
+  /// Returns the guard of the group's replica as last seen. The replica may have been closed since.
   @Nullable Confirmations replica() {
     return replica;
   }
 
-  /// Returns the replica of a division: another one once it has been opened anew. For the holder.
+  /// Returns the guard of a division, and creates a new one if the replica has been reopened. Only
+  /// the holder may call this.
   Confirmations replica(RaftServer.Division current) {
     Confirmations known = replica;
     if (known == null || !known.division().equals(current)) {
@@ -37,7 +38,7 @@ final class Lane {
     return known;
   }
 
-  /// Takes the lane if it is free; then {@link #leave} must follow.
+  /// Acquires the serializer if it is free. On success, {@link #leave} must follow.
   synchronized boolean tryEnter() {
     if (running) {
       return false;

@@ -12,15 +12,16 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.jspecify.annotations.Nullable;
 
-/// Reads entries of closed log files for a follower that is behind. They may have to come from the
-/// disk, for which the event loop must not wait: it carries the entries and clocks of all shards.
+/// Reads entries of closed segments in the background, for a lagging follower. The reads may hit
+/// the disk, and the event loop must not block, because it carries the entries and clocks of all
+/// shards.
 ///
 /// Owned by the follower's event loop, for one term of its leader.
 final class OldEntries {
-  /// A portion ends before it has more than this, unless its first entry has.
+  /// The maximum size of a batch, unless its first entry is larger.
   private static final int BYTES_MAX = 1 << 20;
 
-  /// The follower appends a portion in one turn of its own event loop.
+  /// The follower appends a batch in one iteration of its own event loop.
   private static final int COUNT_MAX = 512;
 
   private final RaftLog log;
@@ -28,7 +29,7 @@ final class OldEntries {
   private final Runnable arrived;
   private final Supplier<Object> openFile;
 
-  /// Where the open file began at the last look, and which it was by identity.
+  /// The first index and the identity of the open segment at the last check.
   private long openStart = Long.MAX_VALUE;
 
   private @Nullable Object lookedAt;
@@ -36,7 +37,7 @@ final class OldEntries {
   private long readFrom;
   private @Nullable CompletableFuture<List<LogEntryProto>> reading;
 
-  /// @param arrived called on any thread when {@link #take} is worth calling again
+  /// @param arrived called on any thread when {@link #take} should be called again
   OldEntries(RaftLog log, Executor blocking, Runnable arrived) {
     this.log = log;
     this.blocking = blocking;
@@ -44,7 +45,7 @@ final class OldEntries {
     this.openFile = Internals.watch(Internals.get(log, "cache"), "openSegment");
   }
 
-  /// Returns whether an entry lies before the open file, whose entries Ratis keeps in the heap.
+  /// Returns whether an entry precedes the open segment, whose entries Ratis keeps on the heap.
   @SuppressWarnings("ReferenceEquality") // Ratis has a new object for each file
   boolean includes(long index) {
     Object open = openFile.get();
@@ -55,8 +56,8 @@ final class OldEntries {
     return index < openStart;
   }
 
-  /// Returns a portion of entries that begins at an index; none while it is being read, or if they
-  /// have been purged.
+  /// Returns a batch of entries that begins at an index. Returns an empty list while the batch is
+  /// being read, or if the entries have been purged.
   ///
   /// @throws CompletionException if the log could not be read
   List<LogEntryProto> take(long index) {

@@ -45,10 +45,10 @@ import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 
-/// A Ratis server's way to its peers, over the peer transport.
+/// A Ratis server's RPC to its peers, over the peer transport.
 ///
-/// Calls that Ratis makes blocking (votes, start of an election) block the calling thread for at
-/// most the request timeout. Thread-safe.
+/// Ratis's synchronous calls (votes, start of an election) block the calling thread for at most the
+/// request timeout. Thread-safe.
 final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
   private final RaftServer server;
   private final RpcType type;
@@ -77,7 +77,7 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
 
         @Override
         public void disconnected(NodeId peer) {
-          // Not by the executor, which may be shutting down.
+          // Does not use the executor, which may be shutting down.
           Thread.ofVirtual().name("raft-succession").start(() -> succession.lost(peer));
         }
       };
@@ -119,7 +119,7 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
     return inbound;
   }
 
-  /// Runs what may block.
+  /// Returns the executor for tasks that may block.
   Executor blocking() {
     return blocking;
   }
@@ -136,12 +136,13 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
                 config.round()));
   }
 
-  /// Returns what the appenders of one leader share, for as long as Ratis knows that leader.
+  /// Returns the follower latencies that one leader's appenders share. They live as long as Ratis
+  /// references that leader state.
   FollowerPaces paces(LeaderState leader) {
     return paces.computeIfAbsent(leader, _ -> new FollowerPaces());
   }
 
-  /// Exchanges clock readings with a follower whose entries are held back.
+  /// Exchanges clock readings with a follower whose entries are being delayed.
   void askClock(NodeId follower) {
     if (config.askClock()) {
       transport.askClock(follower, Long.MAX_VALUE);
@@ -165,7 +166,7 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
     }
     long timeout =
         RaftServerConfigKeys.Rpc.timeoutMin(server.getProperties()).toLong(TimeUnit.NANOSECONDS);
-    // Not by the executor, which may be shutting down.
+    // Does not use the executor, which may be shutting down.
     CompletableFuture.delayedExecutor(
             timeout / SilentLeaders.CHECKS_PER_TIMEOUT,
             TimeUnit.NANOSECONDS,
@@ -213,11 +214,11 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
     return this;
   }
 
-  /// Ratis does not count the vote of an empty log, which may be a lost one. So a group that was
-  /// founded without one of three would have no leader when that one and another are up. Here a
-  /// replica that has lost its log knows no members and votes for nobody
-  /// (docs/internals/raft-and-ratis.md#workarounds), so the answer is passed on without its last
-  /// entry, which Ratis counts.
+  /// Ratis ignores the vote of a replica with an empty log, because the log may have been lost. A
+  /// group of three that was created while one member was down would then elect no leader when only
+  /// that member and one other are up. In Halcyon, a replica that has lost its log knows no members
+  /// and grants no votes (docs/internals/raft-and-ratis.md#workarounds). The reply is therefore
+  /// returned without its last entry, which makes Ratis count the vote.
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
     RaftGroupId group = RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());

@@ -30,21 +30,21 @@ import org.slf4j.LoggerFactory;
 /// Replicates one group's log to one follower: the leader's half of AppendEntries, Ongaro and
 /// Ousterhout, "In Search of an Understandable Consensus Algorithm" (2014), section 5.3.
 ///
-/// Runs on the event loop of the follower's node, without a thread of its own: news only schedules
-/// a step, so all entries that came together go in one append, and the appends of all groups to
-/// that node in one frame. Appends are pipelined up to a bound ({@link AppendWindow}). Until the
-/// first success after a start or a failure there is one at a time. A failure sets the next index
-/// back to the oldest append without a reply (never below the match index) and waits for the next
-/// tick or connection.
+/// Runs on the event loop for the follower's node, without its own thread. A notification only
+/// schedules a step, so entries that arrive together are sent in one append, and the appends of all
+/// groups to that node in one frame. Appends are pipelined up to a limit ({@link AppendWindow}).
+/// Only one is in flight until the first success after a start or a failure. A failure resets the
+/// next index to the oldest unacknowledged append, but never below the match index, and waits for
+/// the next tick or connection.
 ///
-/// What nobody waits for is done once a *round* while the group is busy
-/// (docs/internals/raft-and-ratis.md#replication): the follower learns what is committed, so that
-/// it applies many entries at a time, and a spare one ({@link FollowerPaces}) gets its entries. The
-/// commit index rides on appends; after a round without any it takes a heartbeat.
+/// While the group is busy, work that no request waits for is done once per *round*
+/// (docs/internals/raft-and-ratis.md#replication). The follower learns the commit index, so that it
+/// applies many entries at a time, and a spare follower ({@link FollowerPaces}) gets its entries.
+/// The commit index is piggybacked on appends, or sent in a heartbeat after a round without any.
 ///
-/// State belongs to the event loop; Ratis calls {@link #start}, {@link #stopAsync}, {@link
-/// #notifyLogAppender}, {@link #triggerHeartbeat} and {@link #getCallId} from any thread, none of
-/// which wait.
+/// The state belongs to the event loop. Ratis calls {@link #start}, {@link #stopAsync}, {@link
+/// #notifyLogAppender}, {@link #triggerHeartbeat} and {@link #getCallId} from any thread, and none
+/// of them blocks.
 final class PipelinedLogAppender extends LogAppenderBase {
   private static final Logger log = LoggerFactory.getLogger(PipelinedLogAppender.class);
 
@@ -73,10 +73,10 @@ final class PipelinedLogAppender extends LogAppenderBase {
   private boolean inRound;
   private boolean appendedInRound;
 
-  /// What was committed when the round began.
+  /// The commit index at the start of the round.
   private long roundCommit = RaftLog.INVALID_LOG_INDEX;
 
-  /// For the entries before this one the follower has been asked for its clock.
+  /// The follower's clock has been requested for all entries before this index.
   private long askedBefore;
 
   PipelinedLogAppender(
@@ -114,7 +114,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
         && getRaftLog().isOpened();
   }
 
-  /// Never waits: Ratis may call this on the very event loop that this appender runs on.
+  /// Never blocks, because Ratis may call this on the appender's own event loop.
   @Override
   public CompletableFuture<LifeCycle.State> stopAsync() {
     state.set(State.CLOSED);
@@ -130,7 +130,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
     throw new UnsupportedOperationException("driven by its event loop");
   }
 
-  /// News of a commit alone does not wake the event loop: see {@link #joinRound}.
+  /// A new commit index alone does not wake the event loop: see {@link #joinRound}.
   @Override
   public void notifyLogAppender() {
     if (shouldSendAppendEntries()) {
@@ -164,7 +164,8 @@ final class PipelinedLogAppender extends LogAppenderBase {
     advance(0);
   }
 
-  /// @param slackMillis heartbeats that fall due so soon go now, together with the others'
+  /// @param slackMillis heartbeats due within this time are sent now, together with those of other
+  ///     groups
   void onTick(long slackMillis) {
     if (!isRunning()) {
       return;
@@ -180,7 +181,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
     schedule();
   }
 
-  /// Sends what has waited for the round's end.
+  /// Sends the entries or the commit index that were deferred to the end of the round.
   void onRoundEnd() {
     boolean quiet = !appendedInRound && window.isEmpty();
     inRound = false;
@@ -205,7 +206,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
     return getFollower().getCommitIndex() < getRaftLog().getLastCommittedIndex();
   }
 
-  /// Takes part in a round while there may be something to send at its end.
+  /// Joins a round if there may be something to send at its end.
   private void joinRound() {
     if (!inRound && (!window.isEmpty() || isBehindCommit())) {
       inRound = true;
@@ -215,9 +216,9 @@ final class PipelinedLogAppender extends LogAppenderBase {
     }
   }
 
-  /// Does whatever can be done now.
+  /// Sends any due heartbeat, snapshot notice and entries.
   ///
-  /// @param slackMillis heartbeats that fall due so soon are sent already
+  /// @param slackMillis heartbeats due within this time are sent now
   private void advance(long slackMillis) {
     if (!isRunning() || !loop.isConnected()) {
       paces.lost(follower);
@@ -239,8 +240,9 @@ final class PipelinedLogAppender extends LogAppenderBase {
     }
   }
 
-  /// Sends new entries, unless they can wait. Their writers wait for the follower's clock in any
-  /// case (C2), which comes in time by itself only with an acknowledgement that is needed.
+  /// Sends new entries, unless they can be deferred. Their writers wait for the follower's clock in
+  /// any case (C2). Only a needed follower's acknowledgement delivers it in time, so the clock of
+  /// other followers is requested explicitly.
   private void replicate() throws RaftLogIOException {
     int voters = getServer().getRaftConf().getCurrentPeers().size();
     FollowerPaces.Part part = paces.part(follower, voters);
@@ -249,7 +251,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
       askedBefore = next;
       rpc.askClock(follower);
     }
-    // One portion a round would never catch up.
+    // Do not defer a lagging follower: at one batch per round it would never catch up.
     boolean more =
         part != FollowerPaces.Part.SPARE
             || !inRound
@@ -293,7 +295,8 @@ final class PipelinedLogAppender extends LogAppenderBase {
     return count > 0;
   }
 
-  /// Ends an append before the first entry whose file the follower lacks; null if none is left.
+  /// Cuts an append before the first entry whose file the follower lacks. Returns null if no entry
+  /// remains.
   private @Nullable AppendEntriesRequestProto upToMissingFile(
       @Nullable AppendEntriesRequestProto request) {
     if (request == null) {
@@ -319,11 +322,11 @@ final class PipelinedLogAppender extends LogAppenderBase {
     long next = getFollower().getNextIndex();
     TermIndex previous = oldEntries.includes(next) ? getRaftLog().getTermIndex(next - 1) : null;
     if (previous == null) {
-      // Also at the very beginning of the log, where Ratis knows what has come before.
+      // This also covers the very beginning of the log, where Ratis knows the preceding position.
       return newAppendEntriesRequest(callId.getAndIncrement(), false);
     }
     List<LogEntryProto> entries = oldEntries.take(next);
-    // Only while the term lasts is the log the one that they were read from.
+    // If the term has ended, the log may have changed since the entries were read.
     return entries.isEmpty() || !isRunning()
         ? null
         : getLeaderState()
@@ -331,9 +334,10 @@ final class PipelinedLogAppender extends LogAppenderBase {
                 getFollower(), entries, previous, callId.getAndIncrement());
   }
 
-  /// A new replica neither votes nor stands for election while it is told that it is initializing.
-  /// A new leader of Ratis's does not say so to a learner, not even to one that has yet to get its
-  /// first entry: that would stand, find itself no member, and close.
+  /// Marks appends to a learner as initializing. A new replica neither votes nor stands for
+  /// election while its appends carry that flag. A new Ratis leader does not set it for a learner,
+  /// even one without any entry. That learner would stand for election, find that it is not a
+  /// member, and close.
   private AppendEntriesRequestProto withRole(AppendEntriesRequestProto request) {
     boolean learner = !isVoter();
     return request.getInitializing() == learner
@@ -436,7 +440,8 @@ final class PipelinedLogAppender extends LogAppenderBase {
     }
     long end = getRaftLog().getNextIndex();
     if (sent.beginsAt(replyNextIndex) || replyNextIndex > end) {
-      // It has all that comes before, or asks for what is not there: there is no other reason.
+      // The follower has all preceding entries, or requests an index beyond the log. Only a
+      // snapshot fetch explains this rejection.
       snapshotNotice.beingFetched();
     }
     rpc.counters().inconsistencies.increment();
@@ -462,7 +467,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
     }
   }
 
-  /// The follower has installed a snapshot up to `index`.
+  /// Records that the follower has installed a snapshot up to the reply's index.
   void snapshotInstalled(InstallSnapshotReplyProto reply) {
     long index = reply.getSnapshotIndex();
     window.reset();
@@ -472,7 +477,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
     getFollower().updateNextIndex(index + 1);
   }
 
-  /// Gives the follower time before the next try.
+  /// Backs off for one tick before the next attempt.
   void waitForTick() {
     pause.brief();
   }

@@ -23,8 +23,8 @@ record ProtoMessage(MessageLite message) implements PeerMessage {
     out.flush();
   }
 
-  /// Parses `body` without copying byte fields: they keep referring to the array, which belongs to
-  /// the message from now on.
+  /// Parses `body` without copying byte fields. They alias the array, so the message takes
+  /// ownership of it.
   static <T extends MessageLite> T parse(Parser<T> parser, byte[] body) throws IOException {
     CodedInputStream in = UnsafeByteOperations.unsafeWrap(body).newCodedInput();
     in.enableAliasing(true);

@@ -1,6 +1,7 @@
 package io.halcyon.raftstorage.ratis.rpc;
 
-/// The kinds of Raft messages; the number is the service at the peer transport and must not change.
+/// The kinds of Raft messages. The number is the service number in the peer transport, and must not
+/// change.
 enum RaftCall {
   APPEND(1),
   VOTE(2),

@@ -31,14 +31,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Serves the Raft messages of peers.
+/// Handles incoming Raft messages from peers.
 ///
-/// An append from the leader that this replica already follows in the same term only queues entries
-/// for the log's writer, so it is processed on the event loop without a thread hand-off; Ratis
-/// answers from its own thread once the entries are on disk. Whatever may change roles or terms,
-/// write metadata or install a snapshot may wait for threads and disks, and runs elsewhere; a
-/// {@link Lane} keeps the order. If a role changes in the short time between the look and the
-/// append, the event loop waits for Ratis's lock of that group, which costs time but nothing else.
+/// An append from the replica's current leader in the current term only queues entries for the log
+/// writer. It is therefore processed on the event loop without a thread hand-off, and Ratis
+/// responds from its own thread once the entries are on disk. Messages that may change roles or
+/// terms, write metadata or install a snapshot can block, so they run on another thread. A {@link
+/// Lane} preserves the order. If the role changes between the check and the append, the event loop
+/// waits for the group's Ratis lock, which only costs time.
 final class RaftInbound {
   private static final Logger log = LoggerFactory.getLogger(RaftInbound.class);
   private final RaftServer server;
@@ -49,7 +49,7 @@ final class RaftInbound {
   private final Map<ByteString, Lane> lanes = new ConcurrentHashMap<>();
   private final Map<RaftCall, PeerService> services = new EnumMap<>(RaftCall.class);
 
-  /// What Ratis does with a request, possibly waiting.
+  /// Passes a request to Ratis. May block.
   private interface Handler<Q> {
     CompletableFuture<? extends MessageLite> handle(Q request) throws IOException;
   }
@@ -137,7 +137,8 @@ final class RaftInbound {
     }
   }
 
-  /// Ratis's `leaderCommit` goes no further than the request's entries.
+  /// Returns the leader's commit index. Ratis caps `leaderCommit` at the request's last entry, so
+  /// this uses the commit infos.
   private static long committed(AppendEntriesRequestProto request) {
     long committed = 0;
     for (int i = 0; i < request.getCommitInfosCount(); i++) {
@@ -181,7 +182,7 @@ final class RaftInbound {
       try {
         division = server.getDivision(RaftGroupId.valueOf(group));
       } catch (IOException e) {
-        // Groups come and go; a lane for one that is not here must not stay.
+        // Do not leak a serializer for a group that is not on this node.
         lanes.remove(group, lane);
         answer.fail(e.toString());
         return;
@@ -209,7 +210,7 @@ final class RaftInbound {
         && PeerNames.id(from.node()).equals(info.getLeaderId());
   }
 
-  @SuppressWarnings("FutureReturnValueIgnored") // its outcome is the answer
+  @SuppressWarnings("FutureReturnValueIgnored") // its outcome is sent as the response
   private static <Q> void handle(Q request, Handler<Q> handler, Answer answer) {
     try {
       handler
@@ -239,7 +240,7 @@ final class RaftInbound {
     }
   }
 
-  /// A node may only speak for itself.
+  /// Checks that the request's sender id is that of the connection's node.
   private static boolean isFrom(Incarnation from, RaftRpcRequestProto header, Answer answer) {
     if (header.getRequestorId().equals(PeerNames.id(from.node()).toByteString())) {
       return true;

@@ -2,9 +2,9 @@ package io.halcyon.raftstorage.ratis.rpc;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/// What the Raft RPC of one server has done; plain counters, read by whoever makes metrics.
+/// Counters of one server's Raft RPC, which the metrics classes read.
 public final class RaftRpcCounters {
-  // No counters, but shared by the same parts.
+  // These two are not counters, but are shared by the same components.
   final EntryArrivals arrivals = new EntryArrivals();
   final ToldCommits commits = new ToldCommits();
 

@@ -5,7 +5,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.Timestamp;
 
-/// What must be remembered of an append until its reply; compared by identity.
+/// The state of an append that is in flight. Compared by identity.
 final class SentAppend {
   private final long firstIndex;
   private final long afterPrevious;

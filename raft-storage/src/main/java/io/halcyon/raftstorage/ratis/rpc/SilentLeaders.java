@@ -19,14 +19,14 @@ final class SilentLeaders {
   /// A little more than that timeout, after which voters grant pre-votes.
   private static final long SILENT_CHECKS = CHECKS_PER_TIMEOUT + 2;
 
-  /// A voter that heard the leader later refuses the first pre-vote, so a silence is reported
-  /// again. After these, Ratis's own timer is due.
+  /// A voter that received a later append rejects the first pre-vote, so a silence is reported
+  /// several times. After the last report, Ratis's own timer is due.
   private static final Set<Long> REPORTED_AT =
       Set.of(SILENT_CHECKS, SILENT_CHECKS + 3, SILENT_CHECKS + 6, SILENT_CHECKS + 9);
 
   private final Map<NodeId, AtomicLong> checksSinceAppend = new ConcurrentHashMap<>();
 
-  /// An append or a heartbeat has arrived.
+  /// Records that an append or a heartbeat has arrived.
   void heard(NodeId leader) {
     checksSinceAppend.computeIfAbsent(leader, _ -> new AtomicLong()).set(0);
   }

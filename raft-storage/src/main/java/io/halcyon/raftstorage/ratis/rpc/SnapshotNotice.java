@@ -10,11 +10,12 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tells a follower whose next entry has been purged here to fetch a snapshot, and follows up until
-/// it has one. One notice at a time; repeated at each tick while the follower is busy with it.
+/// Notifies a follower whose next entry the leader has purged to fetch a snapshot, and polls until
+/// it has one. One notice is in flight at a time, and it is repeated at each tick during the fetch.
 ///
-/// A follower that fetches one refuses all entries, and installs it only upon a notice. So it gets
-/// them also if this leader has the entries, and it was an earlier one that had not.
+/// A follower that is fetching a snapshot rejects all entries, and installs the snapshot only on a
+/// notice. It therefore gets notices even if this leader has the entries and only an earlier leader
+/// lacked them.
 ///
 /// Owned by the follower's event loop.
 final class SnapshotNotice {
@@ -24,7 +25,7 @@ final class SnapshotNotice {
   private boolean outstanding;
   private boolean beingFetched;
 
-  /// The entry after the snapshot that the follower has just reported; else none.
+  /// The index after the snapshot that the follower has just reported; otherwise the invalid index.
   private long afterSnapshot = RaftLog.INVALID_LOG_INDEX;
 
   SnapshotNotice(PipelinedLogAppender appender, PeerRaftRpc rpc) {
@@ -32,12 +33,13 @@ final class SnapshotNotice {
     this.rpc = rpc;
   }
 
-  /// The follower has shown that it waits for a snapshot.
+  /// Records that the follower is fetching a snapshot.
   void beingFetched() {
     beingFetched = true;
   }
 
-  /// Returns whether the follower needs a snapshot rather than entries, or has yet to say so.
+  /// Sends a notice if one is needed. Returns whether the follower needs a snapshot instead of
+  /// entries, or a notice is still in flight.
   boolean sendIfNeeded() {
     if (outstanding) {
       return true;
@@ -54,13 +56,14 @@ final class SnapshotNotice {
     return firstAvailable != null;
   }
 
-  /// An append has failed: the follower's snapshot may be another by now.
+  /// Forgets the reported snapshot after a failed append, because the follower's snapshot may have
+  /// changed.
   void doubt() {
     afterSnapshot = RaftLog.INVALID_LOG_INDEX;
   }
 
-  /// If the log begins just there, Ratis misses the entry before and would have the same notice
-  /// answered for ever.
+  /// Returns whether the log begins right after the follower's snapshot. Ratis then lacks the
+  /// preceding entry, and would repeat the same notice forever.
   private boolean goesOnAfterSnapshot() {
     return afterSnapshot == appender.getFollower().getNextIndex()
         && afterSnapshot == appender.getRaftLog().getStartIndex();

@@ -7,6 +7,6 @@ import io.halcyon.raftstorage.engine.StagedFiles;
 public interface StagedFileOwner {
   StagedFiles staged();
 
-  /// A file that the log names is missing or damaged. Must not block.
+  /// Called when a file that the log references is missing or damaged. Must not block.
   void stagedFileDamaged(Failure.Corrupted damage);
 }

@@ -17,22 +17,23 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Has a leader that has ended or is silent replaced as soon as Raft allows.
+/// Triggers an election as soon as Raft allows when a leader has crashed or is silent.
 ///
-/// A follower of Ratis sleeps for an election timeout and then looks whether it has heard nothing
-/// for that long, so it stands for election up to *two* timeouts after its leader's end. A process
-/// that ends closes its connections, which tells when. One least timeout later, when the voters
-/// have stopped being loyal to it, its followers ask for pre-votes (Ongaro, "Consensus: Bridging
-/// Theory and Practice", 2014, section 9.6), one after the other, and who would win stands. They do
-/// the same for a frozen or cut-off leader, which {@link SilentLeaders} detects.
+/// A Ratis follower sleeps for an election timeout and then checks whether it has received nothing
+/// for that long. It therefore stands for election up to *two* timeouts after its leader has
+/// failed. A process that exits closes its connections, which reveals the time of the failure. One
+/// minimum election timeout later, voters no longer reject pre-votes in the leader's favour. The
+/// followers then request pre-votes one after another (Ongaro, "Consensus: Bridging Theory and
+/// Practice", 2014, section 9.6), and a follower that would win starts an election. They do the
+/// same for a frozen or partitioned leader, which {@link SilentLeaders} detects.
 ///
-/// Only speed depends on it: if the leader lives, the pre-vote fails and changes nothing.
+/// This is only an optimization: if the leader is alive, the pre-vote fails and changes nothing.
 ///
 /// Thread-safe.
 final class Succession {
   private static final Logger log = LoggerFactory.getLogger(Succession.class);
 
-  /// Followers take their turns this part of the least election timeout apart.
+  /// The followers' attempts are staggered by the minimum election timeout divided by this.
   private static final int TURN_PARTS = 6;
 
   private final RaftServer server;
@@ -43,12 +44,12 @@ final class Succession {
     this.rpc = rpc;
   }
 
-  /// The connection to a node is lost. May block.
+  /// Handles the loss of the connection to a node. May block.
   void lost(NodeId node) {
     replace(node, true);
   }
 
-  /// A node has sent no append for more than the least timeout. May block.
+  /// Handles a node that has sent no append for more than the minimum election timeout. May block.
   void silent(NodeId node) {
     replace(node, false);
   }
@@ -98,7 +99,8 @@ final class Succession {
     if (last == null) {
       return;
     }
-    // With its own vote they are a majority of the heirs and the one that is gone.
+    // With the replica's own vote, this many form a quorum of all voters, including the failed
+    // leader.
     AtomicInteger missing = new AtomicInteger((heirs.size() + 1) / 2);
     for (RaftPeerId voter : heirs) {
       if (!voter.equals(server.getId())) {
@@ -120,11 +122,12 @@ final class Succession {
     }
   }
 
-  /// As if the leader had handed over; Ratis refuses that once the term of the last entry is past.
+  /// Starts an election as if the leader had transferred its leadership. Ratis rejects the request
+  /// once the term of the last entry is over.
   private void stand(RaftServer.Division replica, TermIndex last) throws IOException {
     RaftPeerId leader = replica.getInfo().getLeaderId();
-    // A replica whose log is still to be cut would, as a leader, count on a wrong flush index.
-    // Ratis's timer waits for that, too.
+    // A replica with a pending log truncation would, as leader, rely on a wrong flush index.
+    // Ratis's timer waits for the truncation too.
     if (leader != null && !rpc.inbound().isWriting(replica.getMemberId().getGroupId())) {
       server.startLeaderElection(
           ElectionRequests.timeoutNow(replica, leader, server.getId(), last));

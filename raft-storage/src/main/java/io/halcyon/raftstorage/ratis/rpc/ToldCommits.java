@@ -6,9 +6,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
-/// What leaders said was committed a moment ago, group by group: a follower that keeps up has
-/// applied that. A number of entries would not tell, as one has between a hundred bytes and
-/// megabytes. Thread-safe.
+/// Records for each group the commit index that its leader reported a moment ago. A follower that
+/// keeps up has applied that index. Lag is measured in time, not entries, because an entry ranges
+/// from a hundred bytes to megabytes. Thread-safe.
 final class ToldCommits {
   private static final long PERIOD_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -20,7 +20,7 @@ final class ToldCommits {
     Told told = groups.get(group);
     long age = told == null ? Long.MAX_VALUE : nowNanos - told.nextNanos();
     if (age >= PERIOD_NANOS) {
-      // After a silence what was told before it says nothing.
+      // After a gap in the appends, the earlier report is too old to use.
       long due = told == null || age > 2 * PERIOD_NANOS ? commitIndex : told.next();
       groups.put(group, new Told(due, commitIndex, nowNanos));
     }
