@@ -2,16 +2,18 @@ package io.halcyon.txn.bound;
 
 import io.halcyon.core.hlc.HlcTimestamp;
 
-/// Rule C1 for one replica: the upper bound B that a shard's log carries, the low-water mark that
-/// follows from it, and which reads it covers.
+/// Tracks rule C1 for one replica: the timestamp bound B in the shard's log, the resulting
+/// low-water mark, and the reads that the bound covers.
 ///
-/// The rule, in short. Every entry carries B = max(c, physical + lead), where c is the greatest
-/// timestamp the entry commits at. A leader of term t serves a read at r only after, in this order,
-/// it has noted r in term t's timestamp cache, every in-flight write at or below r on those keys is
-/// applied, and it has applied a B ≥ r from an entry of term ≤ t. The low-water mark of t is the
-/// greatest B up to and including t's first entry, and in t nothing is written at or below it. So
-/// whatever a deposed or paused leader still serves lies under its successor's low-water mark, and
-/// neither contradicts the other; no clock is trusted for it.
+/// Every entry carries B = max(c, physical + lead), where c is the entry's greatest commit
+/// timestamp. The leader of term t serves a read at r only after three steps, in this order. It
+/// records r in the timestamp cache of term t. It applies every in-flight write at or below r on
+/// those keys. It applies a B ≥ r from an entry of term ≤ t.
+///
+/// The low-water mark of t is the greatest B up to and including t's first entry. Term t writes
+/// nothing at or below it. Any read that a deposed or paused leader still serves is therefore below
+/// its successor's low-water mark, and the two leaders cannot contradict each other. The argument
+/// does not rely on any clock.
 ///
 /// | state | input | next state |
 /// |---|---|---|
@@ -19,17 +21,20 @@ import io.halcyon.core.hlc.HlcTimestamp;
 /// | follower, electing | `elected(t)` | electing in t: covers nothing, no low-water mark |
 /// | electing in t | `applied` of term < t | electing in t; greatest B grows |
 /// | electing in t | `applied` of term t | ready in t; low-water mark = greatest B so far |
-/// | electing or ready in t | `applied` of term > t | the same; this B counts for later terms only |
+/// | electing or ready in t | `applied` of term > t | unchanged; this B counts for later terms only |
 /// | ready in t | `applied` of term ≤ t | ready in t; covers up to the greatest such B |
 /// | any | `lostLeadership` | follower |
 ///
-/// What the shell owes: term t's first entry is an empty one (a write in it would lie under its own
-/// B); an entry that applies as a no-op because it was evaluated in another term (S2) is not
-/// reported here, on any replica; the caches of term t start empty at `elected(t)`.
+/// The caller must guarantee the following:
+///
+/// - The first entry of term t is empty, because a write in it would lie below its own B.
+/// - No replica reports an entry that applies as a no-op because it was evaluated in another term
+///   (S2).
+/// - The caches of term t start empty at `elected(t)`.
 ///
 /// {@link #next}, {@link #covers}, {@link #covered}, {@link #ready}, {@link #term} and {@link
-/// #lowWater} may be called by any thread and allocate nothing; the other methods are called by one
-/// thread at a time.
+/// #lowWater} may be called by any thread and allocate nothing. The other methods must be called by
+/// one thread at a time.
 public final class LogBound {
   private static final long NOT_READY = Long.MIN_VALUE;
 
@@ -50,19 +55,19 @@ public final class LogBound {
 
   /// Returns the B to put into an entry: `max(commitTs, physical + lead)`.
   ///
-  /// It runs ahead of *physical* time, never of the hybrid clock: that would ratchet the clock
-  /// upwards with every failover.
+  /// B runs ahead of *physical* time, never of the HLC. Otherwise every failover would ratchet the
+  /// HLC upwards.
   ///
-  /// @param commitTs the greatest timestamp the entry commits at; for an entry that only renews the
-  ///   bound, the timestamp of the read that waits for it; 0 if neither
+  /// @param commitTs the entry's greatest commit timestamp; for an entry that only renews the
+  ///     bound, the timestamp of the waiting read; otherwise 0
   public long next(long commitTs, long physicalMillis) {
     return Math.max(commitTs, HlcTimestamp.packMillis(physicalMillis + leadMillis));
   }
 
-  /// Takes note of an applied entry, in log order, as leader or follower, also at replay.
+  /// Records an applied entry. Leaders and followers call this in log order, also during replay.
   ///
   /// @param entryTerm the term of the entry in the Raft log
-  /// @param bound the B it carries
+  /// @param bound the entry's B
   public synchronized void applied(long entryTerm, long bound) {
     greatest = Math.max(greatest, bound);
     long own = term;
@@ -77,12 +82,12 @@ public final class LogBound {
     }
   }
 
-  /// Takes over the greatest B of a store that was opened, or installed from a snapshot.
+  /// Adopts the greatest B of a store that was opened or installed from a snapshot.
   public synchronized void restored(long bound) {
     greatest = Math.max(greatest, bound);
   }
 
-  /// Leads in `term` from now on; not ready before the first own entry is applied.
+  /// Starts leading in a term. The leader is not ready until the term's first entry is applied.
   public synchronized void elected(long electedTerm) {
     if (electedTerm <= 0) {
       throw new IllegalArgumentException("term must be positive: " + electedTerm);
@@ -91,7 +96,7 @@ public final class LogBound {
     term = electedTerm;
   }
 
-  /// Leads no more; covers nothing.
+  /// Stops leading. No read is covered afterwards.
   public synchronized void lostLeadership() {
     term = 0;
     usable = NOT_READY;
@@ -126,18 +131,18 @@ public final class LogBound {
   }
 
   /// Returns whether a read at `readAt` is covered: the replica is ready and has applied a B ≥
-  /// `readAt` from an entry of a term at or below its own.
+  /// `readAt` from an entry of its own or an earlier term.
   ///
-  /// A read must have been noted in the same term's timestamp cache before; a caller whose
-  /// leadership may have changed since then asks {@link #covers(long, long)}.
+  /// The read must already be recorded in the same term's timestamp cache. If leadership may have
+  /// changed since then, use {@link #covers(long, long)}.
   public boolean covers(long readAt) {
     return usable >= readAt;
   }
 
-  /// Returns whether a read at `readAt` that was begun in term `inTerm` is covered in that same
-  /// term; if not because the term has changed, the read starts anew.
+  /// Returns whether a read at `readAt` that began in term `inTerm` is covered in that term. If the
+  /// term has changed, the caller must restart the read.
   public boolean covers(long inTerm, long readAt) {
-    // A term never comes back, so reading it before and after pins `usable` to it.
+    // A term never repeats, so checking it before and after ties `usable` to that term.
     return inTerm != 0 && term == inTerm && usable >= readAt && term == inTerm;
   }
 

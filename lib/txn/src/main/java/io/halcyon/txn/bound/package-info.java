@@ -1,6 +1,7 @@
-/// Rule C1: the bound in a shard's log, and what a leader may read and write because of it.
+/// Rule C1: the timestamp bound in a shard's log, which limits the leader's reads and writes.
 ///
-/// Knows nothing of Raft, networks or threads. Start with the class named after the package's rule.
+/// This package does not depend on Raft, networks or threads. Start with {@link
+/// io.halcyon.txn.bound.LogBound}.
 @NullMarked
 package io.halcyon.txn.bound;
 

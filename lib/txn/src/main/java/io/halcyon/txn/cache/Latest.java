@@ -3,7 +3,8 @@ package io.halcyon.txn.cache;
 import io.halcyon.txn.record.Owner;
 import org.jspecify.annotations.Nullable;
 
-/// The greatest timestamp of some reads with its reader, and the greatest of any other reader.
+/// The greatest timestamp of a set of reads, the reader at that timestamp, and the greatest
+/// timestamp of all other readers.
 record Latest(long at, @Nullable Owner reader, long ofOthers) {
   static final Latest NONE = new Latest(0, null, 0);
 

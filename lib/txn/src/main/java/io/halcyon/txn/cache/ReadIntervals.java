@@ -16,19 +16,20 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The latest reads of disjoint intervals of keys. When they become too many, the closest
-/// neighbours are merged, so a read pushes only the writers near it.
+/// Stores the latest read timestamps of disjoint key intervals. When there are too many intervals,
+/// the closest neighbours are merged, so a read pushes only nearby writers.
 ///
 /// Not thread-safe.
 final class ReadIntervals {
   /// Longer bounds are rounded outwards.
   private static final int KEY_BYTES_MAX = 64;
 
-  /// Reads so much older than the latest are not told apart. That pushes nobody, because writes are
-  /// above the closed timestamp anyway.
+  /// Reads that are this much older than the latest read are merged. That pushes no writer, because
+  /// writes are above the closed timestamp anyway.
   private static final long AGE_MAX = HlcTimestamp.packMillis(10_000);
 
-  /// @param commonBytes of the keys in the interval that its removal would leave
+  /// @param commonBytes the common prefix length of the interval that results if this boundary is
+  ///     removed
   private record Boundary(Key key, int commonBytes) {}
 
   // Each interval ends where the next starts.
@@ -70,7 +71,7 @@ final class ReadIntervals {
     return Objects.requireNonNull(starts.floorEntry(key)).getValue();
   }
 
-  /// Changes consecutive intervals, and joins those that become equal.
+  /// Updates consecutive intervals, and merges those that become equal.
   private static void update(Map<Key, Latest> intervals, Function<Latest, Latest> change) {
     Latest previous = null;
     for (var all = intervals.entrySet().iterator(); all.hasNext(); ) {
@@ -85,7 +86,7 @@ final class ReadIntervals {
     }
   }
 
-  /// Frees about a quarter of the room.
+  /// Removes about a quarter of the intervals.
   private void shrink() {
     long oldest = Math.max(0, overall.at() - AGE_MAX);
     Latest old = new Latest(oldest, null, oldest);

@@ -8,22 +8,22 @@ import java.util.Deque;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The timestamp cache of a shard's leader in one term; bounded in memory.
+/// The timestamp cache of a shard's leader in one term. Its memory is bounded.
 ///
-/// Points are kept by the hash of their key, in an array that never grows: keys that collide share
-/// the greatest timestamp, which is on the safe side. Ranges are kept in a list of bounded length;
-/// what falls out goes to {@link ReadIntervals}. So memory is bounded and nothing noted is ever
-/// forgotten, only made coarser. (Hekaton and CockroachDB keep exact intervals in a skip list with
-/// pages; points by hash are cheaper and cannot be made to grow by an unkind load.)
+/// Point reads are stored by key hash in a fixed-size array. Colliding keys share the greatest
+/// timestamp, which is conservative. Range reads are stored in a bounded list, and evicted ranges
+/// move to {@link ReadIntervals}. A recorded read is therefore never lost; it only becomes coarser.
+/// (Hekaton and CockroachDB keep exact intervals in a paged skip list. Hashed points are cheaper,
+/// and no workload can make them grow.)
 ///
-/// "By others": a slot remembers its greatest timestamp with its reader, and the greatest of any
-/// other reader, so that a transaction is not pushed by its own reads.
+/// Each slot stores its greatest timestamp with the reader, and the greatest timestamp of any other
+/// reader, so that a transaction is not pushed by its own reads.
 ///
-/// Thread-safe: reads may note themselves from any thread.
+/// Thread-safe: any thread may record a read.
 public final class TimestampCache implements ReadCache {
   private static final int INTERVALS_PER_RANGE = 16;
 
-  /// @param yet of this read and of all ranges that were noted before it
+  /// @param yet summarizes this read and all range reads recorded before it
   private record NotedRange(Span span, long readAt, @Nullable Owner reader, Latest yet) {}
 
   private final long[] greatest;
@@ -34,9 +34,9 @@ public final class TimestampCache implements ReadCache {
   private final ReadIntervals older;
   private final long mark;
 
-  /// @param slots for points; a power of two
-  /// @param rangesMax most ranges kept exactly
-  /// @param lowWater everything at or below it counts as read: the term's low-water mark
+  /// @param slots the number of slots for point reads; a power of two
+  /// @param rangesMax the maximum number of ranges stored exactly
+  /// @param lowWater the term's low-water mark; every key counts as read at this timestamp
   public TimestampCache(int slots, int rangesMax, long lowWater) {
     if (Integer.bitCount(slots) != 1 || rangesMax < 1) {
       throw new IllegalArgumentException("slots must be a power of two, ranges at least one");
@@ -90,7 +90,7 @@ public final class TimestampCache implements ReadCache {
     long ofPoints = writer.equals(readers[slot]) ? greatestOfOthers[slot] : greatest[slot];
     long latest = Math.max(atLeast, Math.max(mark, ofPoints));
     for (NotedRange range : ranges.reversed()) {
-      // Who has read many ranges must not go through all of them for each key that it writes.
+      // A transaction that has read many ranges must not scan all of them for each key it writes.
       if (range.yet.isAtMost(latest, writer)) {
         break;
       }

@@ -1,4 +1,4 @@
-/// The timestamp cache: what has been read, so that later writes get timestamps above it.
+/// The timestamp cache, which records reads so that later writes get higher timestamps.
 ///
 /// Start with {@link io.halcyon.txn.cache.TimestampCache}.
 @NullMarked

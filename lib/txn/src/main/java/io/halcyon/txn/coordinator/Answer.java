@@ -8,31 +8,32 @@ import io.halcyon.txn.record.Value;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a session is answered.
+/// The result of a {@link Statement}, which the coordinator returns to the session.
 public sealed interface Answer {
-  /// Rows as of the transaction's snapshot, under its own writes.
+  /// Rows at the transaction's snapshot, overlaid with its own writes.
   ///
   /// @param readAt the snapshot
-  /// @param cut whether a scan has ended early, at its bound of bytes
-  /// @param rest of several ranges what was not read: perhaps a part of some and all of others
+  /// @param cut whether a scan stopped early at its byte limit
+  /// @param rest for a multi-range read, the unread parts; these may be partial or whole ranges
   record Rows(long readAt, List<Row> rows, boolean cut, List<Span> rest) implements Answer {
     public Rows {
       rows = List.copyOf(rows);
       rest = List.copyOf(rest);
     }
 
-    /// Of one range.
+    /// Creates the result of a single-range read.
     public Rows(long readAt, List<Row> rows, boolean cut) {
       this(readAt, rows, cut, List.of());
     }
 
-    /// All that was asked for.
+    /// Creates a complete result.
     public Rows(long readAt, List<Row> rows) {
       this(readAt, rows, false);
     }
   }
 
-  /// As `Rows`, without those skipped because they were locked.
+  /// Like `Rows`, but without the rows that were skipped because other transactions had locked
+  /// them.
   record Locked(long readAt, List<Row> rows, List<Key> skipped) implements Answer {
     public Locked {
       rows = List.copyOf(rows);
@@ -42,41 +43,42 @@ public sealed interface Answer {
 
   record Done() implements Answer {}
 
-  /// The request has taken effect, by this attempt or another.
+  /// The request has committed, in this attempt or another.
   ///
-  /// @param at its timestamp
-  /// @param answer what was remembered with it
+  /// @param at the commit timestamp
+  /// @param answer the response stored with the commit
   record Committed(long at, Value answer) implements Answer {}
 
   record RolledBack() implements Answer {}
 
-  /// The statement had no effect (a lock was not to be had); the transaction goes on.
+  /// The command had no effect because a lock was not available. The transaction stays open.
   record Refused(Conflict conflict) implements Answer {}
 
-  /// Nothing has taken effect or will, by this attempt; the statements must be said again.
+  /// This attempt has had no effect and never will. The session must restart and repeat its
+  /// commands.
   record MustRestart(Conflict conflict) implements Answer {}
 
-  /// Nothing has taken effect or will, by this attempt; the transaction is over (unless the
-  /// statement was `INVALID` by itself).
+  /// This attempt has had no effect and never will. The transaction has ended, unless only the
+  /// command was `INVALID`.
   record Failed(Reason reason, String detail, @Nullable Conflict conflict) implements Answer {}
 
-  /// The commit may or may not have taken effect. Ask for the status of `txn`'s request at its
-  /// anchor.
+  /// The commit may or may not have taken effect. The caller can query the status of `txn`'s
+  /// request at its anchor.
   record Ambiguous(TxnRef txn) implements Answer {}
 
-  /// Why a transaction failed for good.
+  /// Why a transaction failed permanently.
   enum Reason {
-    /// It lost too often, or cannot be restarted.
+    /// The transaction had too many conflicts, or cannot be restarted.
     CONFLICT,
-    /// It wrote more than the configured bound.
+    /// The transaction exceeded the configured write limit.
     TOO_LARGE,
-    /// It lived longer than allowed.
+    /// The transaction exceeded its maximum lifetime.
     TIMEOUT,
-    /// It was idle for longer than allowed, and its locks were released.
+    /// The transaction exceeded the idle timeout, and its locks were released.
     IDLE,
-    /// The request id is older than what is remembered.
+    /// The request id is older than the deduplication horizon.
     TOO_OLD,
-    /// The statement makes no sense here (an unknown savepoint, a write when read-only).
+    /// The command is invalid in this state (an unknown savepoint, a write when read-only).
     INVALID
   }
 }

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What a transaction is at the moment: its attempt, snapshot, writes, reads and locks.
+/// The state of a transaction's current attempt: its id, snapshot, writes, reads and locks.
 final class Attempt {
   private final Isolation isolation;
   private final long givenReadAt;
@@ -32,15 +32,15 @@ final class Attempt {
   private final HeldLocks locks = new HeldLocks();
   private final SpeculativeLocks speculative = new SpeculativeLocks();
   private HeldRows rows = new HeldRows();
-  // Of all attempts: locks outlive a restart.
+  // Covers all attempts, because locks survive a restart.
   private final Set<ShardId> lockShards = new LinkedHashSet<>();
   private final Set<Key> contended = new LinkedHashSet<>();
-  // Keys that are written and certainly have no intent of this attempt, nor will have.
+  // Written keys that certainly have no intent of this attempt and will never get one.
   private final Set<Key> bare = new HashSet<>();
 
   private final Set<Key> presumed = new HashSet<>();
   private @Nullable Key patched;
-  // Of spilled writes: the keys below it may have intents that nothing is resolving yet.
+  // For spilled writes: keys below this one may have intents whose resolution has not started.
   private @Nullable Key preparedBelow;
   private RequestId request;
   private boolean sharesSnapshots;
@@ -86,15 +86,15 @@ final class Attempt {
     request = name;
   }
 
-  /// Fixes the anchor, if it is not fixed yet. Intents and saved locks on any shard contain it, so
-  /// a pinned key is replaced by one that has only its token.
+  /// Sets the anchor unless it is already set. Intents and saved locks on any shard contain the
+  /// anchor, so a pinned key is replaced by a key that has only its token.
   TxnRef anchoredAt(Key key) {
     Key fixed = anchor == null ? new Key(StoredKey.withoutValues(key.bytes())) : anchor;
     anchor = fixed;
     return new TxnRef(id(), fixed);
   }
 
-  /// Returns the transaction with its anchor; null as long as it has none.
+  /// Returns the transaction with its anchor; null if no anchor is set yet.
   @Nullable TxnRef ref() {
     Key fixed = anchor;
     return fixed == null ? null : new TxnRef(id(), fixed);
@@ -124,7 +124,8 @@ final class Attempt {
     return speculative;
   }
 
-  /// Returns a key's row in the snapshot, without own writes; null if its shard has to be asked.
+  /// Returns a key's cached row at the snapshot, ignoring own writes; null if the shard must be
+  /// queried.
   @Nullable Row held(Key key) {
     boolean latest = readAt == 0 && isolation == Isolation.READ_COMMITTED;
     if (readAt == 0 && !latest) {
@@ -132,18 +133,18 @@ final class Attempt {
     }
     Row row = rows.at(key, readAt);
     SpeculativeLocks.Granted ahead = row == null ? speculative.get(key, LockMode.SHARED) : null;
-    // Nothing may ever verify this lock, so it does not extend the row to a later snapshot.
+    // This lock may never be verified, so it does not make the row valid at a later snapshot.
     return ahead != null && (latest || ahead.held().isVisibleAt(readAt)) ? ahead.held().row() : row;
   }
 
-  /// Takes note that a key's lock does not keep its value from changing any more. What it has shown
-  /// counts as read.
+  /// Records that a key's lock no longer protects its value. The value returned with the lock now
+  /// counts as a read.
   void unlocked(Key key) {
     hasRead |= reads.lockedAt(key) != null;
     reads.unlocked(key, isolation == Isolation.SERIALIZABLE);
   }
 
-  /// Returns what a commit has to check up to a timestamp, by shard: all but what is written.
+  /// Returns the checks that a commit needs up to a timestamp, by shard. Written keys are excluded.
   Map<ShardId, List<Check>> commitChecks(Routing routing, long upTo) {
     return reads.checks(routing, upTo, writes::contains, locks);
   }
@@ -152,12 +153,12 @@ final class Attempt {
     return lockShards;
   }
 
-  /// Returns whether `key` was fought for in an earlier attempt and is to be locked when read.
+  /// Returns whether an earlier attempt wrote `key` and failed, so that a read should lock the key.
   boolean contended(Key key) {
     return contended.contains(key);
   }
 
-  /// Returns the snapshot; 0 as long as no leader has assigned one.
+  /// Returns the snapshot; 0 until a leader has assigned one.
   long readAt() {
     return readAt;
   }
@@ -167,18 +168,18 @@ final class Attempt {
     readAt = timestamp;
   }
 
-  /// Returns the first snapshot that it has had, back to which its commit may have to look; 0 as
-  /// long as it has had none.
+  /// Returns the transaction's first snapshot, from which the commit may have to validate; 0 if
+  /// there is none yet.
   long firstReadAt() {
     return firstReadAt == 0 ? readAt : firstReadAt;
   }
 
-  /// Takes note of the timestamp at which a lock has read its key.
+  /// Records the timestamp at which a lock request read its key.
   void lockedAt(long timestamp) {
     firstLockAt = firstLockAt == 0 ? timestamp : Math.min(firstLockAt, timestamp);
   }
 
-  /// Returns the oldest timestamp of a snapshot or a lock; 0 as long as there is neither.
+  /// Returns the oldest timestamp of a snapshot or a lock; 0 if there is neither.
   long oldestReadAt() {
     long snapshot = firstReadAt();
     return snapshot == 0 || firstLockAt == 0
@@ -186,7 +187,7 @@ final class Attempt {
         : Math.min(snapshot, firstLockAt);
   }
 
-  /// From now on reads have one snapshot, until this is called again.
+  /// Under `READ_COMMITTED`, starts a new snapshot that all reads share until the next call.
   void beginsSnapshot() {
     if (isolation == Isolation.READ_COMMITTED) {
       sharesSnapshots = true;
@@ -208,25 +209,26 @@ final class Attempt {
     return sharesSnapshots;
   }
 
-  /// Buffers a write. It goes by the key's lock if it has one by now, else by the snapshot: a lock
-  /// that comes later says nothing of what others have written in between.
+  /// Buffers a write. The write is validated from the key's lock if the key is already locked,
+  /// otherwise from the snapshot. A lock acquired later does not rule out other transactions'
+  /// writes in between.
   void write(Statement.Put put) {
     Key key = put.key();
     boolean bySnapshot = sharesSnapshots && !put.derived() && reads.lockedAt(key) == null;
     writes.put(key, put.value(), bySnapshot ? readAt : 0, put.keepsKey());
   }
 
-  /// Keys are to be written only if they are vacant.
+  /// Requires the keys to be absent when they are written.
   void presume(List<Key> keys) {
     presumed.addAll(keys);
   }
 
-  /// What is written to a key is a patch.
+  /// Marks the write of a key as a patch.
   void patch(Key key) {
     patched = key;
   }
 
-  /// Returns whether a statement may be said now: see {@link Statement.Patch}.
+  /// Returns whether a command is allowed now; see {@link Statement.Patch}.
   boolean admits(Statement statement) {
     return patched == null
         ? !(statement instanceof Statement.Patch patch && writes.contains(patch.key()))
@@ -246,7 +248,7 @@ final class Attempt {
     return hasRead;
   }
 
-  /// Takes note that keys were read without a lock.
+  /// Records that keys were read without a lock.
   void sawSnapshot() {
     hasRead = true;
   }
@@ -255,7 +257,7 @@ final class Attempt {
     return restarts;
   }
 
-  /// Returns whether intents may have been laid.
+  /// Returns whether intents may have been written.
   boolean preparing() {
     return preparing;
   }
@@ -264,36 +266,36 @@ final class Attempt {
     preparing = true;
   }
 
-  /// Takes note that no intents were laid on keys, nor are any on their way.
+  /// Records that these keys have no intents, and that no prepare for them is in flight.
   void laysNothingOn(List<Write> refused) {
     refused.forEach(write -> bare.add(write.key()));
   }
 
-  /// Takes note that writes which were to go with the decision may get intents after all.
+  /// Records that writes that were to be sent with the commit request may get intents after all.
   void mayLayOn(List<Write> prepared) {
     prepared.forEach(write -> bare.remove(write.key()));
   }
 
-  /// Takes note that the spilled writes up to a key are being prepared.
+  /// Records that the spilled writes up to a key are being prepared.
   void preparesUpTo(Key last) {
     preparedBelow = last.next();
   }
 
-  /// Hands over the spilled writes that may have intents, once; null if there are none.
+  /// Returns the spilled writes that may have intents, only once; null if there are none.
   @Nullable WriteBatches takePrepared() {
     Key end = preparedBelow;
     preparedBelow = null;
     return end == null ? null : writes.batches(end);
   }
 
-  /// Returns the keys on which there may be intents, unless writes were spilled.
+  /// Returns the keys that may have intents. Valid only if no writes were spilled.
   List<Key> mayHaveLaid() {
     return Lists.filter(writes.keys(), key -> !bare.contains(key));
   }
 
-  /// Takes note that a commit is being asked for: from now on it may happen.
+  /// Records that a commit request is being sent. From now on the transaction may commit.
   ///
-  /// @param altered whether it differs from the one asked for before
+  /// @param altered whether the request differs from the previous commit request
   void asksForDecision(boolean altered) {
     decisionOpen = true;
     if (decisionVariants == 0 || altered) {
@@ -301,16 +303,16 @@ final class Attempt {
     }
   }
 
-  /// Takes note that the commit was refused for a reason that lasts: what was read or written has
-  /// versions of others. If it was only asked for in this one way, no copy of the message that is
-  /// still under way can succeed.
+  /// Records that the commit was permanently rejected, because other transactions have committed
+  /// versions of keys that it read or wrote. If only one variant of the commit request was sent, no
+  /// duplicate still in flight can succeed.
   void refusedForGood() {
     if (decisionVariants == 1) {
       decisionOpen = false;
     }
   }
 
-  /// Takes note that an abort is recorded.
+  /// Records that the anchor has stored an abort.
   void abortRecorded() {
     decisionOpen = false;
   }
@@ -320,7 +322,7 @@ final class Attempt {
     return decisionOpen;
   }
 
-  /// Takes note that others have ended the attempt.
+  /// Marks the attempt as failed; the next command returns the conflict.
   void doom(Conflict conflict) {
     doom = conflict;
   }
@@ -329,7 +331,7 @@ final class Attempt {
     return doom;
   }
 
-  /// Takes note that another attempt of the request has committed.
+  /// Records that another attempt of the request has committed.
   void supersede() {
     superseded = true;
   }
@@ -360,7 +362,7 @@ final class Attempt {
     doom = null;
   }
 
-  /// Returns writes with what they are based on, by shard.
+  /// Groups writes by shard, each with the timestamp from which it is validated.
   Map<ShardId, List<Write>> byShard(Iterator<BufferedWrite> some, Routing routing) {
     Map<ShardId, List<Write>> byShard = new LinkedHashMap<>();
     boolean modes = routing.hasLockModes();
@@ -380,7 +382,8 @@ final class Attempt {
     return byShard;
   }
 
-  /// Returns the keys that are written only if nobody else has since they were read.
+  /// Returns the keys whose writes fail if another transaction has written them since they were
+  /// read.
   List<Key> basedWrites() {
     List<Key> based = new ArrayList<>();
     writes
@@ -393,8 +396,8 @@ final class Attempt {
     return based;
   }
 
-  /// Returns whether it may hold locks, between statements. One that has prepared and lost has let
-  /// go of those at the shards that it writes.
+  /// Returns whether the attempt may hold locks between commands. An attempt that prepared and then
+  /// failed has released its locks on the shards that it writes.
   boolean mayHoldLocks(Routing routing) {
     Set<ShardId> shards = new HashSet<>(lockShards);
     if (preparing && !writes.hasSpilled()) {
@@ -407,7 +410,7 @@ final class Attempt {
     Key key = write.key();
     Long locked = reads.lockedAt(key);
     return switch (isolation) {
-      // The write is checked in place of the read: once it is laid nobody can change the key.
+      // The write's check replaces the read's: once the intent is written, the key cannot change.
       case SERIALIZABLE -> {
         Long since = reads.since(key);
         yield since == null ? Write.BLIND : since;
@@ -417,7 +420,7 @@ final class Attempt {
         yield locked == null ? snapshot : Math.max(snapshot, locked);
       }
       case READ_COMMITTED -> {
-        // The write is checked in place of a lock or a validated read, too.
+        // The write's check also replaces that of a lock or a validated read.
         long snapshot = write.snapshot();
         Long since = reads.since(key);
         if (snapshot == 0) {

@@ -5,8 +5,8 @@ import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.spill.BufferedWrite;
 
-/// Resolves the intents of an attempt that has spilled, in the background. Two batches are under
-/// way at a time, so that shards have work while the slowest finishes one.
+/// Resolves the intents of a spilled attempt in the background. Two batches are in flight at a
+/// time, so that the other shards have work while the slowest finishes a batch.
 final class BatchedResolution {
   private static final int OPEN_MAX = 2;
 
@@ -18,7 +18,7 @@ final class BatchedResolution {
   private final Desk.Resolved done;
   private int open;
 
-  /// @param ended whether the transaction is over, so that its locks are released
+  /// @param ended whether the transaction has ended, so that its locks are released too
   BatchedResolution(
       Desk desk,
       WriteBatches batches,

@@ -10,20 +10,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// The requests under way, each sent again until it is answered or nobody wants its answer any
-/// more.
+/// Tracks a coordinator's requests to shards, and retries each until it is answered or cancelled.
 ///
-/// A shard evaluates what it is asked in the order of coming. So it is given only a few pieces of a
-/// large transaction at a time: all of them would keep everybody else waiting for seconds, and the
-/// last ones for so long that they were sent again.
+/// A shard evaluates requests in arrival order, so only a few chunks of a large transaction are in
+/// flight to a shard at a time. Sending all chunks at once would delay other transactions for
+/// seconds, and the last chunks would time out and be retried.
 final class Calls {
-  /// What to do with an answer.
+  /// Handles the outcome of a request.
   interface Reaction {
     void answered(Turn turn, Response response);
 
-    /// No answer will come.
+    /// Called when no response will arrive.
     ///
-    /// @return whether the same request is to be sent again after a rest
+    /// @return whether to send the same request again after a delay
     default boolean again(Turn turn) {
       return true;
     }
@@ -41,11 +40,11 @@ final class Calls {
 
   private record Resting(long untilMillis, Outgoing outgoing) {}
 
-  /// Whose calls they are.
+  /// The owner of a request, which decides when the request is cancelled.
   enum Scope {
-    /// The statement under way.
+    /// The command in progress.
     STATEMENT,
-    /// What goes on after the answer.
+    /// Background work that continues after the command's result is returned.
     BACKGROUND
   }
 
@@ -62,7 +61,7 @@ final class Calls {
     this.restMillis = restMillis;
   }
 
-  /// Sends a request to wherever `route` says, now and each time anew.
+  /// Sends a request to the shard that `route` returns. Each retry evaluates `route` again.
   void send(Turn turn, Scope scope, Supplier<ShardId> route, Request request, Reaction reaction) {
     send(turn, new Outgoing(scope, route, request, reaction));
   }
@@ -90,7 +89,7 @@ final class Calls {
         && outstanding.values().stream().filter(call::competesWith).count() >= piecesAheadMax;
   }
 
-  /// Sends those whose turn has come.
+  /// Sends the queued requests for which a slot has become free.
   private void sendUnsent(Turn turn) {
     if (!unsent.isEmpty()) {
       List<Outgoing> waiting = List.copyOf(unsent);
@@ -111,7 +110,8 @@ final class Calls {
     sendUnsent(turn);
   }
 
-  /// Its place is not given to another before the next tick: the shard may be overloaded.
+  /// Schedules a retry. The slot is not reused before the next tick, because the shard may be
+  /// overloaded.
   void undelivered(Turn turn, long call) {
     Routed lost = outstanding.remove(call);
     if (lost != null && lost.outgoing.reaction.again(turn)) {
@@ -132,7 +132,7 @@ final class Calls {
     sendUnsent(turn);
   }
 
-  /// Ignores what the statement under way has asked.
+  /// Cancels the requests of the command in progress. Their responses are ignored.
   void cancelStatement() {
     outstanding.values().removeIf(call -> call.outgoing.scope == Scope.STATEMENT);
     unsent.removeIf(outgoing -> outgoing.scope == Scope.STATEMENT);
@@ -145,7 +145,7 @@ final class Calls {
     resting.clear();
   }
 
-  /// Returns when a shard last answered anything but a heartbeat.
+  /// Returns the time of the last response to a request other than a heartbeat.
   long progressMillis() {
     return progressMillis;
   }

@@ -7,11 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// What must be unchanged for a transaction to commit, and up to when that is known already.
+/// Tracks the keys that must be unchanged for a transaction to commit, and the timestamps up to
+/// which they are already validated.
 final class CommitChecks {
   private final Desk desk;
   private final Statement.Commit commit;
-  // Without what is checked as if it had been read.
+  // The commit's assumptions, except those already moved to the read set.
   private final List<Check> reliedOn;
 
   CommitChecks(Desk desk, Statement.Commit commit) {
@@ -20,20 +21,20 @@ final class CommitChecks {
     this.reliedOn = new ArrayList<>(commit.reliedOn());
   }
 
-  /// Returns what was read and is not written, by shard.
+  /// Returns the checks of keys that were read but not written, by shard.
   Map<ShardId, List<Check>> byShard() {
     return desk.attempt().commitChecks(desk.routing(), Long.MAX_VALUE);
   }
 
-  /// Returns the least timestamp at which it may write: not below a version that it has seen. 0 if
-  /// a leader's clock is to say.
+  /// Returns the minimum commit timestamp, which is not below any version that the transaction has
+  /// seen. Returns 0 if a leader's clock should decide.
   long least() {
     Attempt attempt = desk.attempt();
     return attempt.readAt() == 0 ? 0 : Math.max(attempt.readAt(), attempt.locks().latest());
   }
 
-  /// Moves the snapshot of `READ_COMMITTED` up to what was locked since: the commit must not lie
-  /// below a version that it has seen.
+  /// Advances a `READ_COMMITTED` snapshot to cover the rows locked since it was taken. The commit
+  /// must not be below a version that the transaction has seen.
   void coverLocks() {
     Attempt attempt = desk.attempt();
     if (attempt.isolation() == Isolation.READ_COMMITTED && attempt.readAt() != 0) {
@@ -45,9 +46,10 @@ final class CommitChecks {
     }
   }
 
-  /// Returns whether one message to the anchor's shard can check all, for a commit at the snapshot:
-  /// what is there must fit, and what is elsewhere must be known up to the snapshot, which under
-  /// `READ_COMMITTED` it need not be. Locks that are elsewhere must be verified there.
+  /// Returns whether one request to the anchor's shard can validate a commit at the snapshot. The
+  /// checks on that shard must fit in one message. The checks on other shards must already hold up
+  /// to the snapshot, which is not guaranteed under `READ_COMMITTED`. A lock on another shard must
+  /// be verified there, so it rules this out.
   boolean fit(ShardId anchor) {
     if (desk.attempt().writes().isEmpty()) {
       return true;
@@ -61,7 +63,8 @@ final class CommitChecks {
             checks -> Lists.any(checks, check -> check.from() < snapshot || check.grant() != 0));
   }
 
-  /// The commit is to be at a timestamp: what was relied on for less is from now on checked, too.
+  /// Raises the commit timestamp. Assumptions that hold only up to an earlier timestamp move to the
+  /// read set for validation.
   void goUpTo(long at) {
     for (Check relied : reliedOn) {
       if (at > relied.from()) {
@@ -71,7 +74,7 @@ final class CommitChecks {
     reliedOn.removeIf(relied -> at > relied.from());
   }
 
-  /// Returns the greatest timestamp for which nothing more has to be checked.
+  /// Returns the greatest timestamp at which no assumption needs validation.
   long notAfter() {
     long notAfter = commit.notAfter();
     for (Check relied : reliedOn) {
@@ -80,8 +83,9 @@ final class CommitChecks {
     return notAfter;
   }
 
-  /// Returns the greatest timestamp at which the anchor may decide without asking again, if all is
-  /// unchanged up to `at`: what is written holds at any later one, what was only read does not.
+  /// Returns the greatest commit timestamp that the anchor may choose on its own, given that all
+  /// checks hold up to `at`. Written keys stay valid at any later timestamp; keys that were only
+  /// read do not.
   long latest(long at) {
     return byShard().isEmpty() ? notAfter() : at;
   }

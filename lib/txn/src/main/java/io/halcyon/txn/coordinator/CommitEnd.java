@@ -8,14 +8,16 @@ import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Value;
 import java.util.function.Consumer;
 
-/// The ways in which a {@link CommitTask} ends: what the session is told, and what is removed.
+/// Finishes a {@link CommitTask}: returns the result to the session and cleans up intents and
+/// locks.
 ///
-/// Once a decision was asked for, a copy of that message may be under way. So whoever gives up from
-/// then on has an abort recorded first, and may hear that the commit has happened instead.
+/// Once a commit request has been sent, a duplicate may still be in flight. To give up after that,
+/// the coordinator must first record an abort at the anchor, and may learn that the commit
+/// succeeded instead.
 final class CommitEnd {
   private final Desk desk;
   private final Statement.Commit commit;
-  // Whether a decision was asked for whose answer was not heard.
+  // Whether the response to a commit request was missed.
   private boolean unheard;
 
   CommitEnd(Desk desk, Statement.Commit commit) {
@@ -23,13 +25,13 @@ final class CommitEnd {
     this.commit = commit;
   }
 
-  /// Takes note that the answer to a request for a decision will not be heard.
+  /// Records that the response to a commit request will not be received.
   void missedAnswer() {
     unheard = true;
   }
 
-  /// Ends the attempt if the response is `Changed`, `WriteConflict` or `LockLost`, and returns
-  /// whether it is.
+  /// Fails the attempt if the response is `Changed`, `WriteConflict` or `LockLost`, and returns
+  /// whether it was one of these.
   boolean lost(Turn turn, Response response) {
     Conflict conflict = null;
     boolean lasting = true;
@@ -53,15 +55,16 @@ final class CommitEnd {
       return true;
     }
     if (lasting && !unheard) {
-      // Else it may have committed in one phase, and what is in its way may be its own write, on
-      // a shard that has got the key since.
+      // After a missed response, a one-phase commit may have succeeded. The conflict may then be
+      // with the transaction's own write, on a shard to which the key has moved.
       desk.attempt().refusedForGood();
     }
     abandon(turn, conflict);
     return true;
   }
 
-  /// Another attempt of the same request has written: it is known at the anchor what it answered.
+  /// Handles a conflict with another attempt of the same request by fetching that attempt's result
+  /// from the anchor.
   private void askHowItEnded(Turn turn, TxnRef txn, Conflict conflict) {
     desk.calls().cancelStatement();
     desk.calls()
@@ -79,7 +82,7 @@ final class CommitEnd {
             });
   }
 
-  /// The anchor knows how the request, or this attempt, has ended.
+  /// Finishes with the outcome that the anchor reports for the request or for this attempt.
   void conclude(Turn turn, Response.Ended ended) {
     Attempt attempt = desk.attempt();
     boolean own = ended.txn().id().equals(attempt.id());
@@ -99,7 +102,7 @@ final class CommitEnd {
         turn, new Answer.Committed(committed.at(), answer == null ? commit.answer() : answer));
   }
 
-  /// A shard refuses what is older than it remembers.
+  /// Handles a shard's rejection of a request that is older than its deduplication horizon.
   void tooOld(Turn turn, TxnRef txn) {
     if (unheard && desk.attempt().decisionOpen()) {
       desk.finish(turn, new Answer.Ambiguous(txn));
@@ -110,18 +113,18 @@ final class CommitEnd {
     abort(turn, Calls.Scope.STATEMENT, next -> desk.undo(next, failed));
   }
 
-  /// The attempt has lost; the session may try another.
+  /// Fails the attempt with a conflict. The session may restart.
   void abandon(Turn turn, Conflict conflict) {
     abort(turn, Calls.Scope.STATEMENT, next -> desk.lose(next, conflict));
   }
 
-  /// Ends the transaction without effect, unless the commit has happened.
+  /// Rolls the transaction back, unless it has already committed.
   void withdraw(Turn turn) {
     withdraw(turn, Calls.Scope.STATEMENT);
   }
 
-  /// Tells at once that the outcome is not known, and withdraws in the background: else its intents
-  /// and locks would stay until others have missed its heartbeats.
+  /// Returns `Ambiguous` immediately and rolls back in the background. Otherwise the intents and
+  /// locks would remain until the heartbeat timeout.
   void leaveOpen(Turn turn, TxnRef txn) {
     desk.finish(turn, new Answer.Ambiguous(txn));
     withdraw(turn, Calls.Scope.BACKGROUND);
@@ -132,7 +135,7 @@ final class CommitEnd {
     abort(turn, scope, next -> desk.undo(next, new Answer.RolledBack()));
   }
 
-  /// Goes on with `then` when the attempt is certain never to commit.
+  /// Calls `then` once the attempt can no longer commit.
   private void abort(Turn turn, Calls.Scope scope, Consumer<Turn> then) {
     TxnRef txn = desk.attempt().ref();
     desk.calls().cancelStatement();
@@ -157,7 +160,7 @@ final class CommitEnd {
       case TxnOutcome.Committed _ -> conclude(turn, ended);
       case TxnOutcome.Aborted(TxnOutcome.Cause cause) -> {
         if (cause == TxnOutcome.Cause.FORGOTTEN && unheard) {
-          // It may have committed in one phase so long ago that nobody remembers.
+          // A one-phase commit may have succeeded so long ago that its outcome has been discarded.
           desk.finish(turn, new Answer.Ambiguous(txn));
         } else {
           desk.attempt().abortRecorded();

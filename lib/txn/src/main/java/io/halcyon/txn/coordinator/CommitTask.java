@@ -18,26 +18,26 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Commits a transaction.
+/// Commits a transaction, in one phase if possible and otherwise in two.
 ///
-/// | phase | answer | next |
+/// | phase | response | next |
 /// |---|---|---|
-/// | one phase (all on the anchor's shard) | `Ended` committed | told |
-/// | one phase | `MustMove` (it has read elsewhere, or would be too late) | prepare |
-/// | one phase or decide, after the ring has separated its writes | `NotDecided` | prepare |
-/// | prepare (all but the anchor's own shard) | `Prepared` of all, at p | refresh up to the greatest p |
-/// | prepare of spilled writes (all shards) | `Prepared` of half a batch | the next batch |
-/// | refresh | `Done` of all | decide |
-/// | refresh, beyond what was relied on | | that is checked, too |
-/// | decide | later than it may be | abandon |
-/// | decide | `MustMove` | refresh up to there, and a little further each time |
-/// | decide, with what the anchor's own shard writes | `Ended` committed | told; intents are resolved in the background |
-/// | nothing written, locks verified | `Done` of all | told |
+/// | one phase (all on the anchor's shard) | `Ended` committed | return the result |
+/// | one phase | `MustMove` (reads on other shards, or timestamp too high) | prepare |
+/// | one phase or decide, after a ring change separated the writes | `NotDecided` | prepare |
+/// | prepare (all shards but the anchor's) | `Prepared` from all, at p | refresh up to the greatest p |
+/// | prepare of spilled writes (all shards) | `Prepared` for half a batch | the next batch |
+/// | refresh | `Done` from all | decide |
+/// | refresh, beyond an assumption's timestamp | | validate the assumption too |
+/// | decide | past the commit deadline | abandon |
+/// | decide | `MustMove` | refresh up to that timestamp, with a growing margin |
+/// | decide, with the writes on the anchor's shard | `Ended` committed | return the result; resolve intents in the background |
+/// | no writes, verifying locks | `Done` from all | return the result |
 /// | any | `Changed`, `WriteConflict`, `LockLost`, deadlock | abandon |
-/// | abandon, a commit may still happen | | abort recorded at the anchor, then lost |
-/// | abandon otherwise | | lost |
-/// | any | `Ended` aborted | lost |
-/// | any, deserted | `Waiting` | abort recorded if a commit may still happen, then rolled back |
+/// | abandon, a commit may still happen | | record an abort at the anchor; the attempt fails |
+/// | abandon otherwise | | the attempt fails |
+/// | any | `Ended` aborted | the attempt fails |
+/// | any, client gone | `Waiting` | record an abort if a commit may still happen; roll back |
 final class CommitTask {
   private final Desk desk;
   private final Pusher pusher;
@@ -47,14 +47,15 @@ final class CommitTask {
   private final CommitEnd end;
   private int open;
   private long at;
-  // Written in the entry that decides.
+  // The writes that are sent with the commit request and stored in its log entry.
   private List<Write> along = List.of();
-  // The spilled writes that are not sent yet, and at how many open pieces more of them are.
+  // The spilled writes that are not sent yet. More are sent when `refillAt` or fewer chunks are
+  // pending.
   private @Nullable WriteBatches unsent;
   private int refillAt;
   private int moves;
   private boolean deserted;
-  // Whether a prepare may arrive that was sent again since.
+  // Whether a prepare was retried, so that a duplicate may still arrive.
   private boolean copies;
   private long version;
 
@@ -72,7 +73,7 @@ final class CommitTask {
     Key first = attempt.writes().first();
     TxnRef txn = first == null ? attempt.ref() : attempt.anchoredAt(first);
     if (txn != null && attempt.superseded()) {
-      // Only to be told the answer.
+      // The request only fetches the result of the attempt that committed.
       onePhase(turn, txn, List.of(), attempt.readAt(), List.of());
       return;
     }
@@ -99,11 +100,11 @@ final class CommitTask {
     };
   }
 
-  /// It writes, and verifies its locks by the way; or these are known to be held.
+  /// Continues when the locks are verified, or will be verified together with the writes.
   private void verified(Turn turn, @Nullable TxnRef txn) {
     Attempt attempt = desk.attempt();
     if (txn == null || (attempt.writes().isEmpty() && !commit.remember())) {
-      // A read-only transaction is as of its snapshot; nobody else needs to know.
+      // A read-only transaction commits at its snapshot and needs no transaction record.
       desk.release(turn);
       desk.finish(turn, new Answer.Committed(attempt.readAt(), commit.answer()));
       return;
@@ -130,10 +131,12 @@ final class CommitTask {
       List<Write> writes = pieces.isEmpty() ? List.of() : pieces.getFirst();
       onePhase(turn, txn, writes, writes.isEmpty() ? attempt.readAt() : checks.least(), List.of());
     } else if (attempt.decisionOpen() && local && desk.routing().fencesByEpoch()) {
-      // Only reads or locks have moved. All writes go with the decision, so none gets an intent.
+      // Only reads or locks have moved. All writes are sent with the commit, so none gets an
+      // intent.
       prepare(turn, txn, pieces);
     } else if (attempt.decisionOpen()) {
-      // It may have committed in one phase before the keys parted: intents would write them again.
+      // A one-phase commit may have succeeded before the keys were separated. Intents would then
+      // write them twice.
       end.abandon(turn, Conflict.of(Conflict.Kind.ABORTED_BY_OTHER, null, null, 0));
     } else {
       prepare(turn, txn, pieces);
@@ -144,7 +147,7 @@ final class CommitTask {
       Turn turn, TxnRef txn, List<Write> writes, long atLeast, List<Verdict> known) {
     ShardId anchor = desk.routing().shardOf(txn.anchor());
     Map<ShardId, List<Check>> unchanged = checks.byShard();
-    // Without writes it is as of its snapshot, and only the answer is to be remembered.
+    // Without writes the transaction commits at its snapshot, and only its response is stored.
     List<Check> here = writes.isEmpty() ? List.of() : unchanged.getOrDefault(anchor, List.of());
     boolean mayMove = writes.isEmpty() || unchanged.size() == (here.isEmpty() ? 0 : 1);
     Request.CommitOnePhase request =
@@ -177,7 +180,7 @@ final class CommitTask {
         });
   }
 
-  /// Sends what may commit, to the anchor.
+  /// Sends a request that may commit the transaction to the anchor.
   private void decision(Turn turn, TxnRef txn, Request request, Calls.Reaction otherwise) {
     desk.calls()
         .send(
@@ -213,15 +216,15 @@ final class CommitTask {
                 if (desk.routing().version() == version) {
                   return true;
                 }
-                // What was on one shard may be on several by now. If it has committed, the anchor
-                // says so, wherever it is.
+                // Keys that were on one shard may now be on several. If the transaction has
+                // committed, the anchor's current shard reports that.
                 begin(next, txn);
                 return false;
               }
             });
   }
 
-  /// Returns whether the ring has separated a write of a decision from its anchor.
+  /// Returns whether a ring change has separated a write of the commit request from its anchor.
   private boolean parted(TxnRef txn, Request decision) {
     ShardId anchor = desk.routing().shardOf(txn.anchor());
     return Lists.any(
@@ -229,8 +232,8 @@ final class CommitTask {
         write -> !desk.routing().shardOf(write.key()).equals(anchor));
   }
 
-  /// Goes on in two phases, unless the decision was made before the keys were separated. Shards
-  /// refuse its copies from now on, so the anchor's answer is final.
+  /// Falls back to two phases, unless the transaction was decided before the keys were separated.
+  /// Shards now reject duplicates of the commit request, so the anchor's status is final.
   private void regroup(Turn turn, TxnRef txn) {
     desk.calls()
         .send(
@@ -253,8 +256,8 @@ final class CommitTask {
             });
   }
 
-  /// Returns whether what goes along with the decision is still where that is made; if not, the
-  /// attempt ends, and the next one sees where the keys are.
+  /// Returns whether the writes sent with the commit request are still on the anchor's shard. If
+  /// not, fails the attempt, so that the next attempt routes the keys again.
   private boolean stillTogether(Turn turn, TxnRef txn) {
     ShardId anchor = desk.routing().shardOf(txn.anchor());
     for (Write write : along) {
@@ -267,7 +270,7 @@ final class CommitTask {
   }
 
   private void prepare(Turn turn, TxnRef txn, List<List<Write>> pieces) {
-    // After a regrouping some keys have intents, and only a prepare takes those into account.
+    // After the fallback some keys have intents, which only a prepare takes into account.
     boolean again = desk.attempt().preparing();
     desk.attempt().prepares();
     at = Math.max(at, Math.max(desk.attempt().readAt(), desk.attempt().locks().latest()));
@@ -282,7 +285,7 @@ final class CommitTask {
     proceed(turn, txn);
   }
 
-  /// Sends more spilled writes if it is time to, or refreshes if all writes are prepared.
+  /// Sends more spilled writes if few are pending, or refreshes if all writes are prepared.
   private void proceed(Turn turn, TxnRef txn) {
     if (unsent != null && open <= refillAt && unsent.hasNext()) {
       List<BufferedWrite> batch = unsent.next();
@@ -320,7 +323,7 @@ final class CommitTask {
             });
   }
 
-  /// Prepares each shard's own if the keys of a piece are not together any more.
+  /// Splits and resends a chunk whose keys are now on several shards; returns whether it did.
   private boolean moved(Turn turn, TxnRef txn, List<Write> piece) {
     Collection<List<Write>> parts = Pieces.byShard(desk.routing(), piece, Write::key);
     parts.forEach(
@@ -357,7 +360,7 @@ final class CommitTask {
     }
   }
 
-  /// What goes on.
+  /// A callback that continues the commit.
   private interface Again {
     void go(Turn turn);
   }
@@ -398,7 +401,7 @@ final class CommitTask {
     refresher.refresh(turn, at, unlessChanged(next -> decide(next, txn, true)));
   }
 
-  /// @param altered whether it is not what was asked for before
+  /// @param altered whether this commit request differs from the previous one
   private void decide(Turn turn, TxnRef txn, boolean altered) {
     if (at > commit.notAfter()) {
       end.abandon(turn, Conflict.of(Conflict.Kind.TOO_LATE, null, null, at));
@@ -425,15 +428,14 @@ final class CommitTask {
             end.abandon(next, Conflict.of(Conflict.Kind.PUSHED, null, null, move.least()));
             return;
           }
-          // Readers go on pushing while the reads are refreshed: run ahead of them, further each
-          // time.
+          // Readers keep pushing during the refresh, so add a margin that grows with each move.
           long ahead = HlcTimestamp.packMillis(1L << Math.min(moves - 1, 6));
           at = Math.max(at, move.least()) + (moves > 1 ? ahead : 0);
           refresh(next, txn);
         });
   }
 
-  /// Nobody waits for the answer any more; see {@link Input.Deserted}.
+  /// Records that the client no longer waits for the result; see {@link Input.Deserted}.
   void desert(Turn turn) {
     if (!deserted && !desk.waitsFor().isEmpty()) {
       end.withdraw(turn);
@@ -441,7 +443,7 @@ final class CommitTask {
     deserted = true;
   }
 
-  /// The transaction has lived for too long, and a decision was asked for.
+  /// Handles a timeout after a commit request was sent.
   void leaveOpen(Turn turn, TxnRef txn) {
     end.leaveOpen(turn, txn);
   }

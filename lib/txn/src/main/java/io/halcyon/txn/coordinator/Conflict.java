@@ -4,31 +4,31 @@ import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnRef;
 import org.jspecify.annotations.Nullable;
 
-/// Why a transaction lost, in terms that help.
+/// Describes the conflict that made a transaction or a command fail.
 ///
-/// @param other the other transaction, where it is known
-/// @param at the timestamp of the other's version, 0 if none or not known
-/// @param waitedMillis how long the loser had waited for a lock
+/// @param other the other transaction, if known
+/// @param at the timestamp of the other transaction's version; 0 if there is none or it is unknown
+/// @param waitedMillis how long the failed transaction had waited for a lock
 public record Conflict(
     Kind kind, @Nullable TxnRef other, @Nullable Key key, long at, long waitedMillis) {
-  /// Causes of conflicts; also what restarts are counted by.
+  /// The cause of a conflict. Restarts are counted by this kind.
   public enum Kind {
     /// A key or range that was read has changed (40001).
     READ_CHANGED,
     /// A key that is written has a version after the transaction's snapshot (40001).
     WRITE_CHANGED,
-    /// A cycle of waiting transactions, of which this is the youngest (40P01).
+    /// The transaction is the youngest in a cycle of waiting transactions (40P01).
     DEADLOCK,
     /// NOWAIT found the lock held (55P03).
     LOCK_NOT_AVAILABLE,
-    /// The lock was not had in time (55P03).
+    /// The lock was not acquired within the lock timeout (55P03).
     LOCK_TIMEOUT,
-    /// Somebody found the coordinator silent, an operator ended it, or keys that it writes moved to
-    /// another shard while it committed (40001, 57P01).
+    /// The coordinator's heartbeats timed out, an operator aborted the transaction, or written keys
+    /// moved to another shard during the commit (40001, 57P01).
     ABORTED_BY_OTHER,
-    /// Readers pushed its commit timestamp again and again (40001).
+    /// Readers pushed the commit timestamp too often (40001).
     PUSHED,
-    /// It could not commit by the timestamp that it was bound to (40001).
+    /// The transaction could not commit before its deadline timestamp (40001).
     TOO_LATE,
     /// A lock expired, or was lost to a change of leader or a move of its key (40001).
     LOCK_LOST
@@ -38,7 +38,7 @@ public record Conflict(
     return new Conflict(kind, other, key, at, 0);
   }
 
-  /// Returns a sentence for people: what happened, with whom, and what would help.
+  /// Returns a message for users that names the conflict, the other transaction and a remedy.
   public String explain() {
     String where = key == null ? "" : " on key " + key;
     String who = other == null ? "another transaction" : "transaction " + other;

@@ -22,40 +22,43 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// One transaction at its router, from its first statement until its intents are resolved.
+/// Runs one transaction at its router, from the first command until its intents are resolved.
 ///
-/// | state | statement or event | next |
+/// | state | command or event | next |
 /// |---|---|---|
 /// | open | reads, locks, puts, savepoints | open |
-/// | open | `Commit` | over: `Committed`, `Failed`, `Ambiguous`; or lost |
-/// | open, committing | `Deserted`, and it waits for a lock | over: `RolledBack` |
-/// | open | it loses (a conflict, a deadlock, ended by others) | lost: `MustRestart` |
-/// | lost | `Restart` | open, a new attempt with the same age and locks |
-/// | open, lost | `Rollback` | over: `RolledBack` |
-/// | open, lost | idle or alive for too long | over |
-/// | open, older than its lifetime | a statement that [engages][#engagedBy] it | over |
-/// | over | anything | over; intents are resolved in the background until {@link #finished} |
+/// | open | `Commit` | ended: `Committed`, `Failed`, `Ambiguous`; or must restart |
+/// | open, committing | `Deserted`, while waiting for a lock | ended: `RolledBack` |
+/// | open | conflict, deadlock, or abort by another party | must restart: `MustRestart` |
+/// | must restart | `Restart` | open, a new attempt with the same age and locks |
+/// | open, must restart | `Rollback` | ended: `RolledBack` |
+/// | open, must restart | idle timeout or lifetime exceeded | ended |
+/// | open, older than its lifetime | a command that [makes it a writer][#engagedBy] | ended |
+/// | ended | anything | ended; intents are resolved in the background until {@link #finished} |
 ///
-/// Exactly once: the request id is the client's. Whatever attempts are made with it, by this
-/// coordinator or by another router's, at most one commits; the others learn its answer. Attempts
-/// must agree on the anchor, so a request that may be repeated elsewhere names it beforehand. One
-/// that hears of the other's commit before its own restarts once more and takes no locks from then
-/// on: everybody would take them away, and it would never get to ask.
+/// A request takes effect at most once. The client chooses the request id. Of all attempts with
+/// that id, on this or another router, at most one commits, and the others return its result.
+/// Attempts must agree on the anchor, so a request that may be retried on another router names its
+/// anchor in advance. An attempt that learns of another attempt's commit before its own commit
+/// restarts once more and takes no further locks. Other transactions would keep aborting it to take
+/// its locks, and it would never reach the commit that fetches the result.
 ///
 /// Owned by one thread; not thread-safe.
 public final class Coordinator {
-  /// However short its life, it tidies up for so many heartbeats: until others would do it.
+  /// Cleanup continues for at least this many heartbeat intervals, even with a short lifetime. By
+  /// then other transactions would take it over.
   private static final int TIDYING_BEATS = 10;
 
-  /// However long its life, it waits no longer for shards that do not answer.
+  /// The longest wait for an unresponsive shard, even with a long lifetime.
   private static final long UNANSWERED_MILLIS_MAX = 300_000;
 
-  /// Until it is engaged it has buffered one part of so many of what it may.
+  /// A transaction counts as a writer once it has buffered more than one part in this many of its
+  /// write limit.
   private static final int SMALL_PART = 64;
 
   private static final long SMALL_BYTES_MAX = 4 << 20;
 
-  /// Locks do not spill, here or at the leaders.
+  /// Locks are not spilled to disk, either here or at the leaders.
   private static final int LOCKS_MAX = 2_000_000;
 
   private final Desk desk;
@@ -66,7 +69,7 @@ public final class Coordinator {
   private long beatMillis;
   private boolean idled;
   private boolean engaged;
-  // Whether it has outlived those that are engaged.
+  // Whether the transaction is older than the lifetime of a writer.
   private boolean aged;
   private @Nullable CommitTask committing;
 
@@ -88,14 +91,16 @@ public final class Coordinator {
     this.beatMillis = nowMillis;
   }
 
-  /// How a transaction begins.
+  /// The parameters of a new transaction.
   ///
-  /// @param request what the client calls it; dated by a clock close to the nodes'
-  /// @param coordinator drawn at random, so that no two coordinators' attempts have the same name
-  /// @param anchor where it is decided, if all who try the request must know it beforehand; null to
-  ///   let the first lock or write choose
-  /// @param readAt the snapshot of a read-only transaction in the past; 0 to let the first leader
-  ///   assign one
+  /// @param request the client's request id; its creation time must come from a clock close to the
+  ///     nodes'
+  /// @param coordinator a random number, so that attempts of different coordinators have different
+  ///     ids
+  /// @param anchor the anchor key, if all routers that try the request must know it in advance;
+  ///     null to use the first locked or written key
+  /// @param readAt the snapshot of a historical read-only transaction; 0 to let the first leader
+  ///     assign one
   public record Start(
       RequestId request,
       long coordinator,
@@ -103,7 +108,7 @@ public final class Coordinator {
       Isolation isolation,
       long readAt) {}
 
-  /// Takes one input and returns what must be done.
+  /// Processes one input and returns the effects that the caller must execute.
   public List<Effect> step(Input input, long nowMillis) {
     Turn turn = new Turn(nowMillis);
     boolean wasBusy = desk.busy();
@@ -117,14 +122,14 @@ public final class Coordinator {
       case Input.Tick _ -> tick(turn);
     }
     if (wasBusy && !desk.busy()) {
-      saidMillis = nowMillis; // who has waited for an answer was not idle
+      saidMillis = nowMillis; // waiting for a result does not count as idle
     }
     return turn.effects();
   }
 
-  /// Buffers a write without a step, if the step would do nothing else and answer `Done`.
+  /// Buffers a write without a step, if the step would only buffer it and return `Done`.
   ///
-  /// @return false if nothing was done, and the write has to be said
+  /// @return false if nothing was done; the caller must then submit the write as a command
   public boolean tryBuffer(Statement.Put put, long nowMillis) {
     Attempt attempt = desk.attempt();
     Value value = put.value();
@@ -146,35 +151,37 @@ public final class Coordinator {
     return desk.over() && desk.calls().idle();
   }
 
-  /// Returns whether what comes of a call still matters.
+  /// Returns whether the coordinator still waits for the outcome of a call.
   public boolean awaits(long call) {
     return desk.calls().awaits(call);
   }
 
-  /// Returns the attempt under way.
+  /// Returns the id of the current attempt.
   public TxnId id() {
     return desk.attempt().id();
   }
 
-  /// Returns the transaction with its anchor; null as long as it has none.
+  /// Returns the transaction with its anchor; null if no anchor is set yet.
   public @Nullable TxnRef ref() {
     return desk.attempt().ref();
   }
 
-  /// Returns the key at which a commit would be decided now; null if it would need none.
+  /// Returns the anchor that a commit would use now; null if it would need none.
   public @Nullable Key anchorOfCommit() {
     TxnRef txn = ref();
     return txn == null ? desk.attempt().writes().first() : txn.anchor();
   }
 
-  /// Returns the oldest timestamp whose versions it may need; 0 as long as it has read nothing.
+  /// Returns the oldest timestamp whose versions the transaction may need; 0 if it has read
+  /// nothing.
   public long oldestSnapshot() {
     return desk.attempt().oldestReadAt();
   }
 
-  /// Returns whether a statement is the first that binds it to its lifetime: since shards will have
-  /// to know the request, and to remember it meanwhile, or since its writes take room. Until then
-  /// it is in nobody's way.
+  /// Returns whether a command is the first that makes the transaction a *writer*, which is subject
+  /// to the (shorter) write lifetime. That happens when shards must learn and remember the request
+  /// id, or when the buffered writes need significant memory. Until then the transaction blocks no
+  /// other.
   public boolean engagedBy(Statement statement) {
     WriteBuffer writes = desk.attempt().writes();
     return !engaged
@@ -188,21 +195,21 @@ public final class Coordinator {
                 && (writes.count() > 0 || (commit.remember() && ref() != null))));
   }
 
-  /// Returns whether a statement has [engaged][#engagedBy] it.
+  /// Returns whether a command has [made the transaction a writer][#engagedBy].
   public boolean engaged() {
     return engaged;
   }
 
-  /// Returns whether it is too old to lock or write.
+  /// Returns whether the transaction is too old to lock or write.
   public boolean aged() {
     return aged;
   }
 
-  /// Lets its lifetime begin now, as that of another request. Only for one that no client can
-  /// repeat or ask about. What it has read is a stranger's to it from then on, which can only push
-  /// it.
+  /// Assigns a new request id and restarts the lifetime. Allowed only if no client can retry the
+  /// request or query its status. The transaction's earlier reads then count as another
+  /// transaction's, which can only push its timestamp.
   ///
-  /// @throws IllegalStateException if it is engaged
+  /// @throws IllegalStateException if the transaction is already a writer
   public void rename(RequestId request, long nowMillis) {
     if (engaged) {
       throw new IllegalStateException("shards may know " + id());
@@ -212,27 +219,28 @@ public final class Coordinator {
     aged = false;
   }
 
-  /// Returns how often it has restarted.
+  /// Returns the number of restarts.
   public int restarts() {
     return desk.attempt().restarts();
   }
 
-  /// Returns whether it has ended, however much is left to do in the background.
+  /// Returns whether the transaction has ended. Background cleanup may still be in progress.
   public boolean over() {
     return desk.over();
   }
 
-  /// Returns whether a commit is under way.
+  /// Returns whether a commit is in progress.
   public boolean committing() {
     return desk.busy() && committing != null;
   }
 
-  /// Bounds the waits for locks from now on; 0 as it is configured.
+  /// Sets the timeout for later lock waits; 0 restores the configured timeout.
   public void lockTimeout(long millis) {
     desk.lockTimeout(millis);
   }
 
-  /// Returns whether a commit has been asked for and may happen: it cannot be interrupted.
+  /// Returns whether a commit request was sent and may still succeed. Such a commit cannot be
+  /// interrupted.
   public boolean decisionOpen() {
     return committing() && desk.attempt().decisionOpen();
   }
@@ -242,7 +250,7 @@ public final class Coordinator {
     return desk.attempt().superseded();
   }
 
-  /// Returns what `key` is set to by this attempt; null if it was not written. A version without a
+  /// Returns this attempt's buffered write of `key`; null if there is none. A version without a
   /// value is a deletion.
   public @Nullable Version written(Key key) {
     return desk.attempt().writes().get(key);
@@ -263,9 +271,8 @@ public final class Coordinator {
             .collect(Collectors.toUnmodifiableSet());
   }
 
-  /// Moves the buffered writes to temporary files, unless their commit has begun. From then on any
-  /// call may wait for the disk. If the store fails, its exception is passed on and nothing is
-  /// lost.
+  /// Moves the buffered writes to temporary files, unless the commit has begun. Afterwards any call
+  /// may block on the disk. If the store fails, its exception propagates and no write is lost.
   ///
   /// @param store may deliver a `Tick` between two appends
   /// @return the bytes of memory that all spilled writes still need
@@ -275,13 +282,14 @@ public final class Coordinator {
 
   /// Returns the least key of a span that the transaction has written; null if there is none.
   public @Nullable Key firstWrittenIn(Span span) {
-    // The files of spilled writes go when it has finished.
+    // The spill files are deleted when the transaction has finished.
     WriteBuffer writes = desk.attempt().writes();
     return desk.over() && writes.hasSpilled() ? null : writes.firstIn(span);
   }
 
-  /// Returns the keys that the attempt has read and written, which the next one would lock. None if
-  /// it has written more than `writesMax`, or may hold locks: then others may be waiting for it.
+  /// Returns the keys that the attempt has both read and written, which the next attempt would
+  /// lock. Returns none if the attempt has more than `writesMax` writes, or if it may hold locks
+  /// that other transactions wait for.
   public List<Key> contested(int writesMax) {
     Attempt attempt = desk.attempt();
     return attempt.writes().count() > writesMax || attempt.mayHoldLocks(desk.routing())
@@ -299,17 +307,18 @@ public final class Coordinator {
     return desk.attempt().locks().first(limit);
   }
 
-  /// Returns how a key is locked; null if it is not, or shards do not know all modes.
+  /// Returns a key's lock mode; null if the key is not locked, or if the shards do not support all
+  /// modes.
   public @Nullable LockMode lockMode(Key key) {
     return desk.attempt().locks().mode(key);
   }
 
-  /// Returns for whom the statement under way waits; empty if it does not wait for others.
+  /// Returns the transactions that block the command in progress; empty if it is not blocked.
   public List<TxnRef> waitsFor() {
     return desk.waitsFor();
   }
 
-  /// Returns on which key it waits; null if it does not.
+  /// Returns the key whose lock the command waits for; null if it is not blocked.
   public @Nullable Key waitsOn() {
     return desk.waitsFor().isEmpty() ? null : desk.waitsOn();
   }
@@ -318,7 +327,7 @@ public final class Coordinator {
     Attempt attempt = desk.attempt();
     boolean mayRestart = attempt.restarts() < desk.config().restartsMax();
     if (mayRestart && !desk.busy() && attempt.doomed() == null) {
-      // Where the request is decided must not depend on whether it has lost here or at a shard.
+      // The anchor must not depend on whether the conflict was detected here or at a shard.
       Key first = attempt.writes().first();
       attempt.anchoredAt(first == null ? outrun.key() : first);
       attempt.doom(Conflict.of(Conflict.Kind.WRITE_CHANGED, outrun.by(), outrun.key(), 0));
@@ -356,9 +365,9 @@ public final class Coordinator {
     }
   }
 
-  /// A session that is ending may roll back while a statement is under way, which is then answered
-  /// with `RolledBack`; but not when its commit may have happened: the commit's own answer says how
-  /// that ends.
+  /// Handles a rollback that a closing session sends while a command is in progress. That command
+  /// then returns `RolledBack`. The rollback is ignored if a commit may have happened; the commit's
+  /// own result then reports the outcome.
   private void interrupt(Turn turn, Statement statement) {
     if (!(statement instanceof Statement.Rollback)) {
       throw new IllegalStateException("a statement is in progress: " + statement);
@@ -503,7 +512,7 @@ public final class Coordinator {
     desk.tell(turn, new Answer.Failed(Answer.Reason.INVALID, why, null));
   }
 
-  /// Each statement has a snapshot of its own if the isolation says so.
+  /// Under `READ_COMMITTED`, gives the command its own snapshot unless reads share one.
   private void newSnapshot() {
     if (desk.attempt().isolation() == Isolation.READ_COMMITTED
         && !desk.attempt().sharesSnapshots()) {
@@ -538,7 +547,7 @@ public final class Coordinator {
       new ReadTask(desk, pusher).get(turn, get, Map.of());
       return;
     }
-    // It has lost these before: lock them, so that it does not lose again.
+    // An earlier attempt wrote these keys and failed. Lock them to avoid the same conflict.
     Statement.Lock lock = new Statement.Lock(fought, LockMode.EXCLUSIVE, WaitPolicy.WAIT);
     new LockTask(
             desk,
@@ -571,17 +580,17 @@ public final class Coordinator {
     if (desk.over()) {
       long tidying = Math.max(patience, TIDYING_BEATS * config.heartbeatMillis());
       if (age > patience + tidying && unanswered > tidying) {
-        // Whoever meets what is left ends it.
+        // Transactions that encounter the remaining intents will resolve them.
         desk.calls().cancelAll();
       }
       return;
     }
     boolean holds = desk.attempt().preparing() || !desk.attempt().lockShards().isEmpty();
     boolean silent = turn.millis() - saidMillis > config.idleTimeoutMillis();
-    // Who holds nothing is in nobody's way, however long it says nothing.
+    // A transaction without locks or intents blocks no other, so it has no idle timeout.
     boolean idle = silent && holds && !desk.busy();
     aged = age > config.lifetimeMillis();
-    // However long it may read, no single statement outlasts the lifetime.
+    // Even in a long read-only transaction, no single command may exceed the write lifetime.
     boolean stuck = desk.busy() && turn.millis() - saidMillis > config.lifetimeMillis();
     if (idle || stuck || (engaged ? aged : age > config.readLifetimeMillis())) {
       idled = idle;

@@ -94,7 +94,7 @@ public record CoordinatorConfig(
         piecesAheadMax);
   }
 
-  /// Returns what a transaction is told that has lived for too long.
+  /// Returns the error message for a transaction that has exceeded its lifetime.
   String describeLifetime(boolean ofReader) {
     return "the transaction exceeded its maximum lifetime of %d ms (at most router.transactions.%s) and was rolled back"
         .formatted(
@@ -102,7 +102,7 @@ public record CoordinatorConfig(
             ofReader ? "read-lifetime" : "lifetime");
   }
 
-  /// Returns what a transaction is told that writes too much.
+  /// Returns the error message for a transaction that has exceeded the write limits.
   public String describeWriteLimits() {
     return "a transaction may write "
         + writesMax

@@ -17,9 +17,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What the parts of a coordinator share: its attempt, its calls, and the answer to the session.
+/// The state and operations that a coordinator's tasks share: the attempt, the pending requests,
+/// cleanup, and returning results to the session.
 final class Desk {
-  /// What follows when all intents are resolved, or all locks released.
+  /// A callback that runs when all intents are resolved, or all locks are released.
   interface Resolved {
     void all(Turn turn);
   }
@@ -28,11 +29,11 @@ final class Desk {
   private final Routing routing;
   private final Attempt attempt;
   private final Calls calls;
-  // What is being waited for, to be told to the anchor.
+  // The transactions that block this one; reported to the anchor for deadlock detection.
   private List<TxnRef> waitsFor = List.of();
   private @Nullable Key waitsOn;
   private long lockTimeoutMillis;
-  // The ring by which the shards of all held locks are known.
+  // The ring epoch for which the shards of all held locks are known.
   private long locksEpoch;
   private boolean busy;
   private boolean over;
@@ -49,7 +50,7 @@ final class Desk {
     return config;
   }
 
-  /// Returns how long to wait for a lock at most; 0 for ever.
+  /// Returns the lock timeout; 0 for none.
   long lockTimeoutMillis() {
     return lockTimeoutMillis > 0 ? lockTimeoutMillis : config.lockTimeoutMillis();
   }
@@ -70,7 +71,7 @@ final class Desk {
     return calls;
   }
 
-  /// Returns whether a statement is under way.
+  /// Returns whether a command is in progress.
   boolean busy() {
     return busy;
   }
@@ -83,7 +84,7 @@ final class Desk {
     return over;
   }
 
-  /// Answers the statement under way.
+  /// Completes the command in progress with a result.
   void tell(Turn turn, Answer answer) {
     if (busy) {
       busy = false;
@@ -93,20 +94,20 @@ final class Desk {
     }
   }
 
-  /// Answers the statement under way, and the transaction is over.
+  /// Completes the command in progress and ends the transaction.
   void finish(Turn turn, Answer answer) {
     over = true;
     tell(turn, answer);
   }
 
-  /// Ends the transaction without effect; it must be certain not to commit.
+  /// Rolls the transaction back. The caller must have ensured that it cannot commit.
   void undo(Turn turn, Answer answer) {
     discard(turn, TxnOutcome.Cause.COORDINATOR, true);
     release(turn);
     finish(turn, answer);
   }
 
-  /// The attempt has lost: nothing of it stays, and the session may try another.
+  /// Fails the attempt with a conflict and discards its intents. The session may restart.
   void lose(Turn turn, Conflict conflict) {
     if (conflict.kind() == Conflict.Kind.DEADLOCK) {
       giveUp(turn, conflict);
@@ -116,8 +117,8 @@ final class Desk {
     lost(turn, conflict);
   }
 
-  /// The victim of a deadlock lets go of all it has, and tries again only when that is done: its
-  /// next attempt would otherwise be back before those who wait for it have moved.
+  /// Releases all intents and locks of a deadlock victim before it may restart. Otherwise its next
+  /// attempt could take the locks again before the waiters have acquired them.
   private void giveUp(Turn turn, Conflict conflict) {
     calls.cancelStatement();
     TxnRef txn = attempt.ref();
@@ -151,8 +152,8 @@ final class Desk {
     }
   }
 
-  /// Removes what the attempt may have left, in the background; it must be certain not to commit.
-  /// Where there are no intents only locks are to be released, which needs no entry in a log.
+  /// Removes the attempt's intents in the background. The caller must have ensured that the attempt
+  /// cannot commit. On shards without intents only locks are released, which needs no log entry.
   void discard(Turn turn, TxnOutcome.Cause cause, boolean ended) {
     TxnRef txn = attempt.ref();
     if (txn == null || !attempt.preparing()) {
@@ -173,9 +174,9 @@ final class Desk {
     resolve(turn, txn, laid, new TxnOutcome.Aborted(cause), ended, _ -> {});
   }
 
-  /// Resolves the intents of a committed attempt, then lets its record go.
+  /// Resolves the intents of a committed attempt, then removes its transaction record.
   void settle(Turn turn, TxnRef txn, TxnOutcome.Committed committed) {
-    // Committing in one phase, and resolving, release the locks of a shard by the way.
+    // A one-phase commit and intent resolution also release the locks on their shard.
     if (!attempt.writes().hasSpilled()) {
       attempt.writes().keys().forEach(key -> attempt.lockShards().remove(routing.shardOf(key)));
     }
@@ -209,7 +210,8 @@ final class Desk {
       return;
     }
     if (outcome instanceof TxnOutcome.Aborted(TxnOutcome.Cause cause)) {
-      // Removing the intents takes long. The record lets others pass them meanwhile.
+      // Removing the intents takes long. Meanwhile the abort record lets other transactions ignore
+      // them.
       calls.send(
           turn,
           Calls.Scope.BACKGROUND,
@@ -220,8 +222,8 @@ final class Desk {
     new BatchedResolution(this, prepared, txn, outcome, ended, done).proceed(turn);
   }
 
-  /// Resolves intents in the background. Keys may be named twice, as obstacles of a read are that
-  /// met them in two of its spans.
+  /// Resolves intents in the background. A key may be listed twice, for example if a read met its
+  /// intent in two spans.
   void resolve(
       Turn turn, TxnRef txn, List<Key> keys, TxnOutcome outcome, boolean ended, Resolved done) {
     List<List<Key>> pieces = new ArrayList<>();
@@ -260,7 +262,7 @@ final class Desk {
             if (parts.size() == 1) {
               return true;
             }
-            // The keys are not together any more.
+            // The keys are now on several shards.
             open.remove(piece);
             open.addAll(parts);
             parts.forEach(part ->
@@ -279,12 +281,12 @@ final class Desk {
     if (routing.ringEpoch() != locksEpoch) {
       attempt.locks().forEach((key, _) -> attempt.lockShards().add(routing.shardOf(key)));
       attempt.speculative().keys().forEach(key -> attempt.lockShards().add(routing.shardOf(key)));
-      // A running statement may still add locks that were granted before the move.
+      // A running command may still add locks that were granted before the move.
       locksEpoch = busy ? locksEpoch : routing.ringEpoch();
     }
   }
 
-  /// Releases the prefetched locks that no statement has asked for, in the background.
+  /// Releases the prefetched locks that no command has claimed, in the background.
   void releaseSpeculative(Turn turn) {
     if (!attempt.speculative().isEmpty()) {
       new UnlockTask(this, Calls.Scope.BACKGROUND, _ -> {})
@@ -318,7 +320,7 @@ final class Desk {
               return;
             }
             if (routing.fencesByEpoch() && routing.ringEpoch() != epoch) {
-              // Some locks may have gone to another shard first.
+              // Some locks may have moved to another shard before the release arrived.
               release(next, done);
             } else {
               done.all(next);
@@ -327,15 +329,15 @@ final class Desk {
     }
   }
 
-  /// Returns the writes of each shard, in what fits into one message and one entry.
+  /// Returns the writes by shard, in chunks that each fit in one message and one log entry.
   List<List<Write>> writePieces() {
     return pieces(attempt.writes().all());
   }
 
-  /// The same for some of the writes.
+  /// Splits the given writes into chunks by shard.
   List<List<Write>> pieces(Iterator<BufferedWrite> some) {
     List<List<Write>> pieces = new ArrayList<>();
-    // Each intent names it.
+    // Each intent contains the anchor, so its size counts for every write.
     TxnRef txn = attempt.ref();
     long anchor = txn == null ? 0 : Pieces.size(txn.anchor());
     for (List<Write> writes : attempt.byShard(some, routing).values()) {
@@ -349,8 +351,8 @@ final class Desk {
     return pieces;
   }
 
-  /// Returns what can be written together with the decision: all that is on the anchor's shard, if
-  /// it is one of the pieces.
+  /// Returns the writes to send with the commit request: those on the anchor's shard, if they form
+  /// a single chunk.
   List<Write> alongWithDecision(TxnRef txn, List<List<Write>> pieces) {
     if (!routing.writesWithDecision()) {
       return List.of();

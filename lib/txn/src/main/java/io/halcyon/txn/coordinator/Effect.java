@@ -3,11 +3,11 @@ package io.halcyon.txn.coordinator;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.txn.participant.Request;
 
-/// What the shell must do, in this order.
+/// An action that the coordinator's driver must execute, in list order.
 public sealed interface Effect {
-  /// Send to the shard's leader and report what comes of it.
+  /// Sends a request to the shard's leader. The driver reports the outcome as an {@link Input}.
   record Send(long call, ShardId shard, Request request) implements Effect {}
 
-  /// Answer the statement under way.
+  /// Returns the result of the command in progress to the session.
   record Tell(Answer answer) implements Effect {}
 }

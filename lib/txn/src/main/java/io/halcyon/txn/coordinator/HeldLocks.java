@@ -10,10 +10,11 @@ import java.util.Map;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The locks that an attempt was granted and its commit must verify, with an undo log for
-/// savepoints. Savepoints are named by their depth, as {@link WriteBuffer#depthOf} tells it.
+/// The locks that an attempt was granted and that its commit must verify, with an undo log for
+/// savepoints. A savepoint is identified by its depth, as returned by {@link WriteBuffer#depthOf}.
 final class HeldLocks {
-  /// @param grant of the first time it was locked: an upgrade does not make up for a loss
+  /// @param grant the grant number of the first acquisition, so that an upgrade does not hide a
+  ///     lost lock
   private record Held(LockMode mode, long grant) {}
 
   private record Undo(Key key, @Nullable Held before) {}
@@ -22,15 +23,16 @@ final class HeldLocks {
   private final List<Undo> undo = new ArrayList<>();
   private final List<Integer> marks = new ArrayList<>();
   private long latest;
-  // Goes on over restarts, as the locks do.
+  // Continues across restarts, as the locks do.
   private long sequence;
 
-  /// Returns the number of the next statement that locks or unlocks.
+  /// Returns the sequence number for the next lock or unlock command.
   long nextSequence() {
     return ++sequence;
   }
 
-  /// Keys are about to be asked for. Even a statement that is refused may have locked some.
+  /// Records keys that are about to be requested. Even a refused command may have locked some of
+  /// them.
   void asking(Collection<Key> keys, LockMode mode) {
     if (marks.isEmpty()) {
       return;
@@ -52,7 +54,7 @@ final class HeldLocks {
         (before, _) -> before.mode.covers(mode) ? before : new Held(mode, before.grant));
   }
 
-  /// Returns how a key is locked; null if it is not.
+  /// Returns a key's lock mode; null if it is not locked.
   @Nullable LockMode mode(Key key) {
     Held lock = held.get(key);
     return lock == null ? null : lock.mode;
@@ -64,12 +66,12 @@ final class HeldLocks {
     return lock == null ? 0 : lock.grant;
   }
 
-  /// Hands out each key with its grant number.
+  /// Passes each key and its grant number to the consumer.
   void forEach(ObjLongConsumer<Key> taker) {
     held.forEach((key, lock) -> taker.accept(key, lock.grant));
   }
 
-  /// Returns a timestamp at or above every version that the locks have shown.
+  /// Returns a timestamp at or above every version that lock requests have returned.
   long latest() {
     return latest;
   }
@@ -87,7 +89,7 @@ final class HeldLocks {
     marks.add(undo.size());
   }
 
-  /// Forgets the savepoints from one on; their locks stay.
+  /// Releases the savepoints at and above a depth. Their locks are kept.
   void release(int depth) {
     marks.subList(depth, marks.size()).clear();
     if (marks.isEmpty()) {
@@ -95,9 +97,9 @@ final class HeldLocks {
     }
   }
 
-  /// Goes back to a savepoint, which stays.
+  /// Rolls back to a savepoint, which remains valid.
   ///
-  /// @return the keys that were asked for since, each with the mode that stays; null for none
+  /// @return the keys requested since the savepoint, each with the mode to keep; null for none
   Map<Key, @Nullable LockMode> rollbackTo(int depth) {
     Map<Key, @Nullable LockMode> kept = new LinkedHashMap<>();
     while (undo.size() > marks.get(depth)) {

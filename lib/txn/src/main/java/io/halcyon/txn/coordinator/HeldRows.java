@@ -10,16 +10,17 @@ import java.util.SequencedMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The versions that an attempt has read or locked, so that it need not ask for them again
-/// (docs/internals/two-phase-commit.md#held-rows). Bounded: the oldest are dropped.
+/// Caches the rows that an attempt has read or locked, to avoid fetching them again
+/// (docs/internals/two-phase-commit.md#held-rows). The size is bounded, and the oldest rows are
+/// evicted first.
 final class HeldRows {
   private static final long BYTES_MAX = 256 << 10;
   private static final long ENTRY_BYTES = 160;
 
   /// @param at the version is the key's newest up to this timestamp
-  /// @param mode of the lock under which it was read; null for none
+  /// @param mode the mode of the lock under which the row was read; null for none
   record Held(Row row, long at, @Nullable LockMode mode) {
-    /// An absence may be an expiry, whose time is not known.
+    /// An absent row may have expired at an unknown time, so its absence is known only at `at`.
     long from() {
       return row.version().exists() ? row.version().timestamp() : at;
     }
@@ -70,7 +71,7 @@ final class HeldRows {
     rows.forEach(row -> read.put(new Held(row, snapshot, null)));
   }
 
-  /// Only for a lock that the commit verifies.
+  /// Caches a locked row. The lock must be one that the commit verifies.
   void locked(Row row, long at, LockMode mode) {
     locked.put(new Held(row, at, mode));
   }
@@ -79,7 +80,7 @@ final class HeldRows {
     locked.remove(key);
   }
 
-  /// The snapshot has moved, and some keys are known to be unchanged.
+  /// Extends the validity of unchanged rows after the snapshot has advanced.
   void advanced(long from, long to, Predicate<Key> unchanged) {
     read.rows.replaceAll((key, held) ->
         held.isVisibleAt(from) && unchanged.test(key)
@@ -87,9 +88,9 @@ final class HeldRows {
             : held);
   }
 
-  /// Returns a key's row in a snapshot; null if it is not known.
+  /// Returns a key's row at a snapshot; null if it is not cached.
   ///
-  /// @param snapshot 0 for one that is yet to be taken
+  /// @param snapshot 0 if the snapshot is not chosen yet
   @Nullable Row at(Key key, long snapshot) {
     Held held = locked.rows.get(key);
     if (held != null
@@ -101,7 +102,7 @@ final class HeldRows {
     return held != null && snapshot != 0 && held.isVisibleAt(snapshot) ? held.row : null;
   }
 
-  /// Returns the row that a lock of at least this mode has shown; null if there is none.
+  /// Returns the row that was read under a lock of at least this mode; null if there is none.
   @Nullable Row under(Key key, LockMode mode) {
     Held held = locked.rows.get(key);
     return held != null && held.covers(mode) ? held.row : null;

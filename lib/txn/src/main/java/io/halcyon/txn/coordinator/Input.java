@@ -4,23 +4,25 @@ import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnRef;
 
-/// What the shell tells a coordinator.
+/// An event that the driver delivers to a coordinator.
 public sealed interface Input {
   record Said(Statement statement) implements Input {}
 
-  /// A shard's leader has answered.
+  /// A shard's leader has responded.
   record Answered(long call, Response response) implements Input {}
 
-  /// No answer will come: refused, lost or timed out. It may have been evaluated.
+  /// No response will arrive: the request was rejected, lost or timed out. The shard may have
+  /// evaluated it.
   record Undelivered(long call) implements Input {}
 
-  /// Another transaction, which has lost before, is about to write a key that this attempt has read
-  /// and written. The attempt loses without asking any shard, unless it is at work or may not
-  /// restart.
+  /// Another transaction, which has already restarted, is about to write a key that this attempt
+  /// has read and written. This attempt fails without contacting a shard, unless a command is in
+  /// progress or it has no restarts left.
   record Outrun(Key key, TxnRef by) implements Input {}
 
-  /// Nobody waits for the commit under way any more, if there is one. It goes on unless it has to
-  /// wait for a lock: then it is undone, and answered `RolledBack`, if it has not happened by then.
+  /// The client no longer waits for the commit in progress, if there is one. The commit continues
+  /// unless it must wait for a lock. In that case it is aborted and returns `RolledBack`, unless it
+  /// has already succeeded.
   record Deserted() implements Input {}
 
   record Tick() implements Input {}

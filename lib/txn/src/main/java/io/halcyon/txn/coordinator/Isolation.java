@@ -1,11 +1,12 @@
 package io.halcyon.txn.coordinator;
 
-/// How much of other transactions a transaction may see.
+/// A transaction's isolation level.
 public enum Isolation {
-  /// Strictly serializable: as if alone, at one moment between begin and commit.
+  /// Strictly serializable: the transaction appears to run alone, at one instant between begin and
+  /// commit.
   SERIALIZABLE,
-  /// One snapshot for all reads; of two that write the same key the first to commit wins.
+  /// All reads use one snapshot. If two transactions write the same key, the first committer wins.
   SNAPSHOT,
-  /// A snapshot of its own for each statement; locks and writes as for `SNAPSHOT`, per key.
+  /// Each statement has its own snapshot. Locks and writes behave as for `SNAPSHOT`, per key.
   READ_COMMITTED
 }

@@ -6,12 +6,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The rows that shards sent along with index entries, kept for the next statement that reads.
+/// Caches the rows that shards returned with index entries, for the next read command.
 final class JoinedRows {
   private Map<Key, Row> rows = Map.of();
   private long readAt;
 
-  /// @param snapshot the same for all rows until they are taken
+  /// @param snapshot must be the same for all rows added before the next {@link #take}
   void add(List<Row> joined, long snapshot) {
     if (rows.isEmpty() && !joined.isEmpty()) {
       rows = new HashMap<>();

@@ -22,19 +22,19 @@ import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Locks keys and reads them; then moves the snapshot up to where they were read, if what was read
-/// before allows it.
+/// Locks and reads keys. It then advances the snapshot to the timestamp at which they were read, if
+/// the earlier reads are still valid there.
 final class LockTask {
-  /// What goes on when the keys are locked.
+  /// A callback that runs when the keys are locked.
   interface Then {
     void locked(Turn turn, Map<Key, Row> rows, List<Key> skipped);
   }
 
-  /// @param at when the key was read
-  /// @param number 0 if the lock is not verified
+  /// @param at the timestamp at which the key was read
+  /// @param number the grant number; 0 if the lock is not verified
   private record Grant(long at, long number) {}
 
-  /// Of the rows of one statement.
+  /// The maximum size of the rows of one command.
   private static final long BYTES_MAX = 16 << 20;
 
   private final Desk desk;
@@ -43,7 +43,8 @@ final class LockTask {
   private final Statement.Lock lock;
   private final Then then;
   private final boolean promised;
-  // Whether it would wait, but asks without waiting first because it has speculative locks.
+  // Whether a blocking request is first sent with `NOWAIT`, because the transaction holds
+  // speculative locks.
   private final boolean probes;
   private final LockMode mode;
   // 0 if the locks are not verified.
@@ -52,13 +53,14 @@ final class LockTask {
   private final Map<Key, Grant> grants = new LinkedHashMap<>();
   private final List<Key> skipped = new ArrayList<>();
   private final List<Key> absent = new ArrayList<>();
-  // Pieces that are asked for one after the other.
+  // The chunks that are requested sequentially.
   private final Deque<List<Key>> later = new ArrayDeque<>();
   private long latest;
   private long bytes;
   private int open;
 
-  /// @param promised whether the session relies on the locks; else they only spare it a restart
+  /// @param promised whether the session relies on the locks; otherwise they only help to avoid a
+  ///     restart
   LockTask(
       Desk desk,
       Pusher pusher,
@@ -84,14 +86,15 @@ final class LockTask {
       then.locked(turn, rows, skipped);
       return;
     }
-    // A row that is only referred to is rarely on the shard that the transaction writes.
+    // A row that is only referenced is rarely on the shard that the transaction writes.
     Key written = mode == LockMode.KEY_SHARED ? desk.attempt().writes().first() : null;
     desk.attempt().anchoredAt(written == null ? lock.keys().getFirst() : written);
     if (sequence != 0) {
       desk.attempt().locks().asking(lock.keys(), mode);
     }
     Map<ShardId, List<Key>> byShard = new LinkedHashMap<>();
-    // In key order: those who lock the same keys do not meet head-on in one shard.
+    // Lock in key order, so that transactions that lock the same keys do not deadlock within a
+    // shard.
     for (Key key : new TreeSet<>(lock.keys())) {
       if (!takeHeld(key)) {
         byShard.computeIfAbsent(desk.routing().shardOf(key), _ -> new ArrayList<>()).add(key);
@@ -109,8 +112,8 @@ final class LockTask {
     open = pieces.size();
     boolean few = lock.policy() == WaitPolicy.WAIT && open <= desk.config().locksInOrderMax();
     if (few || desk.attempt().restarts() > 0) {
-      // Taken one after the other, in the same order by all, locks make no cycles. That is worth a
-      // few round trips, and any number to one who has lost before.
+      // Locks acquired sequentially in a global order cannot deadlock. That is worth a few round
+      // trips, and any number of them after a restart.
       pieces.sort(Comparator.comparingInt(keys -> desk.routing().shardOf(keys.getFirst()).value()));
       later.addAll(pieces);
       send(turn, later.remove());
@@ -119,7 +122,8 @@ final class LockTask {
     }
   }
 
-  /// Takes a key's row from a lock that the transaction has already; returns whether there is one.
+  /// Takes a key's row from a lock that the transaction already holds; returns whether there is
+  /// such a lock.
   private boolean takeHeld(Key key) {
     if (sequence == 0) {
       return false;
@@ -135,7 +139,7 @@ final class LockTask {
       return false;
     }
     HeldRows.Held held = ahead.held();
-    // A newer row of the same response must not move the snapshot for this one.
+    // A newer row in the same response must not advance the snapshot for this row.
     long at =
         attempt.readAt() == 0 || attempt.isolation() == Isolation.READ_COMMITTED
             ? held.at()
@@ -170,7 +174,7 @@ final class LockTask {
             });
   }
 
-  /// Asks each shard for its own if the keys are not together any more.
+  /// Splits and resends a chunk whose keys are now on several shards; returns whether it did.
   private boolean moved(Turn turn, List<Key> keys) {
     Collection<List<Key>> parts = Pieces.byShard(desk.routing(), keys, key -> key);
     parts.forEach(part -> desk.attempt().lockShards().add(desk.routing().shardOf(part.getFirst())));
@@ -187,7 +191,7 @@ final class LockTask {
         || (response instanceof Response.Waiting && !desk.attempt().speculative().isEmpty())) {
       desk.calls().cancelStatement();
       desk.releaseSpeculative(turn);
-      // With a later sequence number, so that the release does not apply to its keys.
+      // The new task has a higher sequence number, so the release does not apply to its keys.
       new LockTask(desk, pusher, refresher, lock, promised, then).start(turn);
       return;
     }
@@ -202,7 +206,7 @@ final class LockTask {
       later.addFirst(keys.subList(keys.size() / 2, keys.size()));
       send(turn, keys.subList(0, keys.size() / 2));
     } else if (response instanceof Response.TooLarge || bytes > BYTES_MAX) {
-      // As after a refusal, what is locked stays so until the transaction ends.
+      // As after a refused lock, the keys already locked stay locked until the transaction ends.
       String why = "the values are too many bytes; lock fewer keys at once";
       desk.tell(turn, new Answer.Failed(Answer.Reason.INVALID, why, null));
     } else if (response instanceof Response.Locked locked) {
@@ -268,8 +272,8 @@ final class LockTask {
 
   private void complete(Turn turn) {
     Attempt attempt = desk.attempt();
-    // Not before: after a refusal the transaction goes on with its snapshot, and without these
-    // rows.
+    // Record the grants only now: after a refused lock the transaction continues with its old
+    // snapshot and without these rows.
     grants.forEach(this::granted);
     long before = attempt.readAt();
     if (mode == LockMode.KEY_SHARED) {
@@ -317,7 +321,7 @@ final class LockTask {
     }
   }
 
-  /// Returns whether a key is absent, and was locked only to find that out.
+  /// Returns whether a key is absent and was locked only to check its existence.
   private boolean isNeedless(Key key) {
     Attempt attempt = desk.attempt();
     return lock.existingOnly()

@@ -14,18 +14,18 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
-/// Splits what is asked of a shard into what fits into one message: a few thousand long keys do
-/// not.
+/// Splits a request to a shard into chunks that each fit in one message. A few thousand long keys
+/// can exceed the message limit.
 final class Pieces {
   private Pieces() {}
 
-  /// Returns the parts in their order, each piece at most `bytesMax` unless one part alone is
-  /// larger.
+  /// Splits the parts into chunks, preserving their order. A chunk has at most `bytesMax` bytes,
+  /// unless a single part is larger.
   static <T> List<List<T>> of(List<T> parts, ToLongFunction<T> size, long bytesMax) {
     return of(parts, size, bytesMax, Integer.MAX_VALUE);
   }
 
-  /// The same, each piece of at most `partsMax`.
+  /// Splits the parts into chunks that also have at most `partsMax` parts.
   static <T> List<List<T>> of(List<T> parts, ToLongFunction<T> size, long bytesMax, int partsMax) {
     List<List<T>> pieces = new ArrayList<>();
     List<T> piece = new ArrayList<>();
@@ -46,7 +46,7 @@ final class Pieces {
     return pieces;
   }
 
-  /// Returns the parts by where their keys are now.
+  /// Groups the parts by the current shard of their keys.
   static <T> Collection<List<T>> byShard(Routing routing, List<T> parts, Function<T, Key> keyOf) {
     Map<ShardId, List<T>> byShard = new LinkedHashMap<>();
     for (T part : parts) {

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Reads and locks keys on all their shards in one round trip. It neither waits nor retries: the
-/// statement that needs a key asks again for what was missed.
+/// Reads and locks keys on all their shards in one round trip. It neither waits for locks nor
+/// retries. A command that needs a missed key requests it again.
 final class PrefetchTask {
   private final Desk desk;
   private final Attempt attempt;
@@ -50,7 +50,7 @@ final class PrefetchTask {
             }
           });
       if (attempt.readAt() == 0) {
-        return; // one leader assigns the snapshot
+        return; // a single leader must assign the snapshot
       }
     }
   }

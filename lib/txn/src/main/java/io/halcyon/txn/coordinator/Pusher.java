@@ -18,19 +18,19 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
-/// What a transaction does about others that are in its way: asks their anchors, cleans up after
-/// those that are over, and looks for cycles of waiting.
+/// Handles the transactions that block this one: pushes them at their anchors, cleans up after
+/// those that have ended, and detects deadlocks. It also sends this transaction's heartbeats.
 ///
-/// Deadlocks are found by chasing edges (Chandy, Misra and Haas 1983, without messages of their
-/// own): each coordinator that waits tells its own anchor for whom, with a heartbeat; and it
-/// follows these edges from anchor to anchor. If it comes back to itself and is the youngest on the
-/// way, it is the victim. Every member of a cycle looks for it again and again, so the youngest
-/// finds it. The anchor tells no edges of an attempt that others have ended, so that one stops
-/// waiting.
+/// Deadlock detection uses edge chasing (Chandy, Misra and Haas 1983, without dedicated messages).
+/// A waiting coordinator reports its wait-for edges to its own anchor in a heartbeat, and follows
+/// the edges of other transactions from anchor to anchor. If the path leads back to it and it is
+/// the youngest transaction on the path, it is the victim. Every member of a cycle repeats the
+/// search, so the youngest eventually finds the cycle. An anchor reports no edges for an attempt
+/// that another party has aborted, so that attempt stops waiting.
 final class Pusher {
   private static final int CHASE_MAX = 64;
 
-  /// A transaction that is met with so many intents will be met again on the next page.
+  /// A transaction with this many intents in one page will probably block the next page too.
   private static final int MANY_INTENTS = 16;
 
   private static final int REMEMBERED_MAX = 8;
@@ -42,7 +42,7 @@ final class Pusher {
     this.desk = desk;
   }
 
-  /// What goes on when all obstacles have been asked about.
+  /// A callback that runs when all blocking transactions have been pushed.
   interface Pushed {
     void go(Turn turn, List<Verdict> verdicts);
   }
@@ -92,8 +92,8 @@ final class Pusher {
     }
   }
 
-  /// Returns the large transactions that were pushed before. A shard disregards a push that is
-  /// below what it is to read.
+  /// Returns the results of earlier pushes of large transactions. A shard ignores a push below its
+  /// read timestamp.
   List<Verdict> pushed() {
     return List.copyOf(remembered);
   }
@@ -116,7 +116,8 @@ final class Pusher {
             reaction);
   }
 
-  /// Ends on some keys what was ended at its anchor, so that others need not ask again.
+  /// Resolves some keys of a transaction that its anchor reports as ended, so that other
+  /// transactions need not push it again.
   private void clean(Turn turn, TxnRef ended, List<Key> keys, TxnOutcome outcome) {
     boolean restarts =
         outcome instanceof TxnOutcome.Aborted(TxnOutcome.Cause cause)
@@ -124,8 +125,9 @@ final class Pusher {
     desk.resolve(turn, ended, keys, outcome, !restarts, _ -> {});
   }
 
-  /// Clears a key of another transaction if that is over, without waiting for it. Else what a dead
-  /// router has left would be in the way of `NOWAIT` and `SKIP LOCKED` for ever.
+  /// Removes another transaction's lock or intent from a key if that transaction has ended, without
+  /// waiting. Otherwise the leftovers of a dead router would block `NOWAIT` and `SKIP LOCKED`
+  /// forever.
   void cleanIfOver(Turn turn, TxnRef other, Key key) {
     sendOnce(
         turn,
@@ -134,16 +136,16 @@ final class Pusher {
         (next, ended) -> clean(next, other, List.of(key), ended.outcome()));
   }
 
-  /// What comes of looking at those one waits for.
+  /// Receives the result of a deadlock check.
   interface Chased {
-    /// Ask for the lock again.
+    /// No deadlock was found; the caller requests the lock again.
     void again(Turn turn);
 
-    /// Wait no more: the attempt is the victim of a deadlock, or has been ended.
+    /// The attempt is a deadlock victim or has been aborted; the caller stops waiting.
     void lost(Turn turn, Conflict conflict);
   }
 
-  /// One look along the edges.
+  /// One traversal of the wait-for graph.
   private final class Chase {
     private final TxnRef self;
     private final Response.Waiting waiting;
@@ -158,8 +160,8 @@ final class Pusher {
       this.then = then;
     }
 
-    /// @param youngest the youngest on the way from oneself to `target`
-    /// @param first whom oneself waits for, on this way
+    /// @param youngest the youngest transaction on the path from this transaction to `target`
+    /// @param first the direct blocker at which this path starts
     void look(Turn turn, TxnRef target, TxnId youngest, TxnRef first) {
       if (!asked.add(target.id()) || asked.size() > CHASE_MAX) {
         return;
@@ -213,7 +215,7 @@ final class Pusher {
     return one.compareTo(other) >= 0 ? one : other;
   }
 
-  /// Looks at those in the way of a lock.
+  /// Checks the transactions that block a lock for deadlock and for liveness.
   void chase(Turn turn, TxnRef self, Response.Waiting waiting, Chased then) {
     List<TxnRef> blockers = waiting.blockers().stream().map(Blocker::txn).toList();
     desk.waitsFor(blockers);
@@ -226,7 +228,8 @@ final class Pusher {
     chase.finish(turn);
   }
 
-  /// It has what it waited for: whoever follows the edges must not come by here any more.
+  /// Clears this transaction's wait-for edges after a wait has ended, so that deadlock detection no
+  /// longer follows them.
   void waitsNoMore(Turn turn) {
     TxnRef self = desk.attempt().ref();
     if (self != null && !desk.waitsFor().isEmpty()) {
@@ -235,7 +238,7 @@ final class Pusher {
     }
   }
 
-  /// Tells the anchor, and the other shards with locks, that this coordinator lives.
+  /// Sends a heartbeat to the anchor and to the other shards with locks.
   void heartbeat(Turn turn, TxnRef self) {
     desk.followMovedLocks();
     ShardId anchor = tellAnchor(turn, self);
@@ -246,7 +249,7 @@ final class Pusher {
     }
   }
 
-  /// Tells the anchor that this coordinator lives, and for whom it waits; returns its shard.
+  /// Sends a heartbeat with the wait-for edges to the anchor, and returns the anchor's shard.
   private ShardId tellAnchor(Turn turn, TxnRef self) {
     ShardId anchor = desk.routing().shardOf(self.anchor());
     beat(turn, anchor, new Request.Heartbeat(self, desk.waitsFor()));
@@ -269,8 +272,7 @@ final class Pusher {
         });
   }
 
-  /// Sends in the background what is not repeated if it is lost: the next occasion comes soon
-  /// enough.
+  /// Sends a background request without retries. The caller sends a new one soon enough.
   private void sendOnce(
       Turn turn,
       Supplier<ShardId> route,

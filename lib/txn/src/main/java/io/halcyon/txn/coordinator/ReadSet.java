@@ -16,11 +16,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// What must still be as it was when the transaction commits: what it has read (if serializable)
-/// and what it has locked (always, because locks are lost with a shard's leader).
+/// The keys and spans that must be unchanged when the transaction commits. These are its reads (if
+/// serializable) and its locked keys (always, because locks are lost when a shard's leader fails).
 ///
-/// Bounded: when there are too many reads they are merged into a few spans over all of them, which
-/// is on the safe side and may cost a restart.
+/// The size is bounded. Too many reads are merged into a few covering spans, which is conservative
+/// and may cause a restart.
 final class ReadSet {
   private static final int MERGED_SPANS_MAX = 16;
 
@@ -33,15 +33,15 @@ final class ReadSet {
   }
 
   void read(Span span, long at) {
-    // The earliest reading counts: a later one at a greater timestamp may have seen another value.
+    // The earliest read counts, because a read at a later timestamp may have seen another value.
     reads.merge(span, at, Math::min);
     if (reads.size() > spansMax) {
       merge();
     }
   }
 
-  /// Merges neighbours, those first whose keys begin alike for longest, until a few spans are left:
-  /// so a span covers keys of one table, say, and not what lies between two of them.
+  /// Merges neighbours until a few spans remain, starting with the longest common key prefixes. A
+  /// merged span thus tends to cover keys of one table, not the gap between two tables.
   private void merge() {
     List<Map.Entry<Span, Long>> sorted = new ArrayList<>(reads.entrySet());
     sorted.sort(Comparator.comparing(read -> read.getKey().start()));
@@ -76,9 +76,9 @@ final class ReadSet {
     locks.merge(key, at, Math::min);
   }
 
-  /// A key's lock does not keep its value from changing any more.
+  /// Records that a key's lock no longer protects its value.
   ///
-  /// @param staysRead whether it must be unchanged all the same
+  /// @param staysRead whether the commit must still validate the key as a read
   void unlocked(Key key, boolean staysRead) {
     Long from = locks.remove(key);
     if (from != null && staysRead) {
@@ -86,7 +86,7 @@ final class ReadSet {
     }
   }
 
-  /// Returns since when a key is locked; null if it is not.
+  /// Returns the timestamp from which a key is locked; null if it is not locked.
   @Nullable Long lockedAt(Key key) {
     return locks.get(key);
   }
@@ -104,9 +104,9 @@ final class ReadSet {
     return !reads.isEmpty();
   }
 
-  /// Everything is known to be unchanged up to `timestamp`.
+  /// Records that all reads and locks are unchanged up to `timestamp`.
   ///
-  /// @param skipped the keys that were not checked: they keep their timestamps for the commit
+  /// @param skipped the keys that were not validated; they keep their timestamps for the commit
   void refreshed(long timestamp, Predicate<Key> skipped) {
     reads.replaceAll((span, from) ->
         span.isPoint() && skipped.test(span.start()) ? from : Math.max(from, timestamp));
@@ -126,7 +126,7 @@ final class ReadSet {
     return keys;
   }
 
-  /// A key that was read is unchanged from one timestamp to another.
+  /// Records that a key that was read is unchanged between two timestamps.
   void unchanged(Key key, long from, long upTo) {
     reads.computeIfPresent(Span.point(key), (_, read) -> read < from ? read : Math.max(read, upTo));
   }
@@ -136,7 +136,8 @@ final class ReadSet {
     locks.clear();
   }
 
-  /// Returns since when a key must be unchanged, if it was read or locked by itself; else null.
+  /// Returns the timestamp from which a key must be unchanged, if it was locked or point-read;
+  /// otherwise null.
   @Nullable Long since(Key key) {
     Long locked = locks.get(key);
     Long read = reads.get(Span.point(key));
@@ -146,17 +147,16 @@ final class ReadSet {
     return Math.min(locked, read);
   }
 
-  /// Returns what has to be checked up to `timestamp`, by shard.
+  /// Returns the checks needed up to `timestamp`, by shard.
   ///
-  /// @param held whether a key is held by a write that was, or is to be, checked against {@link
-  ///   #since}
+  /// @param held whether a key has a write that was, or will be, validated against {@link #since}
   Map<ShardId, List<Check>> checks(Routing routing, long timestamp, Predicate<Key> held) {
     return checks(routing, timestamp, held, new HeldLocks());
   }
 
-  /// The same for a commit.
+  /// Returns the checks that a commit needs, by shard.
   ///
-  /// @param verified locks that must still be held, however recently they were checked
+  /// @param verified the locks that must still be held, however recently they were checked
   Map<ShardId, List<Check>> checks(
       Routing routing, long timestamp, Predicate<Key> held, HeldLocks verified) {
     Map<ShardId, List<Check>> byShard = new LinkedHashMap<>();

@@ -22,30 +22,31 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// One statement that reads without locking.
+/// Executes one non-locking read command.
 ///
-/// Without a snapshot, all shards read *provisionally* at their own clocks, and the least of these
-/// becomes the snapshot (docs/internals/two-phase-commit.md#choosing-the-snapshot). Where routing
-/// does not allow that, the first leader assigns the snapshot before the others are asked.
+/// If there is no snapshot yet, all shards read *provisionally* at their own clocks, and the lowest
+/// timestamp becomes the snapshot (docs/internals/two-phase-commit.md#choosing-the-snapshot). If
+/// the routing does not allow that, the first leader assigns the snapshot before the other shards
+/// are queried.
 final class ReadTask {
 
-  /// Own writes that are looked at to tell how many rows a shard is asked for.
+  /// The maximum number of buffered writes examined to compute a shard's row limit.
   private static final int WRITES_COUNTED_MAX = 16_000;
 
-  /// The rows of a longer page would only displace those that are read again.
+  /// Longer pages are not cached, because they would evict rows that are read again.
   private static final int SCANNED_ROWS_KEPT_MAX = 64;
 
   private final Desk desk;
   private final Pusher pusher;
-  // In the order in which they came: runs that are sorted already.
+  // In arrival order, so the rows form sorted runs.
   private final Map<Key, Row> found = new LinkedHashMap<>();
   private final Deque<Piece> unsent = new ArrayDeque<>();
-  // Of the scan under way: what each shard has not told yet.
+  // For the current scan: the span that each shard has not returned yet.
   private Map<ShardId, @Nullable Span> rests = new LinkedHashMap<>();
-  // Of the scan under way: its result so far, and how many rows of shards that has used up.
+  // For the current scan: the result so far, and the number of shard rows consumed for it.
   private final List<Row> scanned = new ArrayList<>();
   private long consumed;
-  // Of several ranges: what a shard has not told yet.
+  // For a multi-range read: the spans that shards have not returned yet.
   private final List<Span> untold = new ArrayList<>();
   private long bytesMax = Long.MAX_VALUE;
   private long bytes;
@@ -54,9 +55,9 @@ final class ReadTask {
   private Then begin = _ -> {};
   private boolean asLocked;
   private @Nullable IndexJoin join;
-  // The rows that came with the index entries of the statement before.
+  // The rows that were returned with the index entries of the previous command.
   private Map<Key, Row> joined = Map.of();
-  // Answers that wait for the snapshot to be chosen.
+  // Responses that are held until the snapshot is chosen.
   private final List<Provisional> provisional = new ArrayList<>();
 
   private record Provisional(Piece piece, Response response) {
@@ -69,9 +70,9 @@ final class ReadTask {
     }
   }
 
-  /// What one shard is asked.
+  /// One request to one shard.
   private record Piece(ShardId shard, List<Span> spans, int limit, int limitEach, boolean reverse) {
-    /// Of keys, or of one range.
+    /// Creates a request for keys or for one range.
     Piece(ShardId shard, List<Span> spans, int limit, boolean reverse) {
       this(shard, spans, limit, 0, reverse);
     }
@@ -91,7 +92,7 @@ final class ReadTask {
     bytesMax = get.bytesMax();
     join = get.join();
     found.putAll(joined);
-    // The caller of an unvalidated read relies on its timestamp, and a held row gives none.
+    // The caller of an unvalidated read relies on its timestamp, and a cached row provides none.
     boolean needsSnapshot =
         get.validation() == Statement.Validation.NEVER && desk.attempt().readAt() == 0;
     Map<ShardId, List<Span>> byShard = new LinkedHashMap<>();
@@ -118,7 +119,7 @@ final class ReadTask {
     sendNext(turn, next -> answerGet(next, get));
   }
 
-  /// Answers a lock by reading alone, for an attempt that cannot commit.
+  /// Executes a lock command as a plain read, for an attempt that cannot commit.
   void insteadOf(Turn turn, Statement.Lock lock) {
     asLocked = true;
     get(turn, new Statement.Get(lock.keys().stream().distinct().toList()), Map.of());
@@ -164,8 +165,9 @@ final class ReadTask {
     }
   }
 
-  /// Reads a range that may lie on many shards: each is asked for a little more than its share of
-  /// the rows, and for more as long as what it has not told yet could come before the last row.
+  /// Scans a range that may span many shards. Each shard is first asked for slightly more than its
+  /// share of the rows. A shard is queried again while its remaining rows could sort before the
+  /// last result row.
   void scan(Turn turn, Statement.Scan scan) {
     begins(next -> scan(next, scan));
     Map<ShardId, @Nullable Span> rest = new LinkedHashMap<>();
@@ -179,8 +181,9 @@ final class ReadTask {
     scanOn(turn, scan, scan.span(), rest);
   }
 
-  /// Asks for the rows that the transaction has deleted, too; but not for all of a long range with
-  /// each of its pages. Where they are dense, each round reads about as many as all before it.
+  /// Raises the row limit by the rows that the transaction has deleted. Only nearby deletions are
+  /// counted, not all those of a long range for each page. Where deletions are dense, each round
+  /// reads about as many rows as all earlier rounds together.
   private Piece piece(ShardId shard, Span span, int rows, boolean reverse) {
     long near =
         (long) rows + ShardScans.ROWS_SPARE + Math.min(consumed + found.size(), WRITES_COUNTED_MAX);
@@ -209,7 +212,7 @@ final class ReadTask {
             answerScan(next, scan, covered, scanned, cut);
             return;
           }
-          // Else a scan would hold all the rows that the transaction has deleted.
+          // Otherwise a scan would keep all the rows that the transaction has deleted in memory.
           join = null;
           int before = found.size();
           found.keySet().removeIf(part::contains);
@@ -224,13 +227,13 @@ final class ReadTask {
   }
 
   private static boolean toldFurther(Span left, Span covered, Statement.Scan scan) {
-    // Only those are asked for more that hold back the frontier.
+    // Only the shards that hold back the merge frontier are queried again.
     return scan.reverse()
         ? left.end() != null && !left.end().equals(covered.start())
         : !left.start().equals(covered.end());
   }
 
-  /// Adds the rows of a part to the result; returns whether they end early, at the bound of bytes.
+  /// Adds the rows of a span to the result; returns whether the byte limit cut them short.
   private boolean merge(Span covered, Statement.Scan scan) {
     List<Row> rows = ShardScans.merged(found.values(), covered, scan.reverse());
     Attempt attempt = desk.attempt();
@@ -261,7 +264,7 @@ final class ReadTask {
     desk.tell(turn, new Answer.Rows(desk.attempt().readAt(), cut, early));
   }
 
-  /// Returns how many of the rows fit into the scan's bound of bytes, at least one.
+  /// Returns how many of the rows fit within the scan's byte limit, at least one.
   private static int fitting(List<Row> rows, Statement.Scan scan) {
     long bytes = 0;
     for (int i = 0; i < rows.size(); i++) {
@@ -278,8 +281,8 @@ final class ReadTask {
     return Pieces.size(row.key()) + (value == null ? 0L : value.bytes().length);
   }
 
-  /// Reads ranges that may lie on different shards, each of which is asked once: for its share of
-  /// the rows that are wanted.
+  /// Reads ranges that may be on different shards. Each shard is queried once, for its share of the
+  /// row limit.
   void ranges(Turn turn, Statement.Ranges ranges) {
     begins(next -> ranges(next, ranges));
     untold.clear();
@@ -320,7 +323,7 @@ final class ReadTask {
         told.put(key, row);
       }
     });
-    // What all shards together have not told of a range, by its start.
+    // For each range, by start key: the part that at least one shard has not returned.
     NavigableMap<Key, @Nullable Span> left = new TreeMap<>();
     ranges.spans().forEach(span -> left.put(span.start(), null));
     for (Span rest : untold) {
@@ -328,7 +331,7 @@ final class ReadTask {
     }
     List<Row> rows = new ArrayList<>();
     List<Span> rest = new ArrayList<>();
-    // Spilled writes may be more than an answer can hold.
+    // Spilled writes may exceed the size of one result.
     long ownBytesLeft = writes.hasSpilled() ? desk.config().pieceBytesMax() : Long.MAX_VALUE;
     for (Span span : ranges.spans()) {
       Span unread = left.get(span.start());
@@ -376,14 +379,14 @@ final class ReadTask {
         : new Span(Objects.requireNonNull(read.end()), span.end());
   }
 
-  /// What follows when everything that was asked has been told.
+  /// A callback that runs when all requests have been answered.
   private interface Then {
     void go(Turn turn);
   }
 
   private void sendNext(Turn turn, Then then) {
     if (!desk.busy()) {
-      return; // it is answered already
+      return; // the command has already completed
     }
     if (beginsAnew(turn)) {
       return;
@@ -406,7 +409,8 @@ final class ReadTask {
     }
   }
 
-  /// Parts that were read before and after keys have moved do not make a whole.
+  /// Restarts the read if keys have moved, because parts read before and after a move cannot be
+  /// combined.
   private boolean beginsAnew(Turn turn) {
     if (desk.routing().version() == version) {
       return false;
@@ -464,7 +468,8 @@ final class ReadTask {
             });
   }
 
-  /// Takes the provisional answers that hold at the snapshot, and asks the other shards again.
+  /// Accepts the provisional responses that are valid at the snapshot, and queries the other shards
+  /// again.
   private void chooseSnapshot(Turn turn, Then then) {
     Attempt attempt = desk.attempt();
     if (attempt.readAt() == 0) {
@@ -492,7 +497,7 @@ final class ReadTask {
       desk.attempt().rows().read(rows.rows(), desk.attempt().readAt());
     }
     if (!rows.rest().isEmpty() && keys) {
-      // As much as fits into one answer; the shard has the rest as well.
+      // The response was full, so request the remaining keys from the same shard.
       unsent.add(new Piece(piece.shard(), rows.rest(), 0, false));
     } else if (piece.limitEach() > 0) {
       untold.addAll(rows.rest());
@@ -516,7 +521,7 @@ final class ReadTask {
       takeRows(turn, piece, rows);
       sendNext(turn, then);
     } else if (response instanceof Response.Blocked blocked) {
-      // The snapshot is what the first leader has read at, also if it could not finish.
+      // The first leader's read timestamp becomes the snapshot, even if its read was blocked.
       desk.attempt().readAt(blocked.readAt());
       open++;
       pusher.push(

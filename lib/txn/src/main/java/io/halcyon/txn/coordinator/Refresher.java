@@ -14,16 +14,16 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Moves what a transaction has read and locked to a later timestamp, if nobody has changed it.
+/// Validates that a transaction's reads and locked keys are unchanged up to a later timestamp.
 final class Refresher {
-  /// What goes on afterwards.
+  /// Receives the result of a refresh.
   interface Refreshed {
     void unchanged(Turn turn);
 
     void changed(Turn turn, Conflict conflict);
   }
 
-  /// Of one message.
+  /// The maximum number of checks in one message.
   private static final int CHECKS_MAX = 4_096;
 
   private final Desk desk;
@@ -34,7 +34,8 @@ final class Refresher {
     this.pusher = pusher;
   }
 
-  /// Refreshes for a commit: what is written checks itself, and the other locks are verified.
+  /// Refreshes for a commit. Written keys are validated by their writes, and the other locks are
+  /// verified.
   void refresh(Turn turn, long upTo, Refreshed then) {
     refresh(turn, upTo, () -> desk.attempt().commitChecks(desk.routing(), upTo), Set.of(), then);
   }
@@ -42,19 +43,19 @@ final class Refresher {
   /// Verifies that all locks are still held, for a transaction that writes nothing.
   void verifyLocks(Turn turn, Refreshed then) {
     Attempt attempt = desk.attempt();
-    // Else nothing has to be unchanged beyond where it was read.
+    // Otherwise no key has to be unchanged beyond its read timestamp.
     long upTo = defersLockedRows() ? attempt.readAt() : 0;
     refresh(turn, upTo, then);
   }
 
-  /// Returns whether a lock moves the snapshot without validating the rows that are locked already.
-  /// Only a lost lock lets them change, and the commit finds that out.
+  /// Returns whether a lock advances the snapshot without validating the rows that are already
+  /// locked. Those rows can change only if their lock is lost, and the commit detects that.
   boolean defersLockedRows() {
     return desk.routing().keepsRows() && desk.attempt().isolation() == Isolation.SERIALIZABLE;
   }
 
-  /// @param due asked anew if keys move
-  /// @param skipped the keys that `due` leaves to the commit
+  /// @param due supplies the checks; called again if keys move
+  /// @param skipped the keys that `due` leaves for the commit to validate
   private void refresh(
       Turn turn,
       long upTo,
@@ -80,9 +81,9 @@ final class Refresher {
         (shard, split) -> split.forEach(piece -> run.send(turn, shard, piece, List.of())));
   }
 
-  /// Moves the snapshot up and goes on; or loses.
+  /// Advances the snapshot and calls `then`, or fails the attempt if a read has changed.
   ///
-  /// @param byLock whether others may be waiting for a lock that it has just taken
+  /// @param byLock whether the transaction has just acquired a lock that others may be waiting for
   void advance(Turn turn, long to, boolean byLock, Consumer<Turn> then) {
     Attempt attempt = desk.attempt();
     boolean defers = byLock && defersLockedRows();
@@ -160,7 +161,8 @@ final class Refresher {
               });
     }
 
-    /// If keys have moved, their shards are asked; nothing else of the statement is under way.
+    /// Restarts the refresh on the new shards if keys have moved. The command has no other requests
+    /// in flight.
     private boolean beginsAnew(Turn turn) {
       if (desk.routing().version() == version) {
         return false;

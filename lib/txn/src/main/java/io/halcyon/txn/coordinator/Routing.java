@@ -5,57 +5,58 @@ import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import java.util.List;
 
-/// Where keys are, as the router knows at the moment. A wrong answer is found out by the shard (R1)
-/// and costs a round trip.
+/// The router's current mapping of keys to shards, and the features that the shards support. The
+/// shard detects a stale mapping (R1), which costs a round trip.
 public interface Routing {
   ShardId shardOf(Key key);
 
-  /// Returns every shard that may hold keys of the span; for a point the one of its key.
+  /// Returns every shard that may hold keys of the span; for a point, the shard of its key.
   List<ShardId> shardsOf(Span span);
 
-  /// Returns whether provisional reads and index joins are used. Shards must know them, and the
-  /// moment at which a key expires must not matter: an answer does not tell it.
+  /// Returns whether provisional reads and index joins are used. The shards must support them, and
+  /// key expiry times must not matter, because a response does not report them.
   default boolean readsInOneRound() {
     return false;
   }
 
-  /// Returns whether shards lay the writes that come with a decision (`Request.Commit`); a node of
-  /// an earlier release would lose them.
+  /// Returns whether shards apply the writes that are sent with a `Request.Commit`. A node of an
+  /// earlier release would lose them.
   default boolean writesWithDecision() {
     return true;
   }
 
-  /// Returns whether what shards answer about several ranges is bounded; a node of an earlier
-  /// release could say more than fits into a message.
+  /// Returns whether shards limit the size of multi-range responses. A node of an earlier release
+  /// could exceed the message size.
   default boolean boundsRanges() {
     return true;
   }
 
-  /// Returns whether shards know all four lock modes, grant numbers and `Request.Unlock`. Else
-  /// locks are shared or exclusive, stay until the end, and a commit only validates their values.
+  /// Returns whether shards support all four lock modes, grant numbers and `Request.Unlock`.
+  /// Otherwise locks are shared or exclusive and are held until the end, and a commit only
+  /// validates their values.
   default boolean hasLockModes() {
     return false;
   }
 
-  /// Returns whether a shard refuses a commit, `Status` or `Release` that was routed by another
-  /// ownership than its own.
+  /// Returns whether a shard rejects a commit, `Status` or `Release` that was routed with another
+  /// ownership epoch than its own.
   default boolean fencesByEpoch() {
     return false;
   }
 
-  /// Returns whether transactions keep the rows that they have read or locked, and leave the
-  /// validation of locked rows to their commit. Needs {@link #hasLockModes}.
+  /// Returns whether transactions cache the rows that they have read or locked, and defer the
+  /// validation of locked rows to the commit. Requires {@link #hasLockModes}.
   default boolean keepsRows() {
     return false;
   }
 
-  /// Returns the epoch of the ring by which {@link #shardOf} answers.
+  /// Returns the epoch of the ring that {@link #shardOf} uses.
   default long ringEpoch() {
     return 0;
   }
 
-  /// Returns a number that changes when the statement under way has met keys that have moved to
-  /// another shard: what it has read in parts must then be read anew, all of it.
+  /// Returns a number that changes when the command in progress encounters keys that have moved to
+  /// another shard. A read in several parts must then be repeated from the start.
   default long version() {
     return 0;
   }

@@ -10,21 +10,22 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// How the scan of one range is divided among shards, and what their pages add up to. Stateless.
+/// Divides a range scan among shards and merges their pages. Stateless.
 final class ShardScans {
-  /// So many rows more than its share a shard is asked for at least: short scans take one round.
+  /// Each shard is asked for at least this many rows beyond its share, so that short scans take one
+  /// round trip.
   static final int ROWS_SPARE = 32;
 
   private ShardScans() {}
 
-  /// Returns how many rows each shard is asked for at first.
+  /// Returns the row limit of the first request to each shard.
   static int firstLimit(int limit, int shards) {
     long share = limit / Math.max(1, shards);
     return (int) Math.min(limit, share + share / 4 + ROWS_SPARE);
   }
 
-  /// Returns the index join for each shard. One that has more than its share of the entries cannot
-  /// know which of them come first overall, so it sends no rows.
+  /// Returns the index join for each shard. A shard with more than its share of the entries cannot
+  /// know which of them come first overall, so it returns no joined rows.
   static @Nullable IndexJoin join(@Nullable IndexJoin join, int limit, int shards) {
     return join == null || shards <= 1
         ? join
@@ -33,7 +34,7 @@ final class ShardScans {
 
   /// Returns the part of the span that every shard has read.
   ///
-  /// @param rests what each shard has left; null for nothing
+  /// @param rests each shard's unread span; null for none
   static Span covered(Statement.Scan scan, Collection<@Nullable Span> rests) {
     Key start = scan.span().start();
     Key end = scan.span().end();
@@ -54,7 +55,7 @@ final class ShardScans {
   /// Returns the rows within a span, in the order of the scan.
   static List<Row> merged(Collection<Row> found, Span covered, boolean reverse) {
     List<Row> rows = new ArrayList<>(found);
-    // A range of a single key is read as a point, whose row may say that it is absent.
+    // A single-key range is read as a point, which may return an absent row.
     rows.removeIf(row -> !row.version().exists() || !covered.contains(row.key()));
     Comparator<Row> ascending = Comparator.comparing(Row::key);
     rows.sort(reverse ? ascending.reversed() : ascending);

@@ -17,13 +17,13 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The reads of a transaction that never writes or locks, as long as each takes one round of
-/// requests. It has no id, read set or write buffer, and neither retries nor pushes. A read that
-/// needs more is left to a {@link Coordinator} that begins at {@link #readAt}.
+/// Executes the reads of a transaction that never writes or locks, as long as each read takes one
+/// round of requests. It has no id, read set or write buffer, and it neither retries nor pushes. A
+/// read that needs more falls back to a {@link Coordinator} that starts at {@link #readAt}.
 ///
 /// Owned by one thread, except `readAt`.
 public final class SnapshotReader {
-  /// More bytes of keys are left to a coordinator, which splits them into messages.
+  /// Larger key sets fall back to a coordinator, which splits them into messages.
   private static final long KEY_BYTES_MAX = 256 << 10;
 
   private final Routing routing;
@@ -40,7 +40,7 @@ public final class SnapshotReader {
     this.routing = routing;
   }
 
-  /// One read: requests that are sent at once, perhaps none.
+  /// One read, which consists of zero or more requests that are sent in parallel.
   public final class Round {
     private final List<Effect.Send> sends;
     private final Function<List<Response.Rows>, @Nullable List<Row>> merge;
@@ -59,7 +59,7 @@ public final class SnapshotReader {
       return sends;
     }
 
-    /// Returns the result; null if a coordinator has to make the read again.
+    /// Returns the result; null if a coordinator must repeat the read.
     ///
     /// @param responses one for each request; null for a request that failed
     public Answer.@Nullable Rows finish(List<@Nullable Response> responses) {
@@ -82,7 +82,7 @@ public final class SnapshotReader {
     }
   }
 
-  /// Returns the snapshot; 0 as long as there is none.
+  /// Returns the snapshot; 0 until one is chosen.
   public long readAt() {
     return readAt;
   }
@@ -151,7 +151,7 @@ public final class SnapshotReader {
     return rests.isEmpty() ? rows : null;
   }
 
-  /// Returns null if one shard has to assign the snapshot before the others are asked.
+  /// Returns null if one shard must assign the snapshot before the others are queried.
   private @Nullable List<Effect.Send> sends(
       Map<ShardId, List<Span>> byShard, int limit, boolean reverse, @Nullable IndexJoin wanted) {
     boolean provisional = readAt == 0 && byShard.size() > 1;

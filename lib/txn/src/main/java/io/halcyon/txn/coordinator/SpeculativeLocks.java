@@ -10,15 +10,15 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Locks that were taken before any statement asked for them. They are not in the read set, and the
-/// commit does not verify them, until a `Lock` statement claims them. A transaction releases the
-/// unclaimed ones before it waits, so they cause no deadlock.
+/// Locks that were prefetched before any command requested them. Until a `Lock` command claims
+/// them, they are not in the read set and the commit does not verify them. A transaction releases
+/// unclaimed locks before it waits, so they cause no deadlock.
 final class SpeculativeLocks {
   private static final long BYTES_MAX = 1 << 20;
 
   record Granted(HeldRows.Held held, long grant) {}
 
-  // Also those that were not answered: their shard may have granted them.
+  // Includes requests without a response, because the shard may have granted them.
   private final Map<Key, LockMode> unclaimed = new LinkedHashMap<>();
   private final Map<Key, Granted> granted = new HashMap<>();
   private long bytes;
@@ -55,7 +55,7 @@ final class SpeculativeLocks {
     return lock != null && lock.held.covers(mode) ? lock : null;
   }
 
-  /// The transaction holds a key in a mode from now on.
+  /// Records that the transaction now holds a key in this mode as a regular lock.
   void claimed(Key key, LockMode mode) {
     LockMode asked = unclaimed.get(key);
     if (asked != null && mode.covers(asked)) {
@@ -65,7 +65,7 @@ final class SpeculativeLocks {
     }
   }
 
-  /// Forgets all, and returns each key with the mode that stays; null for none.
+  /// Removes all locks, and returns each key with the mode to keep; null for none.
   Map<Key, @Nullable LockMode> drain(HeldLocks held) {
     Map<Key, @Nullable LockMode> kept = new LinkedHashMap<>();
     unclaimed.keySet().forEach(key -> kept.put(key, held.mode(key)));

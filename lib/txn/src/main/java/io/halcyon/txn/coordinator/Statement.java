@@ -13,22 +13,22 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a session says to its transaction, one at a time. Any of them may be answered with
-/// `MustRestart` or `Failed`, too.
+/// A command that a session sends to its transaction's coordinator, one at a time. Any command may
+/// also return `MustRestart` or `Failed`.
 public sealed interface Statement {
-  /// Whether the commit checks that what was read is unchanged.
+  /// Whether the commit validates that the read is unchanged.
   enum Validation {
     BY_ISOLATION,
     ALWAYS,
-    /// The read does not keep the snapshot from moving either.
+    /// Never validated; the read also does not prevent the snapshot from advancing.
     NEVER
   }
 
-  /// Reads keys. Answer: `Rows`; `Failed` with `INVALID` if their values are larger than
-  /// `bytesMax`, and the transaction goes on.
+  /// Reads keys. Result: `Rows`, or `Failed` with `INVALID` if the values exceed `bytesMax`; the
+  /// transaction then stays open.
   ///
-  /// @param join if the keys are index entries, has shards send their rows along. A `Get` that
-  ///   follows takes these without a request, and only then do they count as read
+  /// @param join if the keys are index entries, makes shards return their rows too. A following
+  ///     `Get` uses these rows without a request, and only then do they count as read
   record Get(List<Key> keys, long bytesMax, Validation validation, @Nullable IndexJoin join)
       implements Statement {
     public Get {
@@ -43,18 +43,18 @@ public sealed interface Statement {
       this(keys, bytesMax, Validation.BY_ISOLATION);
     }
 
-    /// Without a bound.
+    /// Creates a read without a byte limit.
     public Get(List<Key> keys) {
       this(keys, Long.MAX_VALUE);
     }
   }
 
-  /// Reads a range in key order. Answer: `Rows`; fewer than `limit` if those read so far have
-  /// reached `bytesMax`, but at least one.
+  /// Reads a range in key order. Result: `Rows`. There are fewer than `limit` rows if `bytesMax` is
+  /// reached, but at least one.
   ///
-  /// @param validated whether the commit is to check that it is unchanged, whatever the isolation
-  /// @param whole whether all of the range counts as read, because the session reads the rest by
-  ///   other means at the same snapshot: all its shards have taken note of it
+  /// @param validated whether the commit validates the range regardless of the isolation level
+  /// @param whole whether the whole range counts as read, because the session reads the rest by
+  ///     other means at the same snapshot; all its shards have recorded the read
   /// @param join as in `Get`
   record Scan(
       Span span,
@@ -78,19 +78,20 @@ public sealed interface Statement {
       this(span, limit, reverse, bytesMax, false);
     }
 
-    /// Without a bound on bytes.
+    /// Creates a scan without a byte limit.
     public Scan(Span span, int limit, boolean reverse) {
       this(span, limit, reverse, Long.MAX_VALUE);
     }
   }
 
-  /// Reads several ranges, asking each shard once. Answer: `Rows`, range after range, with what is
-  /// left of them: of the first at least a row less, unless it has none.
+  /// Reads several ranges with one round of requests. Result: `Rows`, range by range, with the
+  /// unread remainders. At least one row of the first range is returned, unless that range is
+  /// empty.
   ///
-  /// @param spans in the order in which they are read, no two of them with a key in common
-  /// @param limit about how many rows are wanted now
-  /// @param limitEach most rows of each range: the others are not wanted. What is left of a range
-  ///   counts anew
+  /// @param spans disjoint spans, in the order in which they are read
+  /// @param limit the approximate number of rows to return now
+  /// @param limitEach the maximum number of rows of each range; further rows are not needed. The
+  ///     count restarts for the remainder of a range
   /// @param validated as in `Scan`
   /// @param join as in `Get`
   record Ranges(
@@ -113,25 +114,26 @@ public sealed interface Statement {
     }
   }
 
-  /// Locks keys and reads them. Answer: `Locked`, `Refused`.
+  /// Locks and reads keys. Result: `Locked` or `Refused`.
   ///
-  /// `KEY_SHARED` shows the newest versions, too; but that is no read, and moves no snapshot.
+  /// `KEY_SHARED` also returns the newest versions, but does not count as a read and does not
+  /// advance the snapshot.
   ///
-  /// @param existingOnly whether keys that turn out to be absent are only read
+  /// @param existingOnly whether absent keys are only read and not left locked
   record Lock(List<Key> keys, LockMode mode, WaitPolicy policy, boolean existingOnly)
       implements Statement {
     public Lock {
       keys = List.copyOf(keys);
     }
 
-    /// Of absent keys, too.
+    /// Creates a command that also locks absent keys.
     public Lock(List<Key> keys, LockMode mode, WaitPolicy policy) {
       this(keys, mode, policy, false);
     }
   }
 
-  /// Fetches in one round trip what the next statements will read and lock. It changes none of
-  /// their results, and never waits for a lock. Answer: `Done`.
+  /// Fetches in one round trip the keys that the next commands will read and lock. It does not
+  /// change their results and never waits for a lock. Result: `Done`.
   record Prefetch(List<Key> reads, Map<Key, LockMode> locks) implements Statement {
     public Prefetch {
       reads = List.copyOf(reads);
@@ -139,13 +141,14 @@ public sealed interface Statement {
     }
   }
 
-  /// Releases the prefetched locks that no statement has asked for. Answer: `Done`.
+  /// Releases the prefetched locks that no command has claimed. Result: `Done`.
   record EndPrefetch() implements Statement {}
 
-  /// Buffers a write; `value` null deletes. Answer: `Done`.
+  /// Buffers a write; a null `value` deletes the key. Result: `Done`.
   ///
-  /// @param derived whether it follows from another write, whose check stands for both:
-  ///   `READ_COMMITTED` then goes on from whoever has written it since the statement's snapshot
+  /// @param derived whether the write follows from another write, whose conflict check covers both.
+  ///     Under `READ_COMMITTED` it then does not conflict with writes since the statement's
+  ///     snapshot
   /// @param keepsKey as in {@link io.halcyon.txn.record.Write}
   record Put(Key key, @Nullable Value value, boolean derived, boolean keepsKey)
       implements Statement {
@@ -158,80 +161,81 @@ public sealed interface Statement {
     }
   }
 
-  /// Takes keys for vacant without asking: a commit that writes one of them loses if it exists
-  /// (docs/internals/two-phase-commit.md#blind-writes). Holds for the attempt, savepoints
-  /// notwithstanding. Only for shards that know of {@link io.halcyon.txn.record.Write.Kind}.
-  /// Answer: `Done`.
+  /// Assumes that keys are absent without reading them. A commit that writes one of them fails if
+  /// the key exists (docs/internals/two-phase-commit.md#blind-writes). The assumption holds for the
+  /// whole attempt, regardless of savepoints. The shards must support {@link
+  /// io.halcyon.txn.record.Write.Kind}. Result: `Done`.
   record Presume(List<Key> keys) implements Statement {
     public Presume {
       keys = List.copyOf(keys);
     }
   }
 
-  /// Buffers a change of a value that it has not written, without reading it: the commit loses if
-  /// there is none. Nothing but the commit or a rollback may follow, since nobody here knows what
-  /// comes of it. Only for shards as in `Presume`. Answer: `Done`.
+  /// Buffers a patch of a value that the transaction has not written, without reading it. The
+  /// commit fails if the key is absent. Only a commit or rollback may follow, because the
+  /// coordinator does not know the resulting value. The shards must support it, as for `Presume`.
+  /// Result: `Done`.
   ///
-  /// @param patch for the shards' {@link io.halcyon.txn.participant.Patcher}, which keeps the row's
-  ///   keys; null deletes
+  /// @param patch the input for the shard's {@link io.halcyon.txn.participant.Patcher}, which
+  ///     preserves the row's key columns; null deletes the key
   record Patch(Key key, @Nullable Value patch) implements Statement {}
 
-  /// With `READ_COMMITTED`: all reads from here to the next of these have one snapshot, which is
-  /// new; without any, each read has its own. Answer: `Done`.
+  /// Under `READ_COMMITTED`, starts a new snapshot that all reads share until the next such
+  /// command. If the session never sends one, each read has its own snapshot. Result: `Done`.
   record NewSnapshot() implements Statement {}
 
-  /// As {@link NewSnapshot}, for a statement that runs in the midst of another. Answer: `Rows`,
-  /// none, at the snapshot that is left; 0 if nothing was read in it.
+  /// Like {@link NewSnapshot}, for a statement nested in another. Result: empty `Rows` with the
+  /// previous snapshot, which is 0 if nothing was read at it.
   ///
-  /// @param to what such an answer has told, to go back there; 0 for a new one
+  /// @param to a snapshot that an earlier swap returned, to restore it; 0 for a new snapshot
   record SwapSnapshot(long to) implements Statement {}
 
-  /// Moves the snapshot up to a timestamp that a shard has read at, and loses if what must be
-  /// unchanged is not. That of `SNAPSHOT` stays once it has read; that of `READ_COMMITTED` is a new
-  /// one. Answer: `Done`.
+  /// Advances the snapshot to a timestamp at which a shard has read. The attempt fails if a
+  /// validated read has changed. Under `SNAPSHOT` the snapshot is fixed after the first read; under
+  /// `READ_COMMITTED` a new snapshot starts. Result: `Done`.
   record Advance(long to) implements Statement {}
 
-  /// Answer: `Done`.
+  /// Creates a savepoint. Result: `Done`.
   record Savepoint(String name) implements Statement {}
 
-  /// Undoes the writes since the savepoint, which stays. Answer: `Done`.
+  /// Undoes the writes since the savepoint, which remains valid. Result: `Done`.
   ///
-  /// @param unlocks whether the locks go back to what they were, too
+  /// @param unlocks whether the locks are rolled back too
   record RollbackTo(String name, boolean unlocks) implements Statement {
-    /// Locks stay.
+    /// Creates a rollback that keeps the locks.
     public RollbackTo(String name) {
       this(name, false);
     }
   }
 
-  /// Forgets the savepoint and those after it, keeps the writes. Answer: `Done`.
+  /// Releases the savepoint and all later ones, and keeps the writes. Result: `Done`.
   record ReleaseSavepoint(String name) implements Statement {}
 
-  /// Answer: `Committed`, `MustRestart`, `Failed` or `Ambiguous`.
+  /// Commits the transaction. Result: `Committed`, `MustRestart`, `Failed` or `Ambiguous`.
   ///
-  /// @param answer remembered with the commit for a repetition of the request
-  /// @param remember whether the outcome must be remembered even if nothing was written: true for a
-  ///   request that may be repeated and whose answer could then differ (T3)
-  /// @param notAfter the greatest timestamp at which it may write; beyond it is `MustRestart`
-  /// @param reliedOn what is known to be unchanged up to `from` without having been read, and is
-  ///   checked if it commits later
+  /// @param answer the response to store with the commit, for retries of the request
+  /// @param remember whether the outcome must be stored even without writes; true if the request
+  ///     may be retried and its response could then differ (T3)
+  /// @param notAfter the greatest allowed commit timestamp; exceeding it returns `MustRestart`
+  /// @param reliedOn assumptions: spans that were not read but are known to be unchanged up to
+  ///     `from`. They are validated if the commit timestamp is later
   record Commit(Value answer, boolean remember, long notAfter, List<Check> reliedOn)
       implements Statement {
     public Commit {
       reliedOn = List.copyOf(reliedOn);
     }
 
-    /// Without a bound on the timestamp.
+    /// Creates a commit without a timestamp limit.
     public Commit(Value answer, boolean remember) {
       this(answer, remember, Long.MAX_VALUE, List.of());
     }
   }
 
-  /// May also be said while a statement is under way, unless that is a commit that has got so far
-  /// that it may happen. Answer: `RolledBack`.
+  /// Rolls the transaction back. It may also be sent while a command is in progress, unless that
+  /// command is a commit that may already have succeeded. Result: `RolledBack`.
   record Rollback() implements Statement {}
 
-  /// After `MustRestart`: a new attempt of the same age, with the locks of the last. Answer:
-  /// `Done`.
+  /// After `MustRestart`, starts a new attempt with the same age and the previous attempt's locks.
+  /// Result: `Done`.
   record Restart() implements Statement {}
 }

@@ -3,7 +3,7 @@ package io.halcyon.txn.coordinator;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One step of a coordinator: its time, and what it has come to so far.
+/// The context of one coordinator step: its time and the effects produced so far.
 final class Turn {
   private final long millis;
   private final List<Effect> effects = new ArrayList<>();

@@ -4,7 +4,8 @@ import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 
-/// An answer that does not belong to its request: a bug, here or there.
+/// Creates the error for a response that does not match its request, which is a bug in the router
+/// or the node.
 final class Unexpected {
   private Unexpected() {}
 

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Releases or downgrades some locks while the transaction goes on.
+/// Releases or downgrades some locks while the transaction stays open.
 final class UnlockTask {
   private record Group(ShardId shard, @Nullable LockMode keep) {}
 
@@ -21,21 +21,21 @@ final class UnlockTask {
   private final Consumer<Turn> then;
   private int open;
 
-  /// @param then goes on when every shard has answered
+  /// @param then runs when every shard has responded
   UnlockTask(Desk desk, Calls.Scope scope, Consumer<Turn> then) {
     this.desk = desk;
     this.scope = scope;
     this.then = then;
   }
 
-  /// @param kept each key with the mode that stays; null for none
+  /// @param kept each key with the mode to keep; null for none
   void start(Turn turn, Map<Key, @Nullable LockMode> kept) {
     TxnRef txn = desk.attempt().ref();
     if (txn == null || kept.isEmpty()) {
       then.accept(turn);
       return;
     }
-    // A lock that moves to another shard at this moment is missed, and kept for longer.
+    // A lock that is moving to another shard right now is missed, and is held for longer.
     Map<Group, List<Key>> groups = new LinkedHashMap<>();
     kept.forEach((key, keep) ->
         groups

@@ -10,7 +10,8 @@ import java.util.List;
 final class WriteBatches {
   private final Iterator<BufferedWrite> writes;
   private final SpillConfig config;
-  // Set while it reads. A failed read has lost writes, so nothing may take the rest for all.
+  // Set during a read. A failed read has lost writes, so the rest must not be mistaken for the
+  // complete set.
   private boolean incomplete;
 
   WriteBatches(Iterator<BufferedWrite> writes, SpillConfig config) {

@@ -21,19 +21,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The writes of a transaction before it commits, with savepoints. The latest are in memory;
-/// earlier ones may have been [spilled][#spill].
+/// Buffers a transaction's writes until it commits, with savepoints. The latest writes are in
+/// memory; earlier ones may have been [spilled][#spill].
 ///
-/// PostgreSQL's semantics: rolling back to a savepoint keeps it and ends those after it; a name may
-/// be used again and then hides the older one.
+/// Savepoints follow PostgreSQL. Rolling back to a savepoint keeps it and releases the later ones.
+/// A reused name hides the older savepoint.
 final class WriteBuffer {
-  /// @param generation of the writes that follow it
+  /// @param generation the generation of the writes after the savepoint
   private record Mark(String name, long generation, int count, long bytes) {}
 
   private record Undo(Key key, long generation) {}
 
   private final NavigableMap<Key, BufferedWrite> writes = new TreeMap<>();
-  // Of the writes in memory.
+  // The undo log of the writes in memory.
   private final List<Undo> undo = new ArrayList<>();
   private final List<Mark> marks = new ArrayList<>();
   private @Nullable SpilledWrites spilled;
@@ -62,7 +62,7 @@ final class WriteBuffer {
     }
   }
 
-  /// Moves the writes in memory to a file. If the store fails, they stay.
+  /// Moves the writes in memory to a file. If the store fails, they remain in memory.
   ///
   /// @return the bytes of memory that all spilled writes still need
   long spill(SpillStore store, SpillConfig config) {
@@ -80,9 +80,9 @@ final class WriteBuffer {
     return spilled != null;
   }
 
-  /// Returns the writes of a buffer that has spilled and does not change any more.
+  /// Returns the writes of a spilled buffer, which must no longer change.
   ///
-  /// @param end the first key that is left out; null for none
+  /// @param end the exclusive end key; null for none
   WriteBatches batches(@Nullable Key end) {
     Span span = new Span(SpilledWrites.ALL_KEYS.start(), end);
     return new WriteBatches(within(span, false), Objects.requireNonNull(spilled).config());
@@ -126,7 +126,7 @@ final class WriteBuffer {
     return true;
   }
 
-  /// Returns how many savepoints are older than one; -1 if there is no such savepoint.
+  /// Returns the number of savepoints older than the named one; -1 if there is no such savepoint.
   int depthOf(String name) {
     for (int i = marks.size() - 1; i >= 0; i--) {
       if (marks.get(i).name.equals(name)) {
@@ -140,8 +140,8 @@ final class WriteBuffer {
     return get(key) != null;
   }
 
-  /// Returns how many keys are written. One that is written again after it was spilled counts
-  /// again, here and in [#bytes].
+  /// Returns the number of written keys. A key that is written again after it was spilled counts
+  /// twice, here and in [#bytes].
   int count() {
     return count;
   }
@@ -169,7 +169,7 @@ final class WriteBuffer {
     return spilled == null ? writes.values().iterator() : within(SpilledWrites.ALL_KEYS, false);
   }
 
-  /// Returns what a key was set to; null if it was not written. A version without a value is a
+  /// Returns the buffered write of a key; null if there is none. A version without a value is a
   /// deletion.
   @Nullable Version get(Key key) {
     BufferedWrite write = writes.get(key);
@@ -179,8 +179,8 @@ final class WriteBuffer {
     return write == null ? null : new Version(0, write.value());
   }
 
-  /// Returns how many of the first `most` writes in `span` are deletions: so many rows of a limited
-  /// scan may vanish.
+  /// Returns the number of deletions among the first `most` writes in `span`. A limited scan may
+  /// lose that many rows.
   int deletedIn(Span span, boolean reverse, long most) {
     int deleted = 0;
     Iterator<BufferedWrite> all = within(span, reverse);
@@ -225,17 +225,17 @@ final class WriteBuffer {
     return spilled == null ? inMemory : spilled.within(span, reverse, inMemory);
   }
 
-  /// Rows as they are with the own writes.
+  /// Rows overlaid with the transaction's own writes.
   ///
-  /// @param cut whether they end early, at the bound of bytes; there is at least one then
+  /// @param cut whether the byte limit cut the rows short; there is then at least one row
   record Overlaid(List<Row> rows, boolean cut) {}
 
-  /// Returns the first `limit` rows of `covered` as they are with the own writes. Writes behind
-  /// these are not looked at: a range is read in many pages.
+  /// Returns the first `limit` rows of `covered`, overlaid with the transaction's own writes.
+  /// Writes beyond these rows are not examined, because a range is read in many pages.
   ///
-  /// @param rows all that shards have of it, in the order of the scan
-  /// @param at the timestamp that own writes are shown with
-  /// @param bytesMax the rows end when own writes of more bytes are among them
+  /// @param rows all rows that the shards have in the span, in scan order
+  /// @param at the timestamp to report for own writes
+  /// @param bytesMax the result ends once the own writes in it exceed this size
   Overlaid over(List<Row> rows, Span covered, long at, boolean reverse, int limit, long bytesMax) {
     Comparator<Key> order = reverse ? Comparator.reverseOrder() : Comparator.naturalOrder();
     List<Row> merged = new ArrayList<>();

@@ -1,27 +1,26 @@
-/// The router's side of one transaction: buffered writes, reads, locks, commit, restart, recovery
-/// of what it meets.
+/// The router's side of one transaction: buffered writes, reads, locks, commit, restart, and
+/// recovery of the abandoned transactions that it encounters.
 ///
-/// Start with {@link io.halcyon.txn.coordinator.Coordinator}. It knows nothing of networks, clocks
-/// and threads.
+/// Start with {@link io.halcyon.txn.coordinator.Coordinator}. This package does not depend on
+/// networks, clocks or threads.
 ///
-/// ## How a shell drives it
+/// ## Driver contract
 ///
-/// - One {@link io.halcyon.txn.coordinator.Coordinator} per transaction, one thread at a time. A
-///   session says one {@link io.halcyon.txn.coordinator.Statement} and waits for its {@link
-///   io.halcyon.txn.coordinator.Answer}; puts and savepoints are answered at once.
-/// - `Effect.Send`: send to the shard's leader wherever it is, with the greatest HLC the router has
-///   seen; then report exactly one of `Answered` or `Undelivered` (refused, lost or timed out: the
-///   same thing here, because every request is idempotent and is sent again, after a rest, to
-///   wherever its keys are by then).
-/// - `Tick` about every ten milliseconds as long as there is something outstanding or a session.
-/// - A `MustRestart` answer leaves the decision to the session: if nothing has reached its client
-///   it says `Restart` and repeats its statements; else it passes the conflict on and says
-///   `Rollback`.
-/// - After the last answer the coordinator goes on in the background (resolving intents) until
-///   `Coordinator.finished`. If the router dies at any point, whoever meets what is left finds its
-///   heartbeats missing and decides it at the anchor.
-/// - `Ambiguous` is not a failure: the commit may have taken effect. `Request.Status` with the same
-///   request id at the same anchor tells, and so does a repetition of a one-shot transaction.
+/// - Use one {@link io.halcyon.txn.coordinator.Coordinator} per transaction, from one thread at a
+///   time. A session submits one {@link io.halcyon.txn.coordinator.Statement} and waits for its
+///   {@link io.halcyon.txn.coordinator.Answer}. Puts and savepoints complete immediately.
+/// - For `Effect.Send`, send the request to the shard's current leader, with the greatest HLC that
+///   the router has seen. Then report exactly one of `Answered` and `Undelivered`. Rejected, lost
+///   and timed-out requests are treated alike: every request is idempotent, and is retried after a
+///   delay on the current shard of its keys.
+/// - Deliver a `Tick` about every ten milliseconds while a session or a pending request exists.
+/// - After `MustRestart` the session decides. If no result has reached its client, it sends
+///   `Restart` and repeats its commands. Otherwise it reports the conflict and sends `Rollback`.
+/// - After the last result the coordinator resolves intents in the background, until
+///   `Coordinator.finished`. If the router dies, the next transaction that encounters its intents
+///   or locks finds the heartbeats missing and decides the outcome at the anchor.
+/// - `Ambiguous` is not a failure: the commit may have taken effect. A `Request.Status` with the
+///   same request id and anchor returns the outcome, and so does a retry of a one-shot transaction.
 @NullMarked
 package io.halcyon.txn.coordinator;
 

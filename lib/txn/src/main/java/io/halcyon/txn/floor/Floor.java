@@ -11,26 +11,27 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Rule C2 for one incarnation of a node: a version at c is acknowledged or shown only when every
-/// member has been heard of with a hybrid clock at or above c.
+/// Tracks rule C2 for one incarnation of a node: a version at c is acknowledged or returned only
+/// when every member has reported an HLC at or above c.
 ///
-/// It applies below cluster version 12 and during the upgrade; {@link QuorumFloor} replaces it.
+/// This member floor applies below cluster version 12 and during the upgrade; {@link QuorumFloor}
+/// replaces it.
 ///
-/// A member is (node, incarnation); joining ones and oneself are included. Oneself is not stored
-/// here: {@link #passed} takes the own clock. What this node has *heard* is always a lower bound of
-/// where a member's clock is, since that never goes back.
+/// A member is a (node, incarnation) pair, including joining members and this node. This node's
+/// clock is not stored here; {@link #passed} takes it as an argument. A reported clock is always a
+/// lower bound, because a member's clock never goes back.
 ///
-/// The order at an answer that shows c: `passed(c)`, then the liveness lease ({@link
-/// io.halcyon.txn.liveness.LeaseHolder#holds}, same session as at the start of the operation), then
-/// the answer. In any other order a member that joined in between could serve below c.
+/// Before a response that exposes c, the caller checks `passed(c)` and then the liveness lease
+/// ({@link io.halcyon.txn.liveness.LeaseHolder#holds}, with the session from the start of the
+/// operation). In any other order, a member that joined in between could serve below c.
 ///
-/// A node that joins again makes a new floor: an answer never mixes two sets, since its session has
-/// ended with the old one.
+/// A node that rejoins creates a new floor. A response never mixes two member sets, because its
+/// session ended with the old set.
 ///
 /// Thread-safe. {@link #heard}, {@link #floor} and {@link #passed} take no lock and allocate
-/// nothing; {@link #join} and {@link #leave} are rare and copy the set. All state is volatile,
-/// which a proof needs: a member that has added a newcomer and *then* reads its clock for the reply
-/// tells it of every c whose floor was passed without the newcomer.
+/// nothing. {@link #join} and {@link #leave} are rare and copy the set. Correctness requires all
+/// state to be volatile: a member that adds a joining node and *then* reads its clock for the reply
+/// thereby reports every c that passed the floor without that node.
 public final class Floor {
   private record Slot(Incarnation member, AtomicLong heard) {
     void raise(long hlc) {
@@ -48,7 +49,7 @@ public final class Floor {
     this.self = self;
   }
 
-  /// Adds a member, joining ones too; of a known member only the clock is raised.
+  /// Adds a member, which may still be joining. For a known member, only raises the clock.
   public synchronized void join(Incarnation member, long hlc) {
     if (member.equals(self)) {
       return;
@@ -69,9 +70,9 @@ public final class Floor {
     others = Arrays.stream(others).filter(slot -> !slot.member.equals(member)).toArray(Slot[]::new);
   }
 
-  /// Takes note that a node's clock has reached `hlc`, whichever of its incarnations said so: a
-  /// node's clock never goes back, restarts included (C3), so it holds for each of them that can
-  /// still serve.
+  /// Records that a node's clock has reached `hlc`, whichever incarnation reported it. A node's
+  /// clock never goes back, even across restarts (C3), so the value holds for every incarnation
+  /// that can still serve.
   public void heardOf(NodeId node, long hlc) {
     for (Slot slot : others) {
       if (slot.member().node().equals(node)) {
@@ -80,7 +81,7 @@ public final class Floor {
     }
   }
 
-  /// Takes note that a member's clock has reached `hlc`; unknown members are ignored.
+  /// Records that a member's clock has reached `hlc`. Unknown members are ignored.
   public void heard(Incarnation member, long hlc) {
     Slot known = find(member);
     if (known != null) {
@@ -88,7 +89,7 @@ public final class Floor {
     }
   }
 
-  /// Returns the least clock heard of the other members; `Long.MAX_VALUE` when there is none.
+  /// Returns the lowest clock reported by the other members; `Long.MAX_VALUE` if there are none.
   public long floor() {
     long least = Long.MAX_VALUE;
     for (Slot slot : others) {
@@ -97,26 +98,26 @@ public final class Floor {
     return least;
   }
 
-  /// Returns whether a version at `ts` may be shown as far as the floor is concerned.
+  /// Returns whether the floor allows a version at `ts` to be returned.
   ///
-  /// @param ownHlc the own hybrid clock, read before this call: oneself is a member
+  /// @param ownHlc this node's HLC, read before this call; this node is a member too
   public boolean passed(long ts, long ownHlc) {
     return ownHlc >= ts && floor() >= ts;
   }
 
-  /// Returns whether `member` is in the floor set, oneself included.
+  /// Returns whether `member` is in the floor set, which includes this node.
   public boolean has(Incarnation member) {
     return find(member) != null || member.equals(self);
   }
 
-  /// Returns all members, oneself included.
+  /// Returns all members, including this node.
   public Set<Incarnation> members() {
     return Stream.concat(Stream.of(self), Arrays.stream(others).map(slot -> slot.member))
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /// Returns the other members that have not been heard of with a clock at or above `ts`: whom to
-  /// ping, and whom to name when an answer is held back for long.
+  /// Returns the other members that have not reported a clock at or above `ts`. The caller pings
+  /// them, and names them when a response is delayed for long.
   public Set<Incarnation> lagging(long ts) {
     Set<Incarnation> lagging = new HashSet<>();
     for (Slot slot : others) {

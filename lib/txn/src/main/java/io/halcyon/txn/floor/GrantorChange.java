@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 public final class GrantorChange {
   private final Map<NodeId, Long> epochs = new ConcurrentHashMap<>();
 
-  /// Takes in an acknowledgement, after its clock has been merged.
+  /// Records an acknowledgement. Its clock must already be merged.
   public void acknowledged(NodeId node, long epoch) {
     epochs.merge(node, epoch, Math::max);
   }

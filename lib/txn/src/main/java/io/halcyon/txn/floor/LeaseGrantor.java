@@ -6,13 +6,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The grantor's side of rule C4: which nodes may still count on a grant of this node.
+/// The grantor's side of rule C4: tracks which nodes may still rely on a grant from this node.
 ///
-/// The caller keeps two orders. For a grant it calls {@link #grant} and *then* reads the HLC for
-/// the response. For a report it reads the HLC and *then* {@link #holders}. A node that a report
-/// omits therefore merges a clock at or above the report's before it counts this grantor again.
+/// The caller must follow two orders. For a grant, it calls {@link #grant} and *then* reads the HLC
+/// for the response. For a report, it reads the HLC and *then* calls {@link #holders}. A node that
+/// a report omits therefore merges a clock at or above the report's before it counts this grantor
+/// again.
 ///
-/// Requests and releases are ordered by a *sequence*, a fresh timestamp of the holder's HLC.
+/// Requests and releases are ordered by a *sequence*, which is a fresh timestamp of the holder's
+/// HLC.
 ///
 /// Not thread-safe.
 public final class LeaseGrantor {
@@ -36,11 +38,11 @@ public final class LeaseGrantor {
     this.leaseNanosMax = leaseNanosMax;
   }
 
-  /// Assumes that the previous process granted the longest lease to each of `nodes` as it ended.
-  /// Grants are not persisted.
+  /// Assumes that the previous process granted the longest lease to each of `nodes` just before it
+  /// exited, because grants are not persisted.
   ///
-  /// @param hlc the own clock, which is at or above the sequence of every request granted before
-  /// @param startNanos a moment after the previous process ended
+  /// @param hlc this node's HLC, which is at or above the sequence of every request granted before
+  /// @param startNanos a time after the previous process exited
   public void restarted(Collection<NodeId> nodes, long hlc, long startNanos) {
     nodes.forEach(node -> grant(node, hlc, 0, leaseNanosMax, startNanos));
   }

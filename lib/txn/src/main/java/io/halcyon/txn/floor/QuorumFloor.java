@@ -36,17 +36,17 @@ public final class QuorumFloor {
     return grantors;
   }
 
-  /// Counts the reports by a newer configuration.
+  /// Switches to a newer grantor configuration for counting reports.
   public synchronized void adopt(Grantors newer) {
     grantors = newer;
   }
 
-  /// Notes that a node's clock has reached `hlc`.
+  /// Records that a node's clock has reached `hlc`.
   public synchronized void heard(NodeId node, long hlc) {
     clocks.merge(node, hlc, Math::max);
   }
 
-  /// Takes in another grantor's report, after its configuration has been adopted.
+  /// Records another grantor's report. Its configuration must already be adopted.
   public synchronized void reported(NodeId grantor, long hlc, List<NodeId> holders) {
     Report known = reports.get(grantor);
     if (known == null || known.hlc <= hlc) {
@@ -54,7 +54,7 @@ public final class QuorumFloor {
     }
   }
 
-  /// Takes in a floor that another node has computed.
+  /// Merges a floor that another node has computed.
   public synchronized void relayed(long otherFloor) {
     floor = Math.max(floor, otherFloor);
   }

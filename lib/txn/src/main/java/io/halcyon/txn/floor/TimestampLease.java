@@ -21,15 +21,15 @@ public final class TimestampLease {
   private long releasedSequence;
   private volatile @Nullable Validity validity;
 
-  /// Counts the grants by a newer configuration.
+  /// Switches to a newer grantor configuration for counting grants.
   public void adopt(Grantors newer, long nowNanos) {
     grantors = newer;
     count(nowNanos);
   }
 
-  /// Takes in a grant, after its clock has been merged and its configuration adopted.
+  /// Records a grant. Its clock must already be merged and its configuration adopted.
   ///
-  /// @param sequence of the request
+  /// @param sequence the sequence of the request
   /// @param sentNanos the monotonic clock before the request was sent
   public void granted(NodeId grantor, long sequence, long sentNanos, long leaseNanos) {
     if (sequence > releasedSequence) {
@@ -38,7 +38,7 @@ public final class TimestampLease {
     }
   }
 
-  /// Gives up all grants, including those in flight. The grantors are told afterwards.
+  /// Gives up all grants, including those in flight. The caller notifies the grantors afterwards.
   public void release(long sequence) {
     releasedSequence = sequence;
     expiryNanos.clear();

@@ -1,6 +1,8 @@
-/// Rule C2: how far every member's clock is known to have come.
+/// Rules C2 and C4: the floor, which every leader's clock is known to have reached, and the
+/// timestamp leases that it relies on.
 ///
-/// Knows nothing of Raft, networks or threads. Start with the class named after the package's rule.
+/// This package does not depend on Raft, networks or threads. Start with {@link
+/// io.halcyon.txn.floor.QuorumFloor}.
 @NullMarked
 package io.halcyon.txn.floor;
 

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Rule C3, the newcomer's side: register, *then* read the member set, be introduced to each member
-/// (or see it declared down), then activate.
+/// The joining node's side of rule C3. The node registers, *then* reads the member set, introduces
+/// itself to each member (or sees it declared down), and then activates.
 ///
 /// | state | input | effects | next state |
 /// |---|---|---|---|
@@ -18,28 +18,28 @@ import org.jspecify.annotations.Nullable;
 /// | registering | `Refused(attempt)` | `Register` (next attempt) | registering |
 /// | introducing | `Introduced(self, m, h)` | `MergeHlc`; `Activate` if it was the last | introducing or activating |
 /// | introducing | `Down(m)`, m had not replied | `Introduce` to all others *again*; `Activate` if none is left | introducing or activating |
-/// | activating | `Down(m)`, whoever | nothing | activating |
+/// | activating | `Down(m)`, any other member | nothing | activating |
 /// | activating | `Activated(self)` | `Serve` | active |
-/// | registering, introducing, activating | `Tick` | what is outstanding, again | the same |
+/// | registering, introducing, activating | `Tick` | resend the pending requests | unchanged |
 /// | any but idle | `Down(self)` | `StopServing`, `Register` (next attempt) | registering |
 ///
-/// Inputs that name another attempt or another incarnation of oneself are stale and ignored. `Down`
-/// also reports a member that a newer incarnation of its node has superseded.
+/// Inputs that name another attempt or another incarnation of this node are stale and are ignored.
+/// `Down` also reports a member that a newer incarnation of its node has superseded.
 ///
-/// The members' set must be read at or after the registration's entry in the system shard's log;
-/// whoever registers later introduces itself to this node. Activation is conditional: it succeeds
-/// only while the incarnation is still registered and not down.
+/// The member set must be read at or after the registration's entry in the system shard's log. A
+/// node that registers later introduces itself to this node. Activation succeeds only while the
+/// incarnation is still registered and not down.
 ///
-/// Why all are asked again when one goes down without having replied: that one may have shown a
-/// version after the others had replied and before its lease ended. Those of *its* floor set had
-/// their clocks above the version by then, so they are asked once more, now that it can show
-/// nothing.
+/// If a member goes down without having replied, all other members are asked again. That member may
+/// have exposed a version after the others replied and before its lease expired. The members of
+/// *its* floor set had clocks above that version by then, so a second round, after it can expose
+/// nothing more, covers the version.
 ///
 /// Confined to one thread.
 public final class JoinHandshake {
-  /// What the handshake reacts to.
+  /// An event that the driver delivers to the handshake.
   public sealed interface Input {
-    /// Begin; ignored unless idle.
+    /// Starts the handshake; ignored unless idle.
     record Start() implements Input {}
 
     /// The registration is committed.
@@ -51,14 +51,13 @@ public final class JoinHandshake {
       }
     }
 
-    /// The registration was refused: the incarnation is already down, or a newer one is known. It
-    /// happens when the answer to an earlier request of the same attempt was lost.
+    /// The registration was refused, because the incarnation is already down or a newer one is
+    /// known. This happens when the response to an earlier request of the same attempt was lost.
     record Refused(long attempt) implements Input {}
 
-    /// A member has added this incarnation to its floor set and tells its clock.
+    /// A member has added this incarnation to its floor set and reports its clock.
     ///
-    /// @param round the round named in the request, so that an answer to an earlier one is not
-    ///   taken for an answer to this one
+    /// @param round the round in the request, so that responses to earlier rounds are ignored
     record Introduced(Incarnation self, long round, Incarnation member, long hlc)
         implements Input {}
 
@@ -68,11 +67,11 @@ public final class JoinHandshake {
     /// The activation is committed.
     record Activated(Incarnation self) implements Input {}
 
-    /// Time has passed: send again what has not been answered.
+    /// Time has passed; unanswered requests are sent again.
     record Tick() implements Input {}
   }
 
-  /// What the shell must do, in this order.
+  /// An action that the driver must execute, in list order.
   public sealed interface Effect {
     /// Ask the system shard for a registration under a new incarnation number.
     record Register(long attempt) implements Effect {}
@@ -83,13 +82,14 @@ public final class JoinHandshake {
     /// Ask a member to add `self`.
     record Introduce(Incarnation self, long round, Incarnation member) implements Effect {}
 
-    /// Merge into the own clock, and note as heard from `member`.
+    /// Merge the timestamp into this node's HLC, and record it as the clock of `member`.
     record MergeHlc(Incarnation member, long hlc) implements Effect {}
 
     /// Ask the system shard to activate `self`.
     record Activate(Incarnation self) implements Effect {}
 
-    /// From now on ask for the lease and count its grants: under it, the node may serve.
+    /// Start requesting the lease and counting its grants. The node may serve while it holds the
+    /// lease.
     record Serve(Incarnation self) implements Effect {}
 
     /// End the session at once ({@link LeaseHolder#lost}).
@@ -111,7 +111,7 @@ public final class JoinHandshake {
   private final Set<Incarnation> members = new HashSet<>();
   private final Set<Incarnation> waiting = new HashSet<>();
 
-  /// Takes one input and returns what is to be done.
+  /// Processes one input and returns the effects that the caller must execute.
   public List<Effect> step(Input input) {
     return switch (input) {
       case Input.Start _ -> state == State.IDLE ? register() : List.of();
@@ -135,7 +135,7 @@ public final class JoinHandshake {
     return self;
   }
 
-  /// Returns the members whose reply is awaited: whom to name when joining takes long.
+  /// Returns the members that have not replied yet, for diagnostics when joining is slow.
   public Set<Incarnation> waitingFor() {
     return Set.copyOf(waiting);
   }
@@ -219,7 +219,8 @@ public final class JoinHandshake {
     return introductions(own);
   }
 
-  /// Asks those that have not replied; when there is none, asks for the activation.
+  /// Sends introductions to the members that have not replied, or requests activation if there are
+  /// none.
   private List<Effect> introductions(Incarnation own) {
     if (waiting.isEmpty()) {
       state = State.ACTIVATING;

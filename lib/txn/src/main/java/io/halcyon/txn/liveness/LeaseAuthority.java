@@ -10,37 +10,37 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 
-/// Rule C3 at the system shard's leader: which members' leases have surely run out, so that they
-/// may be declared down.
+/// The system shard leader's side of rule C3: decides which members' leases have certainly expired,
+/// so that they may be declared down.
 ///
-/// A member is expired when a full lease and the margin have passed since its last request was
-/// evaluated here, and since the last moment at which a predecessor can have counted one: a new
-/// leader does not know what its predecessors granted, and waits it out.
+/// A member is expired when a full lease plus the margin has passed since two moments: the
+/// evaluation of its last request here, and the last moment at which a previous leader can have
+/// counted a request. A new leader does not know its predecessors' grants, so it waits for them to
+/// expire.
 ///
-/// That moment is when the last entry of an earlier term arrived here, which is long before the
-/// election if the predecessor died. Each grant waits for an entry proposed after its request; a
-/// granted one's is committed, hence in this leader's log (Raft's leader completeness), and arrived
-/// after the request was sent. Requests that this replica counted itself in an earlier term have
-/// entries of its own; it remembers the latest.
+/// The second moment is the arrival of the last entry of an earlier term, which is long before the
+/// election if the predecessor died. Each grant waits for an entry that is proposed after its
+/// request. That entry is committed, so it is in this leader's log (Raft's leader completeness),
+/// and it arrived after the request was sent. Requests that this replica counted in an earlier term
+/// have its own entries; it remembers the latest such request.
 ///
 /// | state | input | next state |
 /// |---|---|---|
-/// | not leading | `leadershipGained(a, g)` | leading since g, nothing known but a |
-/// | leading | `renewed(m, n)`, m not being declared | m counts from n; granted |
-/// | leading | `renewed(m, n)`, m being declared down | the same; refused |
-/// | leading | `expired` | every member returned is being declared down from then on |
+/// | not leading | `leadershipGained(a, g)` | leading since g; only a is known |
+/// | leading | `renewed(m, n)`, m not being declared down | m counts from n; granted |
+/// | leading | `renewed(m, n)`, m being declared down | unchanged; refused |
+/// | leading | `expired` | every returned member is being declared down from then on |
 /// | leading | `leadershipLost` | not leading |
 ///
-/// What the shell owes, and the clock cannot give: **a grant is sent only after an entry that was
-/// proposed after `renewed` returned true has been applied in the same term.** A deposed leader
-/// would otherwise go on granting while its successor has waited its one lease and declares the
-/// same member down. One entry serves all requests that waited for it. A successor's election comes
-/// after such an entry, which arrives there after the request was sent, hence its wait outlasts the
-/// lease.
+/// The caller must guarantee what no clock can: **a grant is sent only after an entry that was
+/// proposed after `renewed` returned true has been applied in the same term.** Otherwise a deposed
+/// leader could keep granting while its successor waits one lease and declares the same member
+/// down. One entry serves all requests that waited for it. A successor is elected after such an
+/// entry, which reaches it after the request was sent, so its wait outlasts the lease.
 ///
-/// Likewise a declaration is an entry evaluated in the term in which {@link #expired} was asked
-/// (S2): proposed in a later term of the same node, it could hit a member that has renewed in
-/// between.
+/// Likewise, a declaration must be an entry evaluated in the term in which {@link #expired} was
+/// called (S2). If the same node proposed it in a later term, it could hit a member that has
+/// renewed in between.
 ///
 /// Thread-safe.
 public final class LeaseAuthority {
@@ -67,10 +67,10 @@ public final class LeaseAuthority {
     this.waitNanos = leaseNanos + marginNanos;
   }
 
-  /// Leads from now on.
+  /// Starts leading.
   ///
   /// @param lastEntryNanos the monotonic clock at or after the arrival of the last entry of another
-  ///   leader; the election, if that is not known
+  ///     leader; the time of the election if that is unknown
   /// @param nowNanos the monotonic clock at or after the election
   public synchronized void leadershipGained(long lastEntryNanos, long nowNanos) {
     leadershipLost();
@@ -106,27 +106,28 @@ public final class LeaseAuthority {
     return true;
   }
 
-  /// Returns whether a lease that is known here has run out, or none has been looked at in this
-  /// term: otherwise {@link #expired} can wait. Cheap.
+  /// Returns whether a known lease has expired, or no lease has been checked in this term yet.
+  /// Otherwise {@link #expired} need not be called. This check is cheap.
   public synchronized boolean overdue(long nowNanos) {
     return leading
         && (!looked || renewedAtNanos.values().stream().anyMatch(at -> nowNanos - at >= waitNanos));
   }
 
-  /// Returns those of `members` (joining ones too) that may be declared down. From now on their
-  /// requests are refused, since the declaration may already be on its way; they are returned again
-  /// until they are no longer among the members.
+  /// Returns the `members`, including joining ones, that may be declared down. Their requests are
+  /// refused from now on, because the declaration may already be in flight. They are returned again
+  /// until they are no longer members.
   ///
-  /// @param vitality members that are not dead are given a full lease from the election to find the
-  ///   new leader, and those that are heard several: they are most likely short of processors,
-  ///   which joining again would only make worse. Safe whatever it says
+  /// @param vitality estimates a member's health; no result affects safety. Members that are not
+  ///     dead get a full lease from the election to find the new leader. Members whose clocks still
+  ///     arrive get several leases, because they are probably short of CPU, and rejoining would
+  ///     make that worse
   public synchronized List<Incarnation> expired(
       Collection<Incarnation> members, Function<Incarnation, Vitality> vitality, long nowNanos) {
     declaring.retainAll(members);
     if (!leading) {
       return List.of();
     }
-    // Whoever was a member at the election may hold a lease of a predecessor's.
+    // Any member at the time of the election may hold a lease from a previous leader.
     long unknownSince = looked ? nowNanos : grantedNanos;
     looked = true;
     members.forEach(member -> renewedAtNanos.putIfAbsent(member, unknownSince));
@@ -146,7 +147,8 @@ public final class LeaseAuthority {
         expired.add(member);
       }
     }
-    // A registration counts from its request, which comes before its entry: keep it until then.
+    // A registration counts from its request, which precedes its log entry, so keep the time until
+    // then.
     renewedAtNanos
         .entrySet()
         .removeIf(

@@ -1,27 +1,27 @@
 package io.halcyon.txn.liveness;
 
-/// Rule C3 on every node: the liveness lease under which it serves.
+/// The node's side of rule C3: tracks the node's liveness lease.
 ///
-/// A lease is valid until the time *before its request was sent* plus its length, by the node's own
-/// monotonic clock. The system shard evaluates the request later than that and counts from there,
-/// so it never declares a node down that still believes in its lease (given a margin for clocks
-/// that run at different rates).
+/// A lease is valid for its length from the time *before its request was sent*, on the node's
+/// monotonic clock. The system shard evaluates the request later and counts from there. It
+/// therefore never declares a node down that still considers its lease valid, given a margin for
+/// clock drift.
 ///
 /// | state | input | next state |
 /// |---|---|---|
-/// | no lease | `granted` of a request of this session | valid until sent + length; next session |
+/// | no lease | `granted` for a request of this session | valid until sent + length; next session |
 /// | valid until e | `granted`, sent at or before e | valid until max(e, sent + length) |
 /// | valid until e | `granted`, sent after e | valid until sent + length; next session |
-/// | any | `granted` of a request sent before `lost`, or unknown | the same |
+/// | any | `granted` for an unknown request, or one sent before `lost` | unchanged |
 /// | any | `lost` | no lease; next session |
 ///
-/// Only an *activated* node counts grants: while it joins it renews to stay registered, and calls
+/// Only an *activated* node counts grants. A joining node renews to stay registered, but calls
 /// neither {@link #requestSent} nor {@link #granted}.
 ///
 /// {@link #valid}, {@link #session} and {@link #holds} may be called by any thread and take no
-/// lock; the clock reading passed in must be taken after whatever the caller has waited for.
+/// lock. The caller must read the clock after any wait.
 public final class LeaseHolder {
-  /// Requests remembered; an answer to an older one is ignored.
+  /// The number of requests that are tracked. A response to an older request is ignored.
   private static final int OUTSTANDING_MAX = 16;
 
   private final long[] sentNanos = new long[OUTSTANDING_MAX];
@@ -36,10 +36,10 @@ public final class LeaseHolder {
     }
   }
 
-  /// Takes note that a request for the lease is about to be sent.
+  /// Records that a lease request is about to be sent.
   ///
   /// @param nowNanos the monotonic clock, read before the request is sent
-  /// @return a token to hand to {@link #granted}
+  /// @return a token to pass to {@link #granted}
   public synchronized long requestSent(long nowNanos) {
     lastToken++;
     sentNanos[(int) (lastToken % OUTSTANDING_MAX)] = nowNanos;
@@ -65,8 +65,8 @@ public final class LeaseHolder {
     }
   }
 
-  /// Ends the session: declared down, the node must join again. Answers to requests sent before do
-  /// not count any more.
+  /// Ends the session because the node was declared down and must rejoin. Responses to earlier
+  /// requests are ignored.
   public synchronized void lost() {
     firstToken = lastToken + 1;
     lease = new Lease(lease.session + 1, false, 0);
@@ -82,8 +82,8 @@ public final class LeaseHolder {
     return lease.session;
   }
 
-  /// Returns whether the lease is valid in `session`: what an answer checks last, after the floor,
-  /// with the session it noted at its start.
+  /// Returns whether the lease is valid in `session`. An operation checks this last, after the
+  /// floor, with the session that it recorded at its start.
   public boolean holds(long session, long nowNanos) {
     Lease now = lease;
     return now.session == session && now.valid(nowNanos);

@@ -1,12 +1,12 @@
 package io.halcyon.txn.liveness;
 
-/// A guess at how a member is doing, from other signs than its requests for a lease. It decides how
+/// An estimate of a member's health, from signals other than its lease requests. It affects how
 /// soon the member is declared down, never whether that is safe.
 public enum Vitality {
-  /// Its process has ended.
+  /// The member's process has exited.
   DEAD,
-  /// Nothing is heard of it, so answers wait for its clock (C2).
+  /// No messages arrive from the member, so responses wait for its clock (C2).
   SILENT,
-  /// Its clock is heard, so it holds no answer back.
+  /// The member's clock still arrives, so it delays no response.
   HEARD
 }

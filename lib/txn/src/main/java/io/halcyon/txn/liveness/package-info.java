@@ -1,6 +1,8 @@
-/// Rule C3: liveness leases, from the holder's and from the system shard's side, and joining.
+/// Rule C3: liveness leases, on the holder's side and the system shard's side, and the join
+/// handshake.
 ///
-/// Knows nothing of Raft, networks or threads. Start with the class named after the package's rule.
+/// This package does not depend on Raft, networks or threads. Start with {@link
+/// io.halcyon.txn.liveness.LeaseHolder}.
 @NullMarked
 package io.halcyon.txn.liveness;
 

@@ -2,12 +2,12 @@ package io.halcyon.txn.lock;
 
 import io.halcyon.txn.record.TxnRef;
 
-/// Who is in the way of a lock.
+/// A transaction that blocks a lock request.
 ///
-/// @param queued true if it does not hold the lock but was there before in the queue
-/// @param forMillis since when it holds the lock or waits
+/// @param queued true if it does not hold the lock but is ahead in the queue
+/// @param forMillis how long it has held the lock or waited for it
 public record Blocker(TxnRef txn, LockMode mode, boolean queued, long forMillis) {
-  /// Returns words for people: what is in the way, and what would help.
+  /// Returns a message for users that names the blocker and a remedy.
   public String explain() {
     return "transaction "
         + txn

@@ -4,9 +4,9 @@ import io.halcyon.core.runtime.Lists;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The grant numbers that earlier lock tables gave out while a lock was held without interruption.
+/// The grant numbers that earlier lock tables issued while a lock was held without interruption.
 ///
-/// @param ranges one for each table in which the owner asked for the lock, the oldest first
+/// @param ranges one range for each table in which the owner requested the lock, oldest first
 public record Grants(List<Range> ranges) {
   static final Grants NONE = new Grants(List.of());
 

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Not thread-safe.
 public final class LockHandover {
-  /// What the caller does next.
+  /// The caller's next action.
   public sealed interface Step {}
 
   /// Replicate this, and call {@link #applied} if it is applied.
@@ -47,13 +47,13 @@ public final class LockHandover {
   /// Removes all stored pages.
   public record Remove(int pages) implements Write {}
 
-  /// A page was read; ask again.
+  /// A page was loaded, or saving has begun; call {@link #next} again.
   public record Continue() implements Step {}
 
   /// All locks are stored, and any replica may be elected.
   public record Suspended() implements Step {}
 
-  /// Begin a participant with these locks. The handover is over.
+  /// Start a participant with these locks. The handover is complete.
   public record Serve(LockTable locks) implements Step {}
 
   private final IntFunction<byte @Nullable []> stored;
@@ -65,9 +65,9 @@ public final class LockHandover {
   private int loadedPages;
   private @Nullable Write unapplied;
 
-  /// @param table of the participant that has ended; empty if there was none in this term
+  /// @param table the lock table of the previous participant; empty if this term had none
   /// @param stored returns an applied page by its number, or null
-  /// @param seeds for {@link LockTable#seeded}
+  /// @param seeds supplies seeds for {@link LockTable#seeded}
   public LockHandover(
       LockTable table, IntFunction<byte @Nullable []> stored, LongSupplier seeds, int pageBytes) {
     this.table = table;
@@ -116,7 +116,7 @@ public final class LockHandover {
     return write;
   }
 
-  /// The last write has been applied.
+  /// Records that the last write has been applied.
   public void applied() {
     unapplied = null;
   }

@@ -18,7 +18,7 @@ public enum LockMode {
   /// `FOR UPDATE`, and all other writes.
   EXCLUSIVE;
 
-  /// Returns whether two transactions may hold a key in these modes at once.
+  /// Returns whether two transactions may hold a key in these modes at the same time.
   public boolean admits(LockMode other) {
     return switch (this) {
       case KEY_SHARED -> other != EXCLUSIVE;
@@ -28,7 +28,7 @@ public enum LockMode {
     };
   }
 
-  /// Returns whether this mode keeps out all that `other` does.
+  /// Returns whether this mode is at least as strong as `other`.
   public boolean covers(LockMode other) {
     return compareTo(other) >= 0;
   }

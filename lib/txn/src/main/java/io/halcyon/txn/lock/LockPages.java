@@ -34,7 +34,7 @@ public final class LockPages {
 
   private LockPages() {}
 
-  /// Takes locks until the page has reached `pageBytes` or none is left.
+  /// Encodes locks until the page has reached `pageBytes` or the iterator is exhausted.
   public static byte[] encode(Iterator<SavedLock> locks, int pageBytes) {
     var page = new ByteArrayOutputStream();
     try (var out = new DataOutputStream(page)) {

@@ -20,37 +20,38 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The locks of one shard's leader in one term.
+/// The lock table of one shard's leader in one term.
 ///
-/// Per key a set of holders and one queue, the oldest request first: whoever is compatible with the
-/// holders still waits behind older ones, so a stream of shared locks does not starve an exclusive
-/// one. A holder that upgrades its lock comes before all others.
+/// Each key has a set of holders and one wait queue, ordered by age with the oldest request first.
+/// A request that is compatible with the holders still waits behind older conflicting requests, so
+/// a stream of shared locks does not starve an exclusive one. A holder that upgrades its lock goes
+/// before all others.
 ///
-/// Why by age and not first come first served: the victim of a deadlock is the youngest, too, so
-/// what it lets go of is not taken by another young one that would soon be a victim as well. Locks
-/// move to older requests only, and the oldest of all waits for holders, never for a queue. An age
-/// is kept over restarts and shared by all who try the request, and those who come later are
-/// younger, so nobody starves.
+/// The queue is ordered by age, not by arrival, because a deadlock victim is also chosen by age
+/// (the youngest). The victim's locks then do not pass to another young transaction that would soon
+/// be a victim too. Locks move only to older requests, and the oldest request waits only for
+/// holders, never for a queue. The age is preserved across restarts and shared by all attempts of a
+/// request, and later requests are younger, so no request starves.
 ///
-/// An owner is a coordinator's transaction, whichever attempt asks: one that restarts keeps its
-/// locks and places. Owners are not told here that a lock has become theirs; {@link #release}
-/// returns whose turn it is.
+/// An owner is a coordinator's transaction across all its attempts, so a restart keeps its locks
+/// and queue positions. This class does not notify waiters; {@link #release} returns the keys whose
+/// waiters should retry.
 ///
 /// | state of (owner, key) | input | next |
 /// |---|---|---|
-/// | none | `acquire`, nobody in the way | holder |
+/// | none | `acquire`, no blocker | holder |
 /// | none | `acquire`, `mayQueue` | queued |
 /// | none | `acquire` otherwise | none |
-/// | queued | `acquire` again | queued, its place is kept for longer |
-/// | queued | `acquire` again, no holder and nobody older in the way | holder |
-/// | queued | `expire`, not asked again for long, or who asked has given up | none |
-/// | holder | `expire`, owner not heard of for long, or who asked has given up | none |
+/// | queued | `acquire` again | queued; the position's timeout restarts |
+/// | queued | `acquire` again, no conflicting holder or older waiter | holder |
+/// | queued | `expire`, no recent request or the deadline has passed | none |
+/// | holder | `expire`, no recent heartbeat or the deadline has passed | none |
 /// | holder, queued | `unlock` | holder in a weaker mode, or none |
 /// | any | `release` | none |
 ///
 /// Each new lock gets the next *grant number*. An owner that remembers {@link #lastGrant} can later
-/// ask whether it has held a lock without interruption since. A lock that is [restored][#restore]
-/// from another table keeps the numbers that were valid there.
+/// check whether it has held a lock without interruption since then. A lock that is
+/// [restored][#restore] from another table keeps the numbers that were valid there.
 ///
 /// Not thread-safe.
 public final class LockTable {
@@ -60,10 +61,10 @@ public final class LockTable {
     private final long sinceMillis;
     private long askedMillis;
     private long untilMillis;
-    // 0 for a restored lock that its owner has not asked this table for.
+    // 0 for a restored lock that its owner has not yet requested from this table.
     private long grant;
     private Grants earlier = Grants.NONE;
-    // The last statement that has asked for it.
+    // The sequence number of the last command that requested the lock.
     private long sequence;
 
     Claim(TxnRef txn, LockMode mode, long nowMillis, long untilMillis) {
@@ -75,7 +76,8 @@ public final class LockTable {
     }
 
     void asked(TxnRef by, long nowMillis, long until) {
-      // A late copy of an earlier attempt's request must not expose it to that one's release.
+      // A late duplicate from an earlier attempt must not let that attempt's release remove the
+      // lock.
       txn = by.id().attempt() < txn.id().attempt() ? txn : by;
       askedMillis = nowMillis;
       untilMillis = until;
@@ -83,9 +85,10 @@ public final class LockTable {
   }
 
   private static final class Entry {
-    // In the order of granting: iteration must be the same in every run.
+    // In grant order, so that iteration is deterministic.
     private final Map<Owner, Claim> holders = new LinkedHashMap<>();
-    // Both by age. Those in the first hold a weaker lock, or did when they came.
+    // Both are ordered by age. The owners in `upgrades` hold a weaker lock, or did when they
+    // queued.
     private final NavigableMap<Owner, Claim> upgrades = new TreeMap<>();
     private final NavigableMap<Owner, Claim> queue = new TreeMap<>();
 
@@ -112,10 +115,10 @@ public final class LockTable {
     }
   }
 
-  /// What one owner holds or waits for.
+  /// The keys that one owner holds or waits for.
   private static final class Owned {
     private final Set<Key> keys = new LinkedHashSet<>();
-    // Those with a place in the queue or a deadline: they can expire while the owner lives.
+    // The keys with a queue position or a deadline, which can expire while the owner is alive.
     private final Set<Key> timed = new LinkedHashSet<>();
     private long heardMillis;
 
@@ -124,17 +127,17 @@ public final class LockTable {
     }
   }
 
-  /// What a locked key takes of the heap besides its bytes, about.
+  /// The approximate heap overhead of a locked key, excluding the key's bytes.
   public static final int LOCK_BYTES = 500;
 
   private final Map<Key, Entry> entries = new HashMap<>();
-  // In the order of coming, so that a run can be repeated.
+  // In arrival order, so that iteration is deterministic.
   private final Map<Owner, Owned> byOwner = new LinkedHashMap<>();
   private long bytes;
 
   private long lastGrant;
 
-  /// @param firstGrant positive, and far from that of any other table: drawn at random
+  /// @param firstGrant a positive random number, far from that of any other table
   public LockTable(long firstGrant) {
 
     this.lastGrant = firstGrant;
@@ -142,15 +145,16 @@ public final class LockTable {
 
   /// Returns an empty table.
   ///
-  /// @param seed drawn at random, so that no other table gives out the same grant numbers
+  /// @param seed a random number, so that no other table issues the same grant numbers
   public static LockTable seeded(long seed) {
     return new LockTable((seed >>> 2) + 1);
   }
 
-  /// Takes a lock, or a place in the queue.
+  /// Acquires a lock, or joins its queue.
   ///
-  /// @param untilMillis when who asks gives up: a place in the queue is in nobody's way after it
-  /// @return empty if the lock is held now, else who is in the way
+  /// @param untilMillis the request's deadline, after which its queue position blocks no other
+  ///     request
+  /// @return the blockers; empty if the lock is now held
   public List<Blocker> acquire(
       TxnRef owner, Key key, LockMode mode, boolean mayQueue, long nowMillis, long untilMillis) {
     Entry entry = entries.computeIfAbsent(key, this::newEntry);
@@ -224,7 +228,7 @@ public final class LockTable {
             || held.earlier.contains(grant));
   }
 
-  /// Records which of an owner's statements has asked for a key, for {@link #unlock}.
+  /// Records the sequence number of the command that requested a key, for {@link #unlock}.
   public void askedBy(Owner owner, Key key, long sequence) {
     Entry entry = entries.get(key);
     if (entry == null) {
@@ -240,11 +244,11 @@ public final class LockTable {
     }
   }
 
-  /// Releases or downgrades an owner's locks of some keys, and gives up its places in their queues.
-  /// What a later statement has asked for stays: the message may be late.
+  /// Releases or downgrades an owner's locks on some keys, and removes it from their queues. Locks
+  /// requested by a later command are kept, because this message may be late.
   ///
   /// @param keep the mode that the owner keeps; null for none
-  /// @return the keys whose queues may move
+  /// @return the keys whose queues may advance
   public Set<Key> unlock(Owner owner, List<Key> keys, @Nullable LockMode keep, long sequence) {
     Set<Key> moved = new LinkedHashSet<>();
     for (Key key : keys) {
@@ -270,8 +274,8 @@ public final class LockTable {
     return moved;
   }
 
-  /// Returns who is in the way of an owner: incompatible holders; if there are none, incompatible
-  /// ones that come before it in the queue.
+  /// Returns an owner's blockers: the conflicting holders or, if there are none, the conflicting
+  /// waiters ahead of it.
   private static List<Blocker> blockers(Entry entry, Owner owning, LockMode mode, long nowMillis) {
     List<Blocker> found = new ArrayList<>();
     entry.holders.forEach((holder, claim) -> {
@@ -280,13 +284,13 @@ public final class LockTable {
       }
     });
     if (!found.isEmpty()) {
-      // Those in the queue wait for the same holders.
+      // The waiters are blocked by the same holders.
       return found;
     }
     Claim held = entry.holders.get(owning);
     if (held != null) {
       before(entry.upgrades.headMap(owning), mode, nowMillis, found);
-      // To wait behind an upgrade that waits for this very holder would be a needless deadlock.
+      // Waiting behind an upgrade that waits for this holder would be a needless deadlock.
       found.removeIf(upgrade -> !upgrade.mode().admits(held.mode));
     } else if (entry.upgrades.containsKey(owning)) {
       before(entry.upgrades.headMap(owning), mode, nowMillis, found);
@@ -306,23 +310,23 @@ public final class LockTable {
     }
   }
 
-  /// Returns who is in the way of a lock that the owner waits for.
+  /// Returns the blockers of a lock that the owner waits for.
   public List<Blocker> blockers(TxnRef owner, Key key, LockMode mode, long nowMillis) {
     Entry entry = entries.get(key);
     return entry == null ? List.of() : blockers(entry, owner.id().owner(), mode, nowMillis);
   }
 
-  /// Returns since when the owner waits for `key`; `nowMillis` if it does not.
+  /// Returns the time at which the owner began to wait for `key`; `nowMillis` if it is not waiting.
   public long waitingSince(TxnRef owner, Key key, long nowMillis) {
     Entry entry = entries.get(key);
     Claim claim = entry == null ? null : entry.waiting(owner.id().owner());
     return claim == null ? nowMillis : claim.sinceMillis;
   }
 
-  /// Releases everything that an attempt or an earlier one of the same owner holds or waits for;
-  /// what a later attempt has asked for stays (the message that releases may be late).
+  /// Releases all locks and queue positions of an attempt and of its owner's earlier attempts.
+  /// Those requested by a later attempt are kept, because this message may be late.
   ///
-  /// @return the keys whose queues may move: those who wait for them must ask again
+  /// @return the keys whose queues may advance; their waiters must retry
   public Set<Key> release(TxnId attempt) {
     Owner owner = attempt.owner();
     Set<Key> moved = new LinkedHashSet<>();
@@ -351,8 +355,8 @@ public final class LockTable {
         || (queued != null && queued.txn.id().attempt() > attempt.attempt());
   }
 
-  /// Takes a lock for the owner of an intent that was found in the replicated state, before anybody
-  /// in the queue; refused silently if somebody else holds it.
+  /// Grants a lock to the owner of an intent found in the replicated state, ahead of all waiters.
+  /// Does nothing if the key has a holder.
   public void adopt(TxnRef owner, Key key, long nowMillis) {
     Entry entry = entries.computeIfAbsent(key, this::newEntry);
     Owner owning = owner.id().owner();
@@ -363,8 +367,8 @@ public final class LockTable {
     }
   }
 
-  /// Forgets an owner's lock unless others share it or wait for it: its intent stands for it, until
-  /// that is [adopted][#adopt].
+  /// Drops an owner's lock unless other transactions share it or wait for it. The intent replaces
+  /// the lock until it is [adopted][#adopt].
   public void leaveToIntent(Owner owner, Key key) {
     Entry entry = entries.get(key);
     if (entry != null
@@ -377,8 +381,8 @@ public final class LockTable {
     }
   }
 
-  /// Keeps the locks of an owner for longer: its coordinator was heard of. Not its places in
-  /// queues, which it may have given up.
+  /// Extends an owner's locks after a heartbeat. Its queue positions are not extended, because it
+  /// may have abandoned them.
   public void touch(Owner owner, long nowMillis) {
     Owned owned = byOwner.get(owner);
     if (owned != null) {
@@ -386,10 +390,10 @@ public final class LockTable {
     }
   }
 
-  /// Drops places in queues that were not asked for since `queuedBefore`, locks whose owner was not
-  /// heard of since `heldBefore`, and both where who asked has given up by now.
+  /// Drops queue positions without a request since `queuedBefore`, locks without a heartbeat since
+  /// `heldBefore`, and both kinds if their deadline has passed.
   ///
-  /// @return the keys whose queues may move
+  /// @return the keys whose queues may advance
   public Set<Key> expire(long queuedBefore, long heldBefore, long nowMillis) {
     List<Map.Entry<Owner, Key>> places = new ArrayList<>();
     List<Map.Entry<Owner, Key>> locks = new ArrayList<>();
@@ -445,8 +449,8 @@ public final class LockTable {
     }
   }
 
-  /// Returns the locks and queue places of some keys, owners with few locks first. The table must
-  /// not change while they are taken.
+  /// Returns the locks and queue positions of the selected keys, starting with owners that have few
+  /// locks. The table must not change during the iteration.
   public Iterator<SavedLock> save(Predicate<Key> which, long nowMillis) {
     List<Map.Entry<Owner, Key>> all = new ArrayList<>();
     byOwner.entrySet().stream()
@@ -476,7 +480,7 @@ public final class LockTable {
     return saved;
   }
 
-  /// Adds what another table has saved. This table must not have served the key since.
+  /// Adds a lock that another table has saved. This table must not have served the key since then.
   public void restore(SavedLock lock, long nowMillis) {
     Claim claim = new Claim(lock.txn(), lock.mode(), nowMillis - lock.ageMillis(), Long.MAX_VALUE);
     claim.sequence = lock.sequence();
@@ -487,8 +491,9 @@ public final class LockTable {
     index(owner, lock.key(), entry, nowMillis);
   }
 
-  /// Prepares for a new participant. Drops the claims of single operations and of keys that are not
-  /// `owned`. The others get a full timeout, because their owners could not be heard meanwhile.
+  /// Prepares the table for a new participant. Drops the claims of single operations and of keys
+  /// that are not `owned`. The other claims get a full timeout, because no heartbeat could arrive
+  /// in the meantime.
   public void resume(Predicate<Key> owned, long nowMillis) {
     for (Key key : List.copyOf(entries.keySet())) {
       Entry entry = Objects.requireNonNull(entries.get(key));
@@ -516,7 +521,7 @@ public final class LockTable {
     }
   }
 
-  /// Returns about how much of the heap it takes.
+  /// Returns the approximate heap usage.
   public long bytes() {
     return bytes;
   }

@@ -1,7 +1,7 @@
-/// Locks that a shard's leader keeps in memory: queues by age per key, in four modes.
+/// The in-memory locks of a shard's leader, with four modes and an age-ordered queue per key.
 ///
-/// They are lost with the leader, so a commit verifies that its locks are still held. Start with
-/// {@link io.halcyon.txn.lock.LockTable}.
+/// The locks are lost if the leader fails, so a commit verifies that its locks are still held.
+/// Start with {@link io.halcyon.txn.lock.LockTable}.
 @NullMarked
 package io.halcyon.txn.lock;
 

@@ -7,30 +7,31 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Rule C3, the member's side, for one incarnation of a node, joining or active: who is in its
-/// floor set.
+/// The member's side of rule C3: maintains the floor set of one incarnation of a node, joining or
+/// active.
 ///
-/// | another node's | input | next |
+/// | another node | input | next |
 /// |---|---|---|
-/// | unknown or older incarnation | `Introduced(n#k, h)` | n#k in the floor set at h; h merged, *then* replied to |
+/// | unknown or older incarnation | `Introduced(n#k, h)` | n#k in the floor set at h; merge h, *then* reply |
 /// | n#k in the set | `Introduced(n#k, h)` (repeated) | the same again |
-/// | n#k gone, or superseded by a newer one | `Introduced(n#k, h)` | refused |
-/// | unknown or older incarnation | `Registered(n#k)` | n#k in the set, not heard of yet |
+/// | n#k down, or superseded | `Introduced(n#k, h)` | refused |
+/// | unknown or older incarnation | `Registered(n#k)` | n#k in the set, with no clock yet |
 /// | n#k in the set | `DeclaredDown(n#k)` or a newer incarnation of n | n#k out of the set |
 ///
-/// | own | input | next |
+/// | this node | input | next |
 /// |---|---|---|
-/// | self = n#k | `DeclaredDown(n#k)`, or anything about n#l, l > k | `SelfDown`: serve no more, join again |
+/// | self = n#k | `DeclaredDown(n#k)`, or any input about n#l, l > k | `SelfDown`: stop serving and rejoin |
 ///
-/// A newer incarnation supersedes an older one at once, without waiting for a lease: it runs from
-/// the same disk, so the older process is dead or has ended its session before it registered again.
-/// Only what the system shard says removes a member; its absence from some older state does not.
+/// A newer incarnation supersedes an older one immediately, without waiting for a lease to expire.
+/// It runs from the same disk, so the older process is dead or ended its session before it
+/// registered again. Only an explicit record in the system shard removes a member; absence from an
+/// older cluster state does not.
 ///
-/// Confined to one thread; the floor it maintains is read by all.
+/// Confined to one thread. Any thread may read the floor that it maintains.
 public final class MemberTable {
-  /// What the table reacts to.
+  /// An event that the driver delivers to the table.
   public sealed interface Input {
-    /// A newcomer introduces itself with its hybrid clock.
+    /// A joining node introduces itself with its HLC.
     record Introduced(Incarnation newcomer, long hlc) implements Input {}
 
     /// The system shard's state shows an incarnation, joining or active.
@@ -40,18 +41,19 @@ public final class MemberTable {
     record DeclaredDown(Incarnation member) implements Input {}
   }
 
-  /// What the shell must do, in this order.
+  /// An action that the driver must execute, in list order.
   public sealed interface Effect {
-    /// Merge into the own clock; if that refuses it as too far ahead, drop the effects that follow.
+    /// Merge the timestamp into this node's HLC. If it is rejected as too far ahead, drop the
+    /// remaining effects.
     record MergeHlc(long hlc) implements Effect {}
 
-    /// Reply to the introduction with the own clock, read now.
+    /// Reply to the introduction with this node's HLC, read now.
     record ReplyIntroduction(Incarnation newcomer) implements Effect {}
 
-    /// Reply that this incarnation is no member any more.
+    /// Reply that this incarnation is no longer a member.
     record RefuseIntroduction(Incarnation newcomer) implements Effect {}
 
-    /// A member has left the floor set: answers that it held back may go.
+    /// A member has left the floor set, so responses that waited for its clock may be sent.
     record Left(Incarnation member) implements Effect {}
 
     /// End the session ({@link io.halcyon.txn.liveness.LeaseHolder#lost}) and join again.
@@ -68,7 +70,7 @@ public final class MemberTable {
     this.floor = floor;
   }
 
-  /// Takes one input; the floor set is changed before this returns.
+  /// Processes one input. The floor set is updated before this method returns.
   public List<Effect> step(Input input) {
     return switch (input) {
       case Input.Introduced in -> introduced(in.newcomer(), in.hlc());
@@ -101,7 +103,8 @@ public final class MemberTable {
     if (number <= gone.getOrDefault(node, 0L) || number < known) {
       return List.of();
     }
-    // The newer one enters before the older one leaves: the floor never lacks the node.
+    // Add the newer incarnation before removing the older one, so that the floor always includes
+    // the node.
     floor.join(member, hlc);
     present.put(node, number);
     if (known == 0 || known == number) {

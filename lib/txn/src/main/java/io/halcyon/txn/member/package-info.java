@@ -1,6 +1,7 @@
-/// Rule C3, the member's side: who is a member as far as this node knows.
+/// The member's side of rule C3: this node's view of the cluster membership.
 ///
-/// Knows nothing of Raft, networks or threads. Start with the class named after the package's rule.
+/// This package does not depend on Raft, networks or threads. Start with {@link
+/// io.halcyon.txn.member.MemberTable}.
 @NullMarked
 package io.halcyon.txn.member;
 

@@ -1,18 +1,19 @@
 package io.halcyon.txn.movement;
 
-/// What is replicated of one movement: enough for anybody to carry it on.
+/// The replicated state of one token move, which is enough for any driver to resume it.
 ///
-/// @param id greater than that of every earlier movement
-/// @param attempt greater with everybody who takes the movement over, and with every new beginning
-/// @param epoch of the ring with which the tokens are handed over; 0 while they are copied
+/// @param id greater than the id of every earlier move
+/// @param attempt incremented by every takeover and every restart of the move
+/// @param epoch the ring epoch at which the tokens are handed over; 0 while they are copied
 public record MoveRecord(long id, int attempt, Phase phase, long epoch) {
-  /// How far a movement is.
+  /// The progress of a token move.
   public enum Phase {
     /// The source owns the tokens; their records are copied.
     COPYING,
     /// The source may have given the tokens up, the target may own them.
     HANDING_OVER,
-    /// The target owns the tokens and the ring says so; the source deletes what it has left.
+    /// The published ring assigns the tokens to the target; the source deletes its leftover
+    /// records.
     CLEANING
   }
 
@@ -24,7 +25,7 @@ public record MoveRecord(long id, int attempt, Phase phase, long epoch) {
     return new MoveRecord(id, attempt + 1, phase, epoch);
   }
 
-  /// Returns the name under which the target takes records in.
+  /// Returns the session in which the target accepts records.
   public Session session() {
     return new Session(id, attempt);
   }

@@ -2,31 +2,31 @@ package io.halcyon.txn.movement;
 
 import io.halcyon.txn.movement.MoveRecord.Phase;
 
-/// The order in which tokens move from one shard to another. Whoever leads the system shard drives
-/// it: asks for the {@link #next} step, does it, says how it went.
+/// The state machine that moves tokens from one shard to another. The system shard's leader drives
+/// it: it gets the {@link #next} step, executes it, and reports the result.
 ///
 /// | phase | step | then |
 /// |---|---|---|
-/// | any | `Write` (taken over) | by the phase |
+/// | any | `Write` (takeover) | depends on the phase |
 /// | copying | `Admit`, `ClearTarget`, `Follow` | copy |
 /// | copying | `Copy`, much is left | copy |
 /// | copying | `Copy`, little is left | `Write`: hand over with the ring's next epoch |
 /// | handing over | `Release`, `Drain`, `Install` | publish |
-/// | handing over, taken over | `Admit`: the target owns the tokens | publish |
-/// | handing over, taken over | `Admit`: it does not, and never will in an earlier session | `Restore`, `Reopen`: copying |
+/// | handing over, after a takeover | `Admit`: the target owns the tokens | publish |
+/// | handing over, after a takeover | `Admit`: it does not, and never will in an earlier session | `Restore`, `Reopen`: copying |
 /// | handing over | `Publish` | cleaning |
 /// | cleaning | `ClearSource` | `Finish` |
-/// | copying, given up | `Admit`, `ClearTarget` | `Finish` |
+/// | copying, cancelled | `Admit`, `ClearTarget` | `Finish` |
 ///
-/// **Why no two shards serve a token at once (R1).** The target owns the tokens only by `Install`,
-/// which its leader takes only in the latest session admitted. That session's `Release` was
-/// replicated before, and the source owns the tokens again only after a later session was admitted
-/// to a target that did not own them. Epochs only rise, so no step that comes late undoes a later
-/// one. What a deposed leader of the source still serves lies at or below the bound B that its log
-/// carried up to the `Release` (C1), and the target writes above it.
+/// **No two shards serve a token at the same time (R1).** The target acquires the tokens only by
+/// `Install`, which its leader accepts only in the latest admitted session. That session's
+/// `Release` was replicated earlier. The source regains the tokens only after a target that did not
+/// own them has admitted a later session. Epochs only increase, so a delayed step cannot undo a
+/// later one. A deposed leader of the source serves only at or below the bound B that its log
+/// carried up to the `Release` (C1), and the target writes above B.
 ///
-/// When a step fails, or its answer is lost, the driver drops this object: the movement is taken
-/// over with a new one, by the same driver or by the next, in a new session.
+/// If a step fails or its response is lost, the driver discards this object. The same driver or its
+/// successor then takes the move over with a new object, in a new session.
 ///
 /// Owned by its driver; not thread-safe.
 public final class Movement {
@@ -34,8 +34,8 @@ public final class Movement {
   private Step next;
   private boolean givenUp;
 
-  /// @param record as it is replicated
-  /// @param giveUp whether the movement is to end without effect, if it still can
+  /// @param record the replicated record
+  /// @param giveUp whether to cancel the move, if that is still possible
   public Movement(MoveRecord record, boolean giveUp) {
     this.record = record;
     this.givenUp = giveUp;
@@ -46,17 +46,17 @@ public final class Movement {
     return record;
   }
 
-  /// Returns what is to be done; the same until it is {@link #done}.
+  /// Returns the next step, which stays the same until {@link #done} is called.
   public Step next() {
     return next;
   }
 
-  /// Returns whether it is to end without effect.
+  /// Returns whether the move is being cancelled.
   public boolean givenUp() {
     return givenUp;
   }
 
-  /// Ends the movement without effect, unless the tokens are being handed over already.
+  /// Cancels the move, unless the handover has already begun.
   public void giveUp() {
     if (!givenUp && record.phase() == Phase.COPYING) {
       givenUp = true;
@@ -64,10 +64,11 @@ public final class Movement {
     }
   }
 
-  /// The step is done.
+  /// Reports that the current step has completed.
   ///
-  /// @param yes of `Admit`: the target owns the tokens already; of `Copy`: little is left
-  /// @param ringEpoch of the ring as it is replicated
+  /// @param yes for `Admit`, whether the target already owns the tokens; for `Copy`, whether little
+  ///     is left
+  /// @param ringEpoch the epoch of the replicated ring
   public void done(boolean yes, long ringEpoch) {
     next =
         switch (next) {

@@ -1,45 +1,46 @@
 package io.halcyon.txn.movement;
 
-/// What is to be done next in a movement; each may be done again.
+/// The next action in a token move. Every step is idempotent.
 public sealed interface Step {
-  /// Replicate the record, unless another one has taken its place.
+  /// Replicate the record, unless another record has replaced it.
   record Write(MoveRecord record) implements Step {}
 
-  /// The target admits a session, or says that it owns the tokens already.
+  /// The target admits a session, or reports that it already owns the tokens.
   record Admit(Session session) implements Step {}
 
-  /// The target deletes what an earlier attempt has left, unless the driver knows that all of it is
-  /// still followed; then {@link Follow} goes on with that
+  /// The target deletes the records left by an earlier attempt. If the driver knows that the source
+  /// still tracks all changes to them, they are kept and {@link Follow} resumes from there
   /// (docs/internals/rebalancing.md#moving-tokens).
   record ClearTarget(Session session) implements Step {}
 
-  /// A replica of the source begins to note which records are written.
+  /// A replica of the source starts tracking which records are written.
   record Follow() implements Step {}
 
   /// The target copies records for a while.
   record Copy(Session session) implements Step {}
 
-  /// The source owns the tokens no more. It says how far it may have served them.
+  /// The source gives up the tokens, and reports the highest timestamp at which it may have served
+  /// them.
   record Release(long epoch) implements Step {}
 
-  /// The target copies what was written since, until nothing is left.
+  /// The target copies the remaining changes.
   record Drain(Session session, long epoch) implements Step {}
 
   /// The target owns the tokens, and writes above everything that the source has served.
   record Install(Session session, long epoch) implements Step {}
 
-  /// The source owns the tokens again: the target does not, and never will in this attempt.
+  /// The source regains the tokens. The target does not own them, and never will in this attempt.
   record Restore(long epoch) implements Step {}
 
-  /// Replicate a ring that is as before, but of a later epoch, with the record.
+  /// Replicate the unchanged ring with a later epoch, together with the record.
   record Reopen(MoveRecord record, long epoch) implements Step {}
 
   /// Replicate the ring in which the target owns the tokens, with the record.
   record Publish(MoveRecord record) implements Step {}
 
-  /// The source deletes what it has left, unless it is to end.
+  /// The source deletes its leftover records, unless the shard is being removed.
   record ClearSource() implements Step {}
 
-  /// Remove the record: the movement is over.
+  /// Remove the record, which completes the move.
   record Finish(boolean moved) implements Step {}
 }

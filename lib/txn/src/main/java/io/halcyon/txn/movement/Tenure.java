@@ -1,22 +1,22 @@
 package io.halcyon.txn.movement;
 
-/// What a shard's replicated record says of its tokens: with which epoch what it owns last changed,
-/// and whose records it takes in. It is judged when nothing else of the shard is on its way through
-/// the log, so what is allowed stays so until it is applied.
+/// The replicated state with which a shard fences stale steps of token moves: the epoch of its last
+/// ownership change, and the session whose records it accepts. The leader checks a step while the
+/// shard has no other entry in flight, so the check remains valid until the step is applied.
 ///
 /// | step | allowed if | then |
 /// |---|---|---|
 /// | admit session s for some tokens | none of them is owned, s is later than any before | only s writes records |
 /// | write records in session s | s is admitted | |
-/// | own a ring's part from epoch e on | e is later than any before | no session is admitted |
+/// | own a part of the ring from epoch e | e is later than any before | no session is admitted |
 /// | the same in session s | also, s is admitted | no session is admitted |
-/// | delete records that were left | none of their tokens is owned, no session is admitted | |
+/// | delete leftover records | none of their tokens is owned, no session is admitted | |
 ///
 /// Immutable.
 ///
-/// @param epoch of the ring with which what the shard owns last changed
+/// @param epoch the ring epoch of the shard's last ownership change
 /// @param latest the latest session ever admitted
-/// @param open whether it still is
+/// @param open whether that session is still admitted
 public record Tenure(long epoch, Session latest, boolean open) {
   public static final Tenure FIRST = new Tenure(0, Session.NONE, false);
 

@@ -1,10 +1,10 @@
-/// Movement of tokens between shards while both serve (rule R1: no two shards ever serve the same
+/// Moves tokens between shards while both keep serving (rule R1: no two shards ever serve the same
 /// token at overlapping times).
 ///
-/// {@link io.halcyon.txn.movement.Movement} is the order of the steps, for whoever leads the system
-/// shard; {@link io.halcyon.txn.movement.Tenure} is what a shard's leader checks of each step, so
-/// that one which comes late, from somebody who was replaced, does no harm. Knows nothing of
-/// stores, networks or threads. Start with `Movement`.
+/// {@link io.halcyon.txn.movement.Movement} orders the steps for the system shard's leader. A
+/// shard's leader checks each step against {@link io.halcyon.txn.movement.Tenure}, so that a
+/// delayed step from a replaced driver does no harm. This package does not depend on stores,
+/// networks or threads. Start with `Movement`.
 @NullMarked
 package io.halcyon.txn.movement;
 

@@ -15,19 +15,20 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Decisions about the transactions that are anchored in this shard.
+/// Manages the transaction records of the transactions that are anchored in this shard: commit,
+/// abort, push, heartbeat and status.
 ///
-/// A decision record is a key like any other as far as C1 is concerned: a push is a read of it,
-/// noted in the cache and covered by a bound, and a commit is a write to it, above what was noted
-/// and above the low-water mark. So a push that an earlier leader has served is respected by a
-/// later one that knows nothing of it.
+/// For rule C1, a transaction record is a key like any other. A push is a read of it, which is
+/// recorded in the timestamp cache and covered by the bound. A commit is a write to it, above the
+/// recorded reads and the low-water mark. A later leader therefore respects a push that an earlier
+/// leader served, without knowing of it.
 final class Anchor {
-  /// Who was heard of when; it matters for liveness only, so it need not be replicated.
+  /// A coordinator's last heartbeat. It affects only liveness, so it is not replicated.
   ///
-  /// @param toldMillis when it told for whom it waits
+  /// @param toldMillis when the coordinator reported its wait-for edges
   private record Heard(long atMillis, List<TxnRef> waitsFor, long toldMillis) {}
 
-  /// For how many reports of waiting the last word of it counts.
+  /// Reported wait-for edges stay valid for this many report intervals.
   private static final int WAITS_REPORTS = 8;
 
   private final Scene scene;
@@ -45,7 +46,7 @@ final class Anchor {
         : 0;
   }
 
-  /// Returns how an attempt has ended, if it has.
+  /// Returns the outcome of an attempt or its request; null if it is undecided.
   @Nullable Response decided(TxnRef txn) {
     TxnOutcome record = scene.state().record(txn);
     RequestOutcome request = scene.state().outcome(txn.id().request());
@@ -59,14 +60,14 @@ final class Anchor {
     return record == null ? null : new Response.Ended(txn, record, null);
   }
 
-  /// Returns how an attempt has ended, as those see it who have met its intents.
+  /// Returns an attempt's outcome as it applies to transactions that encounter its intents.
   private @Nullable Response outcomeOf(TxnRef txn) {
     Response decided = decided(txn);
     if (decided instanceof Response.Ended ended && !ended.txn().id().equals(txn.id())) {
       return new Response.Ended(txn, new TxnOutcome.Aborted(Cause.SUPERSEDED), null);
     }
     if (decided == null && scene.tooOld(txn)) {
-      // A commit would be refused now, and the record of one is kept until all is resolved.
+      // A commit would be rejected now, and a commit record is kept until all intents are resolved.
       return new Response.Ended(txn, new TxnOutcome.Aborted(Cause.FORGOTTEN), null);
     }
     return decided;
@@ -81,7 +82,7 @@ final class Anchor {
             : new Heard(turn.millis(), before.waitsFor, before.toldMillis));
   }
 
-  /// Takes note that an attempt is decided: nobody will ask whether it is alive.
+  /// Stops tracking the heartbeats of a decided attempt.
   void over(TxnRef txn) {
     heard.remove(txn.id());
   }
@@ -120,7 +121,7 @@ final class Anchor {
     }
     Heard last = heard.get(target.id());
     if (last == null) {
-      // The first that this term hears of it: its coordinator has all the time from now.
+      // This term has not seen the transaction before, so its coordinator gets a full timeout.
       last = new Heard(turn.millis(), List.of(), turn.millis());
       heard(target.id(), last);
     }
@@ -140,14 +141,15 @@ final class Anchor {
         return new Wait.ForBound(push.above());
       }
     }
-    // Who waits says so again and again; an old word of it would make cycles that are none.
+    // A waiting coordinator reports its edges repeatedly. Stale edges would produce false
+    // deadlocks.
     boolean waits = turn.millis() - last.toldMillis <= WAITS_REPORTS * config.reportWaitMillis();
     List<TxnRef> waitsFor = waits ? last.waitsFor : List.of();
     return turn.reply(call, new Response.Pending(push.above(), silent, waitsFor), 0);
   }
 
-  /// Returns the least timestamp from `atLeast` on at which an attempt may commit: above the
-  /// low-water mark and every push; `Long.MAX_VALUE` if the term is over.
+  /// Returns the lowest timestamp at or above `atLeast` at which an attempt may commit, which is
+  /// above the low-water mark and every push. Returns `Long.MAX_VALUE` if the term has ended.
   long leastCommit(TxnRef txn, long atLeast) {
     long lowWater = scene.bound().lowWater();
     if (lowWater == Long.MAX_VALUE) {
@@ -259,7 +261,8 @@ final class Anchor {
     if (scene.tooOld(txn)) {
       return turn.reply(call, new Response.TooOld(), 0);
     }
-    // That nothing is there is a read as of now: a deposed leader must not answer it.
+    // Reporting that no outcome exists is a read at the current time, which a deposed leader must
+    // not serve.
     call.readAt = call.readAt == 0 ? turn.hlc() : call.readAt;
     if (!scene.bound().covers(call.readAt)) {
       return new Wait.ForBound(call.readAt);
@@ -267,8 +270,8 @@ final class Anchor {
     return turn.reply(call, new Response.NotDecided(), 0);
   }
 
-  /// Returns the key by which the cache knows an attempt's decision record: below every stored key
-  /// of users, `00 | "txn" | session | sequence | created | coordinator | attempt`.
+  /// Returns the timestamp cache key of an attempt's transaction record. It sorts below all user
+  /// keys: `00 | "txn" | session | sequence | created | coordinator | attempt`.
   static Key recordKey(TxnId txn) {
     RequestId request = txn.request();
     byte[] bytes =

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A read of the shard's state outside the turn. The shell runs it on any thread, and hands it back
-/// with `Input.ReadDone`.
+/// A read of the shard's state that runs outside the participant's step. The host runs it on any
+/// thread and returns it with `Input.ReadDone`.
 public final class AsyncRead {
   private final Function<ShardState, Consumer<Turn>> read;
   private final BiConsumer<Turn, Failure> refused;
@@ -20,9 +20,9 @@ public final class AsyncRead {
     this.refused = refused;
   }
 
-  /// @param read uses nothing that the turn changes
-  /// @param done takes the result, in a later turn
-  /// @param refused is called instead if the read lies below the garbage horizon
+  /// @param read must not use state that a step changes
+  /// @param done receives the result in a later step
+  /// @param refused is called instead if the read is below the GC horizon
   static <T> void start(
       Turn turn,
       Function<ShardState, T> read,
@@ -36,7 +36,7 @@ public final class AsyncRead {
     turn.add(new Effect.Read(new AsyncRead(bound, refused)));
   }
 
-  /// The same of a read that cannot be refused.
+  /// Starts a read that cannot fall below the GC horizon.
   static <T> void start(Turn turn, Function<ShardState, T> read, BiConsumer<Turn, T> done) {
     start(
         turn,
@@ -47,14 +47,14 @@ public final class AsyncRead {
         });
   }
 
-  /// Reads, and may block. The shell passes what this throws to {@link #fail}.
+  /// Performs the read, and may block. The host passes any exception to {@link #fail}.
   ///
-  /// @param snapshot one state, no older than the step that asked
+  /// @param snapshot a consistent state, no older than the step that started the read
   public void run(ShardState snapshot) {
     completion = read.apply(snapshot);
   }
 
-  /// Has the failure take effect in the turn, as if the read had been made there.
+  /// Defers the failure to the completing step, as if the read had run there.
   public void fail(RuntimeException failure) {
     completion =
         turn -> {

@@ -4,40 +4,41 @@ import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.record.Key;
 import org.jspecify.annotations.Nullable;
 
-/// A request from its arrival until it is answered; evaluated anew each time that what it waited
-/// for has happened. Keeps what must not change between evaluations.
+/// A request from its arrival until its response. It is re-evaluated after each wait, and holds the
+/// state that must stay the same between evaluations.
 final class Call {
-  /// The id of the calls that the participant makes itself, which are not answered.
+  /// The id of the participant's own internal calls, which get no response.
   static final long INTERNAL = -1;
 
   final long id;
   final Request request;
   final long sinceMillis;
 
-  /// When nobody waits for the answer any more.
+  /// The deadline after which the sender no longer waits for the response.
   final long untilMillis;
 
-  /// The timestamp it reads at, once assigned; 0 before.
+  /// The read timestamp; 0 until it is assigned.
   long readAt;
 
-  /// Whether the read has been noted in the cache at `readAt`.
+  /// Whether the read has been recorded in the timestamp cache at `readAt`.
   boolean noted;
 
-  /// The lock it waits for.
+  /// The key whose lock the call waits for.
   @Nullable Key lock;
 
-  /// The mode in which it has last asked for a lock.
+  /// The mode of the call's last lock request.
   LockMode mode = LockMode.EXCLUSIVE;
 
-  /// When it was evaluated last: so its lock has changed hands, if it waits for one.
+  /// The time of the last evaluation. For a call that waits for a lock, this is when the lock last
+  /// changed hands.
   long triedMillis;
 
-  /// Whether it has waited for another transaction's lock or write since `triedMillis`.
+  /// Whether the call has waited for another transaction's lock or write since `triedMillis`.
   boolean blocked;
 
   private long blockedMillis;
 
-  /// What was prefetched for it; null if nothing was.
+  /// The records prefetched for the call; null if there are none.
   @Nullable Prefetched prefetched;
 
   Call(Input.Asked asked, long sinceMillis) {
@@ -55,7 +56,7 @@ final class Call {
     triedMillis = nowMillis;
   }
 
-  /// Returns how long it has waited for other transactions in all.
+  /// Returns the total time that the call has waited for other transactions.
   long lockWaitMillis(long nowMillis) {
     return blockedMillis + (blocked ? nowMillis - triedMillis : 0);
   }

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 public final class ClosedReader {
   private ClosedReader() {}
 
-  /// Returns the rows, without those of an index join. Returns null if only the leader can tell:
-  /// the timestamp is not closed, or an intent at or below it is unresolved.
+  /// Returns the rows, without those of an index join. Returns null if only the leader can serve
+  /// the read: the timestamp is not closed, or an intent at or below it is unresolved.
   ///
   /// @param snapshot must not change during the call
   /// @param closed a closed timestamp that was applied before the snapshot was taken
@@ -25,7 +25,7 @@ public final class ClosedReader {
     read.spans().forEach(span -> intents.put(span, span));
     var admitted = new RowReader.Admitted(read, read.readAt(), List.of(), intents);
     RowReader.Result found = new RowReader(snapshot, admitted).read();
-    // The leader must meet decided intents too, or it would not resolve them.
+    // The leader must also encounter decided intents, or it would not resolve them.
     return found.response() instanceof Response.Rows rows && found.decidedHere().isEmpty()
         ? rows
         : null;

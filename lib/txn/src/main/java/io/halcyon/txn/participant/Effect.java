@@ -4,31 +4,33 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.txn.record.Change;
 import java.util.List;
 
-/// What the shell must do, in this order.
+/// An action that the participant's host must execute, in list order.
 public sealed interface Effect {
-  /// Replicate these changes in one entry of this term (many proposals may share one), having
-  /// merged `latest` into the node's clock; then report `Landed`. If the clock refuses it as too
-  /// far ahead, report `Landed(false)` at once. The entry's B is at or above `latest`.
+  /// Merge `latest` into the node's HLC, replicate the changes in one entry of this term, and then
+  /// report `Landed`. Several proposals may share an entry. If the HLC rejects `latest` as too far
+  /// ahead, report `Landed(false)` immediately. The entry's bound must be at or above `latest`.
   record Propose(long proposal, List<Change> changes, long latest) implements Effect {
     public Propose {
       changes = List.copyOf(changes);
     }
   }
 
-  /// Answer a call: wait until the floor has passed `shown` (C2; 0: nothing to wait for), then
-  /// check the lease in the session in which the call arrived (C3), then send.
+  /// Respond to a call. First wait until the floor has passed `shown` (C2; 0 means no wait). If the
+  /// liveness lease guards responses, then check it in the session in which the call arrived (C3).
+  /// Then send.
   ///
-  /// @param lockWaitMillis how long the call has waited for other transactions; decides nothing
+  /// @param lockWaitMillis how long the call has waited for other transactions; for statistics only
   record Reply(long call, Response response, long shown, long lockWaitMillis) implements Effect {}
 
-  /// Answer a call that nothing came of (the term ends, or the clock refused): it may be asked
-  /// again.
+  /// Fail a call that had no effect, because the term is ending or the HLC rejected its timestamp.
+  /// The sender may retry.
   record Drop(long call) implements Effect {}
 
-  /// Answer a call with a failure that asking again cannot mend: a read below the garbage horizon.
+  /// Fail a call with a specific failure, such as a read below the GC horizon, which a retry cannot
+  /// fix.
   record Refuse(long call, Failure failure) implements Effect {}
 
-  /// Run this on a snapshot and outside the turn, then report `ReadDone` to the same participant.
+  /// Run the read on a snapshot outside the step, then report `ReadDone` to the same participant.
   record Read(AsyncRead read) implements Effect {}
 
   /// Replicate an entry with a bound at or above `readAt` in this term, then report `BoundMoved`.

@@ -17,14 +17,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What has been proposed and is not known to be applied: the writes that a read at or above them
-/// must wait for (C1), and the decisions that must not be made twice.
+/// Tracks the proposals that are not yet known to be applied. Reads at or above their writes must
+/// wait for them (C1), and their commit or abort decisions must not be made twice.
 final class Flights {
-  /// What happens when a proposal lands.
+  /// A callback that runs when a proposal is applied or rejected.
   interface Landing {
     void landed(Turn turn, boolean applied);
 
-    /// Returns one that answers the call if the changes were applied, and drops it if not.
+    /// Returns a callback that responds to the call if the changes were applied, and drops the call
+    /// otherwise.
     static Landing answering(Call call, Response response, long shown) {
       return (turn, applied) -> {
         if (applied) {
@@ -36,9 +37,9 @@ final class Flights {
     }
   }
 
-  /// A proposal under way.
+  /// A proposal in flight.
   ///
-  /// @param at the timestamp of what is new in it; `Long.MAX_VALUE` if nothing is
+  /// @param at the timestamp of its new intents or commit; `Long.MAX_VALUE` if it has neither
   record Flight(List<Key> keys, long at, @Nullable RequestId decision, Landing landing) {
     Flight {
       keys = List.copyOf(keys);
@@ -53,9 +54,9 @@ final class Flights {
 
   /// Proposes changes.
   ///
-  /// @param touched the keys that wait for it
-  /// @param at the timestamp from which on a read depends on it; also what the clock must reach
-  /// @param decision the request that it decides, if any
+  /// @param touched the keys on which other calls must wait for the proposal
+  /// @param at the lowest read timestamp that depends on the proposal; the HLC must reach it too
+  /// @param decision the request that the proposal decides, if any
   void propose(
       Turn turn,
       List<Change> changes,
@@ -76,10 +77,10 @@ final class Flights {
     turn.add(new Effect.Propose(proposals, List.of(version), version.at()));
   }
 
-  /// Treats a commit as in flight while it is validated, so that its timestamp stays valid:
-  /// readers, writers and other decisions wait, and nothing at or above `at` is closed.
+  /// Treats a commit as in flight during its validation, so that its timestamp stays valid.
+  /// Readers, writers and other decisions wait, and no timestamp at or above `at` is closed.
   ///
-  /// @return the number by which it lands
+  /// @return the proposal number with which to complete the reservation
   long reserve(List<Key> written, long at, RequestId decision) {
     add(new Flight(written, at, decision, (_, _) -> {}), at);
     return proposals;
@@ -99,7 +100,7 @@ final class Flights {
     resolved.forEach(key -> keys.put(key, Long.MAX_VALUE));
   }
 
-  /// Takes a landed proposal out; null if it is not known (reported twice).
+  /// Removes a completed proposal and returns it; null if it is unknown (reported twice).
   @Nullable Flight land(long proposal) {
     Flight landed = flights.remove(proposal);
     if (landed != null) {
@@ -113,13 +114,13 @@ final class Flights {
     return landed;
   }
 
-  /// Takes note that what is in flight on a key turns an intent into this version.
+  /// Records that the proposal in flight on a key resolves an intent into this version.
   void resolves(Key key, Version version) {
     resolving.put(key, version);
   }
 
-  /// Returns the newest version of a key if it is still an intent, in flight to being resolved. It
-  /// is committed whatever becomes of that flight.
+  /// Returns a key's newest version if it is an intent whose resolution is in flight. The version
+  /// is committed whether or not that proposal is applied.
   @Nullable Version resolving(Key key) {
     return resolving.get(key);
   }
@@ -151,15 +152,15 @@ final class Flights {
     return null;
   }
 
-  /// Returns whether these changes put something new at a timestamp. Resolving does not: an intent
-  /// was there before.
+  /// Returns whether the changes add an intent or a commit at a timestamp. Resolution does not,
+  /// because the intent existed before.
   private static boolean lays(List<Change> changes) {
     return Lists.any(
         changes,
         change -> change instanceof Change.PutIntent || change instanceof Change.RememberRequest);
   }
 
-  /// Returns the least timestamp of what is new in flight; `Long.MAX_VALUE` if there is nothing.
+  /// Returns the lowest timestamp of a new write in flight; `Long.MAX_VALUE` if there is none.
   long least() {
     long least = Long.MAX_VALUE;
     for (Flight flight : flights.values()) {

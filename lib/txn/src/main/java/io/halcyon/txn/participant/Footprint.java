@@ -7,8 +7,8 @@ import io.halcyon.txn.record.Write;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The records that the evaluation of a request may read in the turn. Reads and validation have
-/// their own way to the state.
+/// Lists the records that the evaluation of a request may read within a step. Reads and validation
+/// access the state separately.
 final class Footprint {
   private Footprint() {}
 
@@ -32,7 +32,7 @@ final class Footprint {
     };
   }
 
-  /// Returns whose transaction record and request outcome it looks up; null for nobody's.
+  /// Returns the transaction whose record and request outcome the request looks up; null for none.
   static @Nullable TxnRef decisionOf(Request request) {
     return switch (request) {
       case Request.Prepare prepare -> prepare.txn();

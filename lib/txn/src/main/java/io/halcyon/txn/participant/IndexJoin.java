@@ -2,12 +2,13 @@ package io.halcyon.txn.participant;
 
 import io.halcyon.txn.record.Value;
 
-/// Asks a shard to follow the index entries that it reads to those of their rows that it owns
-/// (docs/internals/read-write-path.md#index-joins-at-the-shard). The shard may leave out any row.
+/// Asks a shard to also return the rows of the index entries that it reads, if it owns those rows
+/// (docs/internals/read-write-path.md#index-joins-at-the-shard). The shard may omit any row.
 ///
-/// @param mapping tells the shard's {@link RowLocator} how an entry names its row
-/// @param rowsMax only the first so many entries are followed
-/// @param entriesMax a shard that finds more entries follows none
+/// @param mapping describes to the shard's {@link RowLocator} how to derive a row's key from an
+///     entry
+/// @param rowsMax the maximum number of entries to join, counted from the first
+/// @param entriesMax a shard that finds more entries joins none
 public record IndexJoin(Value mapping, int rowsMax, int entriesMax) {
   public IndexJoin(Value mapping, int rowsMax) {
     this(mapping, rowsMax, Integer.MAX_VALUE);

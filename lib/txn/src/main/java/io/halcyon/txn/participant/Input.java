@@ -1,20 +1,20 @@
 package io.halcyon.txn.participant;
 
-/// What the shell tells a participant.
+/// An event that the host delivers to a participant.
 public sealed interface Input {
   /// A request has arrived.
   ///
-  /// @param call names it in `Effect.Reply`; unique in the term
-  /// @param untilMillis for how long somebody waits for the answer, on the node's monotonic clock:
-  ///   what the request has queued for and was not answered with is given up then; `Long.MAX_VALUE`
-  ///   for a coordinator, which releases what it gives up
+  /// @param call identifies the request in `Effect.Reply`; unique within the term
+  /// @param untilMillis the sender's deadline on the node's monotonic clock, at which the request's
+  ///     locks and queue positions expire. `Long.MAX_VALUE` for a coordinator, which releases them
+  ///     itself
   record Asked(long call, Request request, long untilMillis) implements Input {
     public Asked(long call, Request request) {
       this(call, request, Long.MAX_VALUE);
     }
   }
 
-  /// A proposal's fate is known: its changes are in the state, or certainly never will be.
+  /// A proposal has completed: its changes are applied, or certainly never will be.
   ///
   /// @param proposal see `Effect.Propose`
   record Landed(long proposal, boolean applied) implements Input {}
@@ -25,6 +25,6 @@ public sealed interface Input {
   /// An entry that carries a greater bound has been applied.
   record BoundMoved() implements Input {}
 
-  /// Time has passed; to be called about every {@link ParticipantConfig#tickMillis}.
+  /// Time has passed. The host delivers this about every {@link ParticipantConfig#tickMillis}.
   record Tick() implements Input {}
 }

@@ -4,7 +4,8 @@ import io.halcyon.txn.record.TxnRef;
 
 /// A transaction that has intents at a shard's leader.
 ///
-/// @param preparedAt the least timestamp of its intents
-/// @param intents how many; an estimate for a bulk transaction that went on over a leader change
-/// @param heardMillis when its coordinator was last heard of, on the node's monotonic clock
+/// @param preparedAt the lowest timestamp of its intents
+/// @param intents the number of intents; an estimate for a bulk transaction that spans a leader
+///     change
+/// @param heardMillis the time of its coordinator's last message, on the node's monotonic clock
 public record IntentHolder(TxnRef txn, long preparedAt, long intents, long heardMillis) {}

@@ -19,13 +19,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Where a shard's intents may lie, those in flight included, so that the store is not asked
-/// elsewhere. Its memory does not grow with a transaction: beyond a number of intents that is a
-/// *bulk* transaction, of which only {@link KeySpans} are kept.
+/// Tracks where a shard may have intents, including those in flight, so that other keys need no
+/// intent lookup in the store. The memory per transaction is bounded: beyond a number of intents it
+/// becomes a *bulk* transaction, for which only {@link KeySpans} are stored.
 ///
-/// Changed by the turn, under this object's lock; the public methods are for any thread.
+/// The participant's step modifies the index under this object's lock. Any thread may call the
+/// public methods.
 public final class IntentIndex {
-  /// What it takes of the heap for a key besides its bytes, about.
+  /// The approximate heap overhead of a key, excluding the key's bytes.
   private static final int INTENT_BYTES = 130;
 
   /// One transaction's intents.
@@ -34,7 +35,7 @@ public final class IntentIndex {
     final KeySpans spans = new KeySpans();
     @Nullable TxnOutcome outcome;
 
-    /// Its prepares in flight.
+    /// The number of prepares in flight.
     int preparing;
 
     /// How many intents were ever added.
@@ -43,7 +44,7 @@ public final class IntentIndex {
     private final Set<Key> keys = new LinkedHashSet<>();
     private boolean bulk;
     private long removed;
-    // It commits above this, if at all.
+    // The transaction commits above this timestamp, if at all.
     private long pushedTo;
     private long preparedAt = Long.MAX_VALUE;
     private long heardMillis;
@@ -57,7 +58,7 @@ public final class IntentIndex {
   private final NavigableMap<Key, Entry> byKey = new TreeMap<>();
   private final Map<TxnId, Entry> byTxn = new LinkedHashMap<>();
   private final List<Entry> bulk = new ArrayList<>();
-  // How many transactions have each least timestamp.
+  // The number of transactions for each lowest intent timestamp.
   private final NavigableMap<Long, Integer> prepared = new TreeMap<>();
   private @Nullable Span unscanned = new Span(new Key(new byte[] {0}), null);
   private @Nullable Set<Key> removedSinceWatch;
@@ -67,7 +68,7 @@ public final class IntentIndex {
     this.indexedKeys = indexedKeys;
   }
 
-  /// Takes note of intents that are proposed; {@link #prepared} follows.
+  /// Records proposed intents. The caller must call {@link #prepared} when the proposal completes.
   synchronized void preparing(TxnRef txn, List<Key> keys, long at, long nowMillis) {
     Entry entry = entry(txn, at, nowMillis);
     entry.preparing++;
@@ -138,7 +139,7 @@ public final class IntentIndex {
     }
   }
 
-  /// Takes note that a transaction's intents on these keys are gone.
+  /// Records that a transaction's intents on these keys are removed.
   synchronized void removed(TxnId txn, List<Key> keys) {
     if (removedSinceWatch != null) {
       removedSinceWatch.addAll(keys);
@@ -151,7 +152,7 @@ public final class IntentIndex {
     }
   }
 
-  /// Takes note that the first span of a bulk transaction is resolved up to `resume`.
+  /// Records that the first span of a bulk transaction is resolved up to `resume`.
   synchronized void swept(Entry entry, @Nullable Key resume) {
     entry.spans.advance(resume);
     dropIfEmpty(entry);
@@ -185,8 +186,8 @@ public final class IntentIndex {
     }
   }
 
-  /// Records what a reader has learned of bulk transactions, so that each is pushed once for a scan
-  /// and not for every page.
+  /// Records a reader's pushes of bulk transactions, so that each is pushed once per scan and not
+  /// once per page.
   synchronized void learn(List<Verdict> told) {
     for (Verdict verdict : told) {
       Entry entry = byTxn.get(verdict.txn());
@@ -196,8 +197,8 @@ public final class IntentIndex {
     }
   }
 
-  /// Returns what a coordinator has told, followed by the verdicts on bulk transactions that settle
-  /// a read at `readAt`.
+  /// Returns the coordinator's push results, followed by the results for bulk transactions that
+  /// decide a read at `readAt`.
   synchronized List<Verdict> verdicts(List<Verdict> told, long readAt) {
     if (bulk.isEmpty()) {
       return told;
@@ -234,7 +235,7 @@ public final class IntentIndex {
     return Lists.any(resolving(), entry -> entry.spans.within(span) != null);
   }
 
-  /// Takes note of a request that shows its transaction's coordinator to be at work.
+  /// Records a request that shows that its transaction's coordinator is alive.
   synchronized void heard(Request request, long nowMillis) {
     TxnRef txn =
         switch (request) {
@@ -249,17 +250,18 @@ public final class IntentIndex {
     }
   }
 
-  /// Returns whether the key has an intent, or may have one soon or have had one just now.
+  /// Returns whether the key may have an intent, including one that is being written or was just
+  /// removed.
   boolean mayHold(Key key) {
     return byKey.containsKey(key)
         || (unscanned != null && unscanned.contains(key))
         || (!bulk.isEmpty() && Lists.any(bulk, entry -> entry.spans.contains(key)));
   }
 
-  /// Returns the part of a span that may hold intents that commit at or below `upTo`; null if none
-  /// does. The store must be read afterwards.
+  /// Returns the part of a span that may hold intents that commit at or below `upTo`; null if there
+  /// is none. The caller must read the store after this call.
   ///
-  /// @param own whose intents need not be covered
+  /// @param own the transaction whose intents need not be covered
   public synchronized @Nullable Span narrow(Span span, long upTo, @Nullable TxnId own) {
     Span found = KeySpans.intersection(unscanned, span);
     Key first = byKey.ceilingKey(span.start());
@@ -288,7 +290,7 @@ public final class IntentIndex {
         .toList();
   }
 
-  /// Returns the keys on which to resolve a transaction so that all its intents here go. One
+  /// Returns the keys to resolve in order to remove all of a transaction's intents here. One key
   /// suffices for a bulk transaction, and none is needed once its outcome is known.
   public synchronized List<Key> keysToResolve(TxnId txn) {
     Entry entry = byTxn.get(txn);
@@ -298,7 +300,7 @@ public final class IntentIndex {
     return entry.bulk ? List.of(entry.spans.first().start()) : List.copyOf(entry.keys);
   }
 
-  /// Returns about how much of the heap it takes.
+  /// Returns the approximate heap usage.
   public synchronized long bytes() {
     return bytes;
   }
@@ -316,8 +318,9 @@ public final class IntentIndex {
     return prepared.isEmpty() ? Long.MAX_VALUE : prepared.firstKey();
   }
 
-  /// The same for some spans: bulk transactions without intents there do not count. Intents that
-  /// they write there later lie above the closed timestamp, and so does their commit.
+  /// Returns the least timestamp at which an intent in these spans may commit. Bulk transactions
+  /// without intents there are ignored. Any intents that they write there later are above the
+  /// closed timestamp, and so is their commit.
   public synchronized long earliest(List<Span> spans) {
     if (unscanned != null || bulk.isEmpty()) {
       return earliest();

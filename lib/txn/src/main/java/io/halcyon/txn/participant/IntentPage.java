@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 record IntentPage(List<Intent> intents, @Nullable Key resume) {
   private static final long BYTES_MAX = 512 << 10;
 
-  /// What an intent takes besides its keys and its value, about.
+  /// The approximate size of an intent, excluding its keys and its value.
   private static final int OVERHEAD_BYTES = 64;
 
   static IntentPage read(ShardState state, Span span, int keysMax) {

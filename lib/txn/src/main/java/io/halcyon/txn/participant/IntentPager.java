@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 
-/// Works through stored intents in the background, one page at a time so that calls come in
-/// between. It first indexes those of earlier terms. Then it resolves those of each bulk
-/// transaction whose outcome is known; its position belongs to no call, so no timeout resets it.
+/// Processes stored intents in the background, one page at a time so that calls can run in between.
+/// It first indexes the intents of earlier terms. It then resolves the intents of each bulk
+/// transaction whose outcome is known. Its position belongs to no call, so no timeout resets it.
 final class IntentPager {
   private final Scene scene;
   private final IntentIndex index;
@@ -29,7 +29,8 @@ final class IntentPager {
     this.pageKeys = scene.state().limits().pageKeys();
   }
 
-  /// Indexes the first page in the term's first turn if it is in memory; mostly that is all.
+  /// Indexes the first page in the term's first step if that page is in memory. Usually there are
+  /// no further pages.
   void begin(Turn turn) {
     if (begun) {
       return;
@@ -45,12 +46,12 @@ final class IntentPager {
     }
   }
 
-  /// Takes note that what kept the last page from making progress may be over.
+  /// Allows a retry after the last page made no progress.
   void wake() {
     stalled = false;
   }
 
-  /// Starts the next page, unless one is under way.
+  /// Starts the next page, unless one is in progress.
   void advance(Turn turn) {
     if (running || stalled || (index.unscanned() == null && index.resolving().isEmpty())) {
       return;
@@ -92,7 +93,7 @@ final class IntentPager {
     List<Intent> free = new ArrayList<>();
     List<Intent> busy = new ArrayList<>();
     own.forEach(intent -> (scene.flights().busy(intent.key()) ? busy : free).add(intent));
-    // What another call is resolving may yet fail to be applied.
+    // A resolution that another call has proposed may still fail to apply.
     Key resume = busy.isEmpty() ? page.resume() : busy.getFirst().key();
     Flights.Landing done =
         (_, applied) -> {

@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Decides what the intents that one read meets mean at its timestamp, and collects those whose
-/// transactions must be pushed first. Used by one thread.
+/// Decides whether the intents that one read encounters are visible at its timestamp, and collects
+/// those whose transactions must be pushed first. Used by one thread.
 final class IntentVerdicts {
-  /// Obstacles beyond so many bytes are met when the read is repeated.
+  /// Blocking intents beyond this size are reported when the read is retried.
   private static final long OBSTACLE_BYTES_MAX = 256 << 10;
 
-  /// A transaction whose record lies in this shard, and the keys on which it was met.
+  /// A transaction whose record is in this shard, and the keys on which the read encountered it.
   record Decided(TxnOutcome outcome, List<Key> keys) {}
 
   private final ShardState state;
@@ -30,7 +30,7 @@ final class IntentVerdicts {
   private final List<Response.Obstacle> obstacles = new ArrayList<>();
   private long obstacleBytes;
 
-  /// @param known of several verdicts on a transaction the last counts
+  /// @param known earlier push results; the last result for a transaction counts
   IntentVerdicts(ShardState state, @Nullable TxnId own, long readAt, List<Verdict> known) {
     this.state = state;
     this.own = own;
@@ -45,7 +45,8 @@ final class IntentVerdicts {
     };
   }
 
-  /// Returns an intent's commit timestamp if the read sees it; 0 if not, or if it is an obstacle.
+  /// Returns an intent's commit timestamp if it is visible to the read; 0 if it is invisible or
+  /// blocks the read.
   long visibleAt(Intent intent) {
     TxnId txn = intent.txn().id();
     if (txn.equals(own) || intent.preparedAt() > readAt) {
@@ -84,7 +85,7 @@ final class IntentVerdicts {
     return decidedHere;
   }
 
-  /// Returns null if there was no obstacle.
+  /// Returns null if no intent blocked the read.
   Response.@Nullable Blocked blocked() {
     return obstacles.isEmpty() ? null : new Response.Blocked(readAt, obstacles);
   }

@@ -11,25 +11,25 @@ import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Version;
 import org.jspecify.annotations.Nullable;
 
-/// What the evaluation of one request needs to know of a key.
+/// The records of one key that the evaluation of a request needs.
 ///
-/// @param intent without its value, unless the request resolves it
-/// @param resolved how the request's own attempt has ended on the key
+/// @param intent the key's intent, without its value unless the request resolves it
+/// @param resolved the outcome with which the request's own attempt was resolved on the key
 /// @param after `Long.MAX_VALUE` if the versions were not read
 /// @param lastWrite see {@link ShardState#lastWriteAfter}
-/// @param newest null if it was not kept
+/// @param newest the newest version; null if it was not cached
 record KeyRecords(
     @Nullable Intent intent,
     @Nullable TxnOutcome resolved,
     long after,
     long lastWrite,
     @Nullable Version newest) {
-  /// What to read of a key.
+  /// Specifies which records of a key to read.
   ///
   /// @param after the least timestamp for which later writes are looked up
   record Wanted(Key key, boolean mayHaveIntent, long after, boolean value) {}
 
-  /// @param keepValue false if too many bytes are kept already
+  /// @param keepValue false if too many bytes are already cached
   static KeyRecords read(ShardState state, Request request, Wanted wanted, boolean keepValue) {
     Key key = wanted.key();
     Intent stored = wanted.mayHaveIntent() ? state.intent(key) : null;
@@ -49,7 +49,8 @@ record KeyRecords(
       return new KeyRecords(intent, resolved, wanted.after(), lastWrite, newest);
     } catch (HalcyonException e) {
       if (e.failure() instanceof Failure.OutOfRange) {
-        // The evaluation is refused likewise, unless it ends before it asks.
+        // The evaluation will fail in the same way, unless it finishes without reading the
+        // versions.
         return withoutVersions(intent, resolved);
       }
       throw e;
@@ -61,7 +62,7 @@ record KeyRecords(
     return new KeyRecords(intent, resolved, Long.MAX_VALUE, 0, null);
   }
 
-  /// Returns the version at `readAt`; null if these records do not tell.
+  /// Returns the version at `readAt`; null if these records do not determine it.
   @Nullable Version at(long readAt) {
     long unchangedFrom = Math.max(after, lastWrite);
     if (newest == null || readAt < unchangedFrom) {

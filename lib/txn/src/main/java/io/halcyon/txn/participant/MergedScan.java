@@ -4,13 +4,13 @@ import io.halcyon.txn.record.Span;
 import java.util.List;
 import java.util.Map;
 
-/// A page of a range in which the intents of ended bulk transactions count as resolved. It is for a
-/// reader outside the turn, whose timestamp a participant has admitted earlier.
+/// Reads a page of a range, treating the intents of ended bulk transactions as resolved. It serves
+/// a reader outside the participant's step, whose timestamp the participant has already admitted.
 public final class MergedScan {
   private static final int PAGE_ROWS = 2048;
 
   /// @param response `Rows`, or `Blocked` by other intents
-  /// @param shown the greatest timestamp that it depends on
+  /// @param shown the greatest timestamp that the response depends on
   public record Page(Response response, long shown) {}
 
   private final RowReader.Admitted admitted;
@@ -26,7 +26,7 @@ public final class MergedScan {
             intents == null ? Map.of() : Map.of(span, intents));
   }
 
-  /// @param snapshot taken after this object was made
+  /// @param snapshot must be taken after this object was created
   public Page read(ShardState snapshot) {
     RowReader.Result result = new RowReader(snapshot, admitted).read();
     return new Page(result.response(), result.shown());

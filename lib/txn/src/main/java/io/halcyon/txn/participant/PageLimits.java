@@ -1,9 +1,9 @@
 package io.halcyon.txn.participant;
 
-/// How much a participant does at once.
+/// Limits the work that a participant does in one step.
 ///
 /// @param inlineKeys a call with more keys, spans or checks reads the state asynchronously
-/// @param pageKeys keys in a page of validation or resolution
+/// @param pageKeys the number of keys in a page of validation or resolution
 /// @param indexedKeys a transaction with more intents is tracked by key spans only
 public record PageLimits(int inlineKeys, int pageKeys, int indexedKeys) {
   public static final PageLimits DEFAULT = new PageLimits(256, 2048, 2048);

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// The calls that wait, by what they wait for; each in one place, in the order of coming.
+/// The waiting calls, grouped by wait reason. Each call is in one queue, in arrival order.
 final class Parking {
   private final Map<Key, List<Call>> forKey = new LinkedHashMap<>();
   private final Map<RequestId, List<Call>> forDecision = new LinkedHashMap<>();
@@ -37,24 +37,25 @@ final class Parking {
     waiting.computeIfAbsent(on, _ -> new ArrayList<>()).add(call);
   }
 
-  /// Takes out those who wait for changes of a key to land.
+  /// Removes and returns the calls that wait for a key's in-flight changes.
   List<Call> landed(Key key) {
     return take(forKey, key);
   }
 
-  /// Takes out those who wait for a decision in flight, or for one that might come.
+  /// Removes and returns the calls that wait for a request's decision, whether or not it was in
+  /// flight.
   List<Call> decided(RequestId request) {
     List<Call> all = new ArrayList<>(take(forDecision, request));
     all.addAll(take(forOutcome, request));
     return all;
   }
 
-  /// Takes out those who wait for a lock of a key.
+  /// Removes and returns the calls that wait for a key's lock.
   List<Call> unlocked(Key key) {
     return take(forLock, key);
   }
 
-  /// Takes out a call whose prefetch is done; returns false if it was withdrawn meanwhile.
+  /// Removes a call whose prefetch has completed; returns false if it was withdrawn meanwhile.
   boolean prefetched(Call call) {
     return forPrefetch.remove(call);
   }
@@ -65,8 +66,8 @@ final class Parking {
     return all;
   }
 
-  /// Takes out some of those who wait for one of some keys, in whichever way, for the bound or for
-  /// a prefetch.
+  /// Removes and returns the matching calls that wait for one of the keys (its lock or its
+  /// changes), for the bound, or for a prefetch.
   List<Call> withdraw(Collection<Key> keys, Predicate<Call> which) {
     List<Call> taken = new ArrayList<>();
     Predicate<Call> taking = call -> which.test(call) && taken.add(call);
@@ -86,12 +87,12 @@ final class Parking {
     }
   }
 
-  /// Takes out those who have waited for a lock since before `beforeMillis`.
+  /// Removes and returns the calls that have waited for a lock since before `beforeMillis`.
   List<Call> waitingForLockSince(long beforeMillis) {
     return takeOlder(forLock, beforeMillis);
   }
 
-  /// Takes out all who wait for an outcome.
+  /// Removes and returns all calls that wait for an outcome.
   List<Call> waitingForOutcome() {
     return takeOlder(forOutcome, Long.MAX_VALUE);
   }
@@ -111,7 +112,7 @@ final class Parking {
     return taken;
   }
 
-  /// Returns whether no call waits for something that a tick may bring.
+  /// Returns whether no waiting call needs ticks.
   boolean isEmpty() {
     return forBound.isEmpty()
         && forKey.isEmpty()
@@ -120,9 +121,9 @@ final class Parking {
         && forLock.isEmpty();
   }
 
-  /// Returns whether a call waits for changes to land.
+  /// Returns whether a call waits for in-flight changes to be applied.
   ///
-  /// @param heldUp whether the lock of a key does not go before some have
+  /// @param heldUp whether a key's lock is released only after in-flight changes are applied
   boolean awaitsLanding(Predicate<Key> heldUp) {
     return !forKey.isEmpty() || !forDecision.isEmpty() || Lists.any(forLock.keySet(), heldUp);
   }

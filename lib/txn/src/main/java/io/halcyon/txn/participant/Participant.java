@@ -17,44 +17,44 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The part of one shard's leader in transactions, in one term.
+/// The transaction state machine of one shard's leader in one term.
 ///
-/// What a transaction meets here:
+/// How a request treats the state of a key:
 ///
-/// | on a key | `Read` at r | `Lock`, `Prepare`, `CommitOnePhase` |
+/// | state of the key | `Read` at r | `Lock`, `Prepare`, `CommitOnePhase` |
 /// |---|---|---|
-/// | free | sees the newest version ≤ r | goes on |
-/// | lock of another | sees the newest version ≤ r | waits in the queue |
-/// | intent of another, prepared above r | sees the newest version ≤ r | waits in the queue |
-/// | intent of another, prepared ≤ r | `Blocked`: its coordinator pushes the owner | waits in the queue |
-/// | changes in flight | waits until they have landed, if they are ≤ r | waits likewise |
-/// | the resolving of a commit in flight | waits likewise | `Lock` goes on, the others wait |
+/// | free | sees the newest version ≤ r | proceeds |
+/// | locked by another transaction | sees the newest version ≤ r | waits in the queue |
+/// | foreign intent, prepared above r | sees the newest version ≤ r | waits in the queue |
+/// | foreign intent, prepared ≤ r | `Blocked`: the coordinator pushes the owner | waits in the queue |
+/// | changes in flight | waits until they are applied, if they are ≤ r | waits likewise |
+/// | resolution of a commit in flight | waits likewise | `Lock` proceeds, the others wait |
 ///
-/// And what an attempt goes through at its anchor:
+/// The states of an attempt at its anchor:
 ///
 /// | state | input | next |
 /// |---|---|---|
 /// | pending | `Push` above r | pending, commits above r only |
-/// | pending, silent for too long | `Push` | aborted |
+/// | pending, heartbeats timed out | `Push` | aborted |
 /// | pending | `Commit` at c, above pushes and the low-water mark | committed at c |
 /// | pending | `Commit` at c otherwise | pending: `MustMove` |
-/// | pending | `Commit`, another attempt of the request has committed | pending: `Ended` with that |
+/// | pending | `Commit`, another attempt of the request has committed | pending: `Ended` with that outcome |
 /// | pending | `Abort` | aborted |
-/// | committed, aborted | anything | the same |
+/// | committed, aborted | anything | unchanged |
 ///
-/// Pending is not stored: it is the absence of a record. The package's description says how a shell
-/// drives this. Invariants: T1, T2, T3 of docs/internals/invariants.md; C1 for everything read,
-/// written and decided.
+/// The pending state is not stored; it is the absence of a record. The package documentation
+/// describes the host's contract. Invariants: T1, T2 and T3 of docs/internals/invariants.md, and C1
+/// for every read, write and decision.
 ///
 /// Owned by the shard's evaluation thread; not thread-safe.
 public final class Participant {
-  /// The mark of what is forgotten is raised in steps of this part of the retry window.
+  /// The deduplication horizon advances in this many steps per retry window.
   private static final int FORGET_STEPS = 8;
 
-  /// How much longer than at first a coordinator may be left without news, at most.
+  /// The maximum factor by which the interval between `Waiting` responses grows.
   private static final int REPORT_STEPS = 4;
 
-  /// A renewal of the bound that has not come after so many ticks is asked for again.
+  /// A bound renewal that has not been applied after this many ticks is requested again.
   private static final int RENEWAL_TICKS = 5;
 
   private final ParticipantConfig config;
@@ -77,8 +77,9 @@ public final class Participant {
   private long renewedMillis;
   private long expiredMillis;
 
-  /// @param cache empty, and counting everything at or below the term's low-water mark as read
-  /// @param locks empty, or as a {@link io.halcyon.txn.lock.LockHandover} has returned them
+  /// @param cache an empty cache that treats every key as read at the term's low-water mark
+  /// @param locks an empty table, or one that a {@link io.halcyon.txn.lock.LockHandover} has
+  ///     returned
   public Participant(
       ParticipantConfig config,
       TermBound bound,
@@ -102,7 +103,7 @@ public final class Participant {
     this.sequences = new SequenceAllocator(scene, anchor, writer, this::unlocked);
   }
 
-  /// Takes one input and returns what must be done.
+  /// Processes one input and returns the effects that the host must execute.
   public List<Effect> step(Input input, Now now) {
     Turn turn = new Turn(now);
     pager.begin(turn);
@@ -119,18 +120,18 @@ public final class Participant {
     return turn.effects();
   }
 
-  /// Returns where the shard's intents are. It begins to find out with the first step.
+  /// Returns the index of the shard's intents. The first step starts loading it.
   public IntentIndex intents() {
     return intents;
   }
 
-  /// Returns the greatest timestamp up to `wanted` that may be closed now; tell {@link #closed} if
-  /// it is.
+  /// Returns the greatest timestamp up to `wanted` that may be closed now. If the host closes it,
+  /// it must call {@link #closed}.
   public long closable(long wanted) {
     return Math.min(wanted, flights.least() - 1);
   }
 
-  /// From now on nothing is written or prepared at or below `timestamp`.
+  /// Closes a timestamp: nothing is written or prepared at or below `timestamp` from now on.
   public void closed(long timestamp) {
     writer.closed(timestamp);
   }
@@ -141,12 +142,13 @@ public final class Participant {
     protectedFromMillis = createdMillis;
   }
 
-  /// Returns whether any call waits inside.
+  /// Returns whether any call is waiting.
   public boolean hasWaiters() {
     return !parking.isEmpty();
   }
 
-  /// Returns whether a call waits for changes to land, so that none should be put off.
+  /// Returns whether a call waits for in-flight changes, so that the host should not delay
+  /// proposals.
   public boolean awaitsLanding() {
     return parking.awaitsLanding(key -> flights.busy(key) && flights.resolving(key) == null);
   }
@@ -156,7 +158,7 @@ public final class Participant {
     return sequences.hasValuesAhead();
   }
 
-  /// Returns about how much of the heap its locks take.
+  /// Returns the approximate heap usage of the locks.
   public long lockBytes() {
     return locks.bytes();
   }
@@ -186,9 +188,9 @@ public final class Participant {
       wait = state.evaluating(call, () -> attemptOrPrefetch(turn, call));
     } catch (HalcyonException e) {
       if (!(e.failure() instanceof Failure.OutOfRange)) {
-        throw e; // the store is of no use any more, and with it the term
+        throw e; // the store has failed, which ends the term
       }
-      // Every evaluation reads before it proposes or answers, so nothing has come of it.
+      // Every evaluation reads before it proposes or responds, so the call has had no effect.
       turn.refuse(call, e.failure());
       return;
     }
@@ -218,7 +220,7 @@ public final class Participant {
     }
   }
 
-  /// Reads a call's records outside the turn, and evaluates it then.
+  /// Reads a call's records outside the step, and then evaluates the call.
   private Wait prefetch(Turn turn, Call call) {
     if (call.prefetched == null) {
       call.prefetched = new Prefetched(prefetches, call.request);
@@ -273,7 +275,7 @@ public final class Participant {
     };
   }
 
-  /// Asks for a bound once, however many wait for it; again only if it does not come.
+  /// Requests one bound renewal for all waiting calls, and repeats it only after a timeout.
   private void renew(Turn turn, long readAt) {
     boolean late = turn.millis() - renewedMillis > RENEWAL_TICKS * config.tickMillis();
     if (readAt > renewing || late) {
@@ -300,10 +302,10 @@ public final class Participant {
                 && ((Request.Lock) parked.request).sequence() < unlock.sequence());
   }
 
-  /// @param abandoned whether a parked `Lock` is one that its coordinator has given up
+  /// @param abandoned whether the coordinator has abandoned a waiting `Lock` call
   private Wait released(Turn turn, Call call, Set<Key> moved, Predicate<Call> abandoned) {
     turn.reply(call, new Response.Done(), 0);
-    // Evaluated again, they would take locks that nobody releases until they expire.
+    // If these calls were re-evaluated, they would acquire locks that are held until they expire.
     for (Call left : parking.withdraw(moved, abandoned)) {
       Key first = ((Request.Lock) left.request).keys().getFirst();
       turn.reply(left, new Response.Waiting(first, List.of(), 0), 0);
@@ -312,7 +314,8 @@ public final class Participant {
     return Turn.SETTLED;
   }
 
-  /// Returns whether a call asks for locks for an attempt, or for an earlier one of its owner.
+  /// Returns whether a call requests locks for an attempt, or for an earlier attempt of the same
+  /// owner.
   private static boolean locksFor(Call call, TxnId attempt) {
     return call.request instanceof Request.Lock lock
         && lock.txn().id().owner().equals(attempt.owner())
@@ -336,7 +339,7 @@ public final class Participant {
     unlocked(turn, flight.keys());
   }
 
-  /// Lets those try again who wait for locks of these keys.
+  /// Re-evaluates the calls that wait for locks on these keys.
   private void unlocked(Turn turn, Collection<Key> keys) {
     keys.forEach(key -> evaluate(turn, parking.unlocked(key)));
   }
@@ -362,7 +365,8 @@ public final class Participant {
     forget(turn);
   }
 
-  /// Lets what is older than the retry window be dropped.
+  /// Advances the deduplication horizon, so that outcomes older than the retry window can be
+  /// dropped.
   private void forget(Turn turn) {
     long window = config.retryWindowMillis();
     long before = Math.min(HlcTimestamp.millisOf(turn.hlc()) - window, protectedFromMillis);
@@ -379,9 +383,9 @@ public final class Participant {
         (_, _) -> forgetting = false);
   }
 
-  /// Tells a coordinator for whom it waits, less often the longer it does, as it asks all of them
-  /// each time how they are; its place in the queue stays. A queue that moves is no deadlock, and
-  /// is told of as seldom as may be.
+  /// Reports a waiting call's blockers to its coordinator; the call keeps its queue position. The
+  /// interval grows with the wait, because the coordinator queries all blockers after each report.
+  /// A queue that advances is not deadlocked, so it uses the longest interval.
   private void report(Turn turn, Call call) {
     Key key = call.lock;
     TxnRef owner = locker(call.request);

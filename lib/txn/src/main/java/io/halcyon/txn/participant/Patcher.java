@@ -3,19 +3,19 @@ package io.halcyon.txn.participant;
 import io.halcyon.txn.record.Value;
 import org.jspecify.annotations.Nullable;
 
-/// Knows what the values of patches mean. Made by the shell, asked at the leader (S2).
+/// Applies patches to stored values. The host provides it, and only the leader calls it (S2).
 public interface Patcher {
-  /// Returns what a patch makes of a value; null if that is too large, or they do not go together.
-  /// Changes nothing.
+  /// Returns the patched value; null if it is too large or the patch does not apply. Has no side
+  /// effects.
   @Nullable Value patched(Value stored, Value patch);
 
-  /// Returns what a commit answers about the value that a patch has made, in place of its own
-  /// answer; null for nothing. Such a patch must be on the anchor's shard.
+  /// Returns the response that a commit stores for a patched value, in place of its own response;
+  /// null for none. A patch with such a response must be on the anchor's shard.
   default @Nullable Value answer(Value patched, Value patch) {
     return null;
   }
 
-  /// Returns whether a value may be removed by one who has not seen it.
+  /// Returns whether a value may be deleted without being read first.
   default boolean goesAlone(Value stored) {
     return true;
   }

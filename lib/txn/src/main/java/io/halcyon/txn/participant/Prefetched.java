@@ -15,11 +15,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The records that were read for one call outside the turn. The call keeps them, so it makes
-/// progress whatever the store's caches evict. A change that lands invalidates what it touches,
-/// also while that is still being read.
+/// The records that were read for one call outside the step. The call holds them, so it makes
+/// progress even if the store's caches evict them. An applied change invalidates the records that
+/// it touches, even while they are still being read.
 final class Prefetched {
-  /// Values beyond so many bytes are read again in the turn.
+  /// Values beyond this total size are read again within the step.
   private static final long VALUE_BYTES_MAX = 16 << 20;
 
   /// The transaction record of an attempt, and the outcome of its request.
@@ -27,7 +27,7 @@ final class Prefetched {
 
   private record Fetched(Map<Key, KeyRecords> keys, @Nullable Decision decision) {}
 
-  /// Finds the prefetches that a landing invalidates.
+  /// Finds the prefetches that a completed proposal invalidates.
   static final class Registry {
     private final Map<Key, Set<Prefetched>> byKey = new HashMap<>();
     private final Map<RequestId, Set<Prefetched>> byRequest = new HashMap<>();
@@ -55,7 +55,7 @@ final class Prefetched {
   private final @Nullable TxnRef txn;
   private final Map<Key, KeyRecords> keys = new HashMap<>();
   private @Nullable Decision decision;
-  // Since the last fetch began.
+  // The keys that have changed since the last fetch began.
   private final Set<Key> changedKeys = new HashSet<>();
   private boolean decisionChanged;
 
@@ -97,9 +97,10 @@ final class Prefetched {
     return (txn == null || decision != null) && keys.keySet().containsAll(footprint);
   }
 
-  /// Reads what is missing.
+  /// Reads the missing records.
   ///
-  /// @param after below every timestamp at which the call may write, and not above one it locks at
+  /// @param after a timestamp below every timestamp at which the call may write, and not above one
+  ///     at which it locks
   void fetch(Turn turn, IntentIndex intents, long after, Consumer<Turn> then) {
     List<Write> writes = Footprint.writesOf(request);
     List<KeyRecords.Wanted> missing = new ArrayList<>();

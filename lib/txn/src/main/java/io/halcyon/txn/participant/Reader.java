@@ -19,17 +19,18 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads under C1, in its order: note in the cache, wait for writes in flight at or below, see that
-/// a bound covers it, read. A refresh is the same at a later timestamp, and asks only whether
-/// anything has changed.
+/// Serves reads in the order that C1 requires: record the read in the timestamp cache, wait for
+/// in-flight writes at or below it, wait for a bound that covers it, and read. A refresh does the
+/// same at a later timestamp, but only checks for changes.
 ///
-/// Once admitted, a read gives the same result whenever it is made. It runs in the turn if it is
-/// short and in memory, and else on a snapshot.
+/// Once admitted, a read returns the same result whenever it runs. It runs within the step if it is
+/// short and in memory, and otherwise on a snapshot.
 final class Reader {
-  /// Of more ranges than this, neighbours in one index are noted as one, which is cheaper.
+  /// Beyond this many ranges, neighbours in one index are recorded as a single range, which is
+  /// cheaper.
   private static final int NOTED_APART_MAX = 32;
 
-  /// More bytes of entries are not followed, so that entries and rows fit into one message.
+  /// Entries that exceed this size are not joined, so that entries and rows fit in one message.
   private static final long JOINED_ENTRY_BYTES_MAX = 256 << 10;
 
   private final Scene scene;
@@ -60,7 +61,7 @@ final class Reader {
     return Turn.SETTLED;
   }
 
-  /// Makes an admitted read, and passes on its result in this turn or a later one.
+  /// Executes an admitted read, and delivers its result in this step or a later one.
   private void fetch(
       Turn turn, Call call, Request.Read read, BiConsumer<Turn, RowReader.Result> then) {
     long readAt = call.readAt;
@@ -87,7 +88,7 @@ final class Reader {
     try {
       result = inTurn(admitted);
     } catch (HalcyonException e) {
-      // The garbage horizon may pass a read between its entries and their rows.
+      // The GC horizon may pass the read timestamp between reading the entries and their rows.
       if (!(e.failure() instanceof Failure.OutOfRange)) {
         throw e;
       }
@@ -118,8 +119,9 @@ final class Reader {
     }
   }
 
-  /// Adds the rows of an index join, if there is one, and answers. The rows are a second read at
-  /// the same timestamp that never waits or pushes: the coordinator asks for what is left out.
+  /// Adds the rows of an index join, if there is one, and responds. The rows come from a second
+  /// read at the same timestamp, which never waits or pushes. The coordinator requests any omitted
+  /// rows.
   private void join(Turn turn, Call call, Request.Read read, RowReader.Result found) {
     if (!(found.response() instanceof Response.Rows entries)) {
       turn.reply(call, found.response(), found.shown());
@@ -163,7 +165,7 @@ final class Reader {
         rows.readAt(), rows.rows(), rows.rest(), joined, read.provisional() ? shown : 0);
   }
 
-  /// Notes a read and returns what it must wait for.
+  /// Records a read in the timestamp cache and returns the reason why it must wait, if any.
   Wait admit(Call call, List<Span> spans, long readAt, @Nullable Owner by) {
     if (!call.noted) {
       note(spans, readAt, by);
@@ -178,7 +180,7 @@ final class Reader {
     return scene.bound().covers(readAt) ? Turn.SETTLED : new Wait.ForBound(readAt);
   }
 
-  /// As {@link #admit}, for what a transaction has read or locked.
+  /// Like {@link #admit}, for the spans that a transaction has read or locked.
   Wait admitChecks(Call call, List<Check> checks, long upTo, Owner by) {
     List<Span> spans = new ArrayList<>(checks.size());
     for (Check check : checks) {
@@ -192,13 +194,14 @@ final class Reader {
     return admit(call, spans, upTo, by);
   }
 
-  /// Returns up to when others have verified `KEY_SHARED` locks of a key; `above` if not beyond.
+  /// Returns the greatest timestamp at which other transactions have verified a `KEY_SHARED` lock
+  /// on the key, but at least `above`.
   long pinnedUpTo(Key key, Owner writer, long above) {
     return keysPinnedUpTo <= above ? above : scene.cache().latest(pin(key), writer, above);
   }
 
-  /// Returns the key by which the cache knows a row's identity apart from its value: below every
-  /// stored key of users, `00 | "key" | key`.
+  /// Returns the timestamp cache key for a row's identity, as opposed to its value. It sorts below
+  /// all user keys: `00 | "key" | key`.
   private static Key pin(Key key) {
     byte[] prefix = {0, 'k', 'e', 'y'};
     return new Key(
@@ -208,7 +211,7 @@ final class Reader {
             .array());
   }
 
-  /// Keeps later writes of others above a read.
+  /// Records a read, so that later writes of other transactions get higher timestamps.
   void note(List<Span> spans, long readAt, @Nullable Owner by) {
     List<Span> ranges = Lists.filter(spans, span -> !span.isPoint());
     if (ranges.size() <= NOTED_APART_MAX) {
@@ -236,7 +239,7 @@ final class Reader {
       return wait;
     }
     if (Lists.any(refresh.checks(), check -> check.grant() != 0)) {
-      // That a lock is held is a read as of now: a deposed leader must not answer it.
+      // Confirming a lock is a read at the current time, which a deposed leader must not serve.
       call.readAt = call.readAt == 0 ? turn.hlc() : call.readAt;
       if (!scene.bound().covers(call.readAt)) {
         return new Wait.ForBound(call.readAt);
@@ -246,7 +249,7 @@ final class Reader {
     return Turn.SETTLED;
   }
 
-  /// Returns the timestamp that an answer about changes depends on.
+  /// Returns the timestamp that a conflict response depends on.
   static long shownBy(Response response) {
     if (response instanceof Response.Changed changed) {
       return changed.at();

@@ -6,7 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Who wrote a key last, as far as this term remembers: for explaining conflicts, and nothing else.
+/// Caches the last writer of recently written keys in this term. It is used only to explain
+/// conflicts.
 final class RecentWriters {
   /// About ten thousand keys of the usual length.
   private static final int BYTES_MAX = 2 << 20;
@@ -38,7 +39,7 @@ final class RecentWriters {
     return OVERHEAD_BYTES + key.bytes().length + by.anchor().bytes().length;
   }
 
-  /// Returns who wrote the version at `at`; null if nobody remembers.
+  /// Returns the writer of the version at `at`; null if it is not cached.
   @Nullable TxnRef writer(Key key, long at) {
     Written last = writers.get(key);
     return last != null && last.at == at ? last.by : null;

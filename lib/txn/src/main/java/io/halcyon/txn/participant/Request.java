@@ -12,11 +12,11 @@ import io.halcyon.txn.record.Write;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a coordinator asks of a shard's leader. Each may be lost, doubled, late and repeated: all
-/// are idempotent. Ownership (R1) and the lease are the shell's to check before.
+/// A request from a coordinator to a shard's leader. Any request may be lost, duplicated, delayed
+/// or retried, so all are idempotent. The host checks ownership (R1) and the lease first.
 public sealed interface Request {
-  /// Returns whether a shard takes it only from a sender that knows its current ownership; see
-  /// `Routing.fencesByEpoch`.
+  /// Returns whether a shard accepts the request only from a sender that knows its current
+  /// ownership epoch; see `Routing.fencesByEpoch`.
   default boolean fencedByEpoch() {
     return this instanceof CommitOnePhase
         || this instanceof Commit
@@ -24,8 +24,8 @@ public sealed interface Request {
         || this instanceof Release;
   }
 
-  /// Returns the greatest timestamp that it brings along, 0 if none: the clock of whoever evaluates
-  /// it must have reached that.
+  /// Returns the greatest timestamp in the request; 0 if there is none. The leader's HLC must reach
+  /// it before the evaluation.
   default long latest() {
     return switch (this) {
       case Read read -> read.readAt();
@@ -49,19 +49,19 @@ public sealed interface Request {
     };
   }
 
-  /// Reads spans (points among them) at `readAt`; 0 lets this leader assign the timestamp.
+  /// Reads spans and points at `readAt`; 0 lets this leader assign the timestamp.
   ///
-  /// Answers: `Rows`, `Blocked`.
+  /// Responses: `Rows`, `Blocked`.
   ///
-  /// @param reader null for a read outside of transactions
-  /// @param limit most rows over all ranges; points do not count, but what does not fit into an
-  ///   answer is left for another request, too
-  /// @param known what the coordinator has learned by pushing
-  /// @param limitEach most rows of each range: the others are not wanted; 0 for all. A leader of an
-  ///   earlier release does not know it and returns more
-  /// @param provisional whether other shards choose timestamps at the same time, so that the answer
-  ///   must say from when on it holds
-  /// @param join null unless the spans hold index entries whose rows are wanted, too
+  /// @param reader null for a non-transactional read
+  /// @param limit the maximum number of rows over all ranges. Points do not count, but those that
+  ///     do not fit in the response are also left for another request
+  /// @param known the coordinator's push results
+  /// @param limitEach the maximum number of rows of each range; 0 for all. A leader of an earlier
+  ///     release ignores it and returns more
+  /// @param provisional whether other shards choose timestamps concurrently, so that the response
+  ///     must report the timestamp from which it is valid
+  /// @param join null unless the spans hold index entries whose rows are needed too
   record Read(
       @Nullable TxnId reader,
       long readAt,
@@ -78,7 +78,7 @@ public sealed interface Request {
       known = List.copyOf(known);
     }
 
-    /// Of the spans alone, at a timestamp that is final.
+    /// Creates a read without an index join, at a final timestamp.
     public Read(
         @Nullable TxnId reader,
         long readAt,
@@ -90,7 +90,7 @@ public sealed interface Request {
       this(reader, readAt, spans, limit, reverse, known, limitEach, false, null);
     }
 
-    /// Of all rows of each range.
+    /// Creates a read without a per-range limit.
     public Read(
         @Nullable TxnId reader,
         long readAt,
@@ -104,31 +104,31 @@ public sealed interface Request {
 
   /// Locks keys of this shard and reads their newest versions, at `max(readAt, newest)`.
   ///
-  /// Answers: `Locked`, `Waiting`, `LockRefused`, `Blocked` never.
+  /// Responses: `Locked`, `Waiting`, `LockRefused`, `TooLarge`; never `Blocked`.
   ///
   /// @param readAt 0 lets this leader assign the timestamp
-  /// @param sequence counts the owner's statements that lock or unlock, from 1; with 0 the answer
-  ///   has no grant number
+  /// @param sequence numbers the owner's lock and unlock commands from 1; with 0 the response has
+  ///     no grant number
   record Lock(
       TxnRef txn, List<Key> keys, LockMode mode, WaitPolicy policy, long readAt, long sequence)
       implements Request {
-    /// Of the rows of an answer together, which has to fit into a message of 4 MiB.
+    /// The maximum total size of a response's rows, which must fit in a message of 4 MiB.
     public static final int BYTES_MAX = 2 << 20;
 
     public Lock {
       keys = List.copyOf(keys);
     }
 
-    /// Of locks that are neither verified nor released early.
+    /// Creates a request for locks that are neither verified nor released early.
     public Lock(TxnRef txn, List<Key> keys, LockMode mode, WaitPolicy policy, long readAt) {
       this(txn, keys, mode, policy, readAt, 0);
     }
   }
 
-  /// Releases or downgrades locks before the transaction ends. Answers: `Done`.
+  /// Releases or downgrades locks before the transaction ends. Response: `Done`.
   ///
-  /// @param keep the mode that stays; null for none
-  /// @param sequence as in `Lock`: locks that a later statement has asked for stay
+  /// @param keep the mode to keep; null for none
+  /// @param sequence as in `Lock`; locks that a later command has requested are kept
   record Unlock(TxnRef txn, List<Key> keys, @Nullable LockMode keep, long sequence)
       implements Request {
     public Unlock {
@@ -136,30 +136,30 @@ public sealed interface Request {
     }
   }
 
-  /// First phase: lays intents. Takes the locks it needs.
+  /// The first phase of a commit: acquires the necessary locks and writes intents.
   ///
-  /// Answers: `Prepared`, `Waiting`, `WriteConflict`, `Ended` if the attempt is known to be over,
-  /// `TooOld`, `LockLost`.
+  /// Responses: `Prepared`, `Waiting`, `WriteConflict`, `Ended` if the attempt is known to have
+  /// ended, `TooOld`, `LockLost`.
   ///
-  /// @param atLeast the least timestamp wanted; 0 lets this leader choose from its clock
+  /// @param atLeast the minimum timestamp; 0 lets this leader use its clock
   record Prepare(TxnRef txn, List<Write> writes, long atLeast) implements Request {
     public Prepare {
       writes = List.copyOf(writes);
     }
   }
 
-  /// Commits at once what concerns this shard only, which is the anchor's.
+  /// Commits in one phase a transaction that writes only on the anchor's shard.
   ///
-  /// Answers: `Ended` with what the request came to, `MustMove`, `Changed`, `WriteConflict`,
+  /// Responses: `Ended` with the request's outcome, `MustMove`, `Changed`, `WriteConflict`,
   /// `Waiting`, `Blocked`, `TooOld`, `LockLost`.
   ///
-  /// @param checks what the transaction has read or locked in this shard
+  /// @param checks the spans that the transaction has read or locked in this shard
   /// @param atLeast as in `Prepare`
-  /// @param mayMove whether the commit may take a later timestamp than `atLeast`: false if the
-  ///   transaction has read elsewhere
-  /// @param answer to remember for a repetition of the request
-  /// @param known what the coordinator has learned by pushing, for the checks
-  /// @param notAfter the greatest timestamp at which it may write; beyond it is `MustMove`
+  /// @param mayMove whether the commit timestamp may be later than `atLeast`; false if the
+  ///     transaction has read on other shards
+  /// @param answer the response to store for retries of the request
+  /// @param known the coordinator's push results, for the checks
+  /// @param notAfter the greatest allowed commit timestamp; exceeding it returns `MustMove`
   record CommitOnePhase(
       TxnRef txn,
       List<Write> writes,
@@ -176,7 +176,7 @@ public sealed interface Request {
       known = List.copyOf(known);
     }
 
-    /// Without a bound on the timestamp.
+    /// Creates a commit without a timestamp limit.
     public CommitOnePhase(
         TxnRef txn,
         List<Write> writes,
@@ -189,41 +189,41 @@ public sealed interface Request {
     }
   }
 
-  /// Evaluates and commits a single operation on keys of this shard, at their newest versions: a
-  /// put, a compare-and-set, a conditional batch. It waits for locks and intents like a transaction
-  /// and comes above what others have read, but needs no coordinator.
+  /// Evaluates and commits a single operation, such as a put, a compare-and-set or a conditional
+  /// batch, on the newest versions of keys of this shard. Like a transaction, it waits for locks
+  /// and intents and commits above other transactions' reads. It needs no coordinator.
   ///
-  /// Answers: `Ended` with what the request came to, `Waiting`, `TooOld`.
+  /// Responses: `Ended` with the request's outcome, `Waiting`, `TooOld`.
   ///
-  /// @param txn the request; its anchor is one of the keys, or of the same shard
-  /// @param keys all that the operation reads or writes
+  /// @param txn the request; its anchor is one of the keys, or another key of the same shard
+  /// @param keys all keys that the operation reads or writes
   record Apply(TxnRef txn, List<Key> keys, Operation operation) implements Request {
     public Apply {
       keys = List.copyOf(keys);
     }
   }
 
-  /// Advances the sequence that is stored at the anchor of `txn`; needs no coordinator.
+  /// Advances the sequence that is stored at the anchor of `txn`. It needs no coordinator.
   ///
-  /// Answers: `Rows` with the state before the call, `Waiting`; `Ended` or `TooOld` if it has to be
-  /// asked again as a new request.
+  /// Responses: `Rows` with the state before the call, `Waiting`; `Ended` or `TooOld` if the caller
+  /// must retry with a new request id.
   ///
-  /// @param count 0 only reads the state
+  /// @param count the number of values; 0 only reads the state
   record NextValues(TxnRef txn, Progression progression, long count) implements Request {}
 
-  /// What an `Apply` does; made by the shell, evaluated at the leader (S2).
+  /// The logic of an `Apply`. The host creates it, and the leader evaluates it (S2).
   interface Operation {
-    /// Returns what comes of it at `at`, which is above every version of the keys; must not change
-    /// anything, since it may be asked again.
+    /// Evaluates the operation at `at`, which is above every version of the keys. It must have no
+    /// side effects, because it may be called again.
     Evaluated evaluate(ShardState state, long at);
   }
 
-  /// What an operation comes to.
+  /// The result of evaluating an operation.
   ///
-  /// @param writes of keys among those of the operation; none if a condition failed, which is
-  ///   remembered like a success
-  /// @param load keys and values that are loaded beside, see {@link
-  ///   io.halcyon.txn.record.Change.Load}; null for none
+  /// @param writes writes to the operation's keys; empty if a condition failed, which is stored
+  ///     like a success
+  /// @param load keys and values to bulk-load as well, see {@link
+  ///     io.halcyon.txn.record.Change.Load}; null for none
   record Evaluated(List<Write> writes, Value answer, @Nullable Value load) {
     public Evaluated {
       writes = List.copyOf(writes);
@@ -234,9 +234,9 @@ public sealed interface Request {
     }
   }
 
-  /// Asks whether what was read is unchanged up to `upTo`, and keeps it so.
+  /// Validates that reads are unchanged up to `upTo`, and forces later writes above that timestamp.
   ///
-  /// Answers: `Done`, `Changed`, `Blocked`, `LockLost`.
+  /// Responses: `Done`, `Changed`, `Blocked`, `LockLost`.
   record Refresh(TxnId txn, List<Check> checks, long upTo, List<Verdict> known) implements Request {
     public Refresh {
       checks = List.copyOf(checks);
@@ -244,83 +244,90 @@ public sealed interface Request {
     }
   }
 
-  /// Asks the anchor about `target`: a read of its decision record at `above`.
+  /// Pushes `target` at its anchor, by reading its transaction record at `above`.
   ///
-  /// Answers: `Ended`, or `Pending` after `patienceMillis`. Aborts the target if its coordinator
-  /// has been silent for too long.
+  /// Responses: `Ended`, or `Pending` after `patienceMillis`. Aborts the target if its
+  /// coordinator's heartbeats have timed out.
   ///
-  /// @param above if pending, the target will commit above this; 0 asks without pushing
+  /// @param above a pending target will commit above this timestamp; 0 queries without pushing
   /// @param patienceMillis how long to wait for a decision before pushing
   record Push(TxnRef target, long above, long patienceMillis) implements Request {}
 
-  /// Second phase: decides on the anchor's shard. The first decision stands.
+  /// The second phase of a commit: writes the transaction record on the anchor's shard. The first
+  /// decision is final.
   ///
-  /// Answers: `Ended`, `MustMove`, `TooOld`; with writes also `Waiting`, `WriteConflict`,
+  /// Responses: `Ended`, `MustMove`, `TooOld`; with writes also `Waiting`, `WriteConflict`,
   /// `LockLost`.
   ///
-  /// @param at at or above every timestamp at which its participants prepared or refreshed
-  /// @param notAfter the greatest timestamp that the anchor may choose instead: `at` if something
-  ///   that was read is only known to be unchanged up to there
-  /// @param writes what it writes on the anchor's own shard, unless that was prepared: they become
-  ///   versions in the entry that decides, so that shard takes one entry instead of three (the last
-  ///   agent of Gray, Notes on Data Base Operating Systems, 1978, section 5.8.3.3)
+  /// @param at a timestamp at or above every timestamp at which the participants prepared or
+  ///     refreshed
+  /// @param notAfter the greatest timestamp that the anchor may choose instead; equal to `at` if a
+  ///     read is validated only up to there
+  /// @param writes the unprepared writes on the anchor's shard. They become versions in the commit
+  ///     entry, so that shard needs one entry instead of three (the last agent optimization: Gray,
+  ///     Notes on Data Base Operating Systems, 1978, section 5.8.3.3)
   record Commit(TxnRef txn, long at, long notAfter, Value answer, List<Write> writes)
       implements Request {
     public Commit {
       writes = List.copyOf(writes);
     }
 
-    /// Of a transaction that has prepared all that it writes, at this timestamp or never.
+    /// Creates a commit at exactly this timestamp, for a transaction that has prepared all its
+    /// writes.
     public Commit(TxnRef txn, long at, Value answer) {
       this(txn, at, at, answer, List.of());
     }
   }
 
-  /// Aborts on the anchor's shard unless it is decided. Answers: `Ended`.
+  /// Records an abort on the anchor's shard, unless the attempt is already decided. Response:
+  /// `Ended`.
   record Abort(TxnRef txn, TxnOutcome.Cause cause) implements Request {}
 
-  /// Tells the anchor that the coordinator lives, and whom it waits for.
+  /// Reports to the anchor that the coordinator is alive, and which transactions it waits for.
   ///
-  /// Answers: `Done`, or `Ended` if the attempt was decided by others.
+  /// Responses: `Done`, or `Ended` if another party has decided the attempt.
   record Heartbeat(TxnRef txn, List<TxnRef> waitsFor) implements Request {
     public Heartbeat {
       waitsFor = List.copyOf(waitsFor);
     }
   }
 
-  /// Tells a shard that the owner of locks there lives. Not an answer about the transaction: only
-  /// the anchor has that. Answers: `Done`.
+  /// Extends a transaction's locks on a shard. It does not report the transaction's state, which
+  /// only the anchor knows. Response: `Done`.
   record Touch(TxnRef txn) implements Request {}
 
-  /// Ends an attempt on some keys: intents become versions or vanish. Answers: `Done`.
+  /// Resolves an attempt's intents on some keys: they become versions or are removed. Response:
+  /// `Done`.
   ///
-  /// @param keys each once, also if it is named twice: an entry must not write it twice
-  /// @param over whether the transaction is over, so that its locks in this shard are released
+  /// @param keys deduplicated, because an entry must not write a key twice
+  /// @param over whether the transaction has ended, so that its locks in this shard are released
   record Resolve(TxnRef txn, List<Key> keys, TxnOutcome outcome, boolean over) implements Request {
     public Resolve {
       keys = keys.stream().distinct().toList();
     }
   }
 
-  /// All intents are resolved: the record of a committed attempt may go. Answers: `Done`.
+  /// Removes the record of a committed attempt whose intents are all resolved. Response: `Done`.
   record Forget(TxnRef txn) implements Request {}
 
-  /// Releases the locks and places in queues of a transaction in this shard. Answers: `Done`.
+  /// Releases a transaction's locks and queue positions in this shard. Response: `Done`.
   record Release(TxnRef txn) implements Request {}
 
-  /// Asks what became of a request, any attempt. Answers: `Ended`, `NotDecided`, `TooOld`.
+  /// Queries the outcome of a request, across all its attempts. Responses: `Ended`, `NotDecided`,
+  /// `TooOld`.
   record Status(TxnRef txn) implements Request {}
 
-  /// Something that was read or locked: unchanged from `from` on.
+  /// A span that was read or locked, and that must be unchanged since `from`.
   ///
   /// @param from {@link #KEY_ONLY} if the value may have changed
   /// @param grant the key must have been locked without interruption since this grant number; 0 if
-  ///   that is not verified
+  ///     that is not verified
   record Check(Span span, long from, long grant) {
-    /// For a `KEY_SHARED` lock: only writes that do not keep the row's keys must come later.
+    /// For a `KEY_SHARED` lock: only writes that change the row's key columns or delete it must
+    /// commit later.
     public static final long KEY_ONLY = Long.MAX_VALUE;
 
-    /// Of something that was only read.
+    /// Creates a check of a span that was read without a lock.
     public Check(Span span, long from) {
       this(span, from, 0);
     }
@@ -330,7 +337,7 @@ public sealed interface Request {
     }
   }
 
-  /// What to do when a lock is held.
+  /// The behaviour of a lock request when another transaction holds the lock.
   enum WaitPolicy {
     WAIT,
     NOWAIT,

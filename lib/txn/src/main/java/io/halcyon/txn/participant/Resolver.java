@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Makes versions of intents, or removes them; repeated it changes nothing.
+/// Resolves intents: turns them into versions or removes them. Resolution is idempotent.
 final class Resolver {
   private static final long PART_BYTES = 1 << 20;
 
@@ -50,7 +50,7 @@ final class Resolver {
           part,
           (then, applied) -> {
             if (!applied) {
-              // Whoever asks again finds the other parts done.
+              // A retry finds the other parts already resolved.
               then.drop(call);
               return;
             }
@@ -68,13 +68,13 @@ final class Resolver {
     return Turn.SETTLED;
   }
 
-  /// Lets the locks of a committed transaction go before its versions have landed: the next holder
-  /// is told them meanwhile, and only its own write waits
+  /// Releases a committed transaction's locks before its versions are applied. The next holder
+  /// reads the in-flight versions meanwhile, and only its own write waits
   /// (docs/internals/two-phase-commit.md#locks).
   private void handOn(Turn turn, Request.Resolve resolve, List<Part> parts) {
     for (Part part : parts) {
       for (Change change : part.changes()) {
-        // Whether a value has expired is for the store to say.
+        // Only the store can decide whether a value has expired.
         if (change instanceof Change.PutVersion(Key key, long at, Value value)
             && (value == null || value.expiresAtMillis() == 0)) {
           scene.flights().resolves(key, new Version(at, value));
@@ -84,10 +84,11 @@ final class Resolver {
     unlocked.unlocked(turn, over(resolve));
   }
 
-  /// What is proposed at once.
+  /// The keys and changes of one proposal.
   private record Part(List<Key> keys, List<Change> changes) {}
 
-  /// Divides what there is to do, as the values of many keys may be more than an entry holds.
+  /// Splits the resolution into proposals, because the values of many keys may exceed the size of
+  /// an entry.
   private List<Part> parts(Request.Resolve resolve) {
     List<Part> parts = new ArrayList<>();
     List<Key> keys = new ArrayList<>();
@@ -145,7 +146,7 @@ final class Resolver {
               landing.landed(then, applied);
             });
     if (scene.intents().isBulk(txn) && scene.intents().unscanned() == null) {
-      // Some page of it is always in flight, so a scan would wait for them all.
+      // A bulk transaction always has a page in flight, so a scan would wait for all its pages.
       scene.flights().admitReads(part.keys());
     } else if (at > 0) {
       removed.forEach(key -> scene.writers().wrote(key, at, resolve.txn()));
@@ -168,8 +169,8 @@ final class Resolver {
         });
   }
 
-  /// Resolves intents whose transaction record a read has found in this shard: nobody else may ever
-  /// ask for it.
+  /// Resolves intents whose transaction record a read has found in this shard. Possibly no other
+  /// request will ever resolve them.
   void settle(Turn turn, TxnRef txn, TxnOutcome outcome, List<Key> keys) {
     scene.intents().decided(txn.id(), outcome);
     List<Key> free = Lists.filter(keys, key -> !scene.flights().busy(key));
@@ -178,8 +179,8 @@ final class Resolver {
     }
   }
 
-  /// Resolves, ahead of their pages, the intents of ended bulk transactions on the keys that a call
-  /// wants to lock. It would else push and resolve them one by one.
+  /// Resolves, ahead of the pager, the intents of ended bulk transactions on the keys that a call
+  /// wants to lock. Otherwise the call would push and resolve them one by one.
   Wait clearFor(Turn turn, Request request) {
     for (IntentIndex.Entry ended : scene.intents().resolving()) {
       List<Key> held =
@@ -200,8 +201,9 @@ final class Resolver {
     return intent != null && intent.txn().id().equals(txn.id());
   }
 
-  /// Lets the attempt's locks go if it needs them no more. One that was aborted has no use for any,
-  /// whoever says so: a request of its own that came late may have taken them after it had let go.
+  /// Releases the attempt's locks if it no longer needs them. An aborted attempt needs none,
+  /// regardless of the sender: one of its delayed requests may have acquired locks after it
+  /// released them.
   private Set<Key> over(Request.Resolve resolve) {
     boolean needless = resolve.over() || resolve.outcome() instanceof TxnOutcome.Aborted;
     return needless ? scene.locks().release(resolve.txn().id()) : Set.of();
@@ -219,7 +221,7 @@ final class Resolver {
     }
     boolean worthKnowing = !scene.tooOld(resolve.txn());
     if (worthKnowing && (found || scene.state().resolved(txn, key) == null)) {
-      // Also where there was none: a prepare that is still under way must not lay one.
+      // Also for keys without an intent, so that a prepare still in flight does not write one.
       changes.add(new Change.RememberResolved(txn, key, resolve.outcome()));
     }
   }

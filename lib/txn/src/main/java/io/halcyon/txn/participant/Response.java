@@ -10,9 +10,9 @@ import io.halcyon.txn.record.Value;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a shard's leader answers.
+/// The response of a shard's leader to a {@link Request}.
 public sealed interface Response {
-  /// Returns the bytes of the keys and values of the rows that it has.
+  /// Returns the size of the keys and values of the response's rows.
   default long rowBytes() {
     return switch (this) {
       case Rows read -> bytes(read.rows()) + bytes(read.joined());
@@ -29,14 +29,14 @@ public sealed interface Response {
     return bytes;
   }
 
-  /// What was read.
+  /// The result of a read.
   ///
-  /// @param rows of each point its row, absent or not, and the existing rows of ranges, in the
-  ///   order asked
-  /// @param rest what was not read because of the limit, or of the answer's size
+  /// @param rows one row for each point, present or absent, and the existing rows of ranges, in
+  ///     request order
+  /// @param rest the spans that were not read because of the row limit or the response size
   /// @param joined the rows of an {@link IndexJoin}, read as points at `readAt`
-  /// @param unchangedSince of a provisional read: the answer is the same at every timestamp from
-  ///   this one to `readAt`. Otherwise 0, without meaning
+  /// @param unchangedSince for a provisional read, the result is the same at every timestamp from
+  ///     this one to `readAt`; otherwise 0
   record Rows(long readAt, List<Row> rows, List<Span> rest, List<Row> joined, long unchangedSince)
       implements Response {
     public Rows {
@@ -49,46 +49,47 @@ public sealed interface Response {
       this(readAt, rows, rest, List.of(), 0);
     }
 
-    /// Returns whether the answer to a provisional read is also the answer at `timestamp`.
+    /// Returns whether the result of a provisional read is also valid at `timestamp`.
     public boolean holdsAt(long timestamp) {
       return timestamp == readAt || (unchangedSince <= timestamp && timestamp < readAt);
     }
   }
 
-  /// Intents of others may have become versions that should be seen: push them and ask again with
-  /// what was learned.
+  /// Intents of other transactions may have committed and be visible to the read. The coordinator
+  /// must push them and retry with the push results.
   ///
-  /// @param readAt what to push above
+  /// @param readAt the timestamp to push them above
   record Blocked(long readAt, List<Obstacle> by) implements Response {
     public Blocked {
       by = List.copyOf(by);
     }
   }
 
-  /// An intent in the way.
+  /// An intent that blocks a request.
   record Obstacle(TxnRef txn, Key key) {}
 
-  /// A lock is held by others. The place in the queue is kept for a while: ask the same again,
-  /// after having seen to it that the blockers live.
+  /// Other transactions hold a lock. The queue position is kept for a while. The coordinator checks
+  /// that the blockers are alive and repeats the request.
   record Waiting(Key key, List<Blocker> blockers, long waitedMillis) implements Response {
     public Waiting {
       blockers = List.copyOf(blockers);
     }
   }
 
-  /// NOWAIT: somebody else has the lock.
+  /// A `NOWAIT` request found the lock held by another transaction.
   record LockRefused(Key key, List<Blocker> blockers) implements Response {
     public LockRefused {
       blockers = List.copyOf(blockers);
     }
   }
 
-  /// Keys are locked and read.
+  /// The keys are locked and read.
   ///
-  /// @param at the timestamp of the read: at or above every version shown
-  /// @param rows of each key that is not skipped its newest version
-  /// @param intents some of those for which keys were skipped
-  /// @param grant the grant number by which a commit verifies these locks; 0 if none was asked for
+  /// @param at the read timestamp, which is at or above every returned version
+  /// @param rows the newest version of each key that was not skipped
+  /// @param intents some of the intents on skipped keys
+  /// @param grant the grant number with which a commit verifies these locks; 0 if none was
+  ///     requested
   record Locked(long at, List<Row> rows, List<Key> skipped, List<Obstacle> intents, long grant)
       implements Response {
     public Locked {
@@ -97,52 +98,53 @@ public sealed interface Response {
       intents = List.copyOf(intents);
     }
 
-    /// Without a grant number.
+    /// Creates a response without a grant number.
     public Locked(long at, List<Row> rows, List<Key> skipped, List<Obstacle> intents) {
       this(at, rows, skipped, intents, 0);
     }
   }
 
-  /// A lock that the transaction was granted is not held any more, or not without interruption.
+  /// A lock that the transaction was granted has not been held without interruption.
   record LockLost(Key key) implements Response {}
 
-  /// Intents are laid; they can commit at or above `at`.
+  /// The intents are written, and can commit at or above `at`.
   record Prepared(long at) implements Response {}
 
-  /// The commit cannot be at or below the timestamp asked for; nothing was done.
+  /// The commit cannot use the requested timestamp or a lower one. The request had no effect.
   record MustMove(long least) implements Response {}
 
-  /// Somebody else has written what the transaction had read or locked.
+  /// Another transaction has written a key that this transaction read or locked.
   ///
-  /// @param at when; for a range the end of what was checked
-  /// @param by who, if that is remembered
+  /// @param at the timestamp of that write; for a range, the upper end of the validated interval
+  /// @param by the writer, if known
   record Changed(Key key, long at, @Nullable TxnRef by) implements Response {}
 
-  /// Somebody else has written what the transaction writes: above the write's basis, or so that the
-  /// key is not as the write's kind wants it.
+  /// Another transaction has written a key that this transaction writes. Either that write is above
+  /// this write's basis, or the key no longer meets the precondition of the write's kind.
   ///
-  /// @param by who, if that is remembered
-  /// @param undecided whether another answer may follow: the other has only prepared and may abort,
-  ///   or the key may come or go
+  /// @param by the writer, if known
+  /// @param undecided whether a retry may get another response: the other transaction has only
+  ///     prepared and may abort, or the key may be created or deleted
   record WriteConflict(Key key, long at, @Nullable TxnRef by, boolean undecided)
       implements Response {
-    /// Of a version that is there.
+    /// Creates a conflict with a committed version.
     public WriteConflict(Key key, long at, @Nullable TxnRef by) {
       this(key, at, by, false);
     }
   }
 
-  /// The attempt is over.
+  /// The attempt has ended.
   ///
-  /// @param txn whose outcome it is: of a request whose other attempt has committed, that attempt
-  /// @param answer what is remembered with a commit
+  /// @param txn the attempt that the outcome belongs to; if another attempt of the request has
+  ///     committed, that attempt
+  /// @param answer the response stored with a commit
   record Ended(TxnRef txn, TxnOutcome outcome, @Nullable Value answer) implements Response {}
 
   /// The target of a push is undecided.
   ///
-  /// @param pushedTo it will commit above this, if at all; 0 if it was not pushed
-  /// @param silentMillis since its coordinator was last heard of
-  /// @param waitsFor whom its coordinator says it waits for
+  /// @param pushedTo the target commits above this timestamp, if at all; 0 if it was not pushed
+  /// @param silentMillis the time since its coordinator's last message
+  /// @param waitsFor the wait-for edges that its coordinator has reported
   record Pending(long pushedTo, long silentMillis, List<TxnRef> waitsFor) implements Response {
     public Pending {
       waitsFor = List.copyOf(waitsFor);
@@ -154,10 +156,11 @@ public sealed interface Response {
 
   record Done() implements Response {}
 
-  /// The request is older than what is remembered: it was not evaluated, and whether it took effect
-  /// before cannot be told any more.
+  /// The request is older than the deduplication horizon. It was not evaluated, and it is unknown
+  /// whether it took effect earlier.
   record TooOld() implements Response {}
 
-  /// Keys are locked, but their rows are more than {@link Request.Lock#BYTES_MAX}: ask for fewer.
+  /// The keys are locked, but their rows exceed {@link Request.Lock#BYTES_MAX}. The coordinator
+  /// must request fewer keys.
   record TooLarge() implements Response {}
 }

@@ -14,24 +14,25 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the rows of an admitted read, merging versions with intents. It uses nothing but the
-/// state, so it runs in the turn or on a snapshot. Used once.
+/// Reads the rows of an admitted read, merging versions with intents. It uses only the shard state,
+/// so it can run within a step or on a snapshot. Single-use.
 final class RowReader {
-  /// Points beyond so many bytes are left for the next request, so that an answer fits a message.
+  /// Points beyond this size are left for the next request, so that the response fits in a message.
   private static final long POINT_BYTES_MAX = 1 << 20;
 
-  /// Ranges are left beyond fewer: one alone may have a page of as many as all points.
+  /// Ranges have a lower limit, because a single range may add a page as large as the limit for
+  /// points.
   private static final long RANGE_BYTES_MAX = POINT_BYTES_MAX / 2;
 
-  /// The ranges of a request end after so many bytes of intents.
+  /// A request stops reading ranges after this many bytes of intents.
   private static final long INTENT_BYTES_MAX = POINT_BYTES_MAX / 4;
 
-  /// A short page whose rows are all deleted by intents is followed by one so many times as long.
+  /// If intents delete all rows of a short page, the next page is larger by this factor.
   private static final int PAGE_GROWTH = 8;
 
-  /// A read with what the turn knew when it admitted it.
+  /// A read, with the participant's knowledge of intents at the time of admission.
   ///
-  /// @param intents for each span that may hold intents, the part that does
+  /// @param intents for each span that may hold intents, the part that may hold them
   record Admitted(Request.Read read, long readAt, List<Verdict> known, Map<Span, Span> intents) {}
 
   /// @param shown the greatest timestamp that the response depends on
@@ -105,7 +106,8 @@ final class RowReader {
     return page.rows().size();
   }
 
-  /// Goes on past rows that intents have deleted: `LIMIT 1` would take a round trip for each.
+  /// Continues past rows that intents have deleted. Otherwise `LIMIT 1` would take a round trip for
+  /// each such row.
   private ShardState.Page nonEmptyPage(Span span, @Nullable Span withIntents, int limit) {
     long before = intentBytes;
     ShardState.Page page = page(span, withIntents, limit);
@@ -165,7 +167,7 @@ final class RowReader {
     }
   }
 
-  /// Returns what the read has left of a span, beginning with `key`.
+  /// Returns the unread part of a span, starting at `key`.
   private Span from(Span span, Key key) {
     return read.reverse() ? new Span(span.start(), key.next()) : new Span(key, span.end());
   }

@@ -4,7 +4,7 @@ import io.halcyon.txn.cache.ReadCache;
 import io.halcyon.txn.lock.LockTable;
 import io.halcyon.txn.record.TxnRef;
 
-/// What the parts of a participant share.
+/// The state that the components of a participant share.
 record Scene(
     TermBound bound,
     TurnState state,
@@ -14,8 +14,8 @@ record Scene(
     LockTable locks,
     RecentWriters writers,
     Patcher patcher) {
-  /// Returns whether the request is older than what is remembered here: it must not be evaluated,
-  /// since whether it has taken effect cannot be told any more.
+  /// Returns whether the request is older than the deduplication horizon. Such a request must not
+  /// be evaluated, because it may already have taken effect.
   boolean tooOld(TxnRef txn) {
     return txn.id().request().createdMillis() < state.forgottenBeforeMillis();
   }

@@ -23,20 +23,20 @@ import java.util.SequencedMap;
 
 /// Serves sequences at the leader (docs/internals/sql-execution.md#sequences).
 ///
-/// The stored state is at or beyond every value that was returned. For a busy sequence it is logged
-/// ahead, and the values in between come from memory. Such an answer is a read under C1. A
-/// successor's first answer shows a write above this leader's bound (C2), so values increase in
-/// real time across leaders.
+/// The stored state is at or beyond every value that was returned. For a busy sequence the state is
+/// logged ahead, and the values in between are served from memory. Such a response is a read under
+/// C1. The next leader's first response exposes a write above this leader's bound (C2), so values
+/// increase in real time across leaders.
 ///
 /// The exact state is written back before any other request locks or writes the key, and when the
 /// sequence is idle. Values are skipped only if the participant ends before that.
 final class SequenceAllocator {
-  /// So many calls without a pause are logged exactly: a quiet sequence never skips values.
+  /// This many consecutive calls are logged exactly, so a quiet sequence never skips values.
   static final int EXACT_CALLS = 16;
 
   private static final long AHEAD_MAX = 1_024;
 
-  /// A leader change skips at most one part in so many of the values that remain.
+  /// A leader change skips at most the remaining values divided by this number.
   private static final long REMAINDER_PARTS = 16;
 
   private static final int SEQUENCES_MAX = 4_096;
@@ -48,7 +48,7 @@ final class SequenceAllocator {
   /// A sequence in recent use.
   private static final class Counter {
     private Logged logged;
-    // Valid only while values are ahead; else the stored state is exact.
+    // Valid only while values are logged ahead; otherwise the stored state is exact.
     private SequenceState state;
     private long ahead;
     private long calls;
@@ -71,7 +71,7 @@ final class SequenceAllocator {
   private final Writer writer;
   private final Unlocked unlocked;
   private final Map<Key, Counter> counters = new LinkedHashMap<>();
-  // Answers from memory, so that a repeated request skips no values.
+  // The responses served from memory, so that a retried request skips no values.
   private final SequencedMap<RequestId, Version> answers = new LinkedHashMap<>();
 
   SequenceAllocator(Scene scene, Anchor anchor, Writer writer, Unlocked unlocked) {
@@ -131,7 +131,8 @@ final class SequenceAllocator {
         && counter.logged.progression.equals(next.progression());
   }
 
-  /// An answer without a log entry is a read as of now, which a deposed leader must not serve.
+  /// A response without a log entry is a read at the current time, which a deposed leader must not
+  /// serve.
   private boolean isCurrent(Turn turn, Call call) {
     call.readAt = call.readAt == 0 ? turn.hlc() : call.readAt;
     return scene.bound().covers(call.readAt);

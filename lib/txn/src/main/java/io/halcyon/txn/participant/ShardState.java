@@ -15,20 +15,22 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The replicated state of one shard as the participant needs it: exactly what has been applied.
+/// The participant's view of a shard's replicated state, which contains exactly the applied
+/// entries.
 ///
-/// Everything that the participant has proposed and that `Landed` was reported for is in it. Inside
+/// It includes every proposal that the host has reported as applied with `Landed`. Inside
 /// `Participant.step` a read may throw {@link WouldBlockException}; inside {@link AsyncRead#run} it
 /// blocks instead.
 public interface ShardState {
   /// Returns the version of `key` at `readAt`; {@link Version#ABSENT} if there is none. A deleted
-  /// key's timestamp is that of its deletion or, where that is not known, any at or above it: it is
-  /// what the floor must pass before the absence is shown. Where the key has an intent it must be
-  /// exact, or with the deletion before the intent: a reader compares it with the timestamp at
-  /// which the intent has committed.
+  /// key has the timestamp of its deletion or, if that is unknown, any later timestamp. The floor
+  /// must pass that timestamp before the absence is returned. If the key has an intent, the
+  /// timestamp must be exact, or, like the deletion, before the intent, because a reader compares
+  /// it with the intent's commit timestamp.
   Version at(Key key, long readAt);
 
-  /// The same for a caller that may know that the key has no intent, which can spare a read.
+  /// Like {@link #at(Key, long)}, but can save a read if the caller knows that the key has no
+  /// intent.
   default Version at(Key key, long readAt, boolean mayHaveIntent) {
     return at(key, readAt);
   }
@@ -42,53 +44,53 @@ public interface ShardState {
 
   /// Returns whether any key of `span` was written or deleted in `(after, upTo]`.
   ///
-  /// @param keysMax the page ends after about so many keys
+  /// @param keysMax the approximate number of keys to examine
   Changes changed(Span span, long after, long upTo, int keysMax);
 
   /// Returns the existing keys of `span` at `readAt` in key order (descending if `reverse`).
   ///
-  /// @param limit most rows
+  /// @param limit the maximum number of rows
   Page scan(Span span, long readAt, int limit, boolean reverse);
 
   /// Returns the intent on `key`, or null.
   @Nullable Intent intent(Key key);
 
-  /// Returns the intents on keys of `span` in key order (descending if `reverse`). They are read as
-  /// they are taken: those of one transaction may be more than the heap holds.
+  /// Returns the intents on keys of `span` in key order (descending if `reverse`). The stream is
+  /// lazy, because one transaction's intents may exceed the heap.
   Stream<Intent> intents(Span span, boolean reverse);
 
-  /// Returns the decision record of an attempt anchored in this shard, or null.
+  /// Returns the transaction record of an attempt anchored in this shard, or null.
   @Nullable TxnOutcome record(TxnRef txn);
 
-  /// Returns what a request anchored in this shard came to, or null.
+  /// Returns the outcome of a request anchored in this shard, or null.
   @Nullable RequestOutcome outcome(RequestId request);
 
-  /// Returns how an attempt ended on `key`, if it did and that is remembered.
+  /// Returns the outcome with which an attempt was resolved on `key`; null if none is stored.
   @Nullable TxnOutcome resolved(TxnId txn, Key key);
 
-  /// Returns the greatest mark of {@link io.halcyon.txn.record.Change.ForgetBefore}; 0 at first.
+  /// Returns the deduplication horizon, set by {@link io.halcyon.txn.record.Change.ForgetBefore};
+  /// initially 0.
   long forgottenBeforeMillis();
 
   default PageLimits limits() {
     return PageLimits.DEFAULT;
   }
 
-  /// Runs reads that may block although they are inside `Participant.step`: of values that were
-  /// just prefetched, but are too large to be kept.
+  /// Runs reads that may block even inside `Participant.step`. This is for values that were just
+  /// prefetched but were too large to cache.
   default <T> T blocking(Supplier<T> reads) {
     return reads.get();
   }
 
-  /// A page of the search for a change.
+  /// One page of the search for a change.
   ///
-  /// @param rest what was not examined; null if a change or the end was found
+  /// @param rest the span that was not examined; null if a change or the end was found
   record Changes(boolean found, @Nullable Span rest) {}
 
-  /// Rows of a scan.
+  /// One page of a scan.
   ///
-  /// @param shown the greatest timestamp that the page depends on, deletions included as far as
-  ///   they are known
-  /// @param rest what is left of the span because of the limit, or null
+  /// @param shown the greatest timestamp that the page depends on, including known deletions
+  /// @param rest the part of the span that was not read because of the limit, or null
   record Page(List<Row> rows, long shown, @Nullable Span rest) {
     public Page {
       rows = List.copyOf(rows);

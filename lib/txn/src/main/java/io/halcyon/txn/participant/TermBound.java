@@ -2,13 +2,14 @@ package io.halcyon.txn.participant;
 
 import io.halcyon.txn.bound.LogBound;
 
-/// Rule C1 as one term of a shard's leader sees it.
+/// A view of the log bound (rule C1) for one term of a shard's leader.
 public interface TermBound {
-  /// Returns the mark at or below which nothing is written, prepared or decided in this term;
-  /// `Long.MAX_VALUE` when the term is over or not ready.
+  /// Returns the low-water mark, at or below which this term writes, prepares and decides nothing.
+  /// Returns `Long.MAX_VALUE` if the term has ended or is not ready.
   long lowWater();
 
-  /// Returns whether a read at `readAt` that was noted in this term's cache may be served.
+  /// Returns whether a read at `readAt` that is recorded in this term's timestamp cache may be
+  /// served.
   boolean covers(long readAt);
 
   /// Returns the view of `bound` in `term`.

@@ -5,14 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One step of a participant: its time, and what it has come to so far.
+/// The context of one participant step: its time and the effects produced so far.
 final class Turn {
   static final Wait SETTLED = new Wait.Settled();
 
-  /// Bytes of rows in the answers of one step: it may wake any number of reads.
+  /// Limits the bytes of rows in the responses of one step, which may wake any number of reads.
   private static final long ROW_BYTES_MAX = 8 << 20;
 
-  /// Answers of fewer bytes are given in any case.
+  /// Smaller responses are always sent.
   private static final long SMALL_BYTES = 16 << 10;
 
   private final Now now;
@@ -36,8 +36,8 @@ final class Turn {
     effects.add(effect);
   }
 
-  /// Answers a call; `shown` is what the floor must have passed. Rows for which the step has no
-  /// room are dropped, like an answer that is lost: they are asked for again.
+  /// Responds to a call once the floor has passed `shown`. If the step has exceeded its row budget,
+  /// a large response is replaced by `Overloaded`, and the sender retries as after a lost response.
   Wait reply(Call call, Response response, long shown) {
     long bytes = response.rowBytes();
     if (bytes > SMALL_BYTES && rowBytes >= ROW_BYTES_MAX) {
@@ -65,7 +65,7 @@ final class Turn {
     }
   }
 
-  /// Has the participant take another input at the end of this step.
+  /// Queues another input for the participant to process at the end of this step.
   void followUp(Input input) {
     followUps.add(input);
   }

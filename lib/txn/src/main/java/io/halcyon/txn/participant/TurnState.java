@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The shard's state as the evaluation of a call sees it: what was prefetched for the call, else
-/// the store, which is not asked for intents where the index has none.
+/// The shard's state as the evaluation of a call sees it. It uses the call's prefetched records
+/// first and the store otherwise, and skips intent lookups where the intent index has none.
 final class TurnState implements ShardState {
   private final ShardState stored;
   private final IntentIndex index;
@@ -76,7 +76,7 @@ final class TurnState implements ShardState {
     return index.mayHold(key) ? stored.intent(key) : null;
   }
 
-  /// A call asks this of its own attempt only.
+  /// A call looks this up only for its own attempt.
   @Override
   public @Nullable TxnOutcome resolved(TxnId txn, Key key) {
     KeyRecords records = records(key);

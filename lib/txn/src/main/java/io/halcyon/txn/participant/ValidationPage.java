@@ -7,17 +7,17 @@ import io.halcyon.txn.record.TxnId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A bounded part of a validation. It uses nothing but the state, so it runs in the turn or on a
-/// snapshot.
+/// A bounded part of a validation. It uses only the shard state, so it can run within a step or on
+/// a snapshot.
 record ValidationPage(TxnId own, long upTo, List<Verdict> known, List<Item> items) {
   /// A span that must be unchanged above `from`.
   ///
-  /// @param intents the part of it that may hold intents of others
+  /// @param intents the part of the span that may hold other transactions' intents
   record Item(Span span, long from, @Nullable Span intents) {}
 
-  /// @param finished how many items are unchanged
-  /// @param rest what is left of the next item; null if it was not begun
-  /// @param failure `Changed` or `Blocked`; then the page has made no progress
+  /// @param finished the number of items found unchanged
+  /// @param rest the remainder of the next item; null if that item was not started
+  /// @param failure `Changed` or `Blocked`, in which case the page has made no progress
   record Result(int finished, @Nullable Span rest, @Nullable Response failure) {
     static Result failed(Response failure) {
       return new Result(0, null, failure);

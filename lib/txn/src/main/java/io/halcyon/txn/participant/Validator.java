@@ -17,22 +17,22 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Verifies that what a transaction has read is unchanged up to a timestamp, page by page.
+/// Validates, page by page, that a transaction's reads are unchanged up to a timestamp.
 ///
 /// The caller has admitted a read at that timestamp, so nothing new is written at or below it, and
-/// a page that was unchanged stays so. A validation that outlasts its turn is therefore kept with
-/// its position: a call that is repeated after a timeout or a push joins it.
+/// a validated page stays valid. A validation that outlasts its step is therefore cached with its
+/// position. A call that is retried after a timeout or a push resumes it.
 final class Validator {
-  /// Validations that do not run are kept within these bounds. Running ones have a call each.
+  /// These limits apply to cached idle validations. Each running validation has a call.
   private static final int IDLE_MAX = 16;
 
   private static final long IDLE_MILLIS = 30_000;
 
-  /// Takes the result, in the same turn or a later one.
+  /// Receives the result, in the same step or a later one.
   interface Listener {
     void unchanged(Turn turn);
 
-    /// The call has been answered with the reason.
+    /// The validation has failed, and the call has already received the failure.
     default void failed(Turn turn) {}
   }
 
@@ -47,7 +47,7 @@ final class Validator {
     private List<Verdict> known = List.of();
     private int pages;
     private int next;
-    // What is left of the next check; null for all of it.
+    // The remainder of the next check; null if that check was not started.
     private @Nullable Span rest;
     private Response.@Nullable Changed changed;
     private long usedMillis;
@@ -74,9 +74,10 @@ final class Validator {
     this.scene = scene;
   }
 
-  /// Answers the call with `LockLost`, `Changed` or `Blocked` unless all is as it was up to `upTo`.
+  /// Validates the checks up to `upTo`. On failure, responds to the call with `LockLost`, `Changed`
+  /// or `Blocked`.
   ///
-  /// @return whether the listener is yet to be called
+  /// @return whether the validation continues asynchronously and will call the listener later
   boolean validate(Turn turn, Call call, Request.Refresh what, Listener listener) {
     Waiter waiter = new Waiter(call, listener);
     for (Check check : what.checks()) {
@@ -117,7 +118,7 @@ final class Validator {
     }
   }
 
-  /// Returns null if the page needs a snapshot or the disk, or is refused.
+  /// Returns null if the page needs a snapshot or the disk, or is below the GC horizon.
   private ValidationPage.@Nullable Result inTurn(ValidationPage page) {
     if (Lists.any(
         page.items(), item -> item.intents() != null && scene.intents().isResolving(item.span()))) {
@@ -170,7 +171,7 @@ final class Validator {
         own, validation.upTo, scene.intents().verdicts(validation.known, validation.upTo), items);
   }
 
-  /// Takes a page's result, and returns whether the waiters have theirs.
+  /// Processes a page's result, and returns whether the waiters have been notified.
   private boolean take(Turn turn, Validation validation, ValidationPage.Result result) {
     validation.pages++;
     Response failure = result.failure();
@@ -204,7 +205,8 @@ final class Validator {
     }
   }
 
-  /// The answer may be lost, or too late. Where there is no room, the cheapest to repeat goes.
+  /// Caches the validation, because the response may be lost or late. If the cache is full, evicts
+  /// the validation that is cheapest to repeat.
   private void keep(Turn turn, Validation validation) {
     running.remove(validation.name, validation);
     validation.usedMillis = turn.millis();

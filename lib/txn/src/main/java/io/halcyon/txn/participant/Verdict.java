@@ -2,16 +2,16 @@ package io.halcyon.txn.participant;
 
 import io.halcyon.txn.record.TxnId;
 
-/// What a push to the anchor told about an attempt; a fact that stays true.
+/// The result of pushing an attempt at its anchor. It remains true forever.
 public sealed interface Verdict {
   TxnId txn();
 
-  /// It committed at `at`.
+  /// The attempt committed at `at`.
   record Committed(TxnId txn, long at) implements Verdict {}
 
-  /// It will never commit.
+  /// The attempt will never commit.
   record Aborted(TxnId txn) implements Verdict {}
 
-  /// If it commits at all, then above `pushedTo`.
+  /// The attempt commits above `pushedTo`, if at all.
   record Above(TxnId txn, long pushedTo) implements Verdict {}
 }

@@ -3,9 +3,9 @@ package io.halcyon.txn.participant;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.txn.record.Key;
 
-/// What an evaluation waits for.
+/// The reason why a call must wait before it is evaluated again.
 sealed interface Wait {
-  /// Nothing: the call is answered, or will be when its proposal lands or its read is done.
+  /// No wait: the call is answered, or will be when its proposal or read completes.
   record Settled() implements Wait {}
 
   default boolean settled() {
@@ -18,15 +18,15 @@ sealed interface Wait {
   /// A decision about a request is in flight.
   record ForDecision(RequestId request) implements Wait {}
 
-  /// A bound at or above `readAt` (C1).
+  /// The log needs a bound at or above `readAt` (C1).
   record ForBound(long readAt) implements Wait {}
 
-  /// Its records are being prefetched.
+  /// The call's records are being prefetched.
   record ForPrefetch() implements Wait {}
 
-  /// A lock is held.
+  /// Another transaction holds the key's lock.
   record ForLock(Key key) implements Wait {}
 
-  /// A decision that may still come.
+  /// A push waits for a decision that has not been proposed yet.
   record ForOutcome(RequestId request) implements Wait {}
 }

@@ -9,11 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What comes of writes at their timestamp, by their kinds. That holds at any later one, too: their
-/// keys are locked and have no later versions.
+/// The result of checking the preconditions of writes and applying their patches at the write
+/// timestamp. It also holds at any later timestamp, because the keys are locked and have no later
+/// versions.
 ///
-/// @param writes with whole values
-/// @param unmet why they cannot be; null if they can
+/// @param writes the writes with complete values
+/// @param unmet the conflict if a precondition failed; otherwise null
 /// @param answer see {@link Patcher#answer}
 record WholeWrites(
     List<Write> writes, Response.@Nullable WriteConflict unmet, @Nullable Value answer) {

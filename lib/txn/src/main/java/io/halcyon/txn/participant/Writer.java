@@ -23,15 +23,16 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Locks, prepares, and commits in one phase.
+/// Evaluates the requests that lock or write keys: locks, prepares, commits and single operations.
 ///
-/// The timestamp of a write is the least that is above the term's low-water mark (C1), above what
-/// is closed, above every read by others of what it writes (T1), and above every version there.
+/// A write gets the lowest timestamp that is above the term's low-water mark (C1), the closed
+/// timestamp, every other transaction's read of its keys (T1), and every version of its keys.
 final class Writer {
-  /// The locks of so many intents are not kept: they would take five times their room in the heap.
+  /// A prepare of this many keys drops their locks, which would take five times the heap of the
+  /// intents.
   private static final int MANY_KEYS = 100;
 
-  /// The anchor of each is asked.
+  /// Limits the reported intents, because the coordinator queries the anchor of each.
   private static final int INTENTS_TOLD_MAX = 8;
 
   private final Scene scene;
@@ -53,7 +54,8 @@ final class Writer {
     closed = Math.max(closed, timestamp);
   }
 
-  /// Returns the least timestamp above which a call may look for writes, apart from their bases.
+  /// Returns the lowest timestamp above which a call may look for writes, apart from its writes'
+  /// bases.
   long looksBackTo(Turn turn, Call call) {
     long wanted = call.request.latest();
     if (call.request instanceof Request.Lock) {
@@ -65,7 +67,7 @@ final class Writer {
         turn.hlc() - 1, wanted == 0 ? Long.MAX_VALUE : Math.max(wanted - 1, writtenAbove));
   }
 
-  /// Returns who keeps `owner` from a lock: holders, those before it in the queue, and an intent.
+  /// Returns the blockers of `owner`'s lock request: holders, waiters ahead of it, or an intent.
   List<Blocker> blockers(Turn turn, TxnRef owner, Key key, LockMode mode) {
     List<Blocker> blockers = scene.locks().blockers(owner, key, mode, turn.millis());
     Intent intent = scene.state().intent(key);
@@ -88,7 +90,8 @@ final class Writer {
       }
       if (lock.mode() == LockMode.KEY_SHARED
           && scene.locks().heldSince(lock.txn().id().owner(), key, scene.locks().lastGrant())) {
-        // No lock conflicts, whatever the policy: only the outcome of a commit is not known yet.
+        // No lock conflicts, so wait regardless of the policy: only the outcome of a commit is
+        // pending.
         return new Wait.ForLock(key);
       }
       switch (lock.policy()) {
@@ -109,7 +112,7 @@ final class Writer {
     return readLocked(turn, call, lock, locked, skipped);
   }
 
-  /// Takes a lock; returns who is in the way.
+  /// Acquires a lock and returns the blockers; empty on success.
   private List<Blocker> take(
       Turn turn, Call call, TxnRef txn, Key key, LockMode mode, boolean mayQueue) {
     call.mode = mode;
@@ -120,11 +123,11 @@ final class Writer {
     }
     List<Blocker> blockers =
         scene.locks().acquire(txn, key, mode, mayQueue, turn.millis(), call.untilMillis);
-    // An intent counts even if the lock that belongs to it was lost.
+    // An intent blocks even if its lock was lost.
     return blockers.isEmpty() && foreign ? blockers(turn, txn, key, mode) : blockers;
   }
 
-  /// Reads the newest versions of keys that are locked: nobody else can change them meanwhile.
+  /// Reads the newest versions of locked keys, which no other transaction can change meanwhile.
   private Wait readLocked(
       Turn turn, Call call, Request.Lock lock, List<Key> locked, List<Key> skipped) {
     long base = lock.readAt() == 0 ? turn.hlc() : lock.readAt();
@@ -134,11 +137,11 @@ final class Writer {
       long last = resolving == null ? scene.state().lastWriteAfter(key, at) : resolving.timestamp();
       at = Math.max(at, last);
     }
-    // A key-share lock promises nothing about the value, and must not push those who update it.
+    // A key-share lock does not protect the value, and must not push transactions that update it.
     if (lock.mode()
         != LockMode
-            .KEY_SHARED) { // Other keys may be locked than at the last evaluation (SKIP LOCKED), so
-      // all are noted anew.
+            .KEY_SHARED) { // With SKIP LOCKED, the locked keys may differ from those of the last evaluation.
+      // Record all of them again.
       reader.note(Lists.map(locked, Span::point), at, lock.txn().id().owner());
     }
     call.readAt = at;
@@ -219,7 +222,7 @@ final class Writer {
       return turn.reply(call, made.unmet(), made.unmet().at());
     }
     if (made.answer() != null) {
-      // Only the entry that decides can remember an answer.
+      // Only the commit entry can store a response.
       return turn.reply(
           call, new Response.WriteConflict(missing.getFirst().key(), 0, null, true), 0);
     }
@@ -248,7 +251,7 @@ final class Writer {
     return Turn.SETTLED;
   }
 
-  /// Returns how the attempt has ended here, if that is known: then it lays no intent.
+  /// Returns the attempt's outcome if it is known here. Such an attempt must write no intent.
   private @Nullable Response ended(TxnRef txn, List<Write> writes) {
     Response decided = anchor.decided(txn);
     if (decided != null) {
@@ -281,14 +284,15 @@ final class Writer {
     return write.keepsKey() ? LockMode.NO_KEY_EXCLUSIVE : LockMode.EXCLUSIVE;
   }
 
-  /// Returns why writes should not even wait for their locks; null if they should.
+  /// Returns the response with which to reject writes before they wait for locks; null if they may
+  /// wait.
   private @Nullable Response refusal(Turn turn, TxnRef txn, List<Write> writes) {
     Response lost = lostLock(txn, writes);
     return lost == null ? doom(turn, txn, writes) : lost;
   }
 
-  /// Returns `LockLost` if a key was locked and is not any more. Once the attempt has laid its
-  /// intent, that stands for the lock.
+  /// Returns `LockLost` if the transaction has lost the lock of a written key. Once the attempt has
+  /// written its intent, the intent replaces the lock.
   private @Nullable Response lostLock(TxnRef txn, List<Write> writes) {
     for (Write write : writes) {
       if (write.grant() != 0
@@ -302,7 +306,7 @@ final class Writer {
     return null;
   }
 
-  /// First committer wins: nobody has written above a write's basis.
+  /// First committer wins: returns a conflict if a key has a version above its write's basis.
   private @Nullable Response conflict(List<Write> writes) {
     for (Write write : writes) {
       if (write.basis() != Write.BLIND) {
@@ -316,10 +320,11 @@ final class Writer {
     return null;
   }
 
-  /// Returns a conflict with another who is about to write above a write's basis: who has prepared,
-  /// or, for a first attempt, who has lost before and has locked the key for that. Unless that one
-  /// aborts, whoever waited for it would lose then, be in the way of others until then, and perhaps
-  /// wait in a cycle. Later attempts wait: two could refuse each other for ever.
+  /// Returns a conflict with a transaction that is about to write above a write's basis. That is a
+  /// transaction that has prepared or, if this is a first attempt, one that has restarted and
+  /// locked the key. Waiting would be useless unless that transaction aborts: the waiter would fail
+  /// anyway, block others meanwhile, and might deadlock. Later attempts do wait for locks, because
+  /// two of them could reject each other forever.
   private @Nullable Response doom(Turn turn, TxnRef txn, List<Write> writes) {
     for (Write write : writes) {
       if (write.basis() == Write.BLIND) {
@@ -345,8 +350,7 @@ final class Writer {
     return null;
   }
 
-  /// Returns the least timestamp at which these writes may be; `Long.MAX_VALUE` if the term is
-  /// over.
+  /// Returns the lowest valid timestamp for these writes; `Long.MAX_VALUE` if the term has ended.
   long timestamp(Turn turn, Owner writer, List<Write> writes, long atLeast) {
     long at = leastTimestamp(atLeast == 0 ? turn.hlc() : atLeast);
     if (at == Long.MAX_VALUE) {
@@ -363,7 +367,7 @@ final class Writer {
     return at;
   }
 
-  /// The same for any key, without regard to its reads and versions.
+  /// Returns the lowest valid timestamp for any write, ignoring its key's reads and versions.
   long leastTimestamp(long atLeast) {
     long lowWater = scene.bound().lowWater();
     return lowWater == Long.MAX_VALUE
@@ -371,8 +375,8 @@ final class Writer {
         : Math.max(atLeast, Math.max(lowWater, closed) + 1);
   }
 
-  /// Answers a call, or lets it wait, if its request is decided, being decided, or too old to be;
-  /// null if it is still to be evaluated.
+  /// Responds to a call or makes it wait if its request is decided, being decided, or too old.
+  /// Returns null if the call must still be evaluated.
   @Nullable Wait ended(Turn turn, Call call, TxnRef txn) {
     RequestId request = txn.id().request();
     Response decided = anchor.decided(txn);
@@ -410,7 +414,7 @@ final class Writer {
       return wait;
     }
     if (Lists.any(commit.writes(), write -> scene.state().intent(write.key()) != null)) {
-      // The attempt has gone on to two phases; this is a late copy.
+      // The attempt has switched to two phases, so this request is a late duplicate.
       return turn.drop(call);
     }
     Response conflict = conflict(commit.writes());
@@ -433,7 +437,7 @@ final class Writer {
       return turn.reply(call, made.unmet(), made.unmet().at());
     }
     if (commit.writes().isEmpty() && commit.atLeast() > 0) {
-      // It has read at its snapshot and writes nothing; only the answer is to be remembered.
+      // The transaction has read at its snapshot and writes nothing; only its response is stored.
       at = commit.atLeast();
     }
     boolean moves = at > commit.atLeast() && !commit.mayMove();
@@ -458,7 +462,7 @@ final class Writer {
     private final List<Write> writes;
     private final Value answer;
     private final long at;
-    // 0 unless the validation has outlasted its turn.
+    // 0 unless the validation has outlasted its step.
     private long reservation;
 
     OnePhaseCommit(Call call, Request.CommitOnePhase commit, WholeWrites made, long at) {
@@ -479,7 +483,7 @@ final class Writer {
 
     @Override
     public void unchanged(Turn turn) {
-      // The proposal takes the reservation's place, and its waiters.
+      // The proposal replaces the reservation and inherits its waiters.
       scene.flights().land(reservation);
       propose(turn, call, commit.txn(), writes, answer, at, List.of());
     }
@@ -490,7 +494,7 @@ final class Writer {
     }
   }
 
-  /// @param more changes that go along with the writes
+  /// @param more additional changes for the same entry
   private void propose(
       Turn turn,
       Call call,
@@ -529,7 +533,7 @@ final class Writer {
             });
   }
 
-  /// Decides, and writes what goes along with the decision.
+  /// Commits the transaction, together with the writes in the commit request.
   Wait decide(Turn turn, Call call, Request.Commit commit) {
     if (commit.writes().isEmpty()) {
       return anchor.commit(turn, call, commit);
@@ -592,7 +596,7 @@ final class Writer {
     if (at == Long.MAX_VALUE) {
       return turn.drop(call);
     }
-    // What it sees at `at` must stay so, also where it writes nothing.
+    // The values read at `at` must stay valid, including those of keys that are not written.
     apply.keys().forEach(key -> scene.cache().note(key, at, txn.id().owner()));
     Request.Evaluated evaluated = apply.operation().evaluate(scene.state(), at);
     Value load = evaluated.load();

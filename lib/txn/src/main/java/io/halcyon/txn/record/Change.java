@@ -3,40 +3,41 @@ package io.halcyon.txn.record;
 import io.halcyon.core.id.RequestId;
 import org.jspecify.annotations.Nullable;
 
-/// What an entry of a shard's log does to its state: decided at the leader, applied blindly by
-/// every replica (S2). All changes of one proposal are in one entry.
+/// One effect of a log entry on a shard's state. The leader computes it, and every replica applies
+/// it without evaluation (S2). All changes of one proposal are in one entry.
 public sealed interface Change {
-  /// A committed version; `value` null for a deletion. Writing the same version again is harmless.
+  /// Writes a committed version; a null `value` is a deletion. Idempotent.
   record PutVersion(Key key, long at, @Nullable Value value) implements Change {}
 
   record PutIntent(Intent intent) implements Change {}
 
   record RemoveIntent(Key key) implements Change {}
 
-  /// The decision record, on the anchor's shard.
+  /// Writes the transaction record, on the anchor's shard.
   record PutRecord(TxnRef txn, TxnOutcome outcome) implements Change {}
 
-  /// All intents of a committed transaction are resolved; its record is not needed any more.
+  /// Removes the record of a committed transaction whose intents are all resolved.
   record RemoveRecord(TxnRef txn) implements Change {}
 
-  /// The outcome of the request, on the anchor's shard, with which it moves; kept for the retry
-  /// window.
+  /// Stores the request's outcome for the retry window. It is on the anchor's shard and moves with
+  /// the anchor.
   record RememberRequest(RequestId request, Key anchor, RequestOutcome outcome) implements Change {}
 
-  /// The attempt is over on this key; a prepare that comes late lays no intent. Kept for the retry
-  /// window.
+  /// Marks the attempt as resolved on this key, so that a late prepare writes no intent. The marker
+  /// is kept for the retry window.
   record RememberResolved(TxnId txn, Key key, TxnOutcome outcome) implements Change {}
 
-  /// What is remembered of requests created before `millis` may be dropped: outcomes, memories of
-  /// resolved keys, records of aborted attempts. Not so records of committed attempts: they stay
-  /// until they are removed, because there may be intents that nobody has met yet.
+  /// Advances the deduplication horizon. The outcomes, resolution markers and abort records of
+  /// requests created before `millis` may be dropped. Commit records stay until they are removed
+  /// explicitly, because unresolved intents may remain.
   ///
-  /// The mark is part of the state and never falls; whatever is older is refused from then on.
+  /// The horizon is part of the replicated state and never decreases. Older requests are rejected
+  /// from then on.
   record ForgetBefore(long millis) implements Change {}
 
-  /// Versions of many keys that had none before, and of which nobody knows: neither readers nor
-  /// writers. Loading them again is harmless as long as that is so.
+  /// Bulk-loads versions of many new keys that no reader or writer knows of yet. Loading them again
+  /// is harmless as long as that holds.
   ///
-  /// @param pairs keys and values, as the shell's storage has them
+  /// @param pairs keys and values, in the storage layer's format
   record Load(long at, Value pairs) implements Change {}
 }

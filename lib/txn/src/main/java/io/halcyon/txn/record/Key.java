@@ -6,9 +6,9 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/// A stored key; ordered by its bytes, unsigned.
+/// A stored key, ordered by its unsigned bytes.
 ///
-/// The array is not copied: whoever hands it over must not change it afterwards.
+/// The array is not copied, so the caller must not modify it afterwards.
 public final class Key implements Comparable<Key> {
   private final byte[] bytes;
   // Computed when first needed, by any thread; 0 until then.
@@ -52,7 +52,8 @@ public final class Key implements Comparable<Key> {
     return known;
   }
 
-  /// Printable bytes as text, others as hexadecimal: keys appear in messages for people.
+  /// Returns the key as text if it is printable, otherwise as hexadecimal, for use in user-facing
+  /// messages.
   @Override
   public String toString() {
     for (byte b : bytes) {

@@ -3,14 +3,14 @@ package io.halcyon.txn.record;
 import io.halcyon.core.id.RequestId;
 import java.util.Comparator;
 
-/// One coordinator's transaction over all its attempts: who owns locks, and whose reads are one's
-/// own.
+/// Identifies one coordinator's transaction across all its attempts. Locks and timestamp cache
+/// entries belong to an owner.
 ///
-/// Two routers that try the same request are strangers to each other: if they shared locks, each
-/// would slip in before those who wait for the other.
+/// Two routers that try the same request are different owners. If they shared locks, each could
+/// overtake the transactions that wait for the other.
 ///
-/// Ordered by age, the oldest first: as old as its request. Among those who try one request the
-/// order is arbitrary, but the same everywhere.
+/// Owners are ordered by the age of their request, oldest first. Among the owners of one request
+/// the order is arbitrary, but the same everywhere.
 public record Owner(RequestId request, long coordinator) implements Comparable<Owner> {
   private static final Comparator<Owner> BY_AGE =
       Comparator.<Owner>comparingLong(owner -> owner.request.createdMillis())

@@ -1,11 +1,11 @@
 package io.halcyon.txn.record;
 
-/// What a request came to, remembered for the retry window under its id in the anchor's shard.
+/// The outcome of a request, stored under its id in the anchor's shard for the retry window.
 ///
-/// Only commits are remembered (a commit may have no writes: a condition that failed), since a
-/// request whose attempt was aborted may be tried again.
+/// Only commits are stored, because a request whose attempt was aborted may be retried. A commit
+/// may have no writes, for example if a condition failed.
 ///
 /// @param winner the attempt that committed
 /// @param at its commit timestamp
-/// @param answer what the client was answered, for the coordinator to encode
+/// @param answer the response to the client, in the coordinator's encoding
 public record RequestOutcome(TxnId winner, long at, Value answer) {}

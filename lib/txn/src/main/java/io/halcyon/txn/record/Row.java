@@ -1,6 +1,6 @@
 package io.halcyon.txn.record;
 
-/// A key with what it is as of the timestamp it was read at.
+/// A key and its version at the read timestamp.
 public record Row(Key key, Version version) {
   /// Returns the bytes of its key and value.
   public long bytes() {

@@ -3,9 +3,9 @@ package io.halcyon.txn.record;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// The keys from `start` up to but without `end`; `end` null means to the last key.
+/// The keys from `start` (inclusive) to `end` (exclusive). A null `end` means no upper limit.
 ///
-/// A span of a single key is told apart ({@link #isPoint}), because points are read without an
+/// A single-key span is a special case ({@link #isPoint}), because points are read without an
 /// iterator.
 public record Span(Key start, @Nullable Key end) {
   /// Returns the span of one key.
@@ -29,7 +29,7 @@ public record Span(Key start, @Nullable Key end) {
     return start.compareTo(key) <= 0 && (last == null || key.compareTo(last) < 0);
   }
 
-  /// Returns whether any key is in both.
+  /// Returns whether the spans have a key in common.
   public boolean overlaps(Span other) {
     Key last = end;
     Key otherLast = other.end;
@@ -37,7 +37,7 @@ public record Span(Key start, @Nullable Key end) {
         && (last == null || other.start.compareTo(last) < 0);
   }
 
-  /// Returns the least span that holds both.
+  /// Returns the smallest span that contains both spans.
   public Span hull(Span other) {
     Key last = end;
     Key otherLast = other.end;
@@ -48,7 +48,7 @@ public record Span(Key start, @Nullable Key end) {
     return new Span(least, last.compareTo(otherLast) >= 0 ? last : otherLast);
   }
 
-  /// Returns what is left of this span without its beginning or its end.
+  /// Returns this span without `part`, which must be a prefix or a suffix of it.
   public Span without(Span part) {
     return part.start.equals(start) && part.end != null
         ? new Span(part.end, end)

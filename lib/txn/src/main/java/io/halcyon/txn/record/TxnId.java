@@ -3,17 +3,17 @@ package io.halcyon.txn.record;
 import io.halcyon.core.id.RequestId;
 import java.util.Comparator;
 
-/// Names one *attempt* of a transaction.
+/// Identifies one *attempt* of a transaction.
 ///
-/// The request id is what the client knows and repeats; at most one attempt of it ever commits
-/// (T3). Each attempt (a restart by the router, or another router's try of the same request) has a
-/// name of its own, so that what was sent for one can never count for another.
+/// The client knows the request id and reuses it in retries. At most one attempt of a request ever
+/// commits (T3). Each attempt (a restart by the router, or another router's try of the same
+/// request) has its own id, so that a message for one attempt never applies to another.
 ///
-/// Ordered by age: an attempt is as old as its request, so that a transaction does not lose its
-/// place in the order of victims by restarting.
+/// Ids are ordered by the age of their request, so a restart does not make a transaction a more
+/// likely deadlock victim.
 ///
-/// @param coordinator drawn at random by the router for each try of the request
-/// @param attempt counts the restarts of that try
+/// @param coordinator a random number that the router draws for each try of the request
+/// @param attempt the number of restarts within that try
 public record TxnId(RequestId request, long coordinator, int attempt) implements Comparable<TxnId> {
   private static final Comparator<TxnId> BY_AGE =
       Comparator.comparing(TxnId::owner).thenComparingInt(TxnId::attempt);

@@ -1,24 +1,24 @@
 package io.halcyon.txn.record;
 
-/// How an attempt ended; once replicated it never changes.
+/// The outcome of an attempt. It never changes once it is replicated.
 public sealed interface TxnOutcome {
-  /// All its writes are versions at `at`.
+  /// All writes of the attempt are versions at `at`.
   record Committed(long at) implements TxnOutcome {}
 
-  /// None of its writes is or will be visible.
+  /// No write of the attempt is or will be visible.
   record Aborted(Cause cause) implements TxnOutcome {}
 
-  /// Who ended an attempt that did not commit.
+  /// The reason why an attempt was aborted.
   enum Cause {
-    /// Its own coordinator.
+    /// The attempt's own coordinator aborted it.
     COORDINATOR,
-    /// Somebody who met it and found its coordinator silent for too long.
+    /// A push found that the coordinator's heartbeats had timed out.
     COORDINATOR_SILENT,
-    /// An operator.
+    /// An operator aborted the attempt.
     OPERATOR,
     /// Another attempt of the same request has committed.
     SUPERSEDED,
-    /// It is older than the records that are kept, so it can not commit any more.
+    /// The attempt is older than the deduplication horizon, so it can no longer commit.
     FORGOTTEN
   }
 }

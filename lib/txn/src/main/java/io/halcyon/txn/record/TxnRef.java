@@ -1,10 +1,10 @@
 package io.halcyon.txn.record;
 
-/// A transaction and where it is decided.
+/// An attempt's id and its anchor.
 ///
-/// @param anchor the key whose shard holds the decision record, heartbeats and the outcome of the
-///   request. A key and not a shard: after tokens have moved it still leads to the record. Fixed
-///   for a request: all attempts of it have the same.
+/// @param anchor the key whose shard holds the transaction record, the heartbeats and the request's
+///     outcome. It is a key and not a shard, so it still locates the record after tokens have
+///     moved. All attempts of a request have the same anchor.
 public record TxnRef(TxnId id, Key anchor) {
   @Override
   public String toString() {

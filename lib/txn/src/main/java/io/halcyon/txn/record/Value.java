@@ -3,17 +3,17 @@ package io.halcyon.txn.record;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// What a key is set to.
+/// A key's value, with an optional expiry time.
 ///
-/// The array is not copied: whoever hands it over must not change it afterwards.
+/// The array is not copied, so the caller must not modify it afterwards.
 public final class Value {
-  /// No bytes; also the answer of a transaction that has none.
+  /// The empty value, which is also the stored response of a transaction that has none.
   public static final Value EMPTY = new Value(new byte[0], 0);
 
   private final byte[] bytes;
   private final long expiresAtMillis;
 
-  /// @param expiresAtMillis physical time from which on the key counts as absent; 0 for never
+  /// @param expiresAtMillis the physical time from which the key counts as absent; 0 for never
   public Value(byte[] bytes, long expiresAtMillis) {
     this.bytes = bytes;
     this.expiresAtMillis = expiresAtMillis;

@@ -2,12 +2,12 @@ package io.halcyon.txn.record;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a key is as of a timestamp.
+/// An MVCC version of a key.
 ///
-/// @param timestamp when it was written or deleted
-/// @param value null if it was deleted
+/// @param timestamp when the key was written or deleted
+/// @param value null if the key was deleted
 public record Version(long timestamp, @Nullable Value value) {
-  /// A key that was never written, or so long ago that nobody can tell.
+  /// The version of a key that was never written, or whose deletion is no longer stored.
   public static final Version ABSENT = new Version(0, null);
 
   public boolean exists() {

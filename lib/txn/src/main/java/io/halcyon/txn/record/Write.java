@@ -5,34 +5,35 @@ import org.jspecify.annotations.Nullable;
 /// A buffered write.
 ///
 /// @param value null to delete
-/// @param basis the key must not have a version of anybody else above this timestamp when the write
-///   is prepared: where the key was last read or locked (first committer wins); {@link #BLIND} if
-///   the write does not depend on what was there
-/// @param keepsKey whether it updates a row and none of its key columns, so that it need not wait
-///   for `FOR KEY SHARE` locks
+/// @param basis the timestamp at which the key was read or locked. At prepare time, no other
+///     transaction may have written a version above it (first committer wins). {@link #BLIND} if
+///     the write does not depend on the previous value
+/// @param keepsKey whether the write updates a row without changing its key columns, so that it
+///     need not wait for `FOR KEY SHARE` locks
 /// @param grant the key must have been locked without interruption since this grant number; 0 if
-///   that is not verified
+///     that is not verified
 public record Write(
     Key key, @Nullable Value value, long basis, Kind kind, boolean keepsKey, long grant) {
   public static final long BLIND = -1;
 
-  /// What the key must be just before the write, which nobody has looked at
+  /// The precondition that the leader checks for a key that the transaction has not read
   /// (docs/internals/two-phase-commit.md#blind-writes).
   public enum Kind {
-    /// Anything.
+    /// No precondition.
     PUT,
-    /// Absent.
+    /// The key must be absent.
     INSERT,
-    /// There; the write's value, unless it deletes, says only how that changes.
+    /// The key must exist. Unless the write is a deletion, its value is a patch for the stored
+    /// value.
     PATCH
   }
 
-  /// Of whatever is there.
+  /// Creates a write without a precondition.
   public Write(Key key, @Nullable Value value, long basis) {
     this(key, value, basis, Kind.PUT);
   }
 
-  /// Of a key that is not locked, and conflicts with every lock.
+  /// Creates a write of an unlocked key, which conflicts with every lock mode.
   public Write(Key key, @Nullable Value value, long basis, Kind kind) {
     this(key, value, basis, kind, false, 0);
   }

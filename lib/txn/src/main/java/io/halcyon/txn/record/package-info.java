@@ -1,8 +1,8 @@
-/// What the transaction protocol speaks of: keys and spans, ids, writes, intents, outcomes, and the
-/// changes that an entry of a shard's log makes to its replicated state.
+/// The value types of the transaction protocol: keys and spans, ids, writes, intents, outcomes, and
+/// the changes that a log entry makes to a shard's replicated state.
 ///
-/// Plain values; nothing here decides. Start with {@link io.halcyon.txn.record.TxnId} and {@link
-/// io.halcyon.txn.record.Change}.
+/// This package contains no protocol logic. Start with {@link io.halcyon.txn.record.TxnId} and
+/// {@link io.halcyon.txn.record.Change}.
 @NullMarked
 package io.halcyon.txn.record;
 

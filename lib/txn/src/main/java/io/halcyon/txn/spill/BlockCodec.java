@@ -25,7 +25,7 @@ final class BlockCodec {
 
   private ByteBuffer block = ByteBuffer.allocate(256).position(Integer.BYTES);
 
-  /// Adds a write, with those older ones that a savepoint can bring back.
+  /// Adds a write, with the older writes that a rollback to a savepoint can restore.
   void add(BufferedWrite write, NavigableSet<Long> savepoints) {
     reserve(write);
     block.putInt(write.key().bytes().length).put(write.key().bytes());

@@ -33,8 +33,8 @@ public record BufferedWrite(
     return write;
   }
 
-  /// Returns this write and its history as made after `earlier`, whose conflict checks they
-  /// inherit.
+  /// Returns this write and its history, applied on top of `earlier`. They inherit its conflict
+  /// checks.
   public BufferedWrite after(BufferedWrite earlier) {
     BufferedWrite result = earlier;
     for (BufferedWrite write : history().reversed()) {

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 final class SortedRun implements AutoCloseable {
   private static final int INDEX_ENTRY_BYTES = 80;
 
-  /// A block grows by its target size for every so many bytes of its first key, which keeps the
-  /// index small.
+  /// A block's size limit grows by the target size for each multiple of this length in its first
+  /// key, which keeps the index small.
   private static final int LONG_KEY_BYTES = 128;
 
   private record Block(Key first, long offset, int length) {}
@@ -90,7 +90,7 @@ final class SortedRun implements AutoCloseable {
     return filter.bytes() + indexBytes + blockBytesMax;
   }
 
-  /// Hides the writes from a generation on, and returns whether any are left.
+  /// Hides the writes of a generation and all later ones, and returns whether any writes remain.
   boolean rollbackTo(long savepoint) {
     rolledBackFrom = Math.min(rolledBackFrom, savepoint);
     return oldestGeneration < rolledBackFrom;

@@ -50,7 +50,7 @@ public final class SpilledWrites {
     obsolete.forEach(SortedRun::close);
   }
 
-  /// Undoes the writes from a generation on.
+  /// Undoes the writes of a generation and all later ones.
   public void rollbackTo(long savepoint) {
     // Generations grow from run to run, so runs before one that keeps a write lose none.
     while (!runs.isEmpty() && !runs.getLast().rollbackTo(savepoint)) {
@@ -76,7 +76,7 @@ public final class SpilledWrites {
 
   /// Returns the writes in a span; valid until writes are added or rolled back.
   ///
-  /// @param newer those of the span that are in memory, in the same order
+  /// @param newer the span's in-memory writes, in the same order
   public Iterator<BufferedWrite> within(Span span, boolean reverse, Iterator<BufferedWrite> newer) {
     return merge(runs, newer, span, reverse);
   }
