@@ -8,21 +8,22 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
 import java.io.IOException;
 
-/// The bounds of what is accepted from another process; each check throws `Invalid`.
+/// Checks the size limits and required fields of messages from other processes. Each check throws
+/// `Invalid`.
 final class Bounds {
   /// Longest stored key: the user's part and the keyspace byte.
   static final int KEY_BYTES_MAX = StoredKey.KEY_BYTES_MAX + 1;
 
-  /// Longest bound of a span: the key after the longest key.
+  /// The maximum length of a span's bound, which is that of the successor of the longest key.
   static final int BOUND_BYTES_MAX = KEY_BYTES_MAX + 1;
 
   private Bounds() {}
 
-  /// Checks size and number of parts by walking over the bytes, before a parser makes an object of
-  /// each part: a few bytes on the wire can become dozens in memory.
+  /// Checks the size and the number of parts by scanning the bytes, before the parser allocates an
+  /// object for each part. A few bytes on the wire can become dozens in memory.
   ///
-  /// Repeated fields are all at the second level (of the kind within the call), so two levels are
-  /// walked and the rest is skipped.
+  /// All repeated fields are at the second level (inside the call's kind), so only two levels are
+  /// scanned.
   static void message(byte[] buffer, int offset, int length) {
     if (length > TxnCodec.MESSAGE_BYTES_MAX) {
       throw invalid(
@@ -94,7 +95,7 @@ final class Bounds {
     return bytes.toByteArray();
   }
 
-  /// Returns a number that travels unsigned but must fit its signed type.
+  /// Checks that a number that is unsigned on the wire fits its signed type, and returns it.
   static long natural(long number, String what) {
     if (number < 0) {
       throw invalid(what + " is out of range: " + Long.toUnsignedString(number));

@@ -32,7 +32,7 @@ import io.halcyon.txn.record.Version;
 import io.halcyon.txn.record.Write;
 import org.jspecify.annotations.Nullable;
 
-/// The parts of requests and responses from checked messages; each method throws `Invalid`.
+/// Decodes and validates the parts of requests and responses. Each method may throw `Invalid`.
 final class PartDecoder {
   private PartDecoder() {}
 

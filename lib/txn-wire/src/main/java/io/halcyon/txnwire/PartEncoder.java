@@ -33,11 +33,11 @@ import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Write;
 
-/// The parts of requests and responses as messages.
+/// Encodes the parts of requests and responses as protobuf messages.
 final class PartEncoder {
   private PartEncoder() {}
 
-  // Keys and values never change once made, so their arrays are lent to the message, not copied.
+  // Keys and values are immutable, so the message wraps their arrays without copying.
 
   static ByteString key(Key key) {
     return UnsafeByteOperations.unsafeWrap(key.bytes());

@@ -18,7 +18,8 @@ import io.halcyon.proto.internal.v1.TxnUnlock;
 import io.halcyon.txn.participant.IndexJoin;
 import io.halcyon.txn.participant.Request;
 
-/// Requests from messages; throws `Invalid` for what is missing, unknown or out of bounds.
+/// Decodes requests from protobuf messages. Throws `Invalid` for missing, unknown or out-of-range
+/// fields.
 final class RequestDecoder {
   private RequestDecoder() {}
 

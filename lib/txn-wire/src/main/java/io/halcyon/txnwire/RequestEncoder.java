@@ -26,7 +26,7 @@ import io.halcyon.txn.participant.IndexJoin;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.record.TxnId;
 
-/// Requests as messages.
+/// Encodes requests as protobuf messages.
 final class RequestEncoder {
   private RequestEncoder() {}
 

@@ -14,7 +14,8 @@ import io.halcyon.proto.internal.v1.TxnWriteConflict;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
 
-/// Responses from messages; throws `Invalid` for what is missing, unknown or out of bounds.
+/// Decodes responses from protobuf messages. Throws `Invalid` for missing, unknown or out-of-range
+/// fields.
 final class ResponseDecoder {
   private ResponseDecoder() {}
 

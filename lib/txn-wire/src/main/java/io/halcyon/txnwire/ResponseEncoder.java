@@ -22,7 +22,7 @@ import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Value;
 
-/// Responses as messages.
+/// Encodes responses as protobuf messages.
 final class ResponseEncoder {
   private ResponseEncoder() {}
 

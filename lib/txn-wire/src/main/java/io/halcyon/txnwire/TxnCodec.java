@@ -9,18 +9,19 @@ import io.halcyon.proto.internal.v1.TxnCallResult;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 
-/// Turns requests of coordinators and responses of participants into the bodies of `TXN_CALL`
-/// operations and their answers, and back.
+/// Encodes and decodes coordinator requests and participant responses as the bodies of `TXN_CALL`
+/// operations.
 ///
-/// What is decoded comes from another process and is checked before anything is built from it: its
-/// size and the number of its parts, then lengths of keys and values, spans, timestamps, and that
-/// nothing is missing or unknown. Whatever is wrong is an `Invalid` that says what. What is encoded
-/// is only checked for its size. Decoded records share no bytes with the input. Stateless.
+/// Decoded input comes from another process, so it is validated before use: first its size and
+/// number of parts, then key and value lengths, spans, timestamps, and missing or unknown fields.
+/// Any violation throws an `Invalid` that describes it. Encoding checks only the size. Decoded
+/// records share no bytes with the input. Stateless.
 public final class TxnCodec {
-  /// Largest message, in bytes: that of an operation in a frame (`FrameConfig.OP_BYTES_MAX`).
+  /// The maximum message size in bytes, equal to that of an operation in a frame
+  /// (`FrameConfig.OP_BYTES_MAX`).
   public static final int MESSAGE_BYTES_MAX = 4 * 1024 * 1024;
 
-  /// Most parts (keys, writes, spans, rows ... and single fields) of a message.
+  /// The maximum number of parts (keys, writes, spans, rows and single fields) in a message.
   public static final int PARTS_MAX = 1 << 17;
 
   private TxnCodec() {}
@@ -28,9 +29,9 @@ public final class TxnCodec {
   /// A response, with the time that its call has waited for other transactions.
   public record Timed(Response response, long lockWaitMillis) {}
 
-  /// @throws HalcyonException with `Invalid` if the message would be larger than {@link
-  ///   #MESSAGE_BYTES_MAX}: the sender must split it, or go the way of two phases
-  /// @throws IllegalArgumentException for an `Apply`, which the node makes itself of an operation
+  /// @throws HalcyonException with `Invalid` if the message would exceed {@link
+  ///     #MESSAGE_BYTES_MAX}; the sender must split it or commit in two phases
+  /// @throws IllegalArgumentException for an `Apply`, which only the node creates
   public static byte[] encode(Request request) {
     return bytes(RequestEncoder.encode(request));
   }
