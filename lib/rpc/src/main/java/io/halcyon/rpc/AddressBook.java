@@ -15,11 +15,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Where the nodes of a cluster have said that they are, by their host names.
+/// Maps the host names of a cluster's nodes to the IP addresses that they have advertised.
 ///
-/// A pod that is replaced keeps its name and gets another IP address, and name servers go on
-/// telling the old one for half a minute. So a node tells its address when it registers, and
-/// whoever has heard of that goes there first (docs/internals/clocks-and-leases.md#addresses).
+/// A replaced pod keeps its name but gets a new IP address, and DNS keeps returning the old one for
+/// half a minute. A node therefore advertises its address when it registers, and other processes
+/// try that address first (docs/internals/clocks-and-leases.md#addresses).
 ///
 /// Thread-safe.
 public final class AddressBook {
@@ -29,17 +29,17 @@ public final class AddressBook {
 
   private record Watcher(String host, Runnable moved) {}
 
-  /// @param fixed what this process knows better than any state: where it is itself
+  /// @param fixed this process's own addresses, which override the cluster state
   public AddressBook(Map<String, InetAddress> fixed) {
     this.fixed = Map.copyOf(fixed);
     this.told = this.fixed;
   }
 
-  /// Takes the addresses of a newer state in.
+  /// Updates the addresses from a newer cluster state.
   public synchronized void learn(ClusterState state) {
     Map<String, InetAddress> before = told;
     Map<String, InetAddress> after = new HashMap<>();
-    // A name or an address may have passed from a node that is down to one that is there.
+    // A name or an address may have passed from a down node to a live one.
     state.getNodesList().stream()
         .sorted(Comparator.comparing(node -> node.getLiveness() != NodeRecord.Liveness.DOWN))
         .forEach(node -> note(node, after));
@@ -65,20 +65,20 @@ public final class AddressBook {
     }
   }
 
-  /// Returns the address that a text spells, or null; nothing is looked up.
+  /// Parses an IP address literal without a DNS lookup; returns null if the text is not one.
   public static @Nullable InetAddress parse(String ip) {
     return NetUtil.createInetAddressFromIpAddressString(ip);
   }
 
-  /// Returns where the node of a host name has said that it is; null if none has.
+  /// Returns the address that a host's node has advertised; null if there is none.
   public @Nullable InetAddress told(String host) {
     return told.get(host);
   }
 
-  /// Returns all places to try, the likeliest first: what a node has told may be out of date, too,
-  /// when all have moved at once and nobody could register. Blocks on the name server.
+  /// Returns all addresses to try, the most likely first. An advertised address may be stale too,
+  /// if all nodes moved at once and none could register. Blocks on DNS.
   ///
-  /// @throws UnknownHostException if there is none
+  /// @throws UnknownHostException if there is no address
   List<InetAddress> lookUp(String host) throws UnknownHostException {
     Map<String, InetAddress> known = told;
     InetAddress own = known.get(host);
@@ -87,19 +87,19 @@ public final class AddressBook {
     }
     List<InetAddress> places = new ArrayList<>(List.of(own));
     try {
-      // gRPC would stay with another node that has been given the old address.
+      // gRPC would stay connected to another node that has taken over the old address.
       List.of(InetAddress.getAllByName(host)).stream()
           .filter(each -> !known.containsValue(each))
           .forEach(places::add);
     } catch (UnknownHostException ignored) {
-      // The name of a new pod is not known at once.
+      // The DNS record of a new pod may not exist yet.
     }
     return places;
   }
 
-  /// Calls `moved` whenever a host's node has told another address; it must not block.
+  /// Calls `moved`, which must not block, whenever a host's node advertises another address.
   ///
-  /// @return ends that
+  /// @return an action that cancels the watch
   Runnable watch(String host, Runnable moved) {
     Watcher watcher = new Watcher(host, moved);
     watchers.add(watcher);

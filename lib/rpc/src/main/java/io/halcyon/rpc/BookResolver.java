@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Tells a channel where its server is, by an {@link AddressBook}. gRPC's own resolver would keep
-/// an answer for 30 s more than the name server has.
+/// A gRPC name resolver that uses an {@link AddressBook}. gRPC's own resolver would cache a result
+/// for 30 s longer than DNS does.
 ///
 /// Owned by the channel's synchronization context.
 final class BookResolver extends NameResolver {
@@ -35,7 +35,7 @@ final class BookResolver extends NameResolver {
   private @Nullable Listener2 listener;
   private Runnable unwatch = () -> {};
   private boolean lookingUp;
-  // An answer to what was asked before the node moved is dropped.
+  // Counts the node's moves, so that the result of a lookup that began before a move is dropped.
   private int moves;
 
   private BookResolver(Target target, SynchronizationContext context) {
@@ -58,11 +58,12 @@ final class BookResolver extends NameResolver {
   public void start(Listener2 told) {
     listener = told;
     unwatch = target.book().watch(target.host(), () -> context.execute(this::moved));
-    // Whoever begins anew has often failed before, so the name server is asked, too.
+    // A resolver often starts after a failed connection, so query DNS too.
     refresh();
   }
 
-  /// With no other address left, the channel gives up what it has, or dials, at the old one.
+  /// Publishes only the new address, so that the channel drops its connection, or connection
+  /// attempt, to the old one.
   private void moved() {
     InetAddress now = target.book().told(target.host());
     if (now != null) {
@@ -137,7 +138,8 @@ final class BookResolver extends NameResolver {
       return true;
     }
 
-    /// The lowest: it must not become the default of other channels in the process.
+    /// Uses the lowest priority, so that this does not become the default for other channels in the
+    /// process.
     @Override
     protected int priority() {
       return 0;

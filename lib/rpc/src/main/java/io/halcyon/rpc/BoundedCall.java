@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Counts what the transport holds for one call, which gRPC does not bound over all calls.
+/// Accounts for the transport memory of one call, because gRPC has no limit across calls.
 ///
-/// | what | when there is no room |
+/// | memory | when the pool is full |
 /// |---|---|
-/// | messages that were sent and have not left | others wait; if the peer reads nothing for long, the call is reset |
-/// | a message that has arrived in part | the call ends with `Overloaded`; to its service it is cancelled |
+/// | outgoing messages that are still buffered | other calls wait; if the peer stops reading for long, the call is reset |
+/// | a partially received message | the call fails with `Overloaded`; its service sees a cancellation |
 ///
-/// Thread-safe. What arrives belongs to the call's event loop.
+/// Thread-safe. The state of incoming messages is owned by the call's event loop.
 final class BoundedCall {
   private static final Logger log = LoggerFactory.getLogger(BoundedCall.class);
   private static final Failure NO_ROOM =
@@ -61,15 +61,15 @@ final class BoundedCall {
     this.incoming = incoming;
   }
 
-  /// Returns the context that the call's own is to be made of.
+  /// Returns the cancellable parent for the call's context.
   Context resettable(Context outer) {
     Context.CancellableContext made = outer.withCancellation();
     context = made;
     return made;
   }
 
-  /// A status would queue behind what the peer does not read. The one way in which gRPC lets a
-  /// server drop that is a context that has timed out.
+  /// Resets the stream. A status would queue behind the data that the peer does not read. The only
+  /// way for a gRPC server to drop that data is a context that has timed out.
   private void reset() {
     Context.CancellableContext own = context;
     if (own != null) {
@@ -82,24 +82,25 @@ final class BoundedCall {
     reset();
   }
 
-  /// More of a message has arrived.
+  /// Accounts for more received bytes of a message.
   void arriving(long bytes) {
     arrivingBytes += bytes;
     if (!counted() && !judging) {
-      // Not yet: the rest may be in the same read.
+      // Defer the decision, because the rest of the message may be in the same read.
       judging = true;
       loop.execute(this::judge);
     }
   }
 
-  /// Returns whether what has arrived of a message needs no room, or has it.
+  /// Reserves memory for the partial message if it needs any; returns whether that succeeded.
   private boolean counted() {
     if (arrivingBytes <= Room.SMALL_BYTES) {
       return true;
     }
     if (arrivingBytes > countedBytes) {
-      // Nobody tells its length. Counted ahead, those who will not fit are refused early: what has
-      // come of them stays in memory as long as the pieces of others lie in between.
+      // gRPC does not report the message's length. Reserving ahead rejects oversized messages
+      // early. That matters because their bytes stay in memory as long as they share buffers with
+      // other messages.
       long expected = arrivingBytes + Math.min(AHEAD_TIMES * arrivingBytes, AHEAD_BYTES_MAX);
       if (!incoming.offer(expected - countedBytes)) {
         return false;
@@ -118,7 +119,7 @@ final class BoundedCall {
     }
   }
 
-  /// All of it has.
+  /// Releases the reservation of a message that has arrived completely.
   void arrived() {
     if (countedBytes > 0) {
       incoming.moved();
@@ -134,7 +135,7 @@ final class BoundedCall {
       refused = true;
       closed = true;
       started.close(Failures.status(NO_ROOM), Failures.trailers(NO_ROOM));
-      // Else the client would send the rest all the same.
+      // Otherwise the client would still send the rest.
       reset();
     }
   }
@@ -185,7 +186,7 @@ final class BoundedCall {
           return;
         }
         super.sendMessage(message);
-        // The only message of a call is not handed to the transport before its end.
+        // A call's single response is not passed to the transport until the call closes.
         if (isReady() && !getMethodDescriptor().getType().serverSendsOneMessage()) {
           return;
         }

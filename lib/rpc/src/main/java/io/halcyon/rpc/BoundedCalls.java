@@ -9,7 +9,7 @@ import io.grpc.ServerStreamTracer;
 import io.halcyon.rpc.room.Room;
 import java.util.function.Predicate;
 
-/// Makes calls {@link BoundedCall}s. Thread-safe.
+/// Wraps the calls of selected methods in {@link BoundedCall}s. Thread-safe.
 final class BoundedCalls extends ServerStreamTracer.Factory implements ServerInterceptor {
   private static final Context.Key<BoundedCall> CALL = Context.key("bounded call");
   private static final ServerStreamTracer UNTRACED = new ServerStreamTracer() {};
@@ -19,7 +19,7 @@ final class BoundedCalls extends ServerStreamTracer.Factory implements ServerInt
   private final Room incoming;
   private final Predicate<String> methods;
 
-  /// @param methods by their full names
+  /// @param methods selects methods by their full names
   BoundedCalls(EventLoops loops, Room outgoing, Room incoming, Predicate<String> methods) {
     this.loops = loops;
     this.outgoing = outgoing;

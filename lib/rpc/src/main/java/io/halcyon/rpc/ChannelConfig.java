@@ -17,7 +17,7 @@ public record ChannelConfig(
           Duration.ofSeconds(5),
           4 << 20);
 
-  /// For many streams, each of which may stand still.
+  /// A small flow-control window, for many streams that may each stall.
   public static final ChannelConfig NARROW =
       new ChannelConfig(
           DEFAULT.messageBytesMax, DEFAULT.keepAlive, DEFAULT.keepAliveTimeout, 256 << 10);

@@ -24,14 +24,14 @@ public final class Channels {
   private static final Executor REDIAL =
       CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS);
 
-  /// A name may stand for many routers; by itself gRPC would take the first address every time.
+  /// A name may resolve to many routers, and by default gRPC would always use the first address.
   private static final Map<String, ?> ANY_ADDRESS =
       Map.of(
           "loadBalancingConfig", List.of(Map.of("pick_first", Map.of("shuffleAddressList", true))));
 
   private Channels() {}
 
-  /// Opens a channel, protected if the loops carry a TLS; connects at the first call.
+  /// Opens a channel, with TLS if the loops have TLS settings. It connects at the first call.
   ///
   /// @param address `host:port`
   public static ManagedChannel open(String address, EventLoops loops) {
@@ -39,12 +39,12 @@ public final class Channels {
   }
 
   /// @param address `host:port`
-  /// @throws IllegalArgumentException if it is not one
+  /// @throws IllegalArgumentException if the address is malformed
   public static ManagedChannel open(String address, ChannelConfig config, EventLoops loops) {
     NettyChannelBuilder builder = configured(address, config, loops.group(), loops);
     if (loops.addresses() == null) {
-      // A client. Without a policy gRPC only repeats a call that no server has seen, such as one
-      // that met a connection just as it reached its age.
+      // This is a client. Without a retry policy, gRPC retries only calls that no server has seen,
+      // such as a call on a connection that just reached its maximum age.
       builder.enableRetry();
     }
     ManagedChannel channel = builder.build();
@@ -52,8 +52,8 @@ public final class Channels {
     return channel;
   }
 
-  /// By itself gRPC waits longer after each failed attempt, up to two minutes, and fails all calls
-  /// meanwhile: a server that has been away for long would stay out of reach when it is back.
+  /// Resets gRPC's reconnect backoff, which grows up to two minutes while all calls fail. Otherwise
+  /// a server would stay unreachable after it returns from a long outage.
   private static void keepDialling(ManagedChannel channel) {
     ConnectivityState state = channel.getState(false);
     if (state == ConnectivityState.TRANSIENT_FAILURE) {

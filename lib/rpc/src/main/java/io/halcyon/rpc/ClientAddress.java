@@ -12,7 +12,7 @@ import java.net.SocketAddress;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Tells a service who calls, for operators. Stateless.
+/// Makes the caller's address available to a service, for diagnostics. Stateless.
 public final class ClientAddress implements ServerInterceptor {
   private static final Context.Key<String> KEY = Context.keyWithDefault("client-address", "");
 

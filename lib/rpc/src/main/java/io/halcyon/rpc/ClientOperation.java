@@ -4,7 +4,7 @@ import io.halcyon.core.wire.FrameWriter;
 import io.halcyon.core.wire.OpKind;
 import org.jspecify.annotations.Nullable;
 
-/// One operation on its way through a connection. The fields that change belong to the event loop.
+/// One operation in flight on a client connection. The mutable fields are owned by the event loop.
 final class ClientOperation {
   private static final byte[] NONE = {};
 
@@ -51,6 +51,6 @@ final class ClientOperation {
     }
     writer.request(id, kind, shard, epoch, remainingMillis, body, offset, bytes);
     sent = true;
-    body = NONE; // a retry is the caller's, who has the body
+    body = NONE; // the caller retries, and has its own reference to the body
   }
 }

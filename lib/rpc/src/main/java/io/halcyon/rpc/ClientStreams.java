@@ -28,17 +28,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The succession of streams of one connection, and the operations on them.
+/// Manages the successive streams of one connection, and the operations on them.
 ///
 /// | state | connect | stream ready | stream ended | timer | close |
 /// |---|---|---|---|---|---|
 /// | WAITING | CONNECTING | | | CONNECTING | CLOSED |
-/// | CONNECTING | | UP | WAITING | WAITING (gave up) | CLOSED |
+/// | CONNECTING | | UP | WAITING | WAITING (timeout) | CLOSED |
 /// | UP | | | WAITING | | CLOSED |
 ///
-/// When the server wants no more calls on the connection (GOAWAY, at its maximum age), a successor
-/// stream is opened on a new one while the state stays UP. Once that is accepted it takes the new
-/// operations, and the old stream is half-closed and ends with its last answer.
+/// When the server sends GOAWAY at the connection's maximum age, a successor stream is opened on a
+/// new connection while the state stays UP. Once the server accepts the successor, it takes the new
+/// operations. The old stream is half-closed and ends after its last response.
 ///
 /// Owned by the event loop.
 final class ClientStreams {
@@ -47,7 +47,7 @@ final class ClientStreams {
   private static final int PREFETCH_FRAMES = 4;
   private static final int DOUBLINGS_MAX = 16;
 
-  /// A connection that breaks looks like one that has aged, until its stream has ended.
+  /// A broken connection looks like one that reached its maximum age until its stream has ended.
   private static final Duration SUCCESSOR_DELAY = Duration.ofMillis(100);
 
   private enum State {
@@ -97,12 +97,12 @@ final class ClientStreams {
     this.pulse = new Pulse(loop, config.silenceMax(), this::ping, this::silent);
   }
 
-  /// Any thread.
+  /// May be called by any thread.
   boolean connected() {
     return state == State.UP;
   }
 
-  /// Any thread.
+  /// May be called by any thread.
   FrameStats stats(long refused) {
     return new FrameStats(
         frames.sum(), operations.sum(), connects.sum(), refused, outstanding.expired());
@@ -114,7 +114,7 @@ final class ClientStreams {
     }
     state = State.CONNECTING;
     if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-      channel.enterIdle(); // the pause is ours to choose, not the channel's
+      channel.enterIdle(); // bypass the channel's own backoff
     }
     ClientCall<byte[], byte[]> attempt = newCall();
     call = attempt;
@@ -172,7 +172,8 @@ final class ClientStreams {
     flush();
   }
 
-  /// Only now is it certain that the server knows the method, so that pauses begin anew.
+  /// Handles the server's response headers. Only they prove that the server supports the method, so
+  /// the backoff is reset here.
   private void accepted(ClientCall<byte[], byte[]> attempt) {
     ClientCall<byte[], byte[]> old = call;
     if (attempt.equals(successor) && old != null) {
@@ -195,7 +196,8 @@ final class ClientStreams {
     ended(attempt, new Failure.Unavailable(channel.authority() + ": " + reason));
   }
 
-  /// @param failure of what was under way, and of what comes before the next stream
+  /// @param failure the failure for the operations in flight, and for those submitted before the
+  ///     next stream opens
   private void ended(ClientCall<byte[], byte[]> attempt, Failure failure) {
     ClientCall<byte[], byte[]> current = call;
     if (retired.remove(attempt)) {
@@ -228,7 +230,8 @@ final class ClientStreams {
     failAll();
   }
 
-  /// Returns the next pause: doubling up to the longest, of which a random half is taken off.
+  /// Returns the next backoff delay. It doubles up to the maximum, and jitter shortens it by up to
+  /// half.
   private long pauseNanos() {
     long longest = config.backoffMax().toNanos();
     long doubled = config.backoffMin().toNanos() << Math.min(failedAttempts, DOUBLINGS_MAX);
@@ -253,7 +256,7 @@ final class ClientStreams {
     }
   }
 
-  /// Sends what is waiting, as far as the transport takes it.
+  /// Sends the queued operations while the transport is ready.
   void flush() {
     ClientCall<byte[], byte[]> current = call;
     while (current != null && current.equals(call) && !waiting.isEmpty() && current.isReady()) {
@@ -286,7 +289,7 @@ final class ClientStreams {
     }
   }
 
-  /// Sends an empty frame, which the server answers with one.
+  /// Sends an empty frame, to which the server responds with an empty frame.
   private void ping() {
     ClientCall<byte[], byte[]> current = call;
     if (current != null && current.isReady()) {
@@ -349,7 +352,7 @@ final class ClientStreams {
     failAll();
   }
 
-  /// Closes when the event loop has stopped already; any thread.
+  /// Closes the channel after the event loop has stopped. May be called by any thread.
   void abandon() {
     channel.shutdownNow();
   }
@@ -362,7 +365,7 @@ final class ClientStreams {
     }
   }
 
-  /// Takes one stream's callbacks to the event loop, where nearly all of them come from anyway.
+  /// Forwards one stream's callbacks to the event loop. Nearly all of them already run there.
   private final class Answers extends ClientCall.Listener<byte[]> {
     private final ClientCall<byte[], byte[]> attempt;
 
@@ -393,7 +396,7 @@ final class ClientStreams {
     public void onClose(Status status, Metadata trailers) {
       Failure failure = Failures.fromStatus(status, trailers);
       switch (status.getCode()) {
-        // To try again would not help.
+        // A retry would not help.
         case UNAUTHENTICATED, PERMISSION_DENIED -> onLoop(() -> ended(attempt, failure));
         default -> onLoop(() -> ended(attempt, failure.message()));
       }

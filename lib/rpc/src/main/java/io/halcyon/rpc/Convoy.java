@@ -2,18 +2,21 @@ package io.halcyon.rpc;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// The gets of one frame, whose answers should leave together.
+/// Tracks the gets of one request frame, so that their responses can be sent in one frame.
 ///
-/// A router hands them to several nodes, and each node answers by itself. If every such part were
-/// passed on as it comes, its callers would come back in a frame of their own, which is split
-/// again: frames get smaller until the processors are full, and a frame costs as much as ten gets.
+/// A router distributes the gets to several nodes, which respond independently. If it forwarded
+/// each partial result immediately, those callers would send their next requests in a separate
+/// frame, which would be split again. Frames would shrink until the CPUs are saturated, and a frame
+/// costs as much as ten gets.
 ///
-/// Counted by the stream's event loop before it looks at {@link #awaited}; answered by any thread.
+/// The stream's event loop adds all gets before it calls {@link #awaited}. Any thread may record a
+/// response.
 final class Convoy {
-  /// Fewer gets are not worth a wait.
+  /// Fewer gets are not worth waiting for.
   private static final int GETS_MIN = 4;
 
-  /// This part is not waited for: some gets wait for a write, which takes far longer.
+  /// One get in this many is not waited for, because some gets wait for a write, which takes far
+  /// longer.
   private static final int STRAGGLERS = 4;
 
   private final AtomicInteger answered = new AtomicInteger();
@@ -31,7 +34,7 @@ final class Convoy {
     gets = 0;
   }
 
-  /// Returns whether so many of its answers are missing that the others should wait for them.
+  /// Returns whether enough responses are missing that the others should wait for them.
   boolean awaited() {
     return gets >= GETS_MIN && gets - answered.get() > gets / STRAGGLERS;
   }

@@ -15,13 +15,13 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The few event loops of a process, shared by its server, its channels and its batching streams.
-/// Few on purpose: a batch can only form from what passes through the same loop.
+/// The event loops of a process, shared by its server, its channels and its batching streams. There
+/// are deliberately few, because only operations on the same loop can be batched.
 ///
-/// They carry the process's TLS, if it has one, and a server's {@link AddressBook}: servers and
-/// channels on them use these.
+/// The loops also hold the process's TLS settings, if any, and a server's {@link AddressBook}. All
+/// servers and channels on the loops use them.
 ///
-/// Thread-safe. Nothing that runs on a loop may block.
+/// Thread-safe. Code that runs on a loop must not block.
 public final class EventLoops implements AutoCloseable {
   private static final int CORES_PER_LOOP = 4;
   private static final long QUIET_MILLIS = 0;
@@ -47,9 +47,9 @@ public final class EventLoops implements AutoCloseable {
             count, new DefaultThreadFactory("halcyon-loop", true), NioIoHandler.newFactory());
   }
 
-  /// Starts those of a node or router: one loop for each four cores, at least one.
+  /// Starts the loops of a node or router: one for every four cores, and at least one.
   ///
-  /// @param tls null: connections are not protected
+  /// @param tls null for plaintext connections
   /// @param sockets creates the sockets of outgoing connections
   public static EventLoops ofServer(
       @Nullable Tls tls, AddressBook addresses, ChannelFactory<NioSocketChannel> sockets) {
@@ -86,16 +86,15 @@ public final class EventLoops implements AutoCloseable {
     return clientContext;
   }
 
-  /// Returns the next loop in turn: an executor that runs its tasks one after another, in order.
-  /// Work handed to it from one of its own tasks runs after what is queued already, which is how
-  /// batches form.
+  /// Returns the next loop in round-robin order. It runs its tasks sequentially. A task that it
+  /// submits to itself runs after those already queued, which is how batches form.
   public ScheduledExecutorService next() {
     return group.next();
   }
 
-  /// Returns the loop that the calling thread is, to come back to.
+  /// Returns the loop of the calling thread, so that work can return to it.
   ///
-  /// @throws IllegalStateException if it is none
+  /// @throws IllegalStateException if the thread is not one of these loops
   public Executor here() {
     EventLoop loop = current();
     if (loop == null) {
@@ -109,7 +108,7 @@ public final class EventLoops implements AutoCloseable {
     return current() != null;
   }
 
-  /// Returns the loop that the calling thread is; null elsewhere.
+  /// Returns the loop of the calling thread; null on other threads.
   @Nullable EventLoop current() {
     for (EventExecutor executor : group) {
       if (executor.inEventLoop() && executor instanceof EventLoop loop) {
@@ -123,8 +122,8 @@ public final class EventLoops implements AutoCloseable {
     return group;
   }
 
-  /// Stops the loops, after everything that uses them has been closed; waits for their end unless
-  /// called from a loop.
+  /// Stops the loops. All their users must be closed first. Waits for termination unless called
+  /// from a loop.
   @Override
   public void close() {
     var stopped = group.shutdownGracefully(QUIET_MILLIS, CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS);

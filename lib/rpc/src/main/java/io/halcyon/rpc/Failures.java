@@ -17,8 +17,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/// The one mapping between a {@link Failure} and its forms outside: the protobuf detail (in frames
-/// and in the trailer `halcyon-failure-bin`), the gRPC status, and the SQLSTATE. Stateless.
+/// The single mapping between a {@link Failure} and its external forms: the protobuf detail (in
+/// frames and in the trailer `halcyon-failure-bin`), the gRPC status, and the SQLSTATE. Stateless.
 public final class Failures {
   /// The trailer that carries a failure's detail.
   public static final Metadata.Key<FailureDetail> TRAILER =
@@ -79,7 +79,7 @@ public final class Failures {
         || failure instanceof Failure.TxnEnded) {
       return Status.Code.ABORTED;
     }
-    // Not RESOURCE_EXHAUSTED: that invites everyone to try the same again.
+    // Not RESOURCE_EXHAUSTED, which would make clients retry the same request.
     return Status.Code.FAILED_PRECONDITION;
   }
 
@@ -266,8 +266,8 @@ public final class Failures {
     return trailers;
   }
 
-  /// Returns the failure behind an exception: a carried one if there is one, else the gRPC status
-  /// read as one, else `Internal`. Unwraps what futures wrap.
+  /// Converts an exception to a failure: the failure that it carries, else one derived from its
+  /// gRPC status, else `Internal`. Unwraps the exceptions of futures.
   public static Failure fromException(Throwable thrown) {
     if (thrown instanceof HalcyonException e) {
       return e.failure();

@@ -34,7 +34,8 @@ public record FrameConfig(
           Duration.ofSeconds(1),
           Duration.ofSeconds(3));
 
-  /// Largest body of one operation, in bytes: the room left in the largest frame over `frameBytes`.
+  /// The maximum body size of one operation, in bytes. The largest frame must have this much space
+  /// beyond `frameBytes`.
   public static final int OP_BYTES_MAX = 4 * 1024 * 1024;
 
   public FrameConfig {

@@ -15,30 +15,29 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/// The client side of one batching stream to one address; it reconnects by itself.
+/// The client side of one batching stream to one address. It reconnects automatically.
 ///
-/// Operations go into a queue; the first one there schedules the drain at the tail of the event
-/// loop, and whatever has joined it by then leaves as one frame. So a lone operation leaves at
-/// once, and under load one message carries many. Answers come back in any order.
+/// Operations are queued. The first queued operation schedules a drain at the tail of the event
+/// loop, which sends all operations queued by then as one frame. A lone operation is thus sent
+/// immediately, and under load one message carries many. Responses arrive in any order.
 ///
-/// While the stream is down and waits for its next attempt, operations fail at once with
-/// `Unavailable`, not sent, so that the caller can turn elsewhere; while an attempt is under way
-/// they wait for it within their deadline. Retrying is the caller's: nothing is ever sent twice
-/// from here.
+/// During the reconnect backoff, operations fail immediately with `Unavailable` and are not sent,
+/// so that the caller can try another server. During a connection attempt they wait, up to their
+/// deadline. This class never sends an operation twice; retries are the caller's responsibility.
 ///
-/// Thread-safe; the queue is the only thing that threads share.
+/// Thread-safe; threads share only the queue.
 public final class FrameConnection implements AutoCloseable {
   private static final Duration OVERLOAD_RETRY = Duration.ofMillis(20);
 
-  /// Takes the outcome of one operation, exactly once, on the connection's event loop (or, when it
-  /// is refused at once, on the calling thread): must not block.
+  /// Receives the outcome of one operation exactly once, and must not block. It runs on the
+  /// connection's event loop, or on the calling thread if the operation is rejected immediately.
   public interface ReplyHandler {
     /// @param body the result; owned by the receiver
     void reply(byte[] body);
 
-    /// @param sent whether the operation left and no answer came, so that a write may have been
-    ///   applied. False if it never left, and false for failures that the server answered: those
-    ///   say themselves what became of it
+    /// @param sent whether the operation was sent and no response arrived, so that a write may have
+    ///     been applied. False if it was never sent, and false for failures that the server
+    ///     returned, which themselves state whether it was applied
     void failed(Failure failure, boolean sent);
 
     /// Returns the W3C header to send with the operation; empty for none.
@@ -68,7 +67,8 @@ public final class FrameConnection implements AutoCloseable {
             Channels.openOn(loop, loops, address), hop.method(), config, loop, hlc, this::release);
   }
 
-  /// Opens a connection; connects at once, in the background, and again whenever it breaks.
+  /// Opens a connection. It connects immediately in the background, and reconnects whenever it
+  /// breaks.
   ///
   /// @param address `host:port`
   /// @throws IllegalArgumentException if the address is malformed
@@ -81,9 +81,9 @@ public final class FrameConnection implements AutoCloseable {
 
   /// Sends one operation. Never blocks; may be called from any thread.
   ///
-  /// @param deadlineMillis how long to wait for the answer; afterwards it fails with
-  ///   `DeadlineExceeded`, whose `sent` decides whether a write is ambiguous
-  /// @param body not copied until it is sent: must not change
+  /// @param deadlineMillis how long to wait for the response. The operation then fails with
+  ///     `DeadlineExceeded`, and `sent` indicates whether a write is ambiguous
+  /// @param body must not change, because it is not copied until it is sent
   public void send(
       OpKind kind,
       int shard,
@@ -175,7 +175,8 @@ public final class FrameConnection implements AutoCloseable {
     return streams.stats(refused.sum());
   }
 
-  /// Fails what is outstanding with `Unavailable` and disconnects; later operations fail, too.
+  /// Fails the outstanding operations with `Unavailable` and disconnects. Later operations fail
+  /// too.
   @Override
   public void close() {
     try {

@@ -7,29 +7,30 @@ import io.halcyon.core.wire.OpRequest;
 /// Except for {@link #hlc}, all methods are called by the stream's event loop, one at a time, and
 /// must not block.
 public interface FrameHandler {
-  /// Serves one operation; the answer goes to `responder`, now or later, from any thread.
+  /// Serves one operation. The result goes to `responder`, now or later, from any thread.
   ///
-  /// The request's buffer is the received frame: shared by its operations, never changed, and kept
-  /// alive as long as someone refers to it.
+  /// The request's buffer is the received frame. All operations of the frame share it, it is
+  /// immutable, and it stays in memory as long as it is referenced.
   void handle(OpRequest request, Responder responder);
 
-  /// Called after the last operation of each frame: what was collected from it may now leave.
+  /// Called after the last operation of each frame, so that the handler can flush the work that it
+  /// has batched.
   void frameEnd();
 
-  /// Returns the HLC to send with the next frame of answers, 0 for none. Called just before the
-  /// frame leaves, after all its answers were given.
+  /// Returns the HLC to send with the next response frame; 0 for none. Called just before the frame
+  /// is sent, after all its responses are complete.
   long hlc();
 
-  /// Merges a frame's HLC, before its operations are handled.
+  /// Merges a frame's HLC before its operations are handled.
   ///
-  /// @return false if it is too far ahead: then none of the frame's operations is handled, each is
-  ///   answered with `ClockSkew`
+  /// @return false if the HLC is too far ahead; all operations of the frame then fail with
+  ///     `ClockSkew` without being handled
   boolean mergeHlc(long hlc);
 
-  /// Called once when the stream has ended, for whatever reason; later answers go nowhere.
+  /// Called once when the stream has ended for any reason. Later responses are dropped.
   default void closed() {}
 
-  /// Makes the handler of each new stream.
+  /// Creates the handler of each new stream.
   @FunctionalInterface
   interface Factory {
     FrameHandler open();

@@ -2,7 +2,7 @@ package io.halcyon.rpc;
 
 import io.grpc.MethodDescriptor;
 
-/// Which of the two services a pipeline stream belongs to.
+/// The gRPC service that a pipeline stream belongs to.
 public enum FrameHop {
   /// Client to router: `halcyon.v1.Kv/Pipeline`.
   KV,

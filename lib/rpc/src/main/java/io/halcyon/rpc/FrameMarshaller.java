@@ -6,14 +6,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/// Writes and reads `message Frame { bytes batch = 1; }` without protobuf's own copies: one copy to
-/// the transport's buffer, one out of it.
+/// Writes and reads `message Frame { bytes batch = 1; }` without protobuf's extra copies. It copies
+/// once into the transport's buffer and once out of it.
 ///
-/// Layout: `tag 0x0A (1) | length varint (1 to 5) | batch`. A sender other than ours may write it
-/// differently (unknown fields, the field twice); that is read, too. Bytes that are no `Frame`, or
-/// a longer one than allowed, become the empty frame, which no frame reader accepts: so the stream
-/// ends with INVALID_ARGUMENT like with any other malformed frame. No length is trusted before it
-/// has been compared with the bytes that are there.
+/// Layout: `tag 0x0A (1) | length varint (1 to 5) | batch`. Other valid encodings (unknown fields,
+/// a repeated field) are accepted too. Malformed or oversized input becomes the empty frame, which
+/// no frame reader accepts, so the stream ends with INVALID_ARGUMENT as for any other malformed
+/// frame. Every length is checked against the available bytes before use.
 ///
 /// Stateless, thread-safe.
 final class FrameMarshaller implements MethodDescriptor.Marshaller<byte[]> {
@@ -46,7 +45,8 @@ final class FrameMarshaller implements MethodDescriptor.Marshaller<byte[]> {
     }
   }
 
-  /// Reads the last `batch` field of a message whose `available` is what is left of it.
+  /// Reads the last `batch` field of a message. The stream's `available` must return the remaining
+  /// length.
   private static byte[] batch(InputStream message) throws IOException {
     byte[] batch = NONE;
     while (message.available() > 0) {
@@ -88,7 +88,8 @@ final class FrameMarshaller implements MethodDescriptor.Marshaller<byte[]> {
     return length >= 0 && length <= message.available();
   }
 
-  /// Returns the next varint; {@link Long#MIN_VALUE} (no field's tag or length) when it is cut off.
+  /// Returns the next varint; {@link Long#MIN_VALUE}, which is no valid tag or length, if it is
+  /// truncated.
   private static long varint(InputStream message) throws IOException {
     long value = 0;
     for (int i = 0; i < VARINT_BYTES_MAX; i++) {

@@ -12,8 +12,9 @@ import io.netty.channel.EventLoop;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Binds frame handlers as gRPC pipeline methods: adaptive batching of the answers, flow control,
-/// and a bound on what one stream may have in flight (beyond it: `Overloaded`).
+/// Binds frame handlers as gRPC pipeline methods. It provides adaptive batching of responses, flow
+/// control, and a limit on each stream's operations in flight, beyond which they fail with
+/// `Overloaded`.
 ///
 /// Its services must be served by a {@link RpcServer} on the same event loops. Thread-safe.
 public final class FrameServer {
@@ -23,7 +24,7 @@ public final class FrameServer {
   private final Set<ServerPipeline> streams = ConcurrentHashMap.newKeySet();
   private volatile boolean draining;
 
-  /// @param room for large answers
+  /// @param room the memory pool for large responses
   public FrameServer(FrameServerConfig config, Room room, EventLoops loops) {
     this.room = room;
     this.config = config;
@@ -61,8 +62,8 @@ public final class FrameServer {
     return method.getFullMethodName().equals(pipeline.getFullMethodName());
   }
 
-  /// Takes no more operations: each stream ends when what it has in flight has been answered, new
-  /// ones are refused with `Unavailable`. Returns at once.
+  /// Stops accepting operations, and returns immediately. Each stream ends when its operations in
+  /// flight have completed. New operations and streams are rejected with `Unavailable`.
   public void drain() {
     draining = true;
     streams.forEach(ServerPipeline::drain);
@@ -90,7 +91,7 @@ public final class FrameServer {
     call.sendHeaders(new Metadata());
     stream.start();
     if (draining) {
-      stream.drain(); // it may have been missed
+      stream.drain(); // a concurrent drain may have missed this stream
     }
     return stream;
   }

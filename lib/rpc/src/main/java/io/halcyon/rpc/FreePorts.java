@@ -7,11 +7,11 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import org.jspecify.annotations.Nullable;
 
-/// Hands out ports of the loopback address for servers that are yet to start, and may start again.
+/// Allocates loopback ports for servers that start later and may restart.
 ///
-/// Such a port is not held. So that nobody else takes it, it lies below the range of outgoing
-/// connections, and in a block of this process's own: one whose first port it holds as long as it
-/// lives. Ports come again only after all others of the block.
+/// An allocated port is not bound. To keep other processes from taking it, it lies below the
+/// ephemeral port range, in a block that belongs to this process. The process claims a block by
+/// binding its first port until it exits. A port is reused only after all others in the block.
 ///
 /// Thread-safe.
 public final class FreePorts {

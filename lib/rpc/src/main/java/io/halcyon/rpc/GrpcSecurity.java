@@ -36,7 +36,7 @@ public final class GrpcSecurity {
 
   /// Returns a new context for a server.
   ///
-  /// @throws IOException if there is no certificate to show
+  /// @throws IOException if the process has no certificate
   public static SslContext serverContext(Tls tls) throws IOException {
     Tls.Side side = tls.serverSide();
     return build(

@@ -2,8 +2,8 @@ package io.halcyon.rpc;
 
 import io.halcyon.core.hlc.HlcClock;
 
-/// What a stream needs of its process's hybrid logical clock: the reading that each frame carries,
-/// and the merge of the peer's before the frame's content is looked at. Thread-safe.
+/// A stream's access to its process's HLC. Each outgoing frame carries a reading, and the peer's
+/// reading is merged before an incoming frame is processed. Thread-safe.
 public interface HlcExchange {
   /// For processes without a clock of their own (clients): sends 0 and merges nothing.
   HlcExchange NONE =
@@ -25,7 +25,7 @@ public interface HlcExchange {
   /// Merges a received reading; false if it is too far ahead and must not be acted upon.
   boolean merge(long hlc);
 
-  /// Exchanges with a process's clock.
+  /// Returns an exchange that uses a process's clock.
   static HlcExchange of(HlcClock clock) {
     return new HlcExchange() {
       @Override

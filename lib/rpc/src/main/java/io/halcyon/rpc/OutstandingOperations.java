@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The unanswered operations of a connection by id, and their deadlines.
+/// Tracks the unanswered operations of a connection by id, and enforces their deadlines.
 ///
-/// Deadlines are swept: one timer stands at the earliest deadline known, and a sweep finds the next
-/// one. As operations are answered long before their deadlines, a sweep comes about once per
-/// deadline's length, whatever the load, and an operation costs no timer of its own.
+/// A single timer is set to the earliest known deadline, and each sweep finds the next one.
+/// Operations usually complete long before their deadlines, so there is about one sweep per timeout
+/// period regardless of load, and no operation needs its own timer.
 ///
 /// Owned by the event loop.
 final class OutstandingOperations {
@@ -32,15 +32,15 @@ final class OutstandingOperations {
   private final EventLoop loop;
   private final Consumer<ClientOperation> released;
   private final Runnable unsentExpired;
-  // Not an open-addressed map: consecutive ids are one run in it, which each removal walks.
+  // Not an open-addressed map, in which consecutive ids would form one run that each removal scans.
   private final Map<Long, ClientOperation> byId = new HashMap<>();
   private final LongAdder expired = new LongAdder();
   private long lastId;
   private @Nullable ScheduledFuture<?> sweep;
   private long sweepNanos;
 
-  /// @param released told of each operation that ends
-  /// @param unsentExpired called after operations ended that had not been sent
+  /// @param released called for each operation that completes
+  /// @param unsentExpired called after unsent operations have expired
   OutstandingOperations(
       EventLoop loop, Consumer<ClientOperation> released, Runnable unsentExpired) {
     this.loop = loop;
@@ -48,7 +48,7 @@ final class OutstandingOperations {
     this.unsentExpired = unsentExpired;
   }
 
-  /// Any thread.
+  /// May be called by any thread.
   long expired() {
     return expired.sum();
   }
@@ -59,7 +59,7 @@ final class OutstandingOperations {
     scheduleSweep(operation.deadlineNanos);
   }
 
-  /// Ends an operation that was not added.
+  /// Fails an operation that was never added.
   void refuse(ClientOperation operation, Failure failure) {
     fail(operation, failure, false);
   }
@@ -82,8 +82,8 @@ final class OutstandingOperations {
     }
   }
 
-  /// Ends an operation whose answer came with a clock reading that must not be acted upon. A write
-  /// may have been applied all the same.
+  /// Fails an operation whose response carried an HLC that is too far ahead. A write may still have
+  /// been applied.
   void distrust(OpReply reply) {
     ClientOperation operation = byId.remove(reply.id());
     if (operation != null) {
@@ -103,7 +103,7 @@ final class OutstandingOperations {
     fail(operation, new Failure.DeadlineExceeded(detail), operation.sent);
   }
 
-  /// Ends the operations that were sent on a stream that has ended.
+  /// Fails the operations that were sent on a stream that has ended.
   void failSentOn(Object stream, Failure failure) {
     for (ClientOperation operation : List.copyOf(byId.values())) {
       if (stream.equals(operation.stream)) {

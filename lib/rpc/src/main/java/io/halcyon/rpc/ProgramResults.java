@@ -12,16 +12,16 @@ import io.halcyon.proto.v1.OneShotResponse;
 import io.halcyon.proto.v1.OperationResult;
 import java.util.Optional;
 
-/// The results of batches and conditional operations that have run as programs of a router, because
-/// their keys were on several shards. Keys move, so the retry of a request may take the other way
-/// than its first try, and be given what that has left to remember (T3).
+/// Decodes the stored results of batches and conditional operations that ran as router programs
+/// because their keys were on several shards. Keys move, so a retry may take the other route than
+/// the first try, and receive the result that the first try stored (T3).
 ///
-/// Both messages parse as either. Such a program requires nothing, so its response has `succeeded`
-/// set; in a `CallResult` that field has another wire type. Stateless.
+/// Each of the two messages also parses as the other. Such a program has no preconditions, so its
+/// response has `succeeded` set; in a `CallResult` that field has another wire type. Stateless.
 public final class ProgramResults {
   private ProgramResults() {}
 
-  /// Returns the response that is in a remembered answer; empty if that is a shard's own result.
+  /// Returns the program response in a stored result; empty if the result is a shard's own.
   public static Optional<OneShotResponse> in(byte[] answer) {
     try {
       return Optional.of(OneShotResponse.parseFrom(answer)).filter(OneShotResponse::getSucceeded);
@@ -32,10 +32,10 @@ public final class ProgramResults {
 
   /// Returns the result of a conditional operation, with stored keys.
   ///
-  /// @param response of its program, or a shard's own result that was parsed as one
-  /// @param always whether it compares nothing
-  /// @param at when it was committed
-  /// @throws HalcyonException with `Invalid` if the response is that of another request
+  /// @param response the program's response, or a shard's own result that was parsed as one
+  /// @param always whether the operation has no comparisons
+  /// @param at the commit timestamp
+  /// @throws HalcyonException with `Invalid` if the response belongs to another request
   public static CallResult conditional(OneShotResponse response, boolean always, long at) {
     if (!response.getSucceeded() || (!always && response.getResultsCount() == 0)) {
       return ofShard(response);
@@ -72,7 +72,7 @@ public final class ProgramResults {
         .setFound(
             found.toBuilder()
                 .setKey(UnsafeByteOperations.unsafeWrap(StoredKey.kv(found.getKey().toByteArray())))
-                // What the program itself had written had none yet.
+                // A value that the program itself wrote had no timestamp yet.
                 .setTimestamp(found.getTimestamp() == 0 ? at : found.getTimestamp()))
         .build();
   }

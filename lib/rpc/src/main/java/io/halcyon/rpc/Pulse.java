@@ -6,12 +6,12 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Notices a peer that has fallen silent: paused, cut off, or hung. gRPC's own keepalive takes 15 s
-/// at best.
+/// Detects an unresponsive peer that is paused, partitioned or hung. gRPC's own keepalive takes at
+/// least 15 s.
 ///
-/// In each third of the silence allowed in which nothing was received, the peer is pinged; after
-/// three such thirds in a row it is given up. Thirds are counted rather than time measured, so that
-/// a pause of this process is not taken for the peer's.
+/// The timeout is divided into thirds. The peer is pinged after each third in which nothing was
+/// received, and is considered dead after three such thirds in a row. Counting thirds instead of
+/// measuring time keeps a pause of this process from being blamed on the peer.
 ///
 /// Owned by the event loop.
 final class Pulse {
@@ -39,7 +39,7 @@ final class Pulse {
     timer = loop.scheduleWithFixedDelay(this::tick, thirdNanos, thirdNanos, TimeUnit.NANOSECONDS);
   }
 
-  /// Something was received.
+  /// Records that a message was received.
   void heard() {
     heard = true;
   }

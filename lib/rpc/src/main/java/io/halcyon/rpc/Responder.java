@@ -2,17 +2,17 @@ package io.halcyon.rpc;
 
 import io.halcyon.core.failure.Failure;
 
-/// Takes the answer to one operation. Any thread may answer, exactly once; should two race (a
-/// result and a deadline), the first counts and the other is dropped.
+/// Receives the response to one operation. Any thread may respond, once. If two responses race (a
+/// result and a deadline), the first wins and the other is dropped.
 public interface Responder {
-  /// Answers with a result body; the array now belongs to the stream.
+  /// Responds with a result body. The stream takes ownership of the array.
   void ok(byte[] body);
 
   void fail(Failure failure);
 
-  /// Takes room for an answer of so many bytes in all, before it is kept or given. Only for what
-  /// can be asked again.
+  /// Reserves memory for a response of this total size, before the response is buffered or sent.
+  /// Use it only for operations that are safe to retry.
   ///
-  /// @return false if there is none: then it has been answered with `Overloaded`
+  /// @return false if the memory is not available; the operation has then failed with `Overloaded`
   boolean reserve(long bytes);
 }

@@ -22,11 +22,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// A gRPC server on the process's event loops, with the health and reflection services on;
-/// protected if the loops carry a TLS.
+/// A gRPC server on the process's event loops, with the health and reflection services enabled. It
+/// uses TLS if the loops have TLS settings.
 ///
 /// Calls run directly on the loops unless their service was added with {@link Builder#blocking};
-/// pipelines always do. Thread-safe.
+/// pipelines always run on the loops. Thread-safe.
 public final class RpcServer implements AutoCloseable {
   private static final int FLOW_CONTROL_WINDOW_BYTES = 4 * 1024 * 1024;
   private static final int METADATA_BYTES_MAX = 64 * 1024;
@@ -57,16 +57,16 @@ public final class RpcServer implements AutoCloseable {
     return port;
   }
 
-  /// Sets what the health service answers; serving after the start.
+  /// Sets the status that the health service reports. The initial status is serving.
   public void serving(boolean serving) {
     health.setStatus(
         HealthStatusManager.SERVICE_NAME_ALL_SERVICES,
         serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
   }
 
-  /// Shuts down in order: health says no, streams take no more operations and end once theirs are
-  /// answered, calls under way get the configured grace, then everything is cut off. Blocks for at
-  /// most twice the grace; not to be called from an event loop.
+  /// Shuts down gracefully. The health service reports not serving, streams are drained, and calls
+  /// in progress get the configured grace period before they are cancelled. Blocks for at most
+  /// twice the grace period, and must not be called from an event loop.
   @Override
   public void close() {
     if (!closed.compareAndSet(false, true)) {
@@ -121,40 +121,41 @@ public final class RpcServer implements AutoCloseable {
       return this;
     }
 
-    /// Has every call pass an interceptor first.
+    /// Adds an interceptor for all calls.
     public Builder intercept(ServerInterceptor interceptor) {
       interceptors.add(interceptor);
       return this;
     }
 
-    /// Counts what the transport holds for some methods, in the way of {@link BoundedCall}.
+    /// Limits the transport memory of some methods; see {@link BoundedCall}.
     ///
-    /// @param outgoing for what has been sent and has not left
-    /// @param incoming for what has arrived in part
-    /// @param methods by their full names
+    /// @param outgoing the pool for buffered outgoing messages
+    /// @param incoming the pool for partially received messages
+    /// @param methods selects methods by their full names
     public Builder bounded(Room outgoing, Room incoming, Predicate<String> methods) {
       bounded = new BoundedCalls(loops, outgoing, incoming, methods);
       return this;
     }
 
-    /// Tells a client whose connection has about this age (gRPC adds up to 10 % either way) to make
-    /// its next calls on a new one. Calls under way go on for as long as they take.
+    /// Sets the connection age at which a client is asked to use a new connection for further
+    /// calls. gRPC adds up to 10 % of jitter either way. Calls in progress may run to completion.
     ///
-    /// @param age zero for never
+    /// @param age zero for no limit
     public Builder connectionAgeMax(Duration age) {
       connectionAgeMax = age;
       return this;
     }
 
-    /// Names a frame server that has bound some of the services, so that it is drained at close.
+    /// Registers a frame server that has bound some of the services, so that it is drained on
+    /// close.
     public Builder frames(FrameServer frameServer) {
       frameServers.add(frameServer);
       return this;
     }
 
-    /// Binds and starts.
+    /// Binds and starts the server.
     ///
-    /// @throws IOException if the address cannot be bound, or the TLS has no certificate to show
+    /// @throws IOException if the address cannot be bound, or the TLS settings have no certificate
     public RpcServer start() throws IOException {
       HealthStatusManager health = new HealthStatusManager();
       NettyServerBuilder builder =

@@ -6,8 +6,8 @@ import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs tasks one after another, in order, on the threads of another executor. Its queue is bounded
-/// by its user: gRPC hands over a message of a call only when asked for one. Thread-safe.
+/// Runs tasks sequentially, in order, on the threads of another executor. The caller bounds the
+/// queue: gRPC delivers a call's message only on request. Thread-safe.
 final class SerialExecutor implements Executor {
   private static final Logger log = LoggerFactory.getLogger(SerialExecutor.class);
 

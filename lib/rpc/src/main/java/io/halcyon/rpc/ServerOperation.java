@@ -6,8 +6,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
 
-/// One operation that a stream has received, and its answer: the first one given counts. Answers
-/// from any thread; the fields that count it belong to the stream's event loop.
+/// One operation that a stream has received, and its response. Any thread may respond, and the
+/// first response wins. The accounting fields are owned by the stream's event loop.
 final class ServerOperation implements Responder {
   private static final VarHandle ANSWERED;
   private static final byte[] NONE = {};
@@ -25,20 +25,22 @@ final class ServerOperation implements Responder {
   final boolean writes;
   final int requestBytes;
 
-  /// Whether it counts as in flight.
+  /// Whether the operation counts as in flight.
   boolean admitted;
 
-  /// Null unless it is a get whose answer may wait for others.
+  /// Null unless this is a get whose response may wait for others.
   @Nullable Convoy convoy;
 
-  /// What it uses of its stream's share; guarded by that.
+  /// The bytes that the operation uses of its stream's memory reservation; guarded by that
+  /// reservation.
   long reserved;
 
   private final ServerPipeline stream;
 
   private volatile boolean answered;
 
-  // Written before the operation is queued as answered, read after: the queue publishes them.
+  // Written before the operation is queued as answered and read afterwards, so the queue publishes
+  // them.
   private byte[] body = NONE;
   private boolean failed;
 
@@ -78,7 +80,7 @@ final class ServerOperation implements Responder {
     }
   }
 
-  /// Puts a failure in the place of an answer that cannot be sent.
+  /// Replaces a response that cannot be sent with a failure.
   void replace(Failure failure) {
     body = Failures.detail(failure).toByteArray();
     failed = true;

@@ -28,19 +28,20 @@ import org.slf4j.LoggerFactory;
 
 /// The server side of one batching stream.
 ///
-/// Answers come from any thread into a queue; the first one there schedules the drain at the tail
-/// of the event loop, and whatever has joined it by then leaves as one frame, unless a {@link
-/// Convoy} is about to arrive. While the peer does not read, nothing more is read from it. Large
-/// answers hold room until they are in a frame, and let small ones pass.
+/// Any thread may queue a response. The first queued response schedules a drain at the tail of the
+/// event loop, which sends all responses queued by then as one frame, unless it waits for a {@link
+/// Convoy} to complete. As backpressure, no more requests are read while the peer does not read
+/// responses. Large responses hold reserved memory until they are in a frame, and small responses
+/// overtake them.
 ///
-/// Everything but the queue and the counters beside it belongs to the event loop.
+/// All state except the queues and their counters is owned by the event loop.
 final class ServerPipeline extends ServerCall.Listener<byte[]> {
   private static final Logger log = LoggerFactory.getLogger(ServerPipeline.class);
   private static final int READY_BYTES = 256 * 1024;
   private static final int PREFETCH_FRAMES = 2;
   private static final int FRAME_MARGIN_BYTES = 1024;
 
-  /// So many answers are worth a frame, and their callers keep the processors busy meanwhile.
+  /// This many responses are worth a frame, and their callers keep the CPUs busy in the meantime.
   private static final int ANSWERS_ENOUGH = 32;
 
   private final FrameServerConfig config;
@@ -89,7 +90,7 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
     call.request(PREFETCH_FRAMES);
   }
 
-  /// Ends the stream as soon as nothing is in flight; any thread.
+  /// Ends the stream as soon as no operation is in flight. May be called by any thread.
   void drain() {
     execute(() -> {
       draining = true;
@@ -129,7 +130,8 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
     requestMore();
   }
 
-  /// Answers an empty frame with an empty frame: a sign of life, and of the clock.
+  /// Responds to an empty frame with an empty frame, which serves as a heartbeat and carries the
+  /// HLC.
   private void pinged() {
     if (call.isReady()) {
       call.sendMessage(writer.finish(handler.hlc()));
@@ -174,7 +176,7 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
     return new Failure.Overloaded(detail, Duration.ofMillis(config.retryAfterMillis()));
   }
 
-  /// Takes room for an operation's answer, if there is some; any thread.
+  /// Tries to reserve memory for an operation's response. May be called by any thread.
   boolean reserve(ServerOperation operation, long bytes) {
     synchronized (share) {
       if (operation.isAnswered() || bytes <= operation.reserved) {
@@ -186,7 +188,7 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
     }
   }
 
-  /// Lets an operation that is answered hold just so much.
+  /// Sets the reserved memory of an answered operation to exactly this size.
   private void hold(ServerOperation operation, long bytes) {
     if (bytes == 0 && operation.reserved == 0) {
       return;
@@ -201,7 +203,7 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
     }
   }
 
-  /// Takes an answer; any thread, once per operation.
+  /// Queues a response. Any thread may call this, once per operation.
   void answered(ServerOperation operation) {
     byte[] body = operation.body();
     if (body.length > FrameMethods.FRAME_BYTES_MAX - config.frameBytes() - FRAME_MARGIN_BYTES) {
@@ -240,7 +242,7 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
     }
   }
 
-  /// Gets that hang, as their node does, delay other answers once.
+  /// Stops waiting for a batch, so that gets on a hung node delay other responses only once.
   private void giveUp(Convoy late) {
     late.giveUp();
     flush();
@@ -299,7 +301,7 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
     call.sendMessage(writer.finish(handler.hlc()));
   }
 
-  /// Reads on, unless the peer does not take its answers: then neither are its operations taken.
+  /// Requests more frames, unless the peer is not reading its responses (backpressure).
   private void requestMore() {
     boolean backlogged = !call.isReady() || openOps >= 2L * config.inFlightOpsMax();
     if (unrequested > 0 && !closed && !draining && !backlogged) {

@@ -6,7 +6,7 @@ import io.halcyon.core.failure.TxnConflict;
 import io.halcyon.proto.v1.ConflictDetail;
 import io.halcyon.proto.v1.FailureDetail;
 
-/// The protobuf forms of what transactions fail with. Stateless.
+/// Converts transaction failures to and from protobuf. Stateless.
 final class TxnFailures {
   private TxnFailures() {}
 
@@ -30,7 +30,7 @@ final class TxnFailures {
         .build();
   }
 
-  /// A cause that this version does not know is read as the vaguest: somebody else ended it.
+  /// An unknown cause is mapped to the most general one, `ABORTED_BY_OTHER`.
   static TxnConflict conflict(ConflictDetail detail) {
     return new TxnConflict(
         switch (detail.getCause()) {

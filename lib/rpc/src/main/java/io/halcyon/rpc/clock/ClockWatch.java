@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks the nodes for their clocks, and has a process's {@link GuardedClock} check itself by them.
+/// Polls the nodes' clocks, and checks a process's {@link GuardedClock} against them.
 ///
 /// Owned by its event loop; the public methods may be called by any thread.
 public final class ClockWatch implements AutoCloseable {
@@ -42,34 +42,34 @@ public final class ClockWatch implements AutoCloseable {
   private static final Duration ROUTINE = Duration.ofSeconds(1);
   private static final Duration DEADLINE = Duration.ofSeconds(2);
 
-  /// A slower answer proves that the node lives, but not what time it is.
+  /// A slower response proves that the node is alive, but its clock reading is too imprecise.
   private static final Duration ROUND_TRIP_MAX = Duration.ofSeconds(1);
 
   private static final Duration READING_AGE_MAX = Duration.ofSeconds(3);
 
-  /// The process whose clock it is. Called on the event loop; must not block.
+  /// The process that owns the clock. Its methods are called on the event loop and must not block.
   public interface Host {
     /// Returns the last known state of the cluster; an empty one if there is none.
     ClusterState state();
 
-    /// Returns addresses of nodes beside those in the state.
+    /// Returns node addresses in addition to those in the cluster state.
     List<String> contacts();
 
-    /// Returns its id as a node; 0 if it has none.
+    /// Returns the process's node id; 0 if it has none.
     long ownId();
 
-    /// Returns the address at which other nodes reach it; empty for a router.
+    /// Returns the address at which other nodes reach the process; empty for a router.
     String ownAddress();
 
-    /// Returns whether to ask the nodes although the clock has not stepped.
+    /// Returns whether to poll the nodes even though the clock has not stepped.
     boolean wantsRoutineChecks();
 
     /// Called after each check.
     void checked();
   }
 
-  /// @param clock null from a release that does not tell it
-  /// @param nanos the middle of the round trip
+  /// @param clock null if the node's release does not report it
+  /// @param nanos the midpoint of the round trip
   private record Answer(String address, @Nullable ClockReading clock, long nanos) {}
 
   private final GuardedClock clock;
@@ -84,8 +84,9 @@ public final class ClockWatch implements AutoCloseable {
   private long askedNanos;
   private @Nullable ClockProblem logged;
 
-  /// @param channels by address; throws `IllegalArgumentException` for a malformed one
-  /// @param loop has one thread
+  /// @param channels returns the channel for an address; throws `IllegalArgumentException` for a
+  ///     malformed one
+  /// @param loop a single-threaded executor
   public ClockWatch(
       GuardedClock clock,
       Host host,
@@ -103,12 +104,12 @@ public final class ClockWatch implements AutoCloseable {
     ticks = loop.scheduleWithFixedDelay(this::tick, 0, TICK.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /// Returns for how long nodes were asked and none has answered.
+  /// Returns how long the nodes have been polled without any response.
   public Duration silence() {
     return Duration.ofNanos(Math.max(0, failedNanos - heardNanos));
   }
 
-  /// Returns a reading as nodes send it.
+  /// Converts a reading to the protobuf form that nodes send.
   public static ClockRecord record(ClockReading reading) {
     return ClockRecord.newBuilder()
         .setWallMillis(reading.wallMillis())
@@ -117,7 +118,7 @@ public final class ClockWatch implements AutoCloseable {
         .build();
   }
 
-  /// Returns a problem as operators are told it.
+  /// Converts a problem to the status that operators see.
   ///
   /// @param node 0 for a router
   public static ClockStatus status(long node, ClockProblem problem) {
@@ -145,7 +146,7 @@ public final class ClockWatch implements AutoCloseable {
       }
       check();
     } catch (RuntimeException e) {
-      // The outermost loop of a timer, which an exception would end.
+      // An exception would cancel the periodic timer.
       log.atError().setCause(e).log("checking the clock failed");
     }
   }
@@ -191,7 +192,7 @@ public final class ClockWatch implements AutoCloseable {
         if (!hello.getClusterId().isEmpty()) {
           return;
         }
-        // A founder that has yet to get its identity serves nothing, but its clock counts.
+        // A founding node without a cluster id serves nothing yet, but its clock counts.
       } else {
         heardNanos = now;
       }
@@ -202,7 +203,7 @@ public final class ClockWatch implements AutoCloseable {
             hello.hasClock()
                 ? new ClockReading(told.getWallMillis(), told.getTimeMillis(), told.getChecked())
                 : null;
-        // By its own name: a contact may be another name of a node in the state.
+        // Key by the node's own address, because a contact may be an alias of a node in the state.
         answers.put(
             hello.getRpcAddress(),
             new Answer(hello.getRpcAddress(), reading, sentNanos + (now - sentNanos) / 2));
@@ -215,7 +216,7 @@ public final class ClockWatch implements AutoCloseable {
     @Override
     public void onError(Throwable thrown) {
       switch (Status.fromThrowable(thrown).getCode()) {
-        // Only a server that runs says this.
+        // Only a running server returns this status.
         case UNIMPLEMENTED -> heardNanos = clock.monotonicNanos();
         default -> failedNanos = clock.monotonicNanos();
       }
@@ -252,7 +253,8 @@ public final class ClockWatch implements AutoCloseable {
     for (Answer answer : answers.values()) {
       ClockReading told = answer.clock();
       boolean voter = voters.contains(answer.address());
-      // A node of an earlier release cannot object, and must not keep this one from starting.
+      // A node of an earlier release reports no clock, and must not keep this process from
+      // starting.
       votes.add(
           told == null
               ? new ClockSurvey.Vote(

@@ -1,5 +1,5 @@
-/// Compares a process's clock with those of the nodes. It only asks: what follows from the answers
-/// is decided by {@link io.halcyon.core.hlc.GuardedClock}.
+/// Compares a process's clock with the nodes' clocks. This package only collects the readings;
+/// {@link io.halcyon.core.hlc.GuardedClock} acts on them.
 @NullMarked
 package io.halcyon.rpc.clock;
 

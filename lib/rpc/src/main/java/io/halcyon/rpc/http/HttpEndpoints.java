@@ -52,14 +52,15 @@ public final class HttpEndpoints implements AutoCloseable {
 
   private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
-  /// A page of another site cannot make a browser send it, so it cannot act in its user's name.
+  /// A cross-site page cannot make a browser send this header, which prevents request forgery.
   private static final String ACTION_HEADER = "Halcyon-Action";
 
-  /// Decides who is served; may block.
+  /// Authorizes requests; may block.
   public interface Gate {
-    /// Returns the answer for somebody who is not; one with status 401 asks him to log in.
+    /// Returns the response for a rejected request; empty if the request is allowed. Status 401
+    /// prompts the user to log in.
     ///
-    /// @param from the address of his machine
+    /// @param from the client's IP address
     Optional<HttpPage> refusal(@Nullable Login login, String from);
   }
 
@@ -220,12 +221,13 @@ public final class HttpEndpoints implements AutoCloseable {
           () -> new HttpPage(200, METRICS_TYPE, text.get().getBytes(StandardCharsets.UTF_8)));
     }
 
-    /// Decides `/healthz`: alive unless a problem is named that only a restart mends.
+    /// Sets the check for `/healthz`. The process is alive unless the supplier returns a problem,
+    /// which should be one that only a restart fixes.
     public Builder health(Supplier<Optional<String>> problem) {
       return check("/healthz", "ok", problem);
     }
 
-    /// Decides `/readyz`: ready unless a problem is named.
+    /// Sets the check for `/readyz`. The process is ready unless the supplier returns a problem.
     public Builder readiness(Supplier<Optional<String>> problem) {
       return check("/readyz", "ready", problem);
     }
@@ -266,8 +268,8 @@ public final class HttpEndpoints implements AutoCloseable {
       return this;
     }
 
-    /// Serves something that changes things at exactly this path: for POST with a header
-    /// `Halcyon-Action`.
+    /// Serves a state-changing action at exactly this path. It requires POST with a
+    /// `Halcyon-Action` header.
     public Builder action(String path, Supplier<HttpPage> action) {
       actions.put(path, uri -> action.get());
       return this;
@@ -279,7 +281,7 @@ public final class HttpEndpoints implements AutoCloseable {
       return action(path, action);
     }
 
-    /// Serves over HTTPS, and only those whom the gate lets in.
+    /// Serves over HTTPS, and only requests that the gate allows.
     public Builder guarded(Tls protection, Gate keeper) {
       tls = protection;
       gate = keeper;

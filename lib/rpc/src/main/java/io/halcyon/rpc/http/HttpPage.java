@@ -2,7 +2,7 @@ package io.halcyon.rpc.http;
 
 import java.nio.charset.StandardCharsets;
 
-/// One answer over HTTP.
+/// An HTTP response.
 ///
 /// @param body not copied; must not change afterwards
 public record HttpPage(int status, String contentType, byte[] body) {

@@ -1,6 +1,6 @@
-/// The HTTP side of a process: metrics and health for machines, on the JDK's own server.
+/// The HTTP endpoints of a process, for metrics and health probes, on the JDK's built-in server.
 ///
-/// Must not know where the figures come from. Start reading at {@link
+/// This package must not depend on the sources of the metrics. Start reading at {@link
 /// io.halcyon.rpc.http.HttpEndpoints}.
 @NullMarked
 package io.halcyon.rpc.http;

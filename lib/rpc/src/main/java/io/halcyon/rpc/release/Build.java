@@ -19,7 +19,7 @@ public record Build(String release, String commit, Levels levels) {
   static final Build RELEASE_0_1 = new Build("0.1.0", "746411f9", new Levels(1, 10));
   static final Build RELEASE_0_2 = new Build("0.2.0", "2bc8f801", new Levels(1, 15));
 
-  /// What both of those releases call themselves.
+  /// The version that both of those releases report.
   private static final String NAME_BEFORE_0_3 = "0.1.0-SNAPSHOT";
 
   private static final Pattern VERSION =

@@ -7,7 +7,8 @@ import java.util.Properties;
 
 /// The version and commit of this build.
 public final class Release {
-  /// In the jar of the command, on which no other jar depends: a new commit recompiles nothing.
+  /// This file is in the CLI's jar, on which no other jar depends, so a new commit recompiles
+  /// nothing.
   private static final String COMMIT_FILE = "/META-INF/halcyon/commit.properties";
 
   private Release() {}

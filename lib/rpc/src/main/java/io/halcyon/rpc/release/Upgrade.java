@@ -41,7 +41,7 @@ public final class Upgrade {
     return servers;
   }
 
-  /// Returns the processes that run an older release than another one does, or an unknown one.
+  /// Returns the processes whose release is unknown, or older than that of some other process.
   public List<Server> old() {
     List<Build> builds = servers.stream().map(Server::build).distinct().toList();
     return servers.stream()

@@ -1,4 +1,5 @@
-/// Which release this is, and with which others it works together.
+/// Identifies this build, the cluster versions that it supports, and the progress of a rolling
+/// upgrade.
 @NullMarked
 package io.halcyon.rpc.release;
 

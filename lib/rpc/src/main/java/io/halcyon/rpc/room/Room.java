@@ -17,31 +17,32 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A number of bytes, of which each request that has large messages holds a {@link Share}.
+/// A memory pool for large messages. Each request or stream that uses it holds a {@link Share}.
 ///
-/// | who | gets more |
+/// | requester | is granted more memory |
 /// |---|---|
-/// | a holder, or one whom holders may be waiting for | as long as there is any; and one of them at a time beyond that, so that holders who wait for each other come to an end |
-/// | a newcomer who asks for little | as long as there is any: he does not queue behind large ones |
-/// | another newcomer | while less than half is held, which leaves the rest for holders to finish with |
+/// | a holder, or a request that holders may be waiting for | while any is free; one at a time may also exceed the limit, so that holders that wait for each other can finish |
+/// | a new small request | while any is free; it does not queue behind large requests |
+/// | a new large request | while less than half is held, which leaves the rest for holders to finish |
 ///
-/// Each kind waits in the order of coming. When somebody finds no room, or more is added than fits,
-/// holders whose peer has not moved for five seconds are evicted, the largest first, until such
-/// hold less than a quarter.
+/// Each kind has its own FIFO queue. When a request cannot be granted or the pool is over its
+/// limit, holders whose peer has stalled for five seconds are evicted, largest first, until stalled
+/// holders hold less than a quarter.
 ///
-/// Thread-safe; never blocks. Whoever is called back is called by the timer, outside of the lock.
+/// Thread-safe; never blocks. Callbacks run on the timer, outside the lock.
 public final class Room {
-  /// Messages up to this size need no room: the bounds on sessions and operations bound them.
+  /// Messages up to this size need no reservation, because the limits on sessions and operations
+  /// bound their total.
   public static final int SMALL_BYTES = 16 << 10;
 
-  /// How long those wait for room whom no client's deadline bounds.
+  /// The wait timeout for requests that have no client deadline.
   public static final Duration PATIENCE = Duration.ofMinutes(1);
 
   private static final Logger log = LoggerFactory.getLogger(Room.class);
   private static final Duration STALL_MAX = Duration.ofSeconds(5);
   private static final Duration SWEEP = Duration.ofMillis(250);
 
-  /// What is at most one part of so many is little.
+  /// A request is small if it is at most the pool's size divided by this number.
   private static final int LITTLE_PART = 256;
 
   private final long bytesMax;
@@ -72,24 +73,24 @@ public final class Room {
   @GuardedBy("this")
   private long evictions;
 
-  /// @param timer calls back; what it is given does not block
+  /// @param timer runs the callbacks, which do not block
   public Room(long bytesMax, PhysicalClock clock, ScheduledExecutorService timer) {
     this.bytesMax = bytesMax;
     this.clock = clock;
     this.timer = timer;
   }
 
-  /// Returns a room of an eighth of the heap. What is made of a message takes some times its size.
+  /// Returns a pool of an eighth of the heap. Processing a message takes several times its size.
   public static Room ofHeap(PhysicalClock clock, ScheduledExecutorService timer) {
     return new Room(Runtime.getRuntime().maxMemory() / 8, clock, timer);
   }
 
-  /// Returns a room of a quarter of the transport's memory, which lies beside the heap.
+  /// Returns a pool of a quarter of the transport's off-heap memory.
   public static Room ofTransport(PhysicalClock clock, ScheduledExecutorService timer) {
     return new Room(PlatformDependent.maxDirectMemory() / 4, clock, timer);
   }
 
-  /// Returns a share of nothing so far. Costs no lock until it holds something.
+  /// Returns an empty reservation. It takes no lock until it reserves memory.
   public Share share() {
     return new Share(this);
   }
@@ -103,7 +104,7 @@ public final class Room {
     return bytes;
   }
 
-  /// Returns how many shares wait.
+  /// Returns the number of waiting reservations.
   public synchronized int waiting() {
     return growing.size() + little.size() + large.size();
   }
@@ -113,7 +114,7 @@ public final class Room {
     return evictions;
   }
 
-  /// Returns whether large newcomers would have to wait.
+  /// Returns whether new large requests would have to wait.
   public synchronized boolean crowded() {
     return bytes >= bytesMax / 2;
   }
@@ -165,7 +166,7 @@ public final class Room {
       queue(share, share.lacking(wait.bytes())).add(share);
     }
     if (share.equals(overdrawing) && growing.contains(share)) {
-      // The others wait for it.
+      // The other reservations wait for this one, so it goes first.
       List<Share> behind = List.copyOf(growing);
       growing.clear();
       growing.add(share);
@@ -176,7 +177,7 @@ public final class Room {
     sweepSoon();
   }
 
-  /// Lets a share use at most so much, and hold at most so much.
+  /// Caps the bytes that a reservation uses and holds.
   synchronized void shrink(Share share, long usedMax, long heldMax) {
     share.used = Math.min(share.used, usedMax);
     if (share.held <= heldMax) {
@@ -207,8 +208,8 @@ public final class Room {
     return lacking <= bytesMax / LITTLE_PART ? little : large;
   }
 
-  /// Returns whether a share may grow, if nobody is ahead of it; makes it the one that overdraws if
-  /// need be.
+  /// Returns whether a reservation at the head of its queue may grow. If necessary, makes it the
+  /// one that may exceed the limit.
   @GuardedBy("this")
   private boolean admits(Share share, long lacking) {
     boolean fits = bytes + lacking <= bytesMax;
@@ -306,7 +307,7 @@ public final class Room {
     }
   }
 
-  /// The timer would keep a failure in a future that nobody looks at.
+  /// The timer would otherwise hide an exception in a future that is never read.
   private static void run(Runnable task) {
     try {
       task.run();

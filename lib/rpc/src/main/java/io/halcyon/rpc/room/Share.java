@@ -3,9 +3,10 @@ package io.halcyon.rpc.room;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What one request or stream holds of a {@link Room}. It *uses* some of what it holds; the rest is
-/// its own to use again, without waiting. A closed share holds nothing, and is refused nothing but
-/// waits. Thread-safe; never blocks.
+/// The memory that one request or stream has reserved in a {@link Room}. It *uses* some of the
+/// bytes that it holds, and can use the rest without waiting. A closed reservation holds nothing.
+/// Its waits are refused, and its other requests succeed without reserving memory. Thread-safe;
+/// never blocks.
 public final class Share implements AutoCloseable {
   record Wait(long bytes, long untilNanos, Runnable granted, Runnable refused) {}
 
@@ -13,13 +14,13 @@ public final class Share implements AutoCloseable {
 
   private final Room room;
 
-  // Guarded by the room.
+  // Guarded by the pool.
   long held;
   long used;
   List<Wait> waits = List.of();
 
-  // Each is written before the other is read: so either the room sees the share closed, or closing
-  // sees that the room has to be told. Most shares never get that far.
+  // Each flag is written before the other is read. So either the pool sees the reservation as
+  // closed, or `close` sees that it must notify the pool. Most reservations never touch the pool.
   private volatile boolean involved;
   private volatile boolean closed;
 
@@ -30,61 +31,65 @@ public final class Share implements AutoCloseable {
     this.room = room;
   }
 
-  /// Uses more, if it is its turn by the room's rules.
+  /// Reserves more bytes if the pool's queueing rules allow that now; returns whether it did.
   public boolean take(long bytes) {
     involved = true;
     return room.take(this, bytes);
   }
 
-  /// Like {@link #take}, as soon as that can be. Exactly one of the two is called, by the room's
-  /// timer.
+  /// Like {@link #take}, but waits until the bytes are available. The pool's timer calls exactly
+  /// one of the two callbacks.
   ///
-  /// @param untilNanos by the monotonic clock; of several waits at a time the first one's counts
-  /// @param refused called when that time has come, or the share is closed
+  /// @param untilNanos the deadline on the monotonic clock; with several concurrent waits, the
+  ///     first one's deadline applies
+  /// @param refused called when the deadline has passed or the reservation is closed
   public void await(long bytes, long untilNanos, Runnable granted, Runnable refused) {
     involved = true;
     room.await(this, new Wait(bytes, untilNanos, granted, refused));
   }
 
-  /// Like {@link #await}, for {@link Room#PATIENCE} at most.
+  /// Like {@link #await}, with a timeout of {@link Room#PATIENCE}.
   public void awaitPatiently(long bytes, Runnable granted, Runnable refused) {
     await(bytes, room.nowNanos() + Room.PATIENCE.toNanos(), granted, refused);
   }
 
-  /// Uses more if it fits, or if the room is empty: for those who do not wait, but refuse.
+  /// Reserves more bytes if they fit or the pool is empty, bypassing the queues. It is for callers
+  /// that reject a request instead of waiting.
   public boolean offer(long bytes) {
     involved = true;
     return room.offer(this, bytes);
   }
 
-  /// Uses more in any case: for what is there already. Others wait the longer.
+  /// Reserves more bytes unconditionally, for memory that is already allocated. Other requests then
+  /// wait longer.
   public void add(long bytes) {
     involved = true;
     room.use(this, bytes);
   }
 
-  /// Says that nothing is used any more, but may be again.
+  /// Marks all held bytes as unused, but keeps them for reuse.
   public void reuse() {
     if (involved) {
       room.shrink(this, 0, Long.MAX_VALUE);
     }
   }
 
-  /// Gives back all but so much.
+  /// Releases all but this many bytes.
   public void keep(long bytes) {
     if (involved) {
       room.shrink(this, bytes, bytes);
     }
   }
 
-  /// Gives back so much of what is used, and all that is not.
+  /// Releases this many used bytes, and all unused bytes.
   public void giveBack(long bytes) {
     synchronized (room) {
       keep(Math.max(0, used - bytes));
     }
   }
 
-  /// Says that holders may be waiting for it, as for a lock: so it must not queue behind them.
+  /// Marks that holders may be waiting for this request, for example for its lock, so it must not
+  /// queue behind them.
   public void awaited() {
     awaited = true;
   }
@@ -93,24 +98,24 @@ public final class Share implements AutoCloseable {
     return awaited;
   }
 
-  /// Says that from now on only its peer can let it go on, by reading or writing.
+  /// Marks that the holder cannot progress until its peer reads or writes.
   ///
-  /// @param evict makes the holder give back what it holds, soon; called by the room's timer if
-  ///   that lasts while others lack room
+  /// @param evict makes the holder release its memory soon; the pool's timer calls it if the stall
+  ///     lasts while other requests lack memory
   public void stalled(Runnable evict) {
     if (involved && stall == null) {
       stall = new Stall(room.nowNanos(), evict);
     }
   }
 
-  /// Says that its peer has moved.
+  /// Marks that the peer has made progress.
   public void moved() {
     if (involved) {
       stall = null;
     }
   }
 
-  /// Returns whether large newcomers to its room would have to wait.
+  /// Returns whether new large requests in the pool would have to wait.
   public boolean crowded() {
     return room.crowded();
   }
@@ -127,7 +132,7 @@ public final class Share implements AutoCloseable {
     return closed;
   }
 
-  /// Returns how much more it must hold to use so much more.
+  /// Returns the additional bytes that the reservation must hold in order to use `bytes` more.
   long lacking(long bytes) {
     return closed ? 0 : Math.max(0, used + bytes - held);
   }

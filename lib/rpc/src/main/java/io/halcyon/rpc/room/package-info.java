@@ -1,5 +1,5 @@
-/// Bounds the memory of large messages on their way through a server, however many clients there
-/// are and however slowly they read (docs/internals/admission-control.md#large-messages).
+/// Limits the memory of large messages in flight through a server, regardless of the number of
+/// clients and how slowly they read (docs/internals/admission-control.md#large-messages).
 @NullMarked
 package io.halcyon.rpc.room;
 

@@ -29,7 +29,7 @@ public final class ClusterDeltas {
     return Levels.of(base) >= Levels.SPLITS;
   }
 
-  /// Returns the message that tells `next` to a process that has `known`.
+  /// Returns the message that sends `next` to a process that has `known`.
   public static ClusterState encode(ClusterState known, ClusterState next) {
     return enabled(known)
         ? ClusterState.newBuilder().setDelta(between(known, next).toByteString()).build()

@@ -22,7 +22,7 @@ public enum Counterpart {
   static final String NODE_NAME = "node";
   static final String ROUTER_NAME = "router";
 
-  @SuppressWarnings("ImmutableEnumChecker") // made by Set.of
+  @SuppressWarnings("ImmutableEnumChecker") // created by Set.of
   private final Set<String> commonNames;
 
   Counterpart(Set<String> commonNames) {

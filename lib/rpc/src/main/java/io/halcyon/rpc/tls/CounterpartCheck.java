@@ -6,8 +6,8 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/// Checks the other end's certificate against the authorities that the files hold now, and against
-/// whom a connection is with. Thread-safe.
+/// A trust manager that checks the peer's certificate against the currently loaded CAs and the
+/// expected kind of peer. Thread-safe.
 final class CounterpartCheck extends X509ExtendedTrustManager {
   private final RenewedCredentials credentials;
   private final Counterpart counterpart;
@@ -38,7 +38,7 @@ final class CounterpartCheck extends X509ExtendedTrustManager {
   public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
     if (counterpart.isMember()) {
-      // Without the engine the host's name is not looked at.
+      // The overload without an engine skips host name verification.
       credentials.current().trust().checkServerTrusted(chain, authType);
       requireRole(chain);
     } else {

@@ -17,14 +17,15 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// What one reading of the files has brought. Immutable.
+/// The certificates and key from one load of the PEM files. Immutable.
 ///
-/// @param chain its own certificate first; empty if it has none
+/// @param chain the process's own certificate first; empty if it has none
 record Credentials(
     X509ExtendedTrustManager trust, List<X509Certificate> chain, @Nullable PrivateKey key) {
   private static final byte[] PROBE = {1};
 
-  /// @throws IOException if key and certificate do not belong together, as while files are replaced
+  /// @throws IOException if the key does not match the certificate, which can happen while the
+  ///     files are replaced
   static Credentials of(
       List<X509Certificate> trusted, List<X509Certificate> chain, @Nullable PrivateKey key)
       throws IOException {

@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Shows the certificate that the files hold now. Files are looked at when somebody connects, at
-/// most every so often: a renewed certificate counts for the next handshake, without a restart and
-/// without a thread. While files are wrong, the last good ones go on.
+/// A key manager that reloads the certificate when its files change. The files are checked during a
+/// handshake, at most once per interval, so a renewed certificate takes effect without a restart or
+/// a background thread. While the files are invalid, the last valid credentials stay in use.
 ///
-/// Thread-safe. Looking costs microseconds, so it may happen on an event loop.
+/// Thread-safe. A check takes microseconds, so it may run on an event loop.
 final class RenewedCredentials extends X509ExtendedKeyManager {
   private static final Logger log = LoggerFactory.getLogger(RenewedCredentials.class);
 
@@ -30,8 +30,9 @@ final class RenewedCredentials extends X509ExtendedKeyManager {
   private final PhysicalClock clock;
   private final long checkNanos;
 
-  /// A handshake asks for alias, chain and key one after another; a renewal in between must not mix
-  /// them, so that an alias stands for one generation, and the one before is kept.
+  /// A handshake requests the alias, the chain and the key separately, and a reload in between must
+  /// not mix them. An alias therefore identifies one generation, and the previous generation is
+  /// kept.
   private Credentials current; // guarded by this
 
   private @Nullable Credentials previous; // guarded by this

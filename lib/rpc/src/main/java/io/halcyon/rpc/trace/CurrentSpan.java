@@ -2,7 +2,8 @@ package io.halcyon.rpc.trace;
 
 import org.jspecify.annotations.Nullable;
 
-/// The span of the request that a blocking thread serves, so that SQL need not hand it down.
+/// Holds the span of the request that a blocking thread serves, so that the SQL engine need not
+/// pass it as an argument.
 public final class CurrentSpan {
   private static final ThreadLocal<@Nullable TraceSpan> OF_THREAD = new ThreadLocal<>();
 

@@ -18,7 +18,7 @@ public interface TraceSpan {
     return this;
   }
 
-  /// Records a child that began some time ago and has ended, cut to begin within this span.
+  /// Records a child span that has already ended. Its start is clamped to this span's start.
   default TraceSpan past(String name, long agoNanos, long durationNanos) {
     return this;
   }
@@ -27,12 +27,12 @@ public interface TraceSpan {
 
   default void set(String attribute, long value) {}
 
-  /// Marks it as failed.
+  /// Marks the span as failed.
   ///
   /// @param type a code from a closed set, such as an SQLSTATE
   default void fail(String type) {}
 
-  /// Marks it as failed with the kind of a failure, and ends it.
+  /// Marks the span as failed with the kind of a failure, and ends it.
   default void end(Failure failure) {
     fail(failure.getClass().getSimpleName());
     end();
@@ -40,7 +40,7 @@ public interface TraceSpan {
 
   default void end() {}
 
-  /// Returns the W3C header that makes it a parent; empty if it is not traced.
+  /// Returns the W3C header that makes this span a parent; empty if the request is not traced.
   default String traceparent() {
     return "";
   }

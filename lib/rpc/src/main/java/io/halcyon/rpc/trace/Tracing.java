@@ -9,7 +9,7 @@ public interface Tracing extends AutoCloseable {
   Tracing OFF = new Tracing() {};
 
   /// @param endpoint URL of an OTLP/HTTP collector; empty for none
-  /// @param sampleRatio of the requests that come without a parent
+  /// @param sampleRatio the fraction of requests without a parent span that are sampled
   static Tracing open(String endpoint, double sampleRatio, String service, String instance) {
     return endpoint.isEmpty() ? OFF : new OtlpTracing(endpoint, sampleRatio, service, instance);
   }
