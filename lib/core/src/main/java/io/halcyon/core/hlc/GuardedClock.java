@@ -9,30 +9,31 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The cluster time: the machine's wall clock for as long as that agrees with the monotonic clock
-/// and with the other nodes, and the monotonic clock from the last good reading otherwise.
+/// Provides the cluster time. That is the machine's wall clock as long as it agrees with the
+/// monotonic clock and with the other nodes. Otherwise it is the last good reading, advanced by the
+/// monotonic clock.
 ///
-/// A hybrid clock never goes back, so one reading of a wall clock that is hours ahead would keep
-/// its node out of the cluster for hours. This clock shows a step only after {@link #check} has
-/// found it confirmed. No guarantee about order depends on it, only availability.
+/// An HLC never goes back, so one reading of a wall clock that is hours ahead would keep its node
+/// out of the cluster for hours. This clock follows a step only after {@link #check} has confirmed
+/// it. No ordering guarantee depends on this class, only availability.
 ///
 /// | `check` finds, in this order | the time |
 /// |---|---|
 /// | no node has a time yet | begins at {@link ClockSurvey#startTime}, once there is one |
 /// | half of the other nodes' times agree with the wall clock | is the wall clock |
-/// | a majority's wall clocks have been ahead for `patience` | is the wall clock |
-/// | a majority's wall clocks have been behind for `patience` | runs 10 % slow until it meets them |
+/// | a majority's wall clocks have been ahead for the step delay | is the wall clock |
+/// | a majority's wall clocks have been behind for the step delay | runs 10 % slow until it meets them |
 /// | the time differs from the median of the nodes' | is that median |
 ///
 /// Thread-safe. Reading takes no lock; {@link #check} is called by one thread at a time.
 public final class GuardedClock implements PhysicalClock {
-  /// For how long a step of all clocks must last before timestamps follow it.
+  /// The default step delay: how long a step of all clocks must last before timestamps follow it.
   public static final Duration PATIENCE = Duration.ofMinutes(1);
 
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final int SLEW_DIVISOR = 10;
 
-  /// Small corrections of the wall clock count together for this long.
+  /// Small corrections of the wall clock accumulate for this long before the base is updated.
   private static final long REBASE_MILLIS = 1_000;
 
   /// The time was `timeMillis` when the monotonic clock read `monotonicMillis`.
@@ -42,7 +43,7 @@ public final class GuardedClock implements PhysicalClock {
     }
   }
 
-  /// A step that a majority's wall clocks have shown since `sinceMillis`, of the monotonic clock.
+  /// A step that a majority's wall clocks have shown since `sinceMillis` on the monotonic clock.
   private record Step(long offsetMillis, long sinceMillis, long checkedMillis) {}
 
   private final PhysicalClock machine;
@@ -62,10 +63,10 @@ public final class GuardedClock implements PhysicalClock {
     this.patienceMillis = patience.toMillis();
   }
 
-  /// Keeps the time at or below `millis` until it is checked, so that nothing unchecked is
-  /// persisted. A process that persists nothing shows its wall clock until then.
+  /// Caps the time at `millis` until it is checked, so that no unchecked time is persisted. A
+  /// process that persists nothing uses its wall clock until then.
   ///
-  /// @param millis the time that the process's stored bound says it had reached
+  /// @param millis the time that the process had reached, according to its stored bound
   public void holdAt(long millis) {
     resumeMillis = millis;
   }
@@ -119,20 +120,20 @@ public final class GuardedClock implements PhysicalClock {
     return new ClockReading(machine.millis(), checked ? millis() : resumeMillis, checked);
   }
 
-  /// Returns what the last {@link #check} has found wrong.
+  /// Returns the problem that the last {@link #check} found, if any.
   public Optional<ClockProblem> problem() {
     return Optional.ofNullable(problem);
   }
 
   /// Compares the clocks with those of the nodes, and corrects the time.
   ///
-  /// @param surveyor given the own reading, returns the nodes' as of now
+  /// @param surveyor takes this process's reading and returns the nodes' current readings
   public void check(Function<ClockReading, ClockSurvey> surveyor) {
     long monotonic = monotonicMillis();
     ClockReading own = reading();
     ClockSurvey survey = surveyor.apply(own);
     if (monotonicMillis() - monotonic > followMillis / 2) {
-      return; // this thread was held up between the readings
+      return; // this thread was paused between the readings
     }
     long wall = own.wallMillis();
     OptionalLong next = own.checked() ? corrected(survey, own, monotonic) : first(survey, wall);
@@ -156,7 +157,7 @@ public final class GuardedClock implements PhysicalClock {
     return OptionalLong.of(halfAgree(times, wall) ? wall : median(times));
   }
 
-  /// Returns the time to go on from; empty if it is right.
+  /// Returns the corrected time; empty if no correction is needed.
   private OptionalLong corrected(ClockSurvey survey, ClockReading own, long monotonic) {
     long wall = own.wallMillis();
     long time = own.timeMillis();
@@ -184,7 +185,8 @@ public final class GuardedClock implements PhysicalClock {
       // Monotonic clocks drift apart.
       return Math.abs(median(times) - time) > followMillis;
     }
-    // The first to follow a step of all clocks waits for the others: its hybrid clock has followed.
+    // The first node to follow a cluster-wide step waits for the others, because its HLC has
+    // already advanced.
     boolean first = median(times) < time && survey.wallsAgreeOn(time, toleranceMillis);
     return !first && !halfAgree(times, time);
   }
@@ -210,7 +212,8 @@ public final class GuardedClock implements PhysicalClock {
     return near > 0 && 2 * near >= times.length;
   }
 
-  /// Of two the earlier: a time that is behind can catch up at once.
+  /// Of two middle values, returns the earlier, because a time that is behind can catch up
+  /// immediately.
   private static long median(long[] ascending) {
     return ascending[(ascending.length - 1) / 2];
   }

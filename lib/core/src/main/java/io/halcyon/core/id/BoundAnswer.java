@@ -5,19 +5,19 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// The answer that is remembered under a request id, with the binding of that id.
+/// Encodes the response that is stored under a request id, together with the request's fingerprint.
 ///
-/// Layout: `marker (8) | binding (16) | answer`. An answer without a binding is stored as it is,
-/// which is all that releases before bindings can read.
+/// Layout: `marker (8) | fingerprint (16) | response`. A response without a fingerprint is stored
+/// unchanged, which is the only format that releases without fingerprints can read.
 public final class BoundAnswer {
-  /// Arbitrary, and long enough that no client's answer begins with it by chance.
+  /// An arbitrary value, long enough that no response begins with it by chance.
   private static final long MARKER = 0xB0D1_7E5A_93C4_F601L;
 
   private static final int HEADER_BYTES = Long.BYTES + RequestBinding.BYTES;
 
   private BoundAnswer() {}
 
-  /// Returns the stored form of an answer.
+  /// Returns the stored form of a response.
   public static byte[] encode(@Nullable RequestBinding binding, byte[] answer) {
     if (binding == null) {
       return answer;
@@ -26,25 +26,25 @@ public final class BoundAnswer {
     return binding.write(stored).put(answer).array();
   }
 
-  /// Returns whether bytes would be read as an answer with a binding.
+  /// Returns whether the bytes would be decoded as a response with a fingerprint.
   public static boolean isBound(byte[] stored) {
     return stored.length >= HEADER_BYTES && ByteBuffer.wrap(stored).getLong() == MARKER;
   }
 
-  /// Returns the binding of a stored answer; null if it has none.
+  /// Returns the fingerprint of a stored response; null if it has none.
   public static @Nullable RequestBinding binding(byte[] stored) {
     return isBound(stored)
         ? RequestBinding.read(ByteBuffer.wrap(stored, Long.BYTES, RequestBinding.BYTES))
         : null;
   }
 
-  /// Returns a stored answer without its binding.
+  /// Returns a stored response without its fingerprint.
   public static byte[] answer(byte[] stored) {
     return isBound(stored) ? Arrays.copyOfRange(stored, HEADER_BYTES, stored.length) : stored;
   }
 
-  /// Returns why a request may not be given a stored answer; null if it is a retry, or if either
-  /// has no binding.
+  /// Returns why a request may not receive a stored response; null if it is a retry, or if either
+  /// has no fingerprint.
   public static @Nullable Failure refusal(byte[] stored, @Nullable RequestBinding request) {
     RequestBinding first = binding(stored);
     return first == null || request == null ? null : first.refusal(request);

@@ -9,11 +9,12 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import org.jspecify.annotations.Nullable;
 
-/// The role and the request that a request id belongs to. It is stored with the request's outcome;
-/// a request that finds an outcome under its id is a retry only if both parts are equal.
+/// The fingerprint of a request: hashes of the role and of the request that a request id belongs
+/// to. It is stored with the request's outcome. A request that finds an outcome under its id is a
+/// retry only if both hashes are equal.
 ///
-/// Both hashes are stored, so they must never change. The request's hash need not be cryptographic:
-/// a collision can only confuse two requests of one role.
+/// The hashes are persisted, so their algorithms must never change. The request's hash need not be
+/// cryptographic, because a collision can only confuse two requests of one role.
 ///
 /// @param role see {@link #role(String)}
 /// @param request XXH3 of the request's kind, id and content
@@ -23,7 +24,7 @@ public record RequestBinding(long role, long request) {
 
   private static final Hasher64 XXH3 = Hashing.xxh3_64();
 
-  /// What a request is. The codes are hashed: never reuse one.
+  /// The kind of a request. The codes are hashed, so never reuse one.
   public enum Kind {
     PUT(1),
     DELETE(2),
@@ -50,13 +51,13 @@ public record RequestBinding(long role, long request) {
     }
   }
 
-  /// Binds a request whose content includes its id.
+  /// Returns the fingerprint of a request whose content includes its id.
   public static RequestBinding of(long role, Kind kind, byte[] content, int offset, int length) {
     long hash = XXH3.hashBytesToLong(content, offset, length);
     return new RequestBinding(role, XXH3.hashLongLongToLong(kind.code, hash));
   }
 
-  /// Binds a request whose content includes its id.
+  /// Returns the fingerprint of a request whose content includes its id.
   public static RequestBinding of(long role, Kind kind, byte[] content) {
     return of(role, kind, content, 0, content.length);
   }
@@ -69,7 +70,7 @@ public record RequestBinding(long role, long request) {
     return target.putLong(role).putLong(request);
   }
 
-  /// Returns why `other` may not use the id that is bound here; null if it is a retry.
+  /// Returns why `other` may not use this request's id; null if it is a retry.
   public @Nullable Failure refusal(RequestBinding other) {
     Failure refused = refusalOfRole(other.role);
     return refused == null && request != other.request ? usedForAnotherRequest() : refused;
@@ -80,7 +81,7 @@ public record RequestBinding(long role, long request) {
     return role == other ? null : usedBefore("by another role");
   }
 
-  /// Returns the refusal of a request whose id belongs to a different one.
+  /// Returns the failure for a request whose id belongs to a different request.
   public static Failure usedForAnotherRequest() {
     return usedBefore("for another request");
   }

@@ -7,14 +7,14 @@ import java.util.Arrays;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
-/// Keys as they are stored and as they travel in frames: a keyspace byte, then the rest. Unsigned
+/// The format of keys in storage and in frames: a keyspace byte, then the rest. The unsigned
 /// lexicographic order of the bytes is the logical order.
 ///
 /// Layout: system `00 | name`; KV `01 | user key`; SQL `02 | table (4) | index (2) | columns |
-/// part's offset (2) | part's length (2)`. The *part* is what decides the shard: a slice of the
-/// columns, whose offset is counted from their first byte. That the key says where it is lets
-/// everybody find a key's shard who knows nothing of tables; it stands last, where it cannot
-/// disturb the order.
+/// part's offset (2) | part's length (2)`. The *part* is the slice of the columns that determines
+/// the shard; its offset counts from the first column byte. Because the key itself locates the
+/// part, any process can find a key's shard without the catalog. The offset and length come last,
+/// so they do not affect the order.
 ///
 /// A *pinned* table's storage id is `011 | placement group (6 bits) | serial (23 bits)`, and its
 /// keys have tokens of that group.
@@ -114,13 +114,13 @@ public final class StoredKey {
     return prefixed(SYSTEM, name);
   }
 
-  /// Returns whether a slice is a stored KV key whose user part has an allowed length. Keys that
-  /// come from outside are checked with this before anything else here is applied to them.
+  /// Returns whether a slice is a stored KV key whose user part has an allowed length. Untrusted
+  /// keys must pass this check before any other method here is applied to them.
   public static boolean isKv(byte[] buffer, int offset, int length) {
     return length >= 2 && length <= KEY_BYTES_MAX + 1 && buffer[offset] == KV;
   }
 
-  /// Returns whether a slice is the key of something that users store, key-value pair or row.
+  /// Returns whether a slice is the key of user data, either a key-value pair or a row.
   public static boolean isUser(byte[] buffer, int offset, int length) {
     return isKv(buffer, offset, length)
         || (length >= SQL_PREFIX_BYTES && length <= KEY_BYTES_MAX + 1 && buffer[offset] == SQL);
@@ -133,8 +133,8 @@ public final class StoredKey {
     return key;
   }
 
-  /// Returns the token of a stored key. A SQL key whose trailer points outside of its columns is no
-  /// key of ours; all of it counts then.
+  /// Returns the token of a stored key. A SQL key whose trailer points outside its columns is
+  /// malformed, and the whole key is hashed instead.
   public static long token(byte[] buffer, int offset, int length) {
     if (length == 0 || buffer[offset] != SQL) {
       return Tokens.ofKey(buffer, offset + 1, length - 1);

@@ -32,20 +32,20 @@ public final class Ring {
   /// like a shard that has been removed: it sends nothing, and waits for a newer ring.
   public static final int NO_OWNER = (1 << 20) + 1;
 
-  /// A newcomer's share is at least this many vnodes, so that rounding them costs little balance.
+  /// A new shard gets at least this many vnodes, so that rounding barely affects the balance.
   private static final int SHARE_VNODES_MIN = 8;
 
   private static final int VNODES_MAX = 1 << 16;
 
-  /// Tokens are divided into sectors by so many of their first bits.
+  /// The number of leading bits by which tokens are divided into sectors.
   private static final int SECTOR_BITS = 10;
 
   private final Epoch epoch;
   private final long[] tokens;
   private final int[] shards;
 
-  /// How many entries lie before each sector. Every row of a scan asks for its token, and the
-  /// branches of a search among all entries cannot be predicted.
+  /// The number of entries before each sector. A scan looks up the token of every row, and a binary
+  /// search over all entries would cause branch mispredictions.
   private final int[] before = new int[(1 << SECTOR_BITS) + 1];
 
   private Ring(Epoch epoch, long[] tokens, int[] shards) {
@@ -89,10 +89,10 @@ public final class Ring {
     return new Ring(epoch, tokens.clone(), shards.clone());
   }
 
-  /// Builds the first ring: equal token ranges, dealt out so that each shard's share is its weight
-  /// and neighbours belong to different shards.
+  /// Builds the initial ring from equal token ranges. Each shard's share matches its weight, and
+  /// neighbouring ranges belong to different shards.
   ///
-  /// @param vnodes virtual nodes of each shard, at least 1; see {@link #vnodesFor}
+  /// @param vnodes the number of virtual nodes of each shard, at least 1; see {@link #vnodesFor}
   public static Ring initial(SortedMap<ShardId, Integer> vnodes) {
     int total = vnodes.values().stream().mapToInt(Integer::intValue).sum();
     if (total <= 0 || vnodes.values().stream().anyMatch(count -> count <= 0)) {
@@ -227,14 +227,15 @@ public final class Ring {
     return withGroup(PlacementGroups.UNPINNED, part.withShard(added, weights));
   }
 
-  /// Returns the ring in which `added` has taken its share from the others, epoch one higher.
+  /// Returns the ring in which `added` has taken its share from the others, with the next epoch.
   ///
-  /// Moves whole vnodes, only to the newcomer, and no more of them than its fair share: about
-  /// 1/(n+1) of the data when weights are equal. They come from those who have most in excess of
-  /// their own share. If the fair share were only a few vnodes, each vnode is split in two first,
-  /// which moves nothing.
+  /// Whole vnodes move, only to the new shard, and only up to its fair share: about 1/(n+1) of the
+  /// data when weights are equal. They come from the shards that most exceed their own share. If
+  /// the fair share would be only a few vnodes, each vnode is first split in two, which moves no
+  /// data.
   ///
-  /// @param weights of all shards on the ring, which has one group, and of `added`, each positive
+  /// @param weights the positive weights of `added` and of all shards on the ring, which must have
+  ///     one group
   public Ring withShard(ShardId added, Map<ShardId, Double> weights) {
     if (counts().containsKey(added.value())) {
       throw new IllegalArgumentException("shard " + added + " is on the ring already");
@@ -259,7 +260,8 @@ public final class Ring {
       }
       moved[position] = added.value();
       counts.merge(donor, -1, Integer::sum);
-      // Walk on by the newcomer's average distance, so that its vnodes spread over the ring.
+      // Advance by the average distance between the new shard's vnodes, so that they spread over
+      // the ring.
       position = (position + stride) % moved.length;
     }
     return new Ring(new Epoch(epoch.value() + 1), tokens, moved);
@@ -276,10 +278,11 @@ public final class Ring {
     return withGroup(group, part.withoutShard(removed, weights));
   }
 
-  /// Returns the ring in which the vnodes of `removed` have gone to those who lack most of their
-  /// share, epoch one higher. No other vnode moves.
+  /// Returns the ring in which the vnodes of `removed` have moved to the shards furthest below
+  /// their share, with the next epoch. No other vnode moves.
   ///
-  /// @param weights of all shards that stay on the ring, which has one group, each positive
+  /// @param weights the positive weights of all shards that stay on the ring, which must have one
+  ///     group
   public Ring withoutShard(ShardId removed, Map<ShardId, Double> weights) {
     Map<Integer, Integer> counts = counts();
     if (counts.remove(removed.value()) == null || counts.isEmpty()) {
@@ -297,10 +300,10 @@ public final class Ring {
     return new Ring(new Epoch(epoch.value() + 1), tokens, moved);
   }
 
-  /// Returns the ring in which the entries at some tokens belong to `to`.
+  /// Returns the ring in which the given entries belong to `to`.
   ///
-  /// @param moved first tokens of entries
-  /// @throws IllegalArgumentException if one of them is not an entry's
+  /// @param moved the first tokens of the entries
+  /// @throws IllegalArgumentException if a token is not the first token of an entry
   public Ring withMoved(Set<Long> moved, ShardId to, Epoch newEpoch) {
     int[] after = shards.clone();
     int found = 0;
@@ -316,8 +319,8 @@ public final class Ring {
     return new Ring(newEpoch, tokens, after);
   }
 
-  /// Returns the ring in which every shard of a group has the same number of vnodes, or one more;
-  /// no vnode moves that need not.
+  /// Returns the ring in which the vnode counts of a group's shards differ by at most one. Only the
+  /// necessary vnodes move.
   public Ring evened() {
     Ring even = this;
     for (int group : groups()) {
@@ -378,7 +381,7 @@ public final class Ring {
     return new Ring(newEpoch, tokens, shards);
   }
 
-  /// Returns this ring with an entry at every token of `other`, too; it says the same.
+  /// Returns an equivalent ring that also has an entry at every token of `other`.
   public Ring splitLike(Ring other) {
     SortedMap<Long, Integer> all = new TreeMap<>(Long::compareUnsigned);
     for (int i = 0; i < other.size(); i++) {
@@ -390,7 +393,7 @@ public final class Ring {
     return ofEntries(epoch, all);
   }
 
-  /// Returns the tokens of the entries that begin at some tokens.
+  /// Returns the tokens of the entries that begin at the given tokens.
   public TokenSet tokensOf(Set<Long> entries) {
     return TokenSet.ofEntries(this, entry -> entries.contains(tokens[entry]));
   }
@@ -400,18 +403,18 @@ public final class Ring {
     return TokenSet.ofEntries(this, entry -> shards[entry] == shard.value());
   }
 
-  /// Returns whether a shard owns any of some tokens.
+  /// Returns whether a shard owns any of the given tokens.
   public boolean ownsAny(ShardId shard, TokenSet wanted) {
     return ownersOf(wanted).contains(shard.value());
   }
 
-  /// Returns the ids of the shards that own any of some tokens, ascending.
+  /// Returns the ids of the shards that own any of the given tokens, ascending.
   public SortedSet<Integer> ownersOf(TokenSet wanted) {
     SortedSet<Integer> owners = new TreeSet<>();
     for (int range = 0; range < wanted.size(); range++) {
       int entry = entryOf(wanted.first(range));
       owners.add(ownerIdOf(wanted.first(range)));
-      // What lies before the first entry belongs to the last one.
+      // Tokens before the first entry belong to the last entry.
       int next = Long.compareUnsigned(wanted.first(range), tokens[0]) < 0 ? 0 : entry + 1;
       for (;
           next < tokens.length && Long.compareUnsigned(tokens[next], wanted.last(range)) <= 0;
@@ -422,7 +425,7 @@ public final class Ring {
     return owners;
   }
 
-  /// Splits each vnode in two of equal size and the same owner; the ring then says the same.
+  /// Returns an equivalent ring in which each vnode is split into two equal halves.
   private Ring halved() {
     SortedMap<Long, Integer> halves = new TreeMap<>(Long::compareUnsigned);
     for (int i = 0; i < tokens.length; i++) {
@@ -465,7 +468,7 @@ public final class Ring {
     return counts;
   }
 
-  /// Returns who gives the next vnode; nobody gives its last one.
+  /// Returns the shard that gives up the next vnode. No shard gives up its last vnode.
   private int mostInExcess(Map<Integer, Integer> counts, Map<ShardId, Double> weights) {
     double total = totalWeight(weights);
     return counts.keySet().stream()

@@ -10,7 +10,8 @@ public final class Randomness {
   private static final SecureRandom SECURE = new SecureRandom();
   private static final String ALGORITHM = "L64X128MixRandom";
 
-  /// All of its state: with less, two of many generators would yield the same.
+  /// Seeds the generator's whole state. With fewer bytes, two of many generators could yield the
+  /// same sequence.
   private static final int SEED_BYTES = 32;
 
   private Randomness() {}
@@ -20,25 +21,25 @@ public final class Randomness {
     return RandomGeneratorFactory.of(ALGORITHM).create(seed);
   }
 
-  /// Returns a generator with an unpredictable seed; not thread-safe. Not for secrets: what it has
-  /// yielded tells what it will.
+  /// Returns a generator with an unpredictable seed; not thread-safe. It is not for secrets,
+  /// because its past output predicts its future output.
   public static RandomGenerator unseeded() {
     return RandomGeneratorFactory.of(ALGORITHM).create(secret(SEED_BYTES));
   }
 
-  /// Returns bytes that nobody can guess, whatever else he has seen. Thread-safe.
+  /// Returns cryptographically secure random bytes. Thread-safe.
   public static byte[] secret(int bytes) {
     byte[] secret = new byte[bytes];
     SECURE.nextBytes(secret);
     return secret;
   }
 
-  /// Returns 64 unpredictable bits: identities that must never collide.
+  /// Returns 64 unpredictable bits, for identifiers that must not collide.
   public static long identity() {
     return SECURE.nextLong();
   }
 
-  /// Returns true once in so many calls, at random: for samples. Thread-safe.
+  /// Returns true with probability `1 / calls`, for sampling. Thread-safe.
   public static boolean onceIn(int calls) {
     return ThreadLocalRandom.current().nextInt(calls) == 0;
   }

@@ -2,7 +2,7 @@ package io.halcyon.core.sequence;
 
 import org.jspecify.annotations.Nullable;
 
-/// The values that a sequence returns.
+/// The definition of a sequence, which determines the values that it returns.
 ///
 /// @param first the first value of a sequence that has no stored state
 public record Progression(long first, long increment, long min, long max, boolean cycle) {
@@ -24,7 +24,7 @@ public record Progression(long first, long increment, long min, long max, boolea
     return stored == null ? new SequenceState(first, false) : SequenceState.of(stored);
   }
 
-  /// Returns the next `wanted` values, or those up to the end.
+  /// Returns the next `wanted` values, or fewer if the sequence ends first.
   public Run take(SequenceState state, long wanted) {
     boolean atEnd = state.called() && valuesAfter(state.last()) == 0;
     if (wanted == 0 || (atEnd && !cycle)) {
@@ -36,7 +36,8 @@ public record Progression(long first, long increment, long min, long max, boolea
     return new Run(start, more + 1, new SequenceState(start + more * increment, true));
   }
 
-  /// Returns how many values follow one before the end, up to `Long.MAX_VALUE`.
+  /// Returns the number of values between `value` and the end of the sequence, at most
+  /// `Long.MAX_VALUE`.
   public long valuesAfter(long value) {
     if (increment > 0 ? value >= max : value <= min) {
       return 0;

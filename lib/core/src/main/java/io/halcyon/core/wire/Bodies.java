@@ -4,10 +4,10 @@ import io.halcyon.core.id.RequestBinding;
 import io.halcyon.core.id.RequestId;
 import java.nio.ByteBuffer;
 
-/// Builds the bodies of operations and answers, in the layouts that {@link OpKind} gives.
+/// Encodes the bodies of operations and responses, in the layouts that {@link OpKind} describes.
 public final class Bodies {
-  /// Length of the fixed part of a GET answer: `read timestamp (8) | version timestamp (8), 0 when
-  /// absent | expires at millis (8) | value`.
+  /// The length of the fixed part of a GET response: `read timestamp (8) | version timestamp (8), 0
+  /// when absent | expires at millis (8) | value`.
   public static final int GET_RESULT_HEADER = 24;
 
   private Bodies() {}
@@ -59,7 +59,7 @@ public final class Bodies {
     OpRequest.LONG.set(body, 16, id.createdMillis());
   }
 
-  /// Answer to a GET; `versionTimestamp` 0 means absent.
+  /// Returns the response to a GET; `versionTimestamp` 0 means absent.
   public static byte[] getResult(
       long readTimestamp, long versionTimestamp, long expiresAtMillis, byte[] value) {
     byte[] body = new byte[GET_RESULT_HEADER + value.length];
@@ -70,14 +70,14 @@ public final class Bodies {
     return body;
   }
 
-  /// Answer to a PUT: `commit timestamp (8)`.
+  /// Returns the response to a PUT: `commit timestamp (8)`.
   public static byte[] putResult(long timestamp) {
     byte[] body = new byte[8];
     OpRequest.LONG.set(body, 0, timestamp);
     return body;
   }
 
-  /// Answer to a DELETE: `commit timestamp (8) | existed (1)`.
+  /// Returns the response to a DELETE: `commit timestamp (8) | existed (1)`.
   public static byte[] deleteResult(long timestamp, boolean existed) {
     byte[] body = new byte[9];
     OpRequest.LONG.set(body, 0, timestamp);
