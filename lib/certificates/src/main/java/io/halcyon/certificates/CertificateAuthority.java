@@ -41,16 +41,16 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.IPAddress;
 
-/// A cluster's own certificate authority: a directory with `ca.crt`, which everybody may have, and
-/// `ca.key`, which is needed only to issue certificates and belongs on no server.
+/// A cluster's own certificate authority. It is a directory with the public `ca.crt` and the secret
+/// `ca.key`, which is needed only to issue certificates and should not be on any server.
 ///
-/// Keys are of the curve P-256, certificates are signed with ECDSA and SHA-256. Immutable.
+/// Keys use the curve P-256, and certificates are signed with ECDSA and SHA-256. Immutable.
 public final class CertificateAuthority {
   private static final String NAME = "ca";
   private static final String CURVE = "secp256r1";
   private static final String SIGNATURE = "SHA256withECDSA";
 
-  /// Certificates hold from an hour ago: clocks differ.
+  /// Certificates are backdated by an hour to allow for clock skew.
   private static final Duration EARLIER = Duration.ofHours(1);
 
   private final Path directory;
@@ -61,9 +61,9 @@ public final class CertificateAuthority {
     this.own = own;
   }
 
-  /// Makes a new authority in a directory.
+  /// Creates a new authority in a directory.
   ///
-  /// @throws IOException if there is one already, or the files cannot be written
+  /// @throws IOException if the directory already has one, or the files cannot be written
   public static CertificateAuthority create(Path directory, Duration validity) throws IOException {
     if (exists(directory)) {
       throw new IOException("there is a certificate authority already in " + directory);
@@ -84,7 +84,7 @@ public final class CertificateAuthority {
     }
   }
 
-  /// Returns whether a directory holds one.
+  /// Returns whether a directory contains an authority.
   public static boolean exists(Path directory) throws IOException {
     return StrictFiles.exists(directory.resolve(NAME + ".key"));
   }
@@ -120,14 +120,14 @@ public final class CertificateAuthority {
 
   /// Issues a certificate into the authority's directory.
   ///
-  /// @param hosts names and addresses under which clients reach it; empty for a user's
-  /// @return the file of the certificate; its key lies beside it, ending in `.key`
+  /// @param hosts the names and addresses at which clients reach the subject; empty for a user
+  /// @return the certificate file; the key is in a file beside it that ends in `.key`
   /// @throws IOException if the files cannot be written
   public Path issue(Subject subject, List<String> hosts, Duration validity) throws IOException {
     return issue(subject, hosts, validity, directory);
   }
 
-  /// The same into another directory, which is created if need be.
+  /// Issues a certificate into another directory, which is created if necessary.
   public Path issue(Subject subject, List<String> hosts, Duration validity, Path into)
       throws IOException {
     KeyPair keys = newKeys();
