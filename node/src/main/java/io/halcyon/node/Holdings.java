@@ -166,7 +166,7 @@ final class Holdings {
   /// Opens an empty replica that is moving to this node. Does nothing if it is open.
   ///
   /// @throws HalcyonException with `Unavailable` if this node's cluster state does not show the
-  ///     move yet, or the replica cannot be opened
+  ///   move yet, or the replica cannot be opened
   synchronized void prepare(ShardId shard) {
     Replica left = replicas.find(shard.value());
     if (left != null && Removals.certain(shard).equals(left.problem())) {
@@ -254,7 +254,7 @@ final class Holdings {
   /// before the state does, so none of these replicas is still a member.
   ///
   /// @param saved a state that is on disk. With an older one, the next start would reopen the
-  ///     replica as a voter that has lost its log
+  ///   replica as a voter that has lost its log
   private synchronized void dropUnwanted(ClusterState saved) {
     for (ShardId shard : resources.directory().held()) {
       if (!wanted(shard) && !wanted(saved, shard)) {

@@ -32,7 +32,7 @@ record Newcomer(
   /// Retries the registration until it succeeds, or until the cluster's creator invites this node.
   ///
   /// @throws IOException if the cluster rejects the node permanently, or the directory cannot be
-  ///     written
+  ///   written
   NodeIdentity register() throws IOException, InterruptedException {
     SystemLeaderCalls calls =
         new SystemLeaderCalls(peers, new ClusterView(), config.membership().join());

@@ -21,7 +21,7 @@ import java.util.Map;
 /// @param tls TLS towards clients and nodes
 /// @param contacts gRPC addresses (`host:port`) of some nodes; the others are learned from them
 /// @param connectionsPerNode batching streams to each node; more than one splits batches
-/// @param closeGrace how long operations under way may take to end at shutdown
+/// @param closeGrace how long operations in progress may take to end at shutdown
 /// @param retry retries towards nodes
 /// @param admission load shedding
 /// @param kv the key-value front
@@ -31,7 +31,7 @@ import java.util.Map;
 /// @param postgres SQL over the PostgreSQL protocol
 /// @param console the console
 /// @param auditAccess whether it is written down who uses which data
-/// @param connectionAgeMax after which a gRPC client connects anew; zero for never
+/// @param connectionAgeMax after which a gRPC client reconnects; zero for never
 /// @param labels where it is
 @Describe("The router.")
 public record RouterConfig(

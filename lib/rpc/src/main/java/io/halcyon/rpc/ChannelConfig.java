@@ -5,7 +5,8 @@ import java.time.Duration;
 /// Settings of a channel to a server.
 ///
 /// @param messageBytesMax largest message accepted, in bytes
-/// @param keepAlive how long a silent connection with calls under way may last before it is probed
+/// @param keepAlive how long a silent connection with calls in progress may last before it is
+///   probed
 /// @param keepAliveTimeout how long the probe may stay unanswered before the connection is given up
 /// @param windowBytes what a server may send on a call beyond what has been asked for
 public record ChannelConfig(

@@ -197,7 +197,7 @@ final class ClientStreams {
   }
 
   /// @param failure the failure for the operations in flight, and for those submitted before the
-  ///     next stream opens
+  ///   next stream opens
   private void ended(ClientCall<byte[], byte[]> attempt, Failure failure) {
     ClientCall<byte[], byte[]> current = call;
     if (retired.remove(attempt)) {

@@ -36,8 +36,8 @@ public final class FrameConnection implements AutoCloseable {
     void reply(byte[] body);
 
     /// @param sent whether the operation was sent and no response arrived, so that a write may have
-    ///     been applied. False if it was never sent, and false for failures that the server
-    ///     returned, which themselves state whether it was applied
+    ///   been applied. False if it was never sent, and false for failures that the server returned,
+    ///   which themselves state whether it was applied
     void failed(Failure failure, boolean sent);
 
     /// Returns the W3C header to send with the operation; empty for none.
@@ -82,7 +82,7 @@ public final class FrameConnection implements AutoCloseable {
   /// Sends one operation. Never blocks; may be called from any thread.
   ///
   /// @param deadlineMillis how long to wait for the response. The operation then fails with
-  ///     `DeadlineExceeded`, and `sent` indicates whether a write is ambiguous
+  ///   `DeadlineExceeded`, and `sent` indicates whether a write is ambiguous
   /// @param body must not change, because it is not copied until it is sent
   public void send(
       OpKind kind,

@@ -24,7 +24,7 @@ public interface FrameHandler {
   /// Merges a frame's HLC before its operations are handled.
   ///
   /// @return false if the HLC is too far ahead; all operations of the frame then fail with
-  ///     `ClockSkew` without being handled
+  ///   `ClockSkew` without being handled
   boolean mergeHlc(long hlc);
 
   /// Called once when the stream has ended for any reason. Later responses are dropped.

@@ -8,7 +8,7 @@ import java.time.Duration;
 /// @param address to bind; port 0 takes a free one
 /// @param messageBytesMax largest message accepted, in bytes
 /// @param keepAlive how long a silent connection may last before it is probed
-/// @param closeGrace how long calls under way may take to end at shutdown
+/// @param closeGrace how long calls in progress may take to end at shutdown
 /// @param callsPerConnectionMax most concurrent calls of one connection
 public record RpcServerConfig(
     InetSocketAddress address,

@@ -30,7 +30,7 @@ public final class TxnCodec {
   public record Timed(Response response, long lockWaitMillis) {}
 
   /// @throws HalcyonException with `Invalid` if the message would exceed {@link
-  ///     #MESSAGE_BYTES_MAX}; the sender must split it or commit in two phases
+  ///   #MESSAGE_BYTES_MAX}; the sender must split it or commit in two phases
   /// @throws IllegalArgumentException for an `Apply`, which only the node creates
   public static byte[] encode(Request request) {
     return bytes(RequestEncoder.encode(request));

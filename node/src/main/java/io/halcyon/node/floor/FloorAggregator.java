@@ -46,9 +46,9 @@ public final class FloorAggregator {
   public sealed interface Message {}
 
   /// @param timestamp the timestamp that the floor must reach before the reply; 0 to report savings
-  ///     only
+  ///   only
   /// @param savings the clock requests that aggregation saved, or would have saved, since the last
-  ///     request
+  ///   request
   public record Request(long timestamp, long savings) implements Message {}
 
   /// @param worthwhile whether the savings of all leaders exceed the cost of rounds

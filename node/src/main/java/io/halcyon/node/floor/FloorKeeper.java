@@ -30,7 +30,7 @@ public final class FloorKeeper {
     /// message is being sent anyway.
     ///
     /// @param timestamp a node may be skipped if it was sent a request since the local clock
-    ///     reached this timestamp
+    ///   reached this timestamp
     void ask(Set<NodeId> members, long timestamp);
 
     /// Returns whether replicating a new entry of the shard already returns the node's clock.

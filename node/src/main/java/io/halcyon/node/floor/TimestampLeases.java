@@ -105,7 +105,7 @@ public final class TimestampLeases implements PeerService {
   /// Starts holding and granting leases. Later calls do nothing.
   ///
   /// @param state at least as new as this process's registration, so that it includes every
-  ///     configuration and holder that an earlier process knew
+  ///   configuration and holder that an earlier process knew
   public synchronized void start(PeerTransport transport, ClusterState state) {
     if (peers != null) {
       return;

@@ -100,7 +100,7 @@ public final class FileHlcBound implements HlcBound, AutoCloseable {
   /// Raises the bound in advance when less than half of its lead over `packed` is left.
   ///
   /// @throws UncheckedIOException if the disk write fails, or an earlier one has failed on any
-  ///     thread
+  ///   thread
   public void extend(long packed) {
     IOException earlier = refused;
     if (earlier != null) {

@@ -51,7 +51,7 @@ public final class NodeDirectory implements AutoCloseable {
   /// Creates the directory if needed and locks it.
   ///
   /// @throws IOException if the directory is unusable, is in use by another process, or was written
-  ///     by an incompatible release; the directory is then unchanged
+  ///   by an incompatible release; the directory is then unchanged
   public static NodeDirectory open(Path root) throws IOException {
     DurableFiles.createDirectories(root);
     FileChannel channel =

@@ -40,10 +40,10 @@ public final class LeaseKeeper implements Serving.Lease {
   private final AtomicReference<@Nullable Incarnation> registered = new AtomicReference<>();
 
   /// @param view receives the system leader's cluster state with a renewal, if the view is out of
-  ///     date
+  ///   date
   /// @param pace supplies this node's current disk and network latency, which every request reports
   /// @param declaredDown called when the cluster has declared the registered incarnation down; the
-  ///     node must then rejoin
+  ///   node must then rejoin
   public LeaseKeeper(
       HlcClock clock,
       LongSupplier grantorsEpoch,

@@ -30,7 +30,7 @@ public final class Pace implements PeerService {
   public record Syncs(long count, double nanos) {}
 
   /// @param syncMicros the mean duration of a log fsync since the last reading, or the duration of
-  ///     a stall; 0 if there was no fsync
+  ///   a stall; 0 if there was no fsync
   /// @param peerMicros the median round-trip time to the other nodes; 0 if unknown
   public record Reading(int syncMicros, int peerMicros) {}
 
@@ -60,7 +60,7 @@ public final class Pace implements PeerService {
   /// Returns the measurements since the last call, and starts new ones.
   ///
   /// @param stalled how long a log has been waiting for the disk; the mean does not include an
-  ///     unfinished fsync
+  ///   unfinished fsync
   public synchronized Reading reading(Duration stalled) {
     Syncs now = syncs.get();
     long count = now.count() - last.count();

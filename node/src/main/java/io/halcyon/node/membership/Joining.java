@@ -53,9 +53,9 @@ public final class Joining {
   private @Nullable Set<Incarnation> lastMembers;
 
   /// @param registration supplies the request; called for each attempt, to get a fresh clock
-  ///     reading
+  ///   reading
   /// @param registered called when the registration has committed; the lease must be renewed from
-  ///     then on
+  ///   then on
   /// @param pool runs the RPCs; must have unbounded threads
   public Joining(
       Incarnation self,

@@ -63,7 +63,7 @@ public final class Members {
   /// Adds a joining node to the floor's member set and merges its clock, and only then responds.
   ///
   /// @throws HalcyonException if the joining node is no longer a member, or its clock is too far
-  ///     ahead
+  ///   ahead
   public IntroduceResponse introduced(IntroduceRequest request) {
     Incarnation newcomer =
         new Incarnation(new NodeId(request.getNodeId()), request.getIncarnation());

@@ -102,7 +102,7 @@ final class Followed {
   /// Returns a page of all records, or of those written since they were last read.
   ///
   /// @throws HalcyonException with `Overloaded` if the replica has not caught up, or with
-  ///     `Unavailable` if the tracking is incomplete; the copy must then restart
+  ///   `Unavailable` if the tracking is incomplete; the copy must then restart
   MoveTokensResponse read(MoveTokensRequest request, Session asked) {
     read = true;
     lock.lock();

@@ -62,7 +62,7 @@ public record RecoveryPlan(
   /// Computes the plan from the reports of all surviving nodes, at least one, in any order.
   ///
   /// @throws HalcyonException with `Invalid` if the reports are inconsistent, or a recovery is
-  ///     unnecessary or impossible
+  ///   unnecessary or impossible
   public static RecoveryPlan of(List<Survivor> survivors) {
     Set<NodeId> left = survivors.stream().map(Survivor::node).collect(Collectors.toSet());
     if (survivors.stream().map(each -> each.state().getClusterId()).distinct().count() != 1) {

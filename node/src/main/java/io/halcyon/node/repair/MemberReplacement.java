@@ -36,7 +36,7 @@ public final class MemberReplacement {
   /// Executes a step at the shard's leader. Does nothing if the step is already done.
   ///
   /// @throws HalcyonException with `NotLeader` on other replicas, or with `Unavailable` if the step
-  ///     is not possible yet
+  ///   is not possible yet
   public static void step(Replica leader, NodeId node, ReplaceReplicaRequest.Step step) {
     LogStatus status = leader.status();
     if (!leader.leading()) {

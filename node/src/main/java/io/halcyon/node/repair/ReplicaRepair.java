@@ -47,7 +47,7 @@ public final class ReplicaRepair {
   private final BooleanSupplier closed;
 
   /// @param closed returns whether to give up: the node is closing, the shard is no longer assigned
-  ///     to it, or the new replica has failed
+  ///   to it, or the new replica has failed
   public ReplicaRepair(
       NodeId self, ReplicaSteps steps, LocalReplica local, BooleanSupplier closed) {
     this.self = self;

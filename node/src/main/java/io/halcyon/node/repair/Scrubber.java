@@ -30,7 +30,7 @@ public final class Scrubber implements AutoCloseable {
   private final AtomicLong failures = new AtomicLong();
 
   /// @param compareReplicas runs after each round except the first, which precedes the leader
-  ///     elections
+  ///   elections
   public Scrubber(ScrubConfig config, Target target, Runnable compareReplicas) {
     this.compareReplicas = compareReplicas;
     this.config = config;

@@ -107,7 +107,7 @@ sealed interface Command {
   ///
   /// @param pairs keys and values, in the layout of {@link PairWriter}
   /// @param keys all keys if the load is visible; otherwise only the first, which represents them
-  ///     all
+  ///   all
   /// @param notAfter the greatest timestamp at which the load may be written
   /// @param ingest whether to replicate the load as an SST file
   /// @param visible false if the keys have no version yet and only the sender knows of them
@@ -161,7 +161,7 @@ sealed interface Command {
   /// Writes raw records of moving tokens, as copied from another store, or removes them.
   ///
   /// @param session the session in which the shard imports them; null to delete the leftovers of
-  ///     tokens that have moved away
+  ///   tokens that have moved away
   /// @param effects an entry that contains only record effects
   /// @param purge whether the effects remove the leftovers of a split
   record Records(@Nullable Session session, TokenSet tokens, byte[] effects, boolean purge)

@@ -56,7 +56,7 @@ public final class OwnWrites {
   /// Writes or removes records of moving tokens.
   ///
   /// @param session the session in which they are imported; null to remove the leftovers of moved
-  ///     tokens
+  ///   tokens
   /// @return whether they were written
   public CompletableFuture<Boolean> records(
       @Nullable Session session, TokenSet tokens, byte[] effects) {

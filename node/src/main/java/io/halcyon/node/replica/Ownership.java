@@ -90,7 +90,7 @@ final class Ownership {
   /// that the caller assumes, or keys would be missed or returned twice.
   ///
   /// @param known the epoch of the shard's last ownership change, as the caller knows it; 0 if the
-  ///     caller reads no other shard
+  ///   caller reads no other shard
   @Nullable Failure checkRange(long known) {
     if (shard.equals(ShardId.SYSTEM)) {
       return null;

@@ -33,7 +33,7 @@ final class PendingWrite {
   }
 
   /// @param binding the fingerprint that is stored with its request id; null if the router sent
-  ///     none
+  ///   none
   /// @param bytes its size for the limits of queues and entries
   PendingWrite(
       Command command,

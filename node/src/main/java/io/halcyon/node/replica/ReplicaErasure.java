@@ -62,7 +62,7 @@ public final class ReplicaErasure {
   /// Executes one page of a step, at the leader.
   ///
   /// @param retryWindowStart older outcomes may have been dropped by some replicas only, so the
-  ///     deduplication horizon is raised that far too
+  ///   deduplication horizon is raised that far too
   public EraseRecordsResponse step(EraseRecordsRequest request, long retryWindowStart) {
     // Proves that the store has everything that was committed before the call.
     commit(replica.own().confirm());

@@ -32,7 +32,7 @@ final class Rulings {
   /// Proposes the next queued change, if no entry is in flight.
   ///
   /// @return whether all other evaluation must wait; the completion of an entry in flight triggers
-  ///     the next call
+  ///   the next call
   boolean comeFirst(
       LeaderState leader, EntryWriter writer, BiConsumer<LeaderState, InFlightEntry> propose) {
     InFlightEntry before = proposed;

@@ -35,7 +35,7 @@ public final class Tenancy {
   ///
   /// @param bound at or above every timestamp that the source has served (C1)
   /// @param forgottenBefore the deduplication horizon: outcomes of older requests may have been
-  ///     dropped
+  ///   dropped
   /// @param historyFrom the GC horizon: older versions may be missing
   /// @param locks a page with the locks of the tokens' keys; empty if there are none
   public record Terms(long bound, long forgottenBefore, long historyFrom, ByteString locks) {}

@@ -26,7 +26,7 @@ final class Turns {
   private long endNanos;
 
   /// @param step does some of the pending work, and returns whether there may be more; must not
-  ///     throw
+  ///   throw
   Turns(Evaluation evaluation, LongSupplier nowNanos, BooleanSupplier step) {
     this.evaluation = evaluation;
     this.nowNanos = nowNanos;

@@ -81,7 +81,7 @@ final class WritePrefetches {
   /// Returns the newest stored versions of a write's keys.
   ///
   /// @param entry the overlay of the entry being evaluated, which has all in-flight writes of these
-  ///     keys
+  ///   keys
   /// @throws WouldBlockException if the write must be deferred
   Map<Key, Overlay.Slot> versions(PendingWrite write, Overlay entry) {
     List<byte[]> keys = write.command().keys();

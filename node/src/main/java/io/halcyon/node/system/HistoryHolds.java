@@ -31,7 +31,7 @@ public final class HistoryHolds {
   /// Returns the state with a protected timestamp set, renewed or released.
   ///
   /// @throws HalcyonException if the request is malformed, or there are too many protected
-  ///     timestamps
+  ///   timestamps
   public static ClusterState changed(
       ClusterState before, HoldHistoryRequest request, long nowMillis) {
     if (request.getTimestamp() < 0 || request.getHolder().length() > HOLDER_CHARS_MAX) {

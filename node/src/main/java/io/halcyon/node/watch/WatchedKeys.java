@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param ranges disjoint ranges of stored keys
 /// @param epoch the epoch of the shard's last ownership change, as the watcher knows it; the watch
-///     ends at the next change
+///   ends at the next change
 /// @param replaced whether each change includes the value that it replaced; deletions of absent
-///     keys are then omitted
+///   keys are then omitted
 public record WatchedKeys(List<Range> ranges, long epoch, boolean replaced) {
   /// The order in which changes are sent.
   static final Comparator<Change> ORDER =
@@ -87,7 +87,7 @@ public record WatchedKeys(List<Range> ranges, long epoch, boolean replaced) {
   /// Returns the first changes after a timestamp, from the store.
   ///
   /// @throws io.halcyon.core.failure.HalcyonException with `OutOfRange` if they have been garbage
-  ///     collected
+  ///   collected
   ChangePage stored(ShardStore store, long after, long upTo) {
     int limit = Math.max(1, PAGE / ranges.size());
     List<Change> changes = new ArrayList<>();

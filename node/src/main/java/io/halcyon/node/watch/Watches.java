@@ -35,7 +35,7 @@ public final class Watches {
   private final Map<ShardId, List<ShardWatch>> byShard = new ConcurrentHashMap<>();
 
   /// @param room the memory pool for pages that are being sent; buffered changes may use half its
-  ///     size in addition
+  ///   size in addition
   public Watches(Executor background, Room room, PhysicalClock clock) {
     this.background = background;
     this.room = room;

@@ -53,7 +53,7 @@ final class BoundedIterator implements AutoCloseable {
   }
 
   /// @param snapshot the snapshot to read; null for the current state. The snapshot of the thread's
-  ///     {@link ReadScope} takes precedence
+  ///   {@link ReadScope} takes precedence
   /// @param lower first key; empty for none
   /// @param upper key after the last; null for none
   BoundedIterator(

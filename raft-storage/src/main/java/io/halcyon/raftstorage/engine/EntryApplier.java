@@ -64,7 +64,7 @@ final class EntryApplier {
   /// @param maxTimestamp greatest timestamp in the store before the entry
   /// @param maxDeletion an upper bound on the timestamps of the store's deletions
   /// @throws InvariantViolation if two effects on a key are not in ascending timestamp order, or
-  ///     one of them is older than a write that the store already has
+  ///   one of them is older than a write that the store already has
   void build(EntryReader entry, long maxTimestamp, long maxDeletion) {
     this.entry = entry;
     this.maxDeletion = maxDeletion;

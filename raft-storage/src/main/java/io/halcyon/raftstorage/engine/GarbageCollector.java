@@ -62,7 +62,7 @@ final class GarbageCollector {
   ///
   /// @param markMillis the replicated deduplication horizon
   /// @param outcomesFromMillis older outcomes may have been dropped without a record of that, by an
-  ///     earlier release or just before a crash
+  ///   earlier release or just before a crash
   Map<String, Integer> firstCompleteBuckets(long markMillis, long outcomesFromMillis) {
     int outcomes = Layout.bucketOfMillis(Math.max(markMillis, outcomesFromMillis));
     return Map.of(

@@ -24,7 +24,7 @@ final class RowCache {
   private final LongAdder misses = new LongAdder();
 
   /// @param bytes memory limit for rows, a power of two; 0 disables the cache. The hash table takes
-  ///     an eighth more
+  ///   an eighth more
   RowCache(long bytes) {
     rings = new RowRing[bytes == 0 ? 0 : Math.clamp(bytes / RING_BYTES_MIN, 1, RINGS_MAX)];
     Arrays.setAll(rings, _ -> new RowRing(Math.toIntExact(bytes / rings.length)));

@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param items in the order of the scan
 /// @param resumeKey null when the range is exhausted. Otherwise the `start` of the next page in a
-///     forward scan, and its `end` in a reverse scan
+///   forward scan, and its `end` in a reverse scan
 /// @param skipped the number of skipped versions and keys: newer than the read, superseded, expired
-///     or not owned
+///   or not owned
 /// @param shown the greatest timestamp that the page depends on, over its items, expired versions
-///     and deletions. For deletions it uses an upper bound that is not above the read timestamp
+///   and deletions. For deletions it uses an upper bound that is not above the read timestamp
 public record ScanPage(List<Item> items, byte @Nullable [] resumeKey, long skipped, long shown) {
   // Not compact: javac drops the annotation of an array parameter of a compact constructor.
   public ScanPage(List<Item> items, byte @Nullable [] resumeKey, long skipped, long shown) {

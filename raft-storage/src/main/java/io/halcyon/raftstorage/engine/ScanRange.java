@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// @param readAt packed HLC timestamp at which to read
 /// @param limit maximum items in the page, at least 1
 /// @param limitBytes the page ends once its keys and values reach this many bytes; at least one
-///     item is returned whatever its size
+///   item is returned whatever its size
 /// @param keysOnly whether to omit the values
 /// @param owns whether the shard serves the key; other keys are skipped. Called on the scanning
-///     thread for each candidate, so it must be cheap
+///   thread for each candidate, so it must be cheap
 public record ScanRange(
     byte[] start,
     byte @Nullable [] end,

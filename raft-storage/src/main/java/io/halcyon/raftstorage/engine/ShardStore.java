@@ -244,8 +244,8 @@ public final class ShardStore implements AutoCloseable {
   /// Returns the state of a key at `readAt`, with the timestamp of the write that determines it.
   ///
   /// @param exactFrom a deletion at or above this timestamp is reported exactly, and an older one
-  ///     as some timestamp below it. Costs an iterator for an absent key, unless the value is
-  ///     {@link KeyState#NEVER_EXACT}
+  ///   as some timestamp below it. Costs an iterator for an absent key, unless the value is {@link
+  ///   KeyState#NEVER_EXACT}
   /// @throws HalcyonException with `OutOfRange` if `readAt` is below the GC horizon
   public KeyState state(byte[] key, long readAt, long exactFrom) {
     gate.enter();
@@ -311,7 +311,7 @@ public final class ShardStore implements AutoCloseable {
   /// the *since* timestamp.
   ///
   /// @throws HalcyonException with `OutOfRange` if the range's earlier timestamp is below the GC
-  ///     horizon
+  ///   horizon
   public ExportPage export(ExportRange range) {
     return guarded(() -> exports.export(range));
   }
@@ -506,7 +506,7 @@ public final class ShardStore implements AutoCloseable {
   /// call it between two entries.
   ///
   /// @param outcomesFromMillis called when the hash is complete; returns the time from which
-  ///     outcomes are certainly still stored
+  ///   outcomes are certainly still stored
   public StoreHasher hasher(LongSupplier outcomesFromMillis) {
     writer.hashing();
     return guarded(() ->

@@ -43,7 +43,7 @@ public final class StoreHasher implements AutoCloseable {
   /// Takes the snapshot. The caller must be inside the gate.
   ///
   /// @param firstCompleteBuckets called at the end, because garbage collection deletes whole files
-  ///     regardless of snapshots
+  ///   regardless of snapshots
   StoreHasher(Database database, Supplier<Map<String, Integer>> firstCompleteBuckets) {
     this.database = database;
     this.firstCompleteBuckets = firstCompleteBuckets;

@@ -47,7 +47,7 @@ public final class StoreSplits {
   ///
   /// @param cursor where the previous page ended; empty for the first
   /// @param readBytesMax the approximate number of bytes that each replica reads to apply the
-  ///     effects
+  ///   effects
   public RecordPage planPurge(TokenSet tokens, byte[] cursor, int readBytesMax) {
     database.gate().enter();
     try {

@@ -16,7 +16,7 @@ final class Stretch {
   /// @param end the key after the last
   /// @param keys the number of keys, including skipped ones
   /// @param shown no key has changed after this timestamp, so reads at or above it see exactly
-  ///     these rows
+  ///   these rows
   record Rows(byte[] start, byte[] end, int keys, long shown, Extract extract) {
     boolean hasBoundsOf(Rows other) {
       return Arrays.equals(start, other.start) && Arrays.equals(end, other.end);

@@ -16,7 +16,7 @@ final class TableScrub {
   /// Returns false if the throttle stopped the scrub early.
   ///
   /// @throws io.halcyon.core.failure.HalcyonException with `Corrupted`; the store then rejects all
-  ///     calls
+  ///   calls
   static boolean run(Database database, ScrubPace pace) {
     for (LiveFileMetaData table : tables(database)) {
       verify(database, table);

@@ -125,7 +125,7 @@ public final class EntryWriter {
   /// Stores `record` under `key` until the deduplication horizon passes `createdMillis`.
   ///
   /// @param createdMillis the creation time of the record's request, which a lookup must also
-  ///     supply
+  ///   supply
   public void remember(byte[] key, long createdMillis, byte[] record) {
     checkKey(key);
     int at = effect(EffectKind.REMEMBER, REMEMBER_HEADER + key.length + record.length);

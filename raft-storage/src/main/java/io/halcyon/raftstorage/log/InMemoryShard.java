@@ -75,7 +75,7 @@ public final class InMemoryShard {
   /// Runs an election that `candidate` starts.
   ///
   /// @return whether the candidate won; its `leaderReady` callback follows when its first entry is
-  ///     applied
+  ///   applied
   public boolean elect(NodeId candidate) {
     InMemoryLog own = open.get(candidate);
     if (own == null || own.stopped() || !members.contains(candidate)) {

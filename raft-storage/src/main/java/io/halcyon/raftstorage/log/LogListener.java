@@ -49,7 +49,7 @@ public interface LogListener {
   /// at most once. A log that is reopened on the same files has its own listener.
   ///
   /// @param failure `Corrupted` if stored data is damaged, and the replica must be rebuilt from the
-  ///     others. `Unavailable` if a disk write failed or Raft closed the log, and the same files
-  ///     can be reopened. `Internal` for a bug. See also {@link ApplyFailures}
+  ///   others. `Unavailable` if a disk write failed or Raft closed the log, and the same files can
+  ///   be reopened. `Internal` for a bug. See also {@link ApplyFailures}
   void failed(Failure failure);
 }

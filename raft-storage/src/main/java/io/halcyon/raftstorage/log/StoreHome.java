@@ -139,9 +139,9 @@ public final class StoreHome implements AutoCloseable {
   ///
   /// @param need called once the checkpoint is complete
   /// @return the checkpoint's position; empty if the checkpoint is empty or not needed, or if the
-  ///     previous one is not yet installed
+  ///   previous one is not yet installed
   /// @throws IOException if the checkpoint could not be fetched completely, is damaged or is too
-  ///     old
+  ///   old
   public Optional<AppliedPosition> receive(
       CheckpointSource source, NodeId from, long minIndex, Need need) throws IOException {
     receiving.lock();

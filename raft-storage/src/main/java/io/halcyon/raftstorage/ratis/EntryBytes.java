@@ -16,7 +16,7 @@ final class EntryBytes extends ByteOutput {
   private int length;
 
   /// @throws io.halcyon.raftstorage.entry.MalformedEntryException if the bytes are not a valid
-  ///     entry
+  ///   entry
   static EntryReader reader(ByteString bytes) {
     var found = new EntryBytes();
     try {

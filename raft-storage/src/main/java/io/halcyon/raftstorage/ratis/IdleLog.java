@@ -75,7 +75,7 @@ final class IdleLog {
   ///
   /// @param neededIndex the first entry that must be retained
   /// @param commonIndex the last entry that all replicas have, including absent ones. It is
-  ///     retained, because an append references the preceding entry
+  ///   retained, because an append references the preceding entry
   long purgeable(List<LogRetention.Segment> closed, long neededIndex, long commonIndex) {
     if (!idleFor(purgeAfter)) {
       return LogRetention.NOTHING;

@@ -128,7 +128,7 @@ public final class LogCut {
   /// Truncates the log. After a crash midway, planning and applying again gives the same log.
   ///
   /// @param originals an empty directory on the same file system, which receives hard links to the
-  ///     original files
+  ///   original files
   public void apply(Path originals) throws IOException {
     List<Path> files = LogSegments.files(current);
     for (Path file : files) {

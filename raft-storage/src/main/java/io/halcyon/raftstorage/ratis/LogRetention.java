@@ -27,7 +27,7 @@ record LogRetention(long flushEntries, long retainedEntries, long bytesMax) {
   /// @param closed the closed segments, oldest first
   /// @param neededIndex the first entry that a responsive follower still needs
   /// @param worthBytes the log size up to which retaining the log for that follower is better than
-  ///     sending a checkpoint
+  ///   sending a checkpoint
   long purgeable(List<Segment> closed, long appliedIndex, long neededIndex, long worthBytes) {
     if (closed.isEmpty()) {
       return NOTHING;

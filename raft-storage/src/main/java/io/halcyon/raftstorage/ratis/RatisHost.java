@@ -151,10 +151,10 @@ public final class RatisHost implements AutoCloseable {
   /// Opens this node's replica of `shard`, new or existing.
   ///
   /// @param members the voters of a new shard, which must be the same on each of them; empty for a
-  ///     replica that a leader will add as a learner. An existing log's own configuration takes
-  ///     precedence
+  ///   replica that a leader will add as a learner. An existing log's own configuration takes
+  ///   precedence
   /// @throws HalcyonException with `Corrupted` if the log or the store is damaged. Both are left
-  ///     unchanged, and other shards are not affected
+  ///   unchanged, and other shards are not affected
   public ReplicatedLog open(
       ShardId shard,
       List<NodeId> members,
@@ -369,7 +369,7 @@ public final class RatisHost implements AutoCloseable {
   /// Closes this node's replica of `shard` and removes its log from the groups directory.
   ///
   /// @param deleteData whether the log and the store are deleted; otherwise the log is moved to
-  ///     `removed`
+  ///   `removed`
   public void remove(ShardId shard, boolean deleteData) {
     RatisLog log = logs.remove(shard);
     watchdogs.remove(shard);

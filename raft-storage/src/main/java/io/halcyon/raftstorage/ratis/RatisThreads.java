@@ -9,7 +9,7 @@ final class RatisThreads extends ThreadGroup {
   private final Thread.UncaughtExceptionHandler onDeath;
 
   /// @param onDeath called only for Ratis's own threads; other threads may inherit the group by
-  ///     accident
+  ///   accident
   RatisThreads(NodeId node, Thread.UncaughtExceptionHandler onDeath) {
     super(node + "-raft");
     this.onDeath = onDeath;

@@ -32,7 +32,7 @@ final class SyncMark implements AutoCloseable {
   private static final int BYTES = CHECKED_BYTES + Integer.BYTES;
 
   /// @param term Raft's current term when the mark was written; the leader of a later term may have
-  ///     truncated the log without the mark being updated
+  ///   truncated the log without the mark being updated
   /// @param index the last entry that was synced
   record Position(long term, long index) {}
 

@@ -21,7 +21,7 @@ public final class ChangeWriter {
   private final RecordKeys keys;
 
   /// @param tokens maps a stored key to its token; must be the same function as that of {@link
-  ///     StoredShardState}
+  ///   StoredShardState}
   public ChangeWriter(ToLongFunction<byte[]> tokens) {
     this.keys = new RecordKeys(tokens);
   }
@@ -29,8 +29,7 @@ public final class ChangeWriter {
   /// Adds the effects of `changes` to `entry`, in order.
   ///
   /// @throws IllegalArgumentException if a change cannot be stored: its key is empty or too long
-  ///     for an effect, its timestamp is negative, or its winning attempt belongs to another
-  ///     request
+  ///   for an effect, its timestamp is negative, or its winning attempt belongs to another request
   public void write(List<Change> changes, EntryWriter entry) {
     for (Change change : changes) {
       write(change, entry);

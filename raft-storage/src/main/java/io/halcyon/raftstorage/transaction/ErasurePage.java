@@ -45,7 +45,7 @@ public final class ErasurePage {
   private boolean oldIntents;
 
   /// @param horizon the erasure removes versions superseded at or before this timestamp, and the
-  ///     records of requests created before it
+  ///   records of requests created before it
   public ErasurePage(ShardStore store, long horizon) {
     this.store = store;
     this.horizon = horizon;
@@ -84,7 +84,7 @@ public final class ErasurePage {
   /// may still have an old intent, since commit records are removed.
   ///
   /// @param redact replaces a plain write's stored response. The outcome itself must stay: its
-  ///     request may be dated after the horizon, and would be applied again (T3)
+  ///   request may be dated after the horizon, and would be applied again (T3)
   public byte[] sweep(byte[] cursor, UnaryOperator<byte[]> redact, EntryWriter effects) {
     byte[] start = ErasableRecords.bucketStart(requestMillis);
     byte[] end = ErasableRecords.bucketEnd(requestMillis);

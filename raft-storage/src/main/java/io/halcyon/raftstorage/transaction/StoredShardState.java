@@ -58,7 +58,7 @@ public final class StoredShardState implements ShardState {
   private final Predicate<byte[]> owns;
 
   /// @param tokens maps a stored key to its token; must be the same function as that of {@link
-  ///     ChangeWriter}
+  ///   ChangeWriter}
   /// @param owns whether the shard serves a key; range reads skip other keys (R1)
   public StoredShardState(ShardStore store, ToLongFunction<byte[]> tokens, Predicate<byte[]> owns) {
     this.store = store;

@@ -3,7 +3,7 @@ package io.halcyon.router.access;
 /// The user on whose behalf a request is served.
 ///
 /// @param authenticated whether the identity is verified; if not, the name is empty or only claimed
-///     by the client
+///   by the client
 /// @param from the client's address; empty if unknown
 public record Caller(String name, boolean authenticated, String from) {
   /// The anonymous, unauthenticated caller.

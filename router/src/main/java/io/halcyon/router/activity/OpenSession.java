@@ -149,7 +149,7 @@ public final class OpenSession implements AutoCloseable {
   /// Like {@link #ofThread}, for a transaction that the calling thread is beginning.
   ///
   /// @param endAll called with the process id when the session closes, to end the transactions left
-  ///     open
+  ///   open
   public static int ownerOfTransaction(IntConsumer endAll) {
     OpenSession open = OF_THREAD.get();
     if (open == null) {

@@ -64,7 +64,7 @@ public final class RequestRoom {
   /// Waits until memory is reserved for a client message.
   ///
   /// @throws SqlError 53200 if the message can never fit, or the wait exceeds a minute; 57014 if
-  ///     the request is cancelled
+  ///   the request is cancelled
   public void awaitMessage(long bytes) {
     if (bytes > MESSAGE_BYTES_MAX) {
       throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for a client message")

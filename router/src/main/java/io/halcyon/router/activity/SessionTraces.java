@@ -26,7 +26,7 @@ final class SessionTraces {
   }
 
   /// @param sent the parent sent separately from the SQL text; may be empty. A parent in a comment
-  ///     overrides it.
+  ///   overrides it.
   TraceSpan begin(String sql, String sent, boolean inTransaction) {
     if (!tracing.enabled()) {
       return TraceSpan.NONE;

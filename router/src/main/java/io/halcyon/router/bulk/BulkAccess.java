@@ -60,7 +60,7 @@ public final class BulkAccess {
   private final AtomicLong sequence = new AtomicLong();
 
   /// @param ingestBytesMax the memory limit for the batches of all loads that are ingested as SST
-  ///     files
+  ///   files
   public BulkAccess(Dispatcher dispatcher, PhysicalClock clock, long ingestBytesMax) {
     long ingestBytes = Math.min(ingestBytesMax, Runtime.getRuntime().maxMemory() / 8);
     this.ingestedBatchesMax = Math.toIntExact(ingestBytes / BATCH_FOOTPRINT_BYTES);
@@ -72,7 +72,7 @@ public final class BulkAccess {
   }
 
   /// @param notAfter called for each batch; supplies the highest timestamp at which it may be
-  ///     written
+  ///   written
   public KeyLoad load(LongSupplier notAfter) {
     return new ShardedLoad(this, notAfter, false);
   }
@@ -158,7 +158,7 @@ public final class BulkAccess {
   /// The key range and timestamp of a scan.
   ///
   /// @param part the distribution part that all keys in the range share, so that only one shard is
-  ///     read; null to read all shards
+  ///   read; null to read all shards
   /// @param readAt a timestamp at which a transaction has read the range
   /// @param followerRead whether the nearest replica is tried first
   public record Range(
@@ -196,7 +196,7 @@ public final class BulkAccess {
   /// Removes all keys of a range within one storage id.
   ///
   /// @throws HalcyonException with `OutOfRange` while any of the keys may be read at `readUntil`,
-  ///     or while tokens move; the caller should retry later
+  ///   or while tokens move; the caller should retry later
   public void drop(byte[] start, byte[] end, long readUntil) {
     Call call =
         Call.newBuilder()

@@ -17,7 +17,7 @@ public interface Unblocker {
   @FunctionalInterface
   interface Cleared {
     /// @param known whether every blocker was resolved or found to be alive; if not, the caller
-    ///     should back off before it retries
+    ///   should back off before it retries
     void done(boolean known);
   }
 }

@@ -52,7 +52,7 @@ final class FedTables {
   ///
   /// @param events the events to emit for it
   /// @param position the feed's position, updated for tables that were dropped or must be scanned
-  ///     again
+  ///   again
   record Changed(List<FeedEvent> events, Position position) {}
 
   /// Returns the differences from a later catalog version.

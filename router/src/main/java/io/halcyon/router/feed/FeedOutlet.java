@@ -11,7 +11,7 @@ public interface FeedOutlet {
   ///
   /// @param share the memory that the feed holds meanwhile
   /// @throws ClientGone if the client has disconnected, or has stalled while other requests need
-  ///     that memory
+  ///   that memory
   void send(FollowResponse response, Share share);
 
   /// Completes the call: there is nothing left to follow.

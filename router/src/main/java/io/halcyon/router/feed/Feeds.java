@@ -84,7 +84,7 @@ public final class Feeds implements AutoCloseable {
   /// Starts a feed on its own virtual thread.
   ///
   /// @throws HalcyonException `Overloaded` if there are too many feeds, `Unavailable` during
-  ///     shutdown
+  ///   shutdown
   public Running open(FollowRequest request, FeedOutlet outlet, Caller caller) {
     if (closed) {
       throw new HalcyonException(CLOSED);
@@ -122,7 +122,7 @@ public final class Feeds implements AutoCloseable {
   /// Each role has its own namespace of protections. Blocks.
   ///
   /// @throws HalcyonException if the position is malformed or garbage collected, or a privilege is
-  ///     missing
+  ///   missing
   public HistoryChange protection(ProtectFeedRequest request, Caller caller) {
     if (request.getName().isEmpty()) {
       throw new HalcyonException(new Failure.Invalid("a feed's protection needs a name"));

@@ -17,7 +17,7 @@ final class KeepAlive {
   private KeepAlive() {}
 
   /// @param silence the idle time before the first probe; all probes together take as long again.
-  ///     The system's defaults apply where these options are not supported.
+  ///   The system's defaults apply where these options are not supported.
   static void probe(Socket socket, Duration silence) throws IOException {
     socket.setKeepAlive(true);
     if (socket

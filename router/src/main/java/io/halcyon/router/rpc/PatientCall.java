@@ -44,7 +44,7 @@ final class PatientCall<A> {
   }
 
   /// @param share the memory that the sender holds meanwhile, if any; the call is abandoned if the
-  ///     client stalls while other requests need that memory
+  ///   client stalls while other requests need that memory
   /// @throws ClientGone if the call has been cancelled or abandoned
   void send(A response, @Nullable Share share) {
     lock.lock();

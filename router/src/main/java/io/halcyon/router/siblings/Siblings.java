@@ -18,7 +18,7 @@ public interface Siblings {
   /// The result of a broadcast.
   ///
   /// @param silent the routers that did not respond, and the nodes that did not report which
-  ///     routers they relay to
+  ///   routers they relay to
   record Answers(List<RouterAnswer> answers, List<String> silent) {
     public Answers {
       answers = List.copyOf(answers);

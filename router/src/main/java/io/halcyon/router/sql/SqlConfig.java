@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param spillDirectory where temporary files are; null for the system's directory
 /// @param spillBytesMax bytes that all temporary files may have, at most
 /// @param catalogLease for how long transactions go by this router's copy of the catalog
-/// @param jobLease for how long a job stays this router's without a sign of life
+/// @param jobLease for how long a job stays this router's without a heartbeat
 /// @param statistics whether statements, scans and writes are counted
 @Describe("SQL, over both gRPC and the PostgreSQL protocol.")
 public record SqlConfig(

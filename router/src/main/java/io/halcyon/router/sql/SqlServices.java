@@ -41,7 +41,7 @@ public record SqlServices(
   /// @param database the name that the client sent; empty for the default database
   /// @param asked the settings that the client sent
   /// @throws io.halcyon.sql.error.SqlError if the caller may not connect to that database, or a
-  ///     setting is invalid
+  ///   setting is invalid
   public OpenSession session(
       Caller caller,
       String database,

@@ -33,7 +33,7 @@ public final class SqlSessions {
   /// Starts a session on its own virtual thread.
   ///
   /// @throws HalcyonException `Overloaded` if there are too many sessions, `Unavailable` during
-  ///     shutdown
+  ///   shutdown
   public SqlConversation open(Outlet outlet, Caller caller) {
     if (closed) {
       throw new HalcyonException(new Failure.Unavailable("the router is shutting down"));

@@ -93,7 +93,7 @@ public final class BlockingTransaction {
   /// Visits the committed rows of a range in key order, without the attempt's own writes.
   ///
   /// @param place a key with the token that all keys of the range share; null if they may be on any
-  ///     shard
+  ///   shard
   public void scan(Span range, @Nullable Key place, Consumer<Row> visitor) {
     Key start = range.start();
     while (range.contains(start)) {

@@ -182,7 +182,7 @@ public final class BlockingTransactions {
   }
 
   /// @param superseded builds the result if another attempt has committed; null if that cannot
-  ///     happen
+  ///   happen
   private <R> R attempts(
       Coordinator.Start start,
       long millis,

@@ -27,7 +27,7 @@ final class Conditions {
   }
 
   /// @throws HalcyonException with `WrongValue` if a numeric condition meets a value that is not a
-  ///     number
+  ///   number
   static boolean holds(TxnCondition condition, @Nullable Cell cell) {
     return switch (condition.getKindCase()) {
       case COMPARE -> holds(condition.getCompare(), cell);

@@ -38,7 +38,7 @@ final class Latches {
 
     /// @param keys must be distinct
     /// @param granted called at most once, on the thread that released the last missing key,
-    ///     outside any lock
+    ///   outside any lock
     Claim(TxnRef txn, List<Key> keys, Runnable granted) {
       this.txn = txn;
       this.keys = List.copyOf(keys);

@@ -13,6 +13,6 @@ public interface RequestObserver {
   /// Called with a request that is about to be sent.
   ///
   /// @return a callback for the response, called when the sender processes it, which is after all
-  ///     requests of the same round were sent
+  ///   requests of the same round were sent
   Consumer<Response> sent(Request request);
 }

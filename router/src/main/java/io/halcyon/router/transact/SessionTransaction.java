@@ -249,7 +249,9 @@ final class SessionTransaction {
       commit(commit, reply);
       return;
     }
-    var _ = Statements.answer(commit.getAnswer()); // validate now, while an exception still becomes a response
+    var _ =
+        Statements.answer(
+            commit.getAnswer()); // validate now, while an exception still becomes a response
     List<Fence> held = List.copyOf(fences);
     blocking(
         _ -> held.forEach(leases::checkNow),

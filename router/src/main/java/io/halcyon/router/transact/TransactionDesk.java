@@ -63,7 +63,7 @@ public final class TransactionDesk {
   ///
   /// @param millis the timeout; 0 if the client set none
   /// @param guard checks that the client may write the anchor, as the original request must have,
-  ///     because the stored response is returned
+  ///   because the stored response is returned
   public void status(
       TxnStatusRequest request, long millis, KeyGuard guard, Reply<TxnStatusResponse> reply) {
     RequestId id;

@@ -254,7 +254,7 @@ final class TransactionDriver {
   /// Moves the buffered writes to the [#files], and releases their memory.
   ///
   /// @throws io.halcyon.sql.error.SqlError if the disk fails or is full; the writes then stay
-  ///     buffered
+  ///   buffered
   void spill() {
     SpillFiles store = files;
     if (store == null || gone || coordinator.over()) {

@@ -7,8 +7,8 @@ import java.time.Duration;
 /// Settings of transactions, prefix `router.transactions`.
 ///
 /// @param sessionsMax sessions open at a time, at most
-/// @param openMax transactions under way at a time, at most, those included whose intents are being
-///   resolved
+/// @param openMax transactions in progress at a time, at most, those included whose intents are
+///   being resolved
 /// @param pipelinedMax requests of one session that are taken before earlier ones are answered
 /// @param writesMax keys that one transaction may write
 /// @param writeBytesMax bytes of keys and values that one transaction may write
@@ -23,7 +23,7 @@ import java.time.Duration;
 /// @param retryWindow how long nodes remember outcomes; older requests are refused at once
 /// @param stalenessMax a read that may be staler than this is not given anything staler
 /// @param heartbeat how often the anchor is told that this router lives
-/// @param callTimeout how long a shard's leader is looked for before a request is sent anew
+/// @param callTimeout how long a shard's leader is looked for before a request is sent again
 @Describe("Transactions.")
 public record TransactionsConfig(
     @Describe("Maximum concurrent transaction sessions.") int sessionsMax,

@@ -7,7 +7,7 @@ import io.halcyon.proto.v1.WatchEvent;
 ///
 /// @param resolved all changes at or below this timestamp have been emitted; 0 to start now
 /// @param key the changes of the next timestamp have also been emitted up to this key; empty for
-///     none
+///   none
 public record Cursor(long resolved, ByteString key) {
   /// Returns the cursor between a timestamp and the next.
   public static Cursor after(long resolved) {

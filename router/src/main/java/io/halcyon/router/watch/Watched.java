@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param key a stored key or key prefix; empty for a change feed
 /// @param fed the stored key prefixes of a change feed, which also receives replaced values, and
-///     may receive the changes of one timestamp in several messages
+///   may receive the changes of one timestamp in several messages
 /// @param after the cursor at which the watch starts
 /// @param place a stored key whose shard has all keys with the prefix `key`; null if they may be on
-///     any shard. If it is set, the changes of one timestamp may also arrive in several messages.
+///   any shard. If it is set, the changes of one timestamp may also arrive in several messages.
 /// @param progressMillis how often progress is reported when nothing changes
 /// @param range null for all keys that `key` matches
 public record Watched(

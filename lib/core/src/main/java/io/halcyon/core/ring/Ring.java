@@ -235,7 +235,7 @@ public final class Ring {
   /// data.
   ///
   /// @param weights the positive weights of `added` and of all shards on the ring, which must have
-  ///     one group
+  ///   one group
   public Ring withShard(ShardId added, Map<ShardId, Double> weights) {
     if (counts().containsKey(added.value())) {
       throw new IllegalArgumentException("shard " + added + " is on the ring already");
@@ -282,7 +282,7 @@ public final class Ring {
   /// their share, with the next epoch. No other vnode moves.
   ///
   /// @param weights the positive weights of all shards that stay on the ring, which must have one
-  ///     group
+  ///   group
   public Ring withoutShard(ShardId removed, Map<ShardId, Double> weights) {
     Map<Integer, Integer> counts = counts();
     if (counts.remove(removed.value()) == null || counts.isEmpty()) {

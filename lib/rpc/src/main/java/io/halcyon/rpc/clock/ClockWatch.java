@@ -85,7 +85,7 @@ public final class ClockWatch implements AutoCloseable {
   private @Nullable ClockProblem logged;
 
   /// @param channels returns the channel for an address; throws `IllegalArgumentException` for a
-  ///     malformed one
+  ///   malformed one
   /// @param loop a single-threaded executor
   public ClockWatch(
       GuardedClock clock,

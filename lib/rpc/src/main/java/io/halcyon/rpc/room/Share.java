@@ -41,7 +41,7 @@ public final class Share implements AutoCloseable {
   /// one of the two callbacks.
   ///
   /// @param untilNanos the deadline on the monotonic clock; with several concurrent waits, the
-  ///     first one's deadline applies
+  ///   first one's deadline applies
   /// @param refused called when the deadline has passed or the reservation is closed
   public void await(long bytes, long untilNanos, Runnable granted, Runnable refused) {
     involved = true;
@@ -101,7 +101,7 @@ public final class Share implements AutoCloseable {
   /// Marks that the holder cannot progress until its peer reads or writes.
   ///
   /// @param evict makes the holder release its memory soon; the pool's timer calls it if the stall
-  ///     lasts while other requests lack memory
+  ///   lasts while other requests lack memory
   public void stalled(Runnable evict) {
     if (involved && stall == null) {
       stall = new Stall(room.nowNanos(), evict);

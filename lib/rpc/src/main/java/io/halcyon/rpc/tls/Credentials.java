@@ -25,7 +25,7 @@ record Credentials(
   private static final byte[] PROBE = {1};
 
   /// @throws IOException if the key does not match the certificate, which can happen while the
-  ///     files are replaced
+  ///   files are replaced
   static Credentials of(
       List<X509Certificate> trusted, List<X509Certificate> chain, @Nullable PrivateKey key)
       throws IOException {

@@ -59,7 +59,7 @@ public final class LogBound {
   /// HLC upwards.
   ///
   /// @param commitTs the entry's greatest commit timestamp; for an entry that only renews the
-  ///     bound, the timestamp of the waiting read; otherwise 0
+  ///   bound, the timestamp of the waiting read; otherwise 0
   public long next(long commitTs, long physicalMillis) {
     return Math.max(commitTs, HlcTimestamp.packMillis(physicalMillis + leadMillis));
   }

@@ -29,7 +29,7 @@ final class ReadIntervals {
   private static final long AGE_MAX = HlcTimestamp.packMillis(10_000);
 
   /// @param commonBytes the common prefix length of the interval that results if this boundary is
-  ///     removed
+  ///   removed
   private record Boundary(Key key, int commonBytes) {}
 
   // Each interval ends where the next starts.

@@ -94,13 +94,13 @@ public final class Coordinator {
   /// The parameters of a new transaction.
   ///
   /// @param request the client's request id; its creation time must come from a clock close to the
-  ///     nodes'
+  ///   nodes'
   /// @param coordinator a random number, so that attempts of different coordinators have different
-  ///     ids
+  ///   ids
   /// @param anchor the anchor key, if all routers that try the request must know it in advance;
-  ///     null to use the first locked or written key
+  ///   null to use the first locked or written key
   /// @param readAt the snapshot of a historical read-only transaction; 0 to let the first leader
-  ///     assign one
+  ///   assign one
   public record Start(
       RequestId request,
       long coordinator,

@@ -20,7 +20,7 @@ package io.halcyon.txn.coordinator;
 ///   restarts
 /// @param locksInOrderMax a statement that locks by at most so many messages sends one after the
 ///   other, a round trip each, and cannot deadlock with its like; more are sent at once
-/// @param piecesAheadMax prepares, locks, refreshes or resolves that are under way to one shard, of
+/// @param piecesAheadMax prepares, locks, refreshes or resolves that are in flight to one shard, of
 ///   each kind
 public record CoordinatorConfig(
     int writesMax,

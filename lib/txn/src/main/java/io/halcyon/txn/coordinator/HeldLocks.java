@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// savepoints. A savepoint is identified by its depth, as returned by {@link WriteBuffer#depthOf}.
 final class HeldLocks {
   /// @param grant the grant number of the first acquisition, so that an upgrade does not hide a
-  ///     lost lock
+  ///   lost lock
   private record Held(LockMode mode, long grant) {}
 
   private record Undo(Key key, @Nullable Held before) {}

@@ -60,7 +60,7 @@ final class LockTask {
   private int open;
 
   /// @param promised whether the session relies on the locks; otherwise they only help to avoid a
-  ///     restart
+  ///   restart
   LockTask(
       Desk desk,
       Pusher pusher,

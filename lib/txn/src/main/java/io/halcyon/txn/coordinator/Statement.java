@@ -28,7 +28,7 @@ public sealed interface Statement {
   /// transaction then stays open.
   ///
   /// @param join if the keys are index entries, makes shards return their rows too. A following
-  ///     `Get` uses these rows without a request, and only then do they count as read
+  ///   `Get` uses these rows without a request, and only then do they count as read
   record Get(List<Key> keys, long bytesMax, Validation validation, @Nullable IndexJoin join)
       implements Statement {
     public Get {
@@ -54,7 +54,7 @@ public sealed interface Statement {
   ///
   /// @param validated whether the commit validates the range regardless of the isolation level
   /// @param whole whether the whole range counts as read, because the session reads the rest by
-  ///     other means at the same snapshot; all its shards have recorded the read
+  ///   other means at the same snapshot; all its shards have recorded the read
   /// @param join as in `Get`
   record Scan(
       Span span,
@@ -91,7 +91,7 @@ public sealed interface Statement {
   /// @param spans disjoint spans, in the order in which they are read
   /// @param limit the approximate number of rows to return now
   /// @param limitEach the maximum number of rows of each range; further rows are not needed. The
-  ///     count restarts for the remainder of a range
+  ///   count restarts for the remainder of a range
   /// @param validated as in `Scan`
   /// @param join as in `Get`
   record Ranges(
@@ -147,8 +147,7 @@ public sealed interface Statement {
   /// Buffers a write; a null `value` deletes the key. Result: `Done`.
   ///
   /// @param derived whether the write follows from another write, whose conflict check covers both.
-  ///     Under `READ_COMMITTED` it then does not conflict with writes since the statement's
-  ///     snapshot
+  ///   Under `READ_COMMITTED` it then does not conflict with writes since the statement's snapshot
   /// @param keepsKey as in {@link io.halcyon.txn.record.Write}
   record Put(Key key, @Nullable Value value, boolean derived, boolean keepsKey)
       implements Statement {
@@ -177,7 +176,7 @@ public sealed interface Statement {
   /// Result: `Done`.
   ///
   /// @param patch the input for the shard's {@link io.halcyon.txn.participant.Patcher}, which
-  ///     preserves the row's key columns; null deletes the key
+  ///   preserves the row's key columns; null deletes the key
   record Patch(Key key, @Nullable Value patch) implements Statement {}
 
   /// Under `READ_COMMITTED`, starts a new snapshot that all reads share until the next such
@@ -215,10 +214,10 @@ public sealed interface Statement {
   ///
   /// @param answer the response to store with the commit, for retries of the request
   /// @param remember whether the outcome must be stored even without writes; true if the request
-  ///     may be retried and its response could then differ (T3)
+  ///   may be retried and its response could then differ (T3)
   /// @param notAfter the greatest allowed commit timestamp; exceeding it returns `MustRestart`
   /// @param reliedOn assumptions: spans that were not read but are known to be unchanged up to
-  ///     `from`. They are validated if the commit timestamp is later
+  ///   `from`. They are validated if the commit timestamp is later
   record Commit(Value answer, boolean remember, long notAfter, List<Check> reliedOn)
       implements Statement {
     public Commit {

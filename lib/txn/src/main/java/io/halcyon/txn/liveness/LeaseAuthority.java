@@ -70,7 +70,7 @@ public final class LeaseAuthority {
   /// Starts leading.
   ///
   /// @param lastEntryNanos the monotonic clock at or after the arrival of the last entry of another
-  ///     leader; the time of the election if that is unknown
+  ///   leader; the time of the election if that is unknown
   /// @param nowNanos the monotonic clock at or after the election
   public synchronized void leadershipGained(long lastEntryNanos, long nowNanos) {
     leadershipLost();
@@ -118,9 +118,9 @@ public final class LeaseAuthority {
   /// until they are no longer members.
   ///
   /// @param vitality estimates a member's health; no result affects safety. Members that are not
-  ///     dead get a full lease from the election to find the new leader. Members whose clocks still
-  ///     arrive get several leases, because they are probably short of CPU, and rejoining would
-  ///     make that worse
+  ///   dead get a full lease from the election to find the new leader. Members whose clocks still
+  ///   arrive get several leases, because they are probably short of CPU, and rejoining would make
+  ///   that worse
   public synchronized List<Incarnation> expired(
       Collection<Incarnation> members, Function<Incarnation, Vitality> vitality, long nowNanos) {
     declaring.retainAll(members);

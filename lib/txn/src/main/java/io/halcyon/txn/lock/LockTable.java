@@ -153,7 +153,7 @@ public final class LockTable {
   /// Acquires a lock, or joins its queue.
   ///
   /// @param untilMillis the request's deadline, after which its queue position blocks no other
-  ///     request
+  ///   request
   /// @return the blockers; empty if the lock is now held
   public List<Blocker> acquire(
       TxnRef owner, Key key, LockMode mode, boolean mayQueue, long nowMillis, long untilMillis) {

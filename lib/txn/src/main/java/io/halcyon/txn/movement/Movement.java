@@ -67,7 +67,7 @@ public final class Movement {
   /// Reports that the current step has completed.
   ///
   /// @param yes for `Admit`, whether the target already owns the tokens; for `Copy`, whether little
-  ///     is left
+  ///   is left
   /// @param ringEpoch the epoch of the replicated ring
   public void done(boolean yes, long ringEpoch) {
     next =

@@ -6,7 +6,7 @@ import io.halcyon.txn.record.Value;
 /// (docs/internals/read-write-path.md#index-joins-at-the-shard). The shard may omit any row.
 ///
 /// @param mapping describes to the shard's {@link RowLocator} how to derive a row's key from an
-///     entry
+///   entry
 /// @param rowsMax the maximum number of entries to join, counted from the first
 /// @param entriesMax a shard that finds more entries joins none
 public record IndexJoin(Value mapping, int rowsMax, int entriesMax) {

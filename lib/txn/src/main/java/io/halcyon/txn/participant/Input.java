@@ -6,8 +6,8 @@ public sealed interface Input {
   ///
   /// @param call identifies the request in `Effect.Reply`; unique within the term
   /// @param untilMillis the sender's deadline on the node's monotonic clock, at which the request's
-  ///     locks and queue positions expire. `Long.MAX_VALUE` for a coordinator, which releases them
-  ///     itself
+  ///   locks and queue positions expire. `Long.MAX_VALUE` for a coordinator, which releases them
+  ///   itself
   record Asked(long call, Request request, long untilMillis) implements Input {
     public Asked(long call, Request request) {
       this(call, request, Long.MAX_VALUE);

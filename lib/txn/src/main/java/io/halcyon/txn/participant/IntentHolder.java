@@ -6,6 +6,6 @@ import io.halcyon.txn.record.TxnRef;
 ///
 /// @param preparedAt the lowest timestamp of its intents
 /// @param intents the number of intents; an estimate for a bulk transaction that spans a leader
-///     change
+///   change
 /// @param heardMillis the time of its coordinator's last message, on the node's monotonic clock
 public record IntentHolder(TxnRef txn, long preparedAt, long intents, long heardMillis) {}

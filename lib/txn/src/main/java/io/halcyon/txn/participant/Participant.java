@@ -79,7 +79,7 @@ public final class Participant {
 
   /// @param cache an empty cache that treats every key as read at the term's low-water mark
   /// @param locks an empty table, or one that a {@link io.halcyon.txn.lock.LockHandover} has
-  ///     returned
+  ///   returned
   public Participant(
       ParticipantConfig config,
       TermBound bound,

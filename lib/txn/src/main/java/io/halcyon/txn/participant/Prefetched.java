@@ -100,7 +100,7 @@ final class Prefetched {
   /// Reads the missing records.
   ///
   /// @param after a timestamp below every timestamp at which the call may write, and not above one
-  ///     at which it locks
+  ///   at which it locks
   void fetch(Turn turn, IntentIndex intents, long after, Consumer<Turn> then) {
     List<Write> writes = Footprint.writesOf(request);
     List<KeyRecords.Wanted> missing = new ArrayList<>();

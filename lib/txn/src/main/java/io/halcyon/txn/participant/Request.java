@@ -55,12 +55,12 @@ public sealed interface Request {
   ///
   /// @param reader null for a non-transactional read
   /// @param limit the maximum number of rows over all ranges. Points do not count, but those that
-  ///     do not fit in the response are also left for another request
+  ///   do not fit in the response are also left for another request
   /// @param known the coordinator's push results
   /// @param limitEach the maximum number of rows of each range; 0 for all. A leader of an earlier
-  ///     release ignores it and returns more
+  ///   release ignores it and returns more
   /// @param provisional whether other shards choose timestamps concurrently, so that the response
-  ///     must report the timestamp from which it is valid
+  ///   must report the timestamp from which it is valid
   /// @param join null unless the spans hold index entries whose rows are needed too
   record Read(
       @Nullable TxnId reader,
@@ -108,7 +108,7 @@ public sealed interface Request {
   ///
   /// @param readAt 0 lets this leader assign the timestamp
   /// @param sequence numbers the owner's lock and unlock commands from 1; with 0 the response has
-  ///     no grant number
+  ///   no grant number
   record Lock(
       TxnRef txn, List<Key> keys, LockMode mode, WaitPolicy policy, long readAt, long sequence)
       implements Request {
@@ -156,7 +156,7 @@ public sealed interface Request {
   /// @param checks the spans that the transaction has read or locked in this shard
   /// @param atLeast as in `Prepare`
   /// @param mayMove whether the commit timestamp may be later than `atLeast`; false if the
-  ///     transaction has read on other shards
+  ///   transaction has read on other shards
   /// @param answer the response to store for retries of the request
   /// @param known the coordinator's push results, for the checks
   /// @param notAfter the greatest allowed commit timestamp; exceeding it returns `MustMove`
@@ -221,9 +221,9 @@ public sealed interface Request {
   /// The result of evaluating an operation.
   ///
   /// @param writes writes to the operation's keys; empty if a condition failed, which is stored
-  ///     like a success
+  ///   like a success
   /// @param load keys and values to bulk-load as well, see {@link
-  ///     io.halcyon.txn.record.Change.Load}; null for none
+  ///   io.halcyon.txn.record.Change.Load}; null for none
   record Evaluated(List<Write> writes, Value answer, @Nullable Value load) {
     public Evaluated {
       writes = List.copyOf(writes);
@@ -260,12 +260,12 @@ public sealed interface Request {
   /// `LockLost`.
   ///
   /// @param at a timestamp at or above every timestamp at which the participants prepared or
-  ///     refreshed
+  ///   refreshed
   /// @param notAfter the greatest timestamp that the anchor may choose instead; equal to `at` if a
-  ///     read is validated only up to there
+  ///   read is validated only up to there
   /// @param writes the unprepared writes on the anchor's shard. They become versions in the commit
-  ///     entry, so that shard needs one entry instead of three (the last agent optimization: Gray,
-  ///     Notes on Data Base Operating Systems, 1978, section 5.8.3.3)
+  ///   entry, so that shard needs one entry instead of three (the last agent optimization: Gray,
+  ///   Notes on Data Base Operating Systems, 1978, section 5.8.3.3)
   record Commit(TxnRef txn, long at, long notAfter, Value answer, List<Write> writes)
       implements Request {
     public Commit {
@@ -321,7 +321,7 @@ public sealed interface Request {
   ///
   /// @param from {@link #KEY_ONLY} if the value may have changed
   /// @param grant the key must have been locked without interruption since this grant number; 0 if
-  ///     that is not verified
+  ///   that is not verified
   record Check(Span span, long from, long grant) {
     /// For a `KEY_SHARED` lock: only writes that change the row's key columns or delete it must
     /// commit later.

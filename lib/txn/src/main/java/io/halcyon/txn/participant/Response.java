@@ -32,11 +32,11 @@ public sealed interface Response {
   /// The result of a read.
   ///
   /// @param rows one row for each point, present or absent, and the existing rows of ranges, in
-  ///     request order
+  ///   request order
   /// @param rest the spans that were not read because of the row limit or the response size
   /// @param joined the rows of an {@link IndexJoin}, read as points at `readAt`
   /// @param unchangedSince for a provisional read, the result is the same at every timestamp from
-  ///     this one to `readAt`; otherwise 0
+  ///   this one to `readAt`; otherwise 0
   record Rows(long readAt, List<Row> rows, List<Span> rest, List<Row> joined, long unchangedSince)
       implements Response {
     public Rows {
@@ -89,7 +89,7 @@ public sealed interface Response {
   /// @param rows the newest version of each key that was not skipped
   /// @param intents some of the intents on skipped keys
   /// @param grant the grant number with which a commit verifies these locks; 0 if none was
-  ///     requested
+  ///   requested
   record Locked(long at, List<Row> rows, List<Key> skipped, List<Obstacle> intents, long grant)
       implements Response {
     public Locked {
@@ -124,7 +124,7 @@ public sealed interface Response {
   ///
   /// @param by the writer, if known
   /// @param undecided whether a retry may get another response: the other transaction has only
-  ///     prepared and may abort, or the key may be created or deleted
+  ///   prepared and may abort, or the key may be created or deleted
   record WriteConflict(Key key, long at, @Nullable TxnRef by, boolean undecided)
       implements Response {
     /// Creates a conflict with a committed version.
@@ -136,7 +136,7 @@ public sealed interface Response {
   /// The attempt has ended.
   ///
   /// @param txn the attempt that the outcome belongs to; if another attempt of the request has
-  ///     committed, that attempt
+  ///   committed, that attempt
   /// @param answer the response stored with a commit
   record Ended(TxnRef txn, TxnOutcome outcome, @Nullable Value answer) implements Response {}
 

@@ -140,7 +140,8 @@ final class Writer {
     // A key-share lock does not protect the value, and must not push transactions that update it.
     if (lock.mode()
         != LockMode
-            .KEY_SHARED) { // With SKIP LOCKED, the locked keys may differ from those of the last evaluation.
+            .KEY_SHARED) { // With SKIP LOCKED, the locked keys may differ from those of the last
+      // evaluation.
       // Record all of them again.
       reader.note(Lists.map(locked, Span::point), at, lock.txn().id().owner());
     }

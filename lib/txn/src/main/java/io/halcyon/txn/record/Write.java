@@ -6,12 +6,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param value null to delete
 /// @param basis the timestamp at which the key was read or locked. At prepare time, no other
-///     transaction may have written a version above it (first committer wins). {@link #BLIND} if
-///     the write does not depend on the previous value
+///   transaction may have written a version above it (first committer wins). {@link #BLIND} if the
+///   write does not depend on the previous value
 /// @param keepsKey whether the write updates a row without changing its key columns, so that it
-///     need not wait for `FOR KEY SHARE` locks
+///   need not wait for `FOR KEY SHARE` locks
 /// @param grant the key must have been locked without interruption since this grant number; 0 if
-///     that is not verified
+///   that is not verified
 public record Write(
     Key key, @Nullable Value value, long basis, Kind kind, boolean keepsKey, long grant) {
   public static final long BLIND = -1;

@@ -165,7 +165,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
   }
 
   /// @param slackMillis heartbeats due within this time are sent now, together with those of other
-  ///     groups
+  ///   groups
   void onTick(long slackMillis) {
     if (!isRunning()) {
       return;

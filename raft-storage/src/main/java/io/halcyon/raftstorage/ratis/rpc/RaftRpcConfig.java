@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /// Settings of the Raft messages between nodes.
 ///
-/// @param appendsMax appends of one group on their way to one follower
+/// @param appendsMax appends of one group in flight to one follower
 /// @param appendBytesMax their bytes; one append is always allowed
 /// @param round how often the followers of a busy group learn what is committed, and the spare ones
 ///   among them get their entries; so also the longest that a follower which stalls holds an entry

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// The format options of a `COPY`.
 ///
 /// @param binary whether rows use the format of {@link BinaryCopy}; the text and CSV options do not
-///     apply then
+///   apply then
 /// @param nullText the text that represents NULL
 /// @param quote the CSV quote character
 /// @param escape the CSV character that precedes a quote inside a quoted field

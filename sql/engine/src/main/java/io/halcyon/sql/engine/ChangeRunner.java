@@ -200,7 +200,7 @@ final class ChangeRunner {
   /// Returns the table's new rows, without their generated columns.
   ///
   /// @param values an expression over the source for each column; null for a system-generated
-  ///     column
+  ///   column
   private Batch rows(TableLayout layout, List<@Nullable CompiledExpression> values, Batch source) {
     List<Vector> columns = new ArrayList<>();
     for (int i = 0; i < values.size(); i++) {

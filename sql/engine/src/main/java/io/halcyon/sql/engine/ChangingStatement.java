@@ -39,7 +39,7 @@ final class ChangingStatement implements Executor.ChangedRows {
   }
 
   /// @param watch receives each data-modifying CTE with an action that it must run to execute the
-  ///     CTE
+  ///   CTE
   ChangingStatement(
       EngineTransaction transaction,
       Executor executor,

@@ -14,7 +14,7 @@ final class Confirmation {
   private boolean due;
 
   /// @param adopt switches the transaction to the latest known catalog, and returns whether it
-  ///     differs
+  ///   differs
   Confirmation(SchemaBoundTransaction storage, BooleanSupplier adopt) {
     this.storage = storage;
     this.adopt = adopt;

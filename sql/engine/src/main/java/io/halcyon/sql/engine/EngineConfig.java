@@ -13,8 +13,8 @@ import java.time.Duration;
 /// @param spillDirectory for the temporary files of sorts, joins and groups that have no room there
 /// @param spillBytesMax bytes that all these files may have together
 /// @param catalogLease for how long the process may go by its copy of the catalog without looking;
-///   a change of the schema waits for that long at most. Zero: every transaction looks
-/// @param jobLease for how long a job stays the process's without a sign of life
+///   DDL waits for that long at most. Zero: every transaction looks
+/// @param jobLease for how long a job stays the process's without a heartbeat
 public record EngineConfig(
     long statementBytesMax,
     long memoryBytesMax,

@@ -210,7 +210,7 @@ final class EngineTransaction implements DdlTransaction {
   /// Must not be called during a DDL statement, whose checks compare the catalogs before and after.
   ///
   /// @throws io.halcyon.sql.error.SqlError 40001 if the transaction's own DDL conflicts with that
-  ///     catalog
+  ///   catalog
   boolean adopt() {
     if (goesByLatest()) {
       return false;
@@ -243,7 +243,7 @@ final class EngineTransaction implements DdlTransaction {
   ///
   /// @param written the subset that the statement may write
   /// @return false if a table has changed, in which case the transaction has switched to a newer
-  ///     catalog
+  ///   catalog
   /// @throws io.halcyon.sql.error.SqlError 40001 if it cannot switch
   boolean claim(Collection<Integer> ids, Collection<Integer> written, boolean nowait) {
     CatalogSnapshot seen = committed.snapshot();

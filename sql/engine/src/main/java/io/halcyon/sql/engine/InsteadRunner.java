@@ -51,7 +51,7 @@ final class InsteadRunner {
   /// Fires the triggers for a batch of source rows.
   ///
   /// @return the input of `RETURNING`: the rows that the triggers returned, followed by the
-  ///     source's other columns
+  ///   source's other columns
   Batch run(Batch source) {
     List<@Nullable Vector> values = values(source);
     List<@Nullable Object[]> done = new ArrayList<>();

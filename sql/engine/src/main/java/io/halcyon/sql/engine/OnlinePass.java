@@ -198,7 +198,7 @@ final class OnlinePass implements AutoCloseable {
   /// Runs the last round, and points a transaction's catalog to the shadow data.
   ///
   /// @param transaction holds exclusive metadata locks on the tables, and has just run the
-  ///     statement
+  ///   statement
   /// @param same the backfill plan that this run of the statement produced
   void conclude(EngineTransaction transaction, RowWork same) {
     var _ = reach(transaction.storage().readTimestamp());

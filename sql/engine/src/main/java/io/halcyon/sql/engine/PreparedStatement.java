@@ -168,7 +168,7 @@ record PreparedStatement(
   }
 
   /// @throws SqlError 08P01 if too few parameters are given; 42804 if a value was created before
-  ///     its type lost a field, so that its fields are out of position
+  ///   its type lost a field, so that its fields are out of position
   void requireParameters(@Nullable Object[] given) {
     if (given.length < parameters.size()) {
       throw new SqlError(

@@ -164,7 +164,7 @@ public final class RowLoad implements AutoCloseable {
   }
 
   /// @param explain adds context to the error if these rows cannot be written, in this call or a
-  ///     later one
+  ///   later one
   void add(Batch rows, UnaryOperator<SqlError> explain) {
     if (load != null || !mayLoad) {
       write(new Gathered(rows, explain));

@@ -60,7 +60,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   /// @param database the id of the transaction's database
   /// @param catalogs returns the catalog that a transaction sees, without validating the read
   /// @param lease a lease already entered for this transaction, whose catalog has that database;
-  ///     null to read the version now
+  ///   null to read the version now
   /// @throws io.halcyon.sql.error.SqlError 3D000 if there is no such database
   SchemaBoundTransaction(
       StorageTransaction inner,
@@ -128,7 +128,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   /// Reads the catalog version at the transaction's snapshot, and gives up the lease.
   ///
   /// @throws io.halcyon.sql.error.SqlError 40001 if a table that the transaction has used has
-  ///     changed
+  ///   changed
   void catchUp() {
     LayoutCache now = catalogs.apply(inner).in(database);
     if (now.snapshot().version() != latest.snapshot().version()) {

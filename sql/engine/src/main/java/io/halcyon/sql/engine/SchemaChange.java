@@ -81,7 +81,7 @@ final class SchemaChange implements AutoCloseable {
   private long fence;
 
   /// @param locking whether the DDL's transaction may be waiting for a lock, or is overdue
-  ///     (docs/internals/two-phase-commit.md#contention); called by any thread
+  ///   (docs/internals/two-phase-commit.md#contention); called by any thread
   SchemaChange(Storage storage, CatalogLeases own, PhysicalClock clock, BooleanSupplier locking) {
     this.storage = storage;
     this.shown = storage.tableUses();
@@ -142,7 +142,7 @@ final class SchemaChange implements AutoCloseable {
   ///
   /// @param tables the tables' locks, or only their {@linkplain Gates#ofWriters writers' locks}
   /// @param impatient whether to try only once in any case, as when the transaction may have locked
-  ///     rows
+  ///   rows
   /// @param meanwhile runs before each attempt
   void closeGates(
       Collection<Integer> tables, boolean impatient, Patience patience, Runnable meanwhile) {

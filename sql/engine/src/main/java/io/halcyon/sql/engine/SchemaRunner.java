@@ -113,7 +113,7 @@ record SchemaRunner(StoredEngine engine, EngineTransaction transaction, Statemen
   ///
   /// @param before the catalog before the statement
   /// @param pass a backfill that lacks only its last round, with the tables already locked; null if
-  ///     there is none
+  ///   there is none
   void complete(
       CatalogSnapshot before,
       Schema.Changed changed,

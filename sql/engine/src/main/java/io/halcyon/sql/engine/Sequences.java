@@ -306,7 +306,7 @@ final class Sequences {
   }
 
   /// @param mark lets the writer recognize its own write, even if another sets the same value;
-  ///     other readers ignore it
+  ///   other readers ignore it
   private static byte[] value(long last, boolean called, byte[] mark) {
     return ByteBuffer.allocate(SequenceState.BYTES + mark.length)
         .put(new SequenceState(last, called).toBytes())

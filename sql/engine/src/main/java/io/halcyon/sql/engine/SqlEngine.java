@@ -10,7 +10,7 @@ public interface SqlEngine {
   /// Checks a connecting user against the current catalog, and resolves the database. Blocks.
   ///
   /// @throws io.halcyon.sql.error.SqlError as {@link Admission#of}; 57P03 if the catalog cannot be
-  ///     read
+  ///   read
   Admission admit(String database, String user, boolean authenticated);
 
   /// @param database the id of the session's database

@@ -164,7 +164,7 @@ public final class StoredEngine implements SqlEngine {
   /// Returns the tables as of a timestamp. Blocks.
   ///
   /// @throws io.halcyon.core.failure.HalcyonException if the catalog cannot be read; with
-  ///     `OutOfRange` if that version was garbage collected
+  ///   `OutOfRange` if that version was garbage collected
   public FedSchema schemaAt(long timestamp) {
     return new FedSchema(layoutsAt(timestamp));
   }

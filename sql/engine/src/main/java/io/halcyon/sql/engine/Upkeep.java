@@ -165,7 +165,7 @@ final class Upkeep {
   }
 
   /// @param unavailable collects the placement groups that fail, so that they do not delay the
-  ///     others
+  ///   others
   private boolean remove(Unused unused, Set<Integer> unavailable) {
     try {
       storage.drop(unused.start(), unused.end(), unused.draft() ? 0 : unused.at());

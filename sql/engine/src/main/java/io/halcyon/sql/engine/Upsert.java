@@ -128,7 +128,7 @@ final class Upsert {
   /// Inserts rows, which lack their generated columns.
   ///
   /// @param changed receives the new values of the inserted and updated rows, with their row
-  ///     versions
+  ///   versions
   void insert(Batch rows, Consumer<Batch> changed) {
     for (Batch portion : triggers().portions(table, rows)) {
       Batch proposed = triggers().proposed(table, portion);

@@ -107,7 +107,7 @@ final class HashJoin implements BatchSource {
   ///
   /// @param batch null if the left input has ended
   /// @return the unmatched right rows once the left input has ended; null if there are none to
-  ///     return
+  ///   return
   private @Nullable Batch begin(@Nullable Batch batch) {
     JoinTable with = table;
     if ((batch != null || spec.keepsRight()) && (with == null || partial)) {

@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 /// The compiled description of a join.
 ///
 /// @param leftKeys the key expressions over the left input, which must equal `rightKeys` over the
-///     right; may be empty
+///   right; may be empty
 /// @param keyTypes the types of the keys
 /// @param residual the remaining predicate over both inputs; null for none
 /// @param partners the part of the residual that can find candidates; null if there are keys, or if
-///     no part can
+///   no part can
 record JoinSpec(
     JoinKind kind,
     List<OutputColumn> leftColumns,

@@ -17,7 +17,7 @@ final class PartByPart implements BatchSource {
 
   /// @param open opens the operator that processes a partition
   /// @param parts the spilled inputs; each partition's files are deleted after it has been
-  ///     processed
+  ///   processed
   PartByPart(IntFunction<BatchSource> open, Parts... parts) {
     this.open = open;
     this.parts = List.of(parts);

@@ -41,7 +41,7 @@ final class SortedAggregate implements AutoCloseable {
   private long keptBytes;
 
   /// @param filter the boolean column that selects the rows to aggregate, or {@link
-  ///     Batch#NO_COLUMN}
+  ///   Batch#NO_COLUMN}
   /// @param rows receives a column for each argument
   SortedAggregate(
       BoundExpression.Aggregate aggregate,

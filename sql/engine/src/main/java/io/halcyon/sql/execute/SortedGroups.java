@@ -34,7 +34,7 @@ final class SortedGroups implements BatchSource {
 
   /// @param keys the group key columns; without keys there is one group, even for an empty input
   /// @param earlier the previous pass, with the same groups in the same order; null in the first
-  ///     pass
+  ///   pass
   /// @param columns the output columns
   SortedGroups(
       BatchSource input,

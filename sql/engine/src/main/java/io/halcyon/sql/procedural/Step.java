@@ -11,7 +11,7 @@ public sealed interface Step {
   /// `DECLARE … BEGIN … EXCEPTION … END`.
   ///
   /// @param handlers empty if errors propagate; otherwise the effects of `steps` are rolled back
-  ///     before a handler runs
+  ///   before a handler runs
   /// @param directives the values of the `#name value` lines before the block
   record Block(
       @Nullable String label,
@@ -36,7 +36,7 @@ public sealed interface Step {
   /// A variable.
   ///
   /// @param shape a query that is only bound, not run: its single column gives the type, or its
-  ///     columns give the fields; null for a `record`, which takes the fields of the assigned value
+  ///   columns give the fields; null for a `record`, which takes the fields of the assigned value
   /// @param type the type as written, which may be the name of a table
   /// @param row whether the variable has fields
   /// @param collated whether `COLLATE` or `%TYPE` gives it a collation
@@ -60,7 +60,7 @@ public sealed interface Step {
   ///
   /// @param keyword which of the two it is
   /// @param operand the expression of a simple `CASE`, whose conditions are lists of values;
-  ///     otherwise null
+  ///   otherwise null
   /// @param otherwise the statements to run if no condition holds; null if that is an error
   record Choice(
       String keyword,

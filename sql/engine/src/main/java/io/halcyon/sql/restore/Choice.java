@@ -58,7 +58,7 @@ final class Choice {
   /// @param saved the backup's catalog, scoped to the tables' database like `target`
   /// @param names the table names, as written in SQL
   /// @throws SqlError if a table is not in the backup, already exists in the cluster, or references
-  ///     an object that is neither restored nor in the cluster
+  ///   an object that is neither restored nor in the cluster
   Choice(CatalogSnapshot saved, List<String> names, CatalogSnapshot target) {
     this.saved = saved;
     this.target = target;

@@ -34,7 +34,7 @@ final class RestoredDatabase {
   private final Map<Integer, Integer> roles = new HashMap<>();
 
   /// @throws SqlError if the backup lacks the database, the name is taken in the cluster, or the
-  ///     cluster lacks a role
+  ///   cluster lacks a role
   RestoredDatabase(CatalogSnapshot backup, RestoreScope scope, CatalogSnapshot target) {
     DatabaseDescriptor database =
         backup.database(RestoreScope.parts(scope.database(), 1).getFirst());

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param objects the restored objects as they are in the backup
 record RestoredOwners(CatalogSnapshot saved, CatalogSnapshot target, List<Descriptor> objects) {
   /// @throws SqlError 42704 if an ordinary role's trigger would run as the initial superuser after
-  ///     the restore
+  ///   the restore
   void requireSafe() {
     for (TableDescriptor table : ownerless()) {
       // Only a foreign key's action runs a trigger as the table's owner.

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 /// reservation. The other, under the tablespace's id, is a shadow id that encodes its new group.
 ///
 /// @param objects the objects to restore, as they are in the backup; only a whole catalog includes
-///     tablespaces
+///   tablespaces
 record RestoredPlacement(CatalogSnapshot backup, CatalogSnapshot target, List<Descriptor> objects) {
   /// Creates the groups of restored tablespaces, and allocates a shadow id for each needed storage
   /// id.

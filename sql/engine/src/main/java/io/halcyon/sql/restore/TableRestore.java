@@ -100,7 +100,7 @@ public final class TableRestore {
   /// @param level the cluster version
   /// @param numbers the result of {@link #begin}
   /// @return the ids of the restored tables; empty if an earlier call succeeded but its response
-  ///     was lost
+  ///   was lost
   /// @throws SqlError if the tables can no longer be restored into the cluster
   public List<Integer> finish(
       StorageTransaction transaction, int level, Map<Integer, Integer> numbers) {

@@ -21,7 +21,7 @@ public record Admission(
   /// @param name the database name; empty for the default database
   /// @param authenticated whether the user's identity was verified
   /// @throws SqlError 3D000 if the database does not exist, 55000 if it accepts no connections,
-  ///     42501 if the user lacks `CONNECT`
+  ///   42501 if the user lacks `CONNECT`
   public static Admission of(
       CatalogSnapshot catalog, String name, String user, boolean authenticated) {
     Authority authority = Authority.of(catalog, user, authenticated);

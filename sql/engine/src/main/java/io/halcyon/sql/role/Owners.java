@@ -30,7 +30,7 @@ public final class Owners {
   /// Transfers an object to a role. A table's owned sequences are transferred with it.
   ///
   /// @throws SqlError 42501 if the session's user does not own the object or is not a member of the
-  ///     role; 42704 if the role does not exist
+  ///   role; 42704 if the role does not exist
   public static void give(
       DdlTransaction transaction, SessionContext session, Descriptor object, RoleSpec to) {
     CatalogSnapshot catalog = transaction.snapshot();

@@ -52,7 +52,7 @@ public final class ScramExchange {
   ///
   /// @param bound whether the client has chosen the mechanism with channel binding
   /// @return empty if the message is malformed, or shows that the offer of channel binding was
-  ///     stripped in transit
+  ///   stripped in transit
   public Optional<String> challenge(String first, boolean bound) {
     // gs2-cbind-flag "," [authzid] "," then the bare message: [m] n=user,r=nonce
     int comma = first.indexOf(',');

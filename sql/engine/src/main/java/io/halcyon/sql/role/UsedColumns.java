@@ -37,7 +37,7 @@ final class UsedColumns implements ColumnUse {
   }
 
   /// @throws io.halcyon.sql.error.SqlError 42501 if the role lacks the privilege on one of the
-  ///     columns
+  ///   columns
   void requireOf(Authority role, CatalogSnapshot catalog) {
     int id = (int) relation.id();
     if (role.may(privilege, id) || !(catalog.find(id) instanceof Relation stored)) {

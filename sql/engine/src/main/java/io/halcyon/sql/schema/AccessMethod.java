@@ -43,7 +43,7 @@ enum AccessMethod {
   }
 
   /// @throws SqlError 0A000 if the index definition uses a feature that this method does not
-  ///     support
+  ///   support
   void requireAbilities(TableStatement.CreateIndex create) {
     refuseIf(create.unique() && this != BTREE, "unique indexes");
     refuseIf(

@@ -12,7 +12,7 @@ final class BlockGrammar {
   private BlockGrammar() {}
 
   /// @throws SqlError 42601 for a syntax error; 0A000 for a feature that the parser knows to be
-  ///     unsupported
+  ///   unsupported
   static void check(Step step) {
     switch (step) {
       case Step.Block(_, var declarations, var steps, var handlers, _) -> {

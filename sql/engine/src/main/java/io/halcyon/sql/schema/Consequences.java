@@ -40,7 +40,7 @@ final class Consequences {
   /// Runs a change and records its catalog diffs as exempt from privilege checks.
   ///
   /// @param check throws if the user lacks privileges; skipped if this change is itself a cascading
-  ///     effect
+  ///   effect
   void of(Consumer<Authority> check, Runnable change) {
     if (following) {
       change.run();

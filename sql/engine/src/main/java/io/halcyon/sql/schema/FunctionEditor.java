@@ -224,7 +224,7 @@ record FunctionEditor(Schema schema) {
   /// Removes a function, unless a cascade has already removed it.
   ///
   /// @param cascade whether to also drop the triggers, views, defaults, checks and indexes that
-  ///     call it
+  ///   call it
   /// @param together objects that are removed in the same statement
   void remove(FunctionDescriptor function, boolean cascade, Set<Integer> together) {
     if (schema.snapshot().find(function.id()) == null) {

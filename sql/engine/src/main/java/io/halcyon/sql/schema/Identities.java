@@ -86,7 +86,7 @@ final class Identities {
   }
 
   /// @throws SqlError if the sequence belongs to an identity column, from which it cannot be
-  ///     detached
+  ///   detached
   void requireUnbound(SequenceDescriptor sequence) {
     if (schema.snapshot().find(sequence.ownerTable()) instanceof TableDescriptor table
         && feeds(sequence, table.columnById(sequence.ownerColumn()))) {

@@ -105,7 +105,7 @@ record PartitionInheritance(Schema schema, TableDescriptor parent, int id) {
   /// already has.
   ///
   /// @param indexes selects the parent's indexes to inherit; one created `ON ONLY` the parent is
-  ///     not inherited
+  ///   not inherited
   void inherit(Predicate<IndexDescriptor> indexes) {
     for (IndexDescriptor index : Lists.filter(parent.indexes(), indexes)) {
       if ((!index.primary() || parent.hasPrimaryKey()) && counterpart(index.id()) == 0) {

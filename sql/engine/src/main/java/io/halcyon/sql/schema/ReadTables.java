@@ -40,7 +40,7 @@ public final class ReadTables {
   /// Returns the sorted, distinct ids of those tables that exist.
   ///
   /// @throws io.halcyon.sql.error.SqlError 42501 if the user lacks a required privilege on one of
-  ///     them
+  ///   them
   public static List<Integer> of(Statement statement, CatalogView view, Authority user) {
     ReadTables read = new ReadTables(view, user);
     switch (statement) {

@@ -410,7 +410,7 @@ final class TableMaker {
   /// Binds all defaults and checks of a table, so that no invalid expression is stored.
   ///
   /// @param written selects the columns whose defaults are still unresolved text from this
-  ///     statement
+  ///   statement
   /// @return the table with those defaults in stored form
   TableDescriptor settled(TableDescriptor table, Predicate<ColumnDescriptor> written) {
     RelationDescriptor relation = table.relation(schema.snapshot().schemaName(table.schema()));

@@ -35,7 +35,7 @@ public final class KeptByName<T> {
   ///
   /// @param size in bytes
   /// @throws io.halcyon.sql.error.SqlError 53200 if there is not enough memory; the name then has
-  ///     no entry
+  ///   no entry
   public void put(String name, T value, long size) {
     var _ = remove(name);
     resize(size);

@@ -55,7 +55,7 @@ public final class KeptStatement {
   /// is in progress.
   ///
   /// @param parameters returns the parameter values, in the physical representation of the given
-  ///     types
+  ///   types
   public void run(
       SqlSession session, Function<List<SqlType>, @Nullable Object[]> parameters, Client client) {
     session.statistics().begin(statement, text).run(() -> execute(session, parameters, client));

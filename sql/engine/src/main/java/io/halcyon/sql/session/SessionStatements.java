@@ -55,7 +55,7 @@ final class SessionStatements {
   }
 
   /// @param alone whether it is the only statement of its message; several statements count as an
-  ///     explicit transaction
+  ///   explicit transaction
   void run(SessionStatement statement, boolean alone) {
     amongOthers = !alone;
     run(statement);

@@ -137,7 +137,7 @@ final class Variables {
   }
 
   /// @param yieldToColumns whether a column takes priority over a variable of the same name, as in
-  ///     a SQL function
+  ///   a SQL function
   Variables(MemoryBudget memory, boolean yieldToColumns) {
     this.yieldToColumns = yieldToColumns;
     this.memory = memory;

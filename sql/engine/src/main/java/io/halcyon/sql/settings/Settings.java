@@ -416,7 +416,7 @@ public final class Settings {
   /// Called when a transaction begins.
   ///
   /// @param change called before the transaction's mode changes; may reject the change by throwing
-  ///     an {@link SqlError}
+  ///   an {@link SqlError}
   public void begin(TransactionMode first, Consumer<TransactionMode> change) {
     mode = first;
     assignedBeforeTransaction = assigned;

@@ -71,7 +71,7 @@ public final class StoredSettings {
   ///
   /// @param level the cluster version
   /// @throws SqlError if the setting does not exist, the value is invalid, or the user may not set
-  ///     it
+  ///   it
   public static Map<String, String> changed(
       Map<String, String> before, SessionStatement change, SessionContext session, int level) {
     Map<String, String> after = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);

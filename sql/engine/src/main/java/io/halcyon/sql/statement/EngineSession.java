@@ -50,7 +50,7 @@ public interface EngineSession extends AutoCloseable {
   ///
   /// @param parameters the parameter values of each execution
   /// @return the result of each execution; empty if nothing was written, in which case the caller
-  ///     runs them one by one and the failing one reports its error
+  ///   runs them one by one and the failing one reports its error
   List<Rows> executeEach(
       Prepared prepared, List<@Nullable Object[]> parameters, SessionContext context);
 

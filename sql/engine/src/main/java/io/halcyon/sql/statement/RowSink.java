@@ -13,7 +13,7 @@ public interface RowSink {
   /// Adds rows.
   ///
   /// @param places maps a row's index to its input location, which is the context of an error about
-  ///     that row; a later call may throw that error
+  ///   that row; a later call may throw that error
   void add(Batch rows, IntFunction<String> places);
 
   /// Ends the input, and returns the number of rows inserted.

@@ -7,7 +7,7 @@ public interface KeyWatch extends AutoCloseable {
   /// The changed keys of one round.
   ///
   /// @param keys sorted and distinct: all keys that changed after the previous round and up to
-  ///     `upTo`, and perhaps others
+  ///   `upTo`, and perhaps others
   record Round(List<byte[]> keys, long upTo) {}
 
   /// Returns the next round, once it reaches the timestamp `wanted` or its maximum number of keys.

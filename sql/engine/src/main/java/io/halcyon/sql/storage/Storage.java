@@ -72,7 +72,7 @@ public interface Storage extends ClusterLevel {
   /// Starts a bulk load with an upper bound for its write timestamps.
   ///
   /// @param notAfter polled repeatedly; a write above this timestamp is not applied, and the load
-  ///     fails with `DeadlineExceeded`
+  ///   fails with `DeadlineExceeded`
   KeyLoad load(LongSupplier notAfter);
 
   /// Returns whether the timestamp bound of a load is enforced. At an older cluster version it is
@@ -88,7 +88,7 @@ public interface Storage extends ClusterLevel {
   ///
   /// @param readUntil the last timestamp at which a catalog referenced the keys; 0 if none ever did
   /// @throws io.halcyon.core.failure.HalcyonException with `OutOfRange` as long as reads at that
-  ///     timestamp are still possible
+  ///   timestamp are still possible
   void drop(byte[] start, byte[] end, long readUntil);
 
   /// Has the leader of a sequence's shard allocate values, outside any transaction. A transaction

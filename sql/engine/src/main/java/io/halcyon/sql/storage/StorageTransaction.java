@@ -78,7 +78,7 @@ public interface StorageTransaction {
   /// Returns a page of each of several ranges, like {@link #scan}, with one request per shard.
   ///
   /// @return a part for each range; a range that exceeds the limit is returned unread, as its own
-  ///     rest
+  ///   rest
   List<RangePart> scanAll(RangesRequest request);
 
   /// Returns the first key of a range with a buffered write, which the shards do not know yet;
@@ -210,7 +210,7 @@ public interface StorageTransaction {
   /// even if this throws.
   ///
   /// @param notAfter the highest allowed commit timestamp; above it the commit fails with
-  ///     `MustRestart`
+  ///   `MustRestart`
   long commit(long notAfter);
 
   /// Commits without a bound on the timestamp.
@@ -246,7 +246,7 @@ public interface StorageTransaction {
   /// @param start the inclusive start
   /// @param end the exclusive end
   /// @param part the distribution part of all keys in the range, so that only one shard is read;
-  ///     null to read all shards
+  ///   null to read all shards
   /// @param limit the maximum number of rows
   record ScanRequest(
       byte[] start,
@@ -264,16 +264,16 @@ public interface StorageTransaction {
   /// A page of a range.
   ///
   /// @param more whether there may be more rows: continue after the last key, or before it in a
-  ///     reverse scan
+  ///   reverse scan
   record ScanPage(List<byte[]> keys, List<byte[]> values, boolean more) {}
 
   /// Ranges to read.
   ///
   /// @param ranges disjoint ranges in key order or, if `reverse`, in descending order; at most
-  ///     {@link #RANGES_MAX}, and no single keys
+  ///   {@link #RANGES_MAX}, and no single keys
   /// @param limit the approximate number of rows to return from this call
   /// @param limitEach the total number of rows needed from each range; a range that arrives in
-  ///     several parts may return more
+  ///   several parts may return more
   record RangesRequest(
       List<KeyRange> ranges, int limit, int limitEach, boolean reverse, @Nullable RowHint rows) {
     public RangesRequest(List<KeyRange> ranges, int limit, int limitEach, boolean reverse) {

@@ -64,7 +64,7 @@ public record InquiredRelation(long oid, String name, Kind kind, int owned) {
   /// Resolves an argument, which is an OID or a relation name, to an OID.
   ///
   /// @throws SqlError 3F000 or 42P01 if the name does not resolve; 42501 if the user lacks `USAGE`
-  ///     on the schema
+  ///   on the schema
   static long oid(Object argument, SessionContext session) {
     if (argument instanceof Long oid) {
       return oid;

@@ -251,7 +251,7 @@ record PrivilegeInquiry(CatalogSnapshot catalog, SessionContext session, List<Ob
   }
 
   /// @throws SqlError 22023 if an item is not one of `names`, optionally followed by one of
-  ///     `options`
+  ///   `options`
   private List<Asked> asked(Set<String> names, List<String> options) {
     List<Asked> asked = new ArrayList<>();
     for (String item : ((String) arguments.getLast()).split(",", -1)) {

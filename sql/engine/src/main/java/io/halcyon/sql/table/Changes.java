@@ -209,7 +209,7 @@ public final class Changes {
   /// Suspends the current statement and runs nested statements, such as those of a function.
   ///
   /// @param beforeWrite receives the id of each table before a nested statement writes to it; may
-  ///     throw
+  ///   throw
   public <R extends @Nullable Object> R interrupt(IntConsumer beforeWrite, Supplier<R> statements) {
     // A blind write would report its error only at commit, where the function could not catch it.
     presumed().forbid();
@@ -236,7 +236,7 @@ public final class Changes {
   ///
   /// @param before the rows as the statement read them, with their stored values; null for new rows
   /// @throws SqlError 27000 if a function has modified the rows since, because its change would be
-  ///     lost
+  ///   lost
   private void writing(TableDescriptor table, @Nullable Batch before) {
     if (writes.holding()) {
       catalog.get().partitions().withAncestors(table).forEach(each -> now.held.add(each.id()));

@@ -275,7 +275,7 @@ public final class Draft implements AutoCloseable {
   ///
   /// @param now supplies a timestamp above all acknowledged writes
   /// @throws io.halcyon.core.failure.HalcyonException with `OutOfRange` if that history is no
-  ///     longer available
+  ///   longer available
   public void rollBack(long to, LongSupplier now) {
     load.writes().forget();
     if (numbers.isEmpty()) {

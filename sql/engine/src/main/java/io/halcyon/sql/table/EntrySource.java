@@ -82,7 +82,7 @@ final class EntrySource {
 
   /// @param ranges the ranges, in reading order
   /// @param lock the lock to take on points as they are read, which returns their newest versions;
-  ///     null for none
+  ///   null for none
   EntrySource(
       StorageTransaction transaction,
       List<KeyRange> ranges,

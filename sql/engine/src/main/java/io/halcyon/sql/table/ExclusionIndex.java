@@ -128,7 +128,7 @@ final class ExclusionIndex {
   /// Returns whether an entry would conflict if it were written.
   ///
   /// @param writes the statement's buffered writes, which count although range scans do not see
-  ///     them
+  ///   them
   boolean wouldExclude(byte[] key, HeldWrites writes) {
     List<Entry> own = entries(Stream.of(key));
     if (own.isEmpty()) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param ranges disjoint and in key order; empty if no row can satisfy the comparisons
 /// @param exact whether there is one range for each combination of values. If there were too many
-///     combinations, the ranges are wider and contain other rows too
+///   combinations, the ranges are wider and contain other rows too
 record KeyRanges(List<KeyRange> ranges, boolean exact) {
   private static final int RANGES_MAX = 10_000;
   private static final byte VALUE_MARKER = 2;

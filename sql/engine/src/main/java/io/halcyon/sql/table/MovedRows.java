@@ -45,7 +45,7 @@ public final class MovedRows {
   /// One change of a primary key.
   ///
   /// @param step the number of the batch within the transaction; the moves of one batch are
-  ///     simultaneous
+  ///   simultaneous
   /// @param to the new key; empty if the row has left its partition
   record Move(long transaction, int step, byte[] to) {
     /// Returns whether this move is known to have happened after another.

@@ -46,7 +46,7 @@ final class ParentLocks {
   /// the commit.
   ///
   /// @throws io.halcyon.sql.error.SqlError 40001 if a parent in the transaction's fixed snapshot
-  ///     has since been removed
+  ///   has since been removed
   Set<Bytes> lock(List<byte[]> keys) {
     List<byte[]> own = new ArrayList<>();
     List<byte[]> others = new ArrayList<>();

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param key the partition key, normalized by {@link Comparison#subject}
 /// @param context evaluates parameters and subqueries; null during planning, when only constants
-///     are used
+///   are used
 record PartitionPruner(
     PartitionScheme scheme, List<BoundExpression> key, @Nullable EvaluationContext context) {
   private static final int COMBINATIONS_MAX = 10_000;

@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
 ///
 /// @param catalog supplies the transaction's current view of the catalog
 /// @param layouts returns table layouts. A lookup does not count as using the table, because a
-///     statement on one partition must not conflict with DDL on the other partitions
+///   statement on one partition must not conflict with DDL on the other partitions
 public record PartitionRouter(
     Supplier<CatalogSnapshot> catalog, LongFunction<TableLayout> layouts) {
   /// The rows of a batch that belong to one leaf partition.
@@ -55,7 +55,7 @@ public record PartitionRouter(
   /// Splits new rows of a partitioned table by their partition keys.
   ///
   /// @param inOrder whether each slice must consist of consecutive rows; this is implied if a
-  ///     trigger could observe the order
+  ///   trigger could observe the order
   /// @throws SqlError 23514 if a row belongs to none of the table's partitions
   public List<Slice> route(
       TableDescriptor table, Batch rows, boolean inOrder, EvaluationContext context) {

@@ -48,7 +48,7 @@ public record PartitionValidator(Changes changes, EvaluationContext context) {
   }
 
   /// @throws SqlError 23503 if a foreign key to one of the partition's ancestors references a row
-  ///     in the partition
+  ///   in the partition
   public void requireUnreferenced(TableDescriptor partition) {
     CatalogSnapshot catalog = changes.catalog();
     for (TableDescriptor ancestor : catalog.partitions().ancestors(partition)) {

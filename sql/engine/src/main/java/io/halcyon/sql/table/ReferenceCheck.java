@@ -34,7 +34,7 @@ record ReferenceCheck(
   }
 
   /// @throws io.halcyon.sql.error.SqlError 23503 if the snapshot has a child with the foreign key
-  ///     values of one of `rows`, but no parent for it
+  ///   values of one of `rows`, but no parent for it
   void requireParents(
       StorageTransaction snapshot, TableDescriptor child, ForeignKeyDescriptor key, Batch rows) {
     StoredTables tables =

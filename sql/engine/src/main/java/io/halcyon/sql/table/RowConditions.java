@@ -126,7 +126,7 @@ public final class RowConditions {
   }
 
   /// @param message a format string that takes the constraint or column name, and then the table
-  ///     name
+  ///   name
   private SqlError error(Flaw flaw, String message) {
     String text = message.formatted(flaw.name(), table.name());
     return flaw.ofCheck()

@@ -40,7 +40,7 @@ final class RowDecoder {
   private final int[] slots;
 
   /// @param needed the ordinals to decode; the ordinal after the table's last column selects the
-  ///     row's stored value
+  ///   row's stored value
   RowDecoder(
       StorageTransaction transaction,
       EntryLayout rows,

@@ -38,7 +38,7 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
   /// Describes a table rewrite.
   ///
   /// @param values expressions over the old row for the new or retyped columns, by column id. Other
-  ///     columns keep their values, or are NULL
+  ///   columns keep their values, or are NULL
   /// @param converted the ids of those columns whose values may change their meaning
   /// @param repeatable whether the same row always produces the same values
   public record Rewrite(

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// @param groups receives partial aggregates; rows that shards have aggregated are not returned
 /// @param ranking the top-N that selects the needed rows
 /// @param samples whether the predicates draw a random sample, so that shards evaluate them
-///     although they are volatile
+///   although they are volatile
 record ShardWork(@Nullable GroupStates groups, @Nullable Ranking ranking, boolean samples) {
   static final ShardWork NONE = new ShardWork(null, null);
   static final ShardWork SAMPLE = new ShardWork(null, null, true);

@@ -30,7 +30,7 @@ final class SortingLoad implements KeyLoad {
   private int count;
 
   /// @param bytesMax the maximum size of a run's keys and values; sorting needs up to the same
-  ///     amount again
+  ///   amount again
   SortingLoad(KeyLoad target, int bytesMax) {
     this.target = target;
     this.bytesMax = bytesMax;

@@ -158,7 +158,7 @@ final class StoredRowLocker implements RowLocker {
   /// deleted.
   ///
   /// @throws SqlError 40001 if the row cannot be distinguished from another row that has used one
-  ///     of its keys
+  ///   of its keys
   private @Nullable Current follow(Move first) {
     Move move = first;
     for (int moves = 0; moves < MOVES_FOLLOWED_MAX; moves++) {

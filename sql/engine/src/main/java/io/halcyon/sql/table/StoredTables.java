@@ -80,7 +80,7 @@ public final class StoredTables implements Tables {
   private BooleanSupplier shardsJoin = () -> false;
 
   /// @param layouts returns the layout of a table by its id, in the version that the transaction
-  ///     uses
+  ///   uses
   /// @param mayLock called before a query locks rows; may throw an `SqlError`
   public StoredTables(
       StorageTransaction transaction,
@@ -137,7 +137,7 @@ public final class StoredTables implements Tables {
   /// all consumers of a queue would conflict with each other.
   ///
   /// @param snapshots begins a snapshot that shows a table as this transaction would see it now;
-  ///     returns null if the transaction has to run the search itself
+  ///   returns null if the transaction has to run the search itself
   public void searchAside(LongFunction<@Nullable StorageTransaction> snapshots) {
     aside = snapshots;
   }

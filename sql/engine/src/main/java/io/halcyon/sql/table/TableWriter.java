@@ -179,7 +179,7 @@ final class TableWriter {
   ///
   /// @param before the old rows, with their stored values
   /// @param checked runs after the new rows have passed their row constraints, and before anything
-  ///     is written
+  ///   is written
   void update(Batch before, Batch after, Runnable checked) {
     check(after);
     checked.run();

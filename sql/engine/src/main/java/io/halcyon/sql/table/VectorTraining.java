@@ -119,7 +119,7 @@ public final class VectorTraining {
   /// Returns whether a vector index has outgrown its centroids.
   ///
   /// @param tableRows an upper bound on the index's entries, which lets most calls skip counting
-  ///     them
+  ///   them
   public static boolean isDue(
       TableLayout table,
       int number,

@@ -11,15 +11,15 @@ import java.util.List;
 /// @param rows the estimated number of rows returned
 /// @param cost the estimated cost, in units of about one sequentially read row
 /// @param costInAnyOrder the cost if no order is required, in which case shards evaluate long
-///     ranges
+///   ranges
 /// @param guessed whether the costs use default selectivities, because statistics or values are
-///     missing
+///   missing
 /// @param ordering the order of the rows, by columns of the relation; empty if they are unordered
 /// @param apart whether the order holds only within each of several combinations of values that the
-///     predicates list
+///   predicates list
 /// @param oneShard whether only one shard is read
 /// @param points whether all keys are known, so that one request reads many; otherwise each
-///     combination of values needs a request
+///   combination of values needs a request
 /// @param rowsEach how many rows are needed for each combination of values; more may be returned
 public record AccessPath(
     String name,

@@ -53,7 +53,7 @@ public final class QueryBinder {
   }
 
   /// @param literals receives each literal in the query's own text and the constant that it is
-  ///     parsed as
+  ///   parsed as
   public static BoundQuery bind(
       Query query,
       Catalog catalog,
@@ -74,7 +74,7 @@ public final class QueryBinder {
   /// Binds a query with parameters and infers the types of undeclared ones.
   ///
   /// @param targets describes a table as the target of DML in `WITH`; null if such DML is not
-  ///     allowed
+  ///   allowed
   /// @param declared the types of the first parameters; `unknown` where they must be inferred
   /// @throws SqlError if the query is semantically invalid
   public static Bound prepare(
@@ -99,7 +99,7 @@ public final class QueryBinder {
   /// Binds the query of an `INSERT`, or one input of a set operation.
   ///
   /// @param unknowns assigns types to untyped literals and parameters in the select list; with
-  ///     `DISTINCT` or a set operation they are text
+  ///   `DISTINCT` or a set operation they are text
   BoundQuery typed(Query query, @Nullable Scope outer, SelectBinder.Unknowns unknowns) {
     return with(
         query.with(),
@@ -355,7 +355,7 @@ public final class QueryBinder {
   }
 
   /// @param list whether array values stay separate elements, rather than forming a
-  ///     multidimensional array
+  ///   multidimensional array
   BoundExpression.Subquery array(Query query, Scope scope, boolean list, Position at) {
     BoundQuery bound = subquery(query, scope);
     OutputColumn column = onlyColumn(bound, "subquery must return only one column", at);

@@ -45,7 +45,7 @@ public final class UpdatableViews {
   }
 
   /// @param command a view with `INSTEAD OF` triggers for this command counts as a table; null if
-  ///     no view does
+  ///   no view does
   UpdatableViews(BindContext context, QueryBinder queries, @Nullable Command command) {
     this.command = command;
     this.context = context;

@@ -53,7 +53,7 @@ public sealed interface BoundChange {
   /// @param relation the table as queries see it
   /// @param stored the table as DML sources see it, with the stored row value as an extra column
   /// @param defaults each column's default; null for NULL. Only the expressions of generated
-  ///     columns reference the table's columns
+  ///   columns reference the table's columns
   /// @param kinds the kind of each column
   /// @param checks the checks that the table's policies impose on this statement
   /// @param views the views that the statement writes through, outermost first
@@ -131,7 +131,7 @@ public sealed interface BoundChange {
   ///
   /// @param given whether the statement has the clause
   /// @param expressions expressions over the new row (for `DELETE`, the old row), followed by the
-  ///     other columns of the source
+  ///   other columns of the source
   record Returning(boolean given, List<OutputColumn> columns, List<BoundExpression> expressions) {
     public static final Returning NONE = new Returning(false, List.of(), List.of());
   }
@@ -139,7 +139,7 @@ public sealed interface BoundChange {
   /// `INSERT`.
   ///
   /// @param values the value of each table column, over the source rows; null where the system
-  ///     generates it
+  ///   generates it
   record Insert(
       Target target,
       BoundQuery source,
@@ -152,7 +152,7 @@ public sealed interface BoundChange {
   /// `ON CONFLICT`.
   ///
   /// @param elements the key expressions of the unique index, over the table's columns; empty if
-  ///     none are given
+  ///   none are given
   /// @param predicate the index predicate, over the table's columns; null for none
   /// @param constraint the constraint that is named instead; null for none
   /// @param update null for `DO NOTHING`
@@ -166,7 +166,7 @@ public sealed interface BoundChange {
   /// `DO UPDATE`.
   ///
   /// @param assignments by ordinal, over the columns of the existing row (with its stored value),
-  ///     followed by those of the proposed row
+  ///   followed by those of the proposed row
   /// @param where a predicate over the same columns; null for all rows
   record ConflictUpdate(
       SortedMap<Integer, BoundExpression> assignments, @Nullable BoundExpression where) {}
@@ -186,7 +186,7 @@ public sealed interface BoundChange {
   /// `MERGE`.
   ///
   /// @param source `sourceWidth` columns of the merged rows, joined with the columns of
-  ///     `target.stored`, which are NULL if no row matches
+  ///   `target.stored`, which are NULL if no row matches
   record Merge(Target target, BoundQuery source, int sourceWidth, List<When> whens)
       implements BoundChange {
     @Override
@@ -230,7 +230,7 @@ public sealed interface BoundChange {
     /// `INSERT`.
     ///
     /// @param values the value of each table column, over the source rows; null where the system
-    ///     generates it
+    ///   generates it
     public record Add(List<@Nullable BoundExpression> values) implements Action {}
   }
 

@@ -17,7 +17,7 @@ public sealed interface BoundQuery {
   /// A column of a query's result.
   ///
   /// @param origin the table column that it comes from; null if there is none or it has not been
-  ///     determined
+  ///   determined
   record OutputColumn(String name, SqlType type, int modifier, @Nullable Origin origin) {
     public OutputColumn {
       type = type.implicitlyCollated();
@@ -72,7 +72,7 @@ public sealed interface BoundQuery {
   ///
   /// @param condition a predicate over the columns of both inputs; null for a cross join
   /// @param lateral whether the right input is evaluated for each left row, which is then its
-  ///     nearest outer row
+  ///   nearest outer row
   record Join(
       Kind kind,
       BoundQuery left,

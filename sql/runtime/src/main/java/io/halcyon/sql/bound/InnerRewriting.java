@@ -11,7 +11,7 @@ public final class InnerRewriting {
   /// Chooses the replacement of an expression.
   public interface Change {
     /// @param levels the number of query levels between the expression and the subquery's outer
-    ///     rows
+    ///   rows
     /// @return null to descend into the expression's operands
     @Nullable BoundExpression of(BoundExpression expression, int levels);
   }

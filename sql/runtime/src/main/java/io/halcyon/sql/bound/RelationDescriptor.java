@@ -133,7 +133,7 @@ public record RelationDescriptor(
   /// A column.
   ///
   /// @param hidden whether the column cannot be referenced and is not part of `*`, such as the key
-  ///     of a table without a primary key
+  ///   of a table without a primary key
   public record Column(String name, SqlType type, int modifier, boolean notNull, boolean hidden) {}
 
   /// Returns this table with the stored row value as an extra column.

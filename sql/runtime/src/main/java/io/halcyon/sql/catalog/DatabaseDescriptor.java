@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 /// A database: a set of schemas that only its own sessions see (docs/adr/0071).
 ///
 /// @param ofEverybody the privileges of `PUBLIC` on it. They are not stored with the role, because
-///     the first database grants them without anything being stored
+///   the first database grants them without anything being stored
 /// @param settings the initial session settings, by role id; those for all roles are under the id
-///     of {@link RoleDescriptor#PUBLIC}
+///   of {@link RoleDescriptor#PUBLIC}
 /// @param impliesPublic whether it has the schema {@link SchemaDescriptor#PUBLIC} although that is
-///     not stored
+///   not stored
 /// @param collation the default collation; null for code point order
 /// @param tablespace the id of the default tablespace; 0 for `pg_default`
 public record DatabaseDescriptor(

@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
 /// @param predicate the predicate of a partial index, as SQL; otherwise null
 /// @param partFrom the first of the parts that determine an entry's shard
 /// @param partCount the number of consecutive parts that determine the shard. If they are the
-///     table's shard key, entries are colocated with their rows (the index is *local*); otherwise
-///     it is *global*
+///   table's shard key, entries are colocated with their rows (the index is *local*); otherwise it
+///   is *global*
 /// @param storage the storage id of its entries; 0 for that of its table
 /// @param deferrable whether a transaction may violate its constraint temporarily
 /// @param declared the columns of a primary key in declaration order, if `DISTRIBUTE BY` has
-///     reordered its parts; otherwise empty
+///   reordered its parts; otherwise empty
 /// @param local whether it was created `WITH (local)`, and so is local whatever its parts are
 public record IndexDescriptor(
     int id,

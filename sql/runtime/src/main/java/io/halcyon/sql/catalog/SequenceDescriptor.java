@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param type the OID of its values' type
 /// @param cache how many values a router reserves at once
 /// @param position the number of the key that stores its position, so a new number restarts the
-///     sequence; 0 for the sequence's id
+///   sequence; 0 for the sequence's id
 /// @param from the first value under that key; null for the start value
 /// @param ownerTable the table with which it is dropped; 0 for none
 /// @param ownerColumn the column with which it is dropped

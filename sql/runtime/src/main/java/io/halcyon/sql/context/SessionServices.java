@@ -39,7 +39,7 @@ public interface SessionServices {
   /// Runs a part of the statement with a role's privileges.
   ///
   /// @param own the statement's context, used unchanged without a session, where no user-defined
-  ///     function can run
+  ///   function can run
   default <R> R runAs(String role, SessionContext own, Function<SessionContext, R> work) {
     return work.apply(own);
   }
@@ -48,7 +48,7 @@ public interface SessionServices {
   /// changes.
   ///
   /// @param own the statement's context, used unchanged without a session, where no user-defined
-  ///     function can run
+  ///   function can run
   default <R> R confinedTo(String role, SessionContext own, Function<SessionContext, R> work) {
     return work.apply(own);
   }
@@ -342,7 +342,7 @@ public interface SessionServices {
   /// @param types the argument types
   /// @param firing null unless a trigger calls it
   /// @return its value; a `Row` for several columns; for a set a list, with an array for several
-  ///     columns; for a trigger the values of the row to continue with, or null
+  ///   columns; for a trigger the values of the row to continue with, or null
   default @Nullable Object call(
       int function, List<SqlType> types, @Nullable Object[] arguments, @Nullable Firing firing) {
     throw SqlError.unsupported("a user's function outside of a session");

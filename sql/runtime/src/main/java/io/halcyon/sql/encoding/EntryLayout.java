@@ -289,7 +289,7 @@ public final class EntryLayout {
   /// Reads columns of an entry into one row of vectors.
   ///
   /// @param slots for each table ordinal, the target index in `out`; -1 to skip the column. Only
-  ///     columns that entries contain may be requested
+  ///   columns that entries contain may be requested
   /// @param elsewhere fetches the out-of-line value of the column with a given ordinal
   public void read(
       byte[] key,

@@ -23,7 +23,7 @@ public final class SpillSpace {
   private final AtomicLong written = new AtomicLong();
 
   /// @param directory the directory for the files; created on first use, accessible only to its
-  ///     owner
+  ///   owner
   /// @param bytesMax the limit on the total size of the files; 0 disables spilling
   public SpillSpace(Path directory, long bytesMax) {
     this.directory = directory;

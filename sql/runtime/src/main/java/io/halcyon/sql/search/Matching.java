@@ -67,7 +67,7 @@ public final class Matching {
   }
 
   /// @throws SqlError 54001 if the step limit is exceeded, which exists because a call cannot be
-  ///     cancelled
+  ///   cancelled
   void spend(long more) {
     steps += more;
     if (steps > STEPS_MAX) {

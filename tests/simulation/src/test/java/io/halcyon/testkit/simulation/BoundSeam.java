@@ -2,7 +2,7 @@ package io.halcyon.testkit.simulation;
 
 import io.halcyon.txn.bound.LogBound;
 
-/// The production rule C1 as the simulated replica uses it, with its weakened variants.
+/// Wraps the production log bound (C1) for a simulated replica, and applies its mutations.
 final class BoundSeam {
   private final World world;
   private final LogBound rule;

@@ -17,29 +17,28 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Three voters, another node and a router, with the guarded and hybrid clocks of production, on a
-/// network that loses and delays, while wall clocks step by hours and processes restart.
+/// Simulates three voters, another node and a router with the production guarded and hybrid clocks.
+/// The network drops and delays messages, wall clocks step by hours, and processes restart.
 ///
-/// A run has three phases, and after each the time of every process must agree with the wall
-/// clocks:
+/// A run has three phases. After each, the time of every process must agree with the wall clocks.
 ///
-/// 1. One machine at a time has a wrong clock, for long and over restarts; or all have, briefly. No
+/// 1. One machine at a time has a wrong clock, for long and across restarts, or all do briefly. No
 ///    hybrid clock or stored bound may ever be ahead of the true time, and none may go back.
-/// 2. All clocks step forward, for good.
-/// 3. All clocks step back, for good, and all processes restart.
+/// 2. All clocks step forward permanently.
+/// 3. All clocks step back permanently, and all processes restart.
 final class ClockSimulation {
-  /// A rule that is left out.
+  /// A mutation that disables one rule.
   enum Mutant {
     NONE,
-    /// The hybrid clock reads the wall clock itself.
+    /// The hybrid clock reads the wall clock directly.
     UNGUARDED,
-    /// A node that starts believes its wall clock.
+    /// A starting node trusts its wall clock.
     NO_CHECK_AT_START,
     /// The bound is raised before the clock is checked.
     PERSISTS_UNCHECKED,
-    /// A node takes itself for a majority.
+    /// A node counts itself as a majority.
     NO_MAJORITY,
-    /// A step of all clocks is followed at once.
+    /// A step of all clocks is followed immediately.
     NO_PATIENCE,
     /// A step of all clocks is never followed.
     NEVER_FOLLOWS
@@ -156,7 +155,7 @@ final class ClockSimulation {
 
   private record Heard(ClockReading reading, long nanos) {}
 
-  /// A machine and its process; the last one is the router.
+  /// A machine and its process. The last server is the router.
   private final class Server implements HlcBound {
     private final int number;
     private final VirtualClock machine;

@@ -12,15 +12,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// One replica of a data shard: applies what is committed, and as leader evaluates single-key
-/// operations under C1 to C3 the way `node.replica` does, with a pause between any two steps.
+/// One replica of a data shard. It applies committed entries and, as leader, evaluates single-key
+/// operations under C1 to C3 as `node.replica` does, with a pause between any two steps.
 final class DataReplica implements RaftMember.Listener {
   /// A version of a key; absence is value 0 at timestamp 0.
   record Version(long timestamp, long value) {
     static final Version NONE = new Version(0, 0);
   }
 
-  /// What a leader knows in memory, in one term only; a new leader's starts empty.
+  /// A leader's in-memory state for one term. It starts empty in each term.
   private static final class Leading {
     private final long term;
     private final Map<String, Long> readAt = new HashMap<>();
@@ -78,7 +78,7 @@ final class DataReplica implements RaftMember.Listener {
     leading = null;
   }
 
-  /// Begins an operation that a client asked for.
+  /// Starts a client's operation.
   void handle(ClientRequest request) {
     Leading now = leading;
     if (!node.serving() || now == null || !bound.mayServe(now.term)) {
@@ -105,7 +105,7 @@ final class DataReplica implements RaftMember.Listener {
         term, bound.next(readAt, node.hlc().physical().millis()), new Effect.Nothing());
   }
 
-  /// One operation on its way through the rules.
+  /// One operation in progress.
   private final class Operation {
     private final ClientRequest request;
     private final Leading begun;
@@ -123,7 +123,7 @@ final class DataReplica implements RaftMember.Listener {
       return leading == begun;
     }
 
-    // Writes: latch, evaluate, propose, answer.
+    // Starts a write: latch, evaluate, propose, respond.
 
     void latch() {
       if (!stillLeads()) {
@@ -180,7 +180,7 @@ final class DataReplica implements RaftMember.Listener {
         return;
       }
       if (!holds) {
-        // The answer depends on what the key is at `timestamp`, as a read there would.
+        // The response depends on the key's value at `timestamp`, so it counts as a read there.
         begun.readAt.merge(key, timestamp, Math::max);
       }
       begun.inFlight.computeIfAbsent(key, _ -> new ArrayList<>()).add(timestamp);
@@ -221,7 +221,7 @@ final class DataReplica implements RaftMember.Listener {
       unlatch();
     }
 
-    // Reads, in C1's order: note r, wait for writes in flight, wait for a bound, read.
+    // Starts a read, in C1's order: record r, wait for writes in flight, wait for a bound, read.
 
     void read() {
       long readAt = node.hlc().now();

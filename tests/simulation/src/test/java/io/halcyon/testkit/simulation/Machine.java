@@ -8,7 +8,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What outlives a node's process: clock, disk, Raft logs; and the process, if one runs.
+/// A node's machine: the clock, disk and Raft logs, which outlive its process, and the running
+/// process, if any.
 final class Machine {
   private final World world;
   private final NodeId id;
@@ -52,7 +53,7 @@ final class Machine {
     }
   }
 
-  /// Hands an arriving message to the process.
+  /// Delivers an arriving message to the process.
   void receive(Consumer<NodeProcess> message) {
     NodeProcess running = process;
     if (running != null) {
@@ -68,7 +69,7 @@ final class Machine {
     return clock;
   }
 
-  /// The process to which messages under way belong: never dead, never paused.
+  /// Returns the process that owns the messages in flight. It is never killed or paused.
   Strand wire() {
     return wire;
   }
@@ -94,7 +95,7 @@ final class Machine {
     return new Incarnation(id, incarnations);
   }
 
-  /// Describes where things stand, for a run that does not finish.
+  /// Describes the machine's state, for a run that does not finish.
   String describe() {
     NodeProcess running = process;
     return "\n  "

@@ -19,22 +19,22 @@ import org.jspecify.annotations.Nullable;
 /// "In Search of an Understandable Consensus Algorithm" (2014), figure 2, without snapshots and
 /// membership changes.
 ///
-/// What it adds is what a real library does to its user: leadership is announced late, entries are
-/// applied late and one by one, and a deposed leader does not know it.
+/// It also models the delays of a real library: leadership is announced late, entries are applied
+/// late and one by one, and a deposed leader is unaware of it.
 ///
 /// | role | event | next |
 /// |---|---|---|
-/// | follower | no leader heard of for long | candidate in the next term |
+/// | follower | election timeout | candidate in the next term |
 /// | candidate | votes of a majority | leader |
 /// | any | a message of a later term | follower in that term |
 final class RaftMember {
-  /// Far more than a run needs. One that never stops proposing is to fail with its seed, not for
-  /// want of memory.
+  /// Far more than a run needs. A run that never stops proposing fails with its seed instead of
+  /// running out of memory.
   private static final int ENTRIES_MAX = 5_000;
 
-  /// What the state machine of this replica hears.
+  /// Callbacks to this replica's state machine.
   interface Listener {
-    /// An entry was committed; the same order on every replica.
+    /// Called for each committed entry, in the same order on every replica.
     void applied(long index, LogEntry entry, boolean effective);
 
     void leaderReady(long term);
@@ -82,7 +82,7 @@ final class RaftMember {
     this.voters = List.copyOf(voters);
   }
 
-  /// Begins to run in a new process, whose state machine starts empty and hears the log again.
+  /// Starts the member in a new process, whose state machine starts empty and replays the log.
   void start(Strand newProcess, Listener newListener) {
     process = newProcess;
     listener = newListener;
@@ -92,13 +92,13 @@ final class RaftMember {
     schedule(world.scheduler().between(1, 30), this::heartbeat);
   }
 
-  /// Begins the log of a member that has never run.
+  /// Initializes the log of a member that has never run.
   void seed(LogEntry checkpoint) {
     log.add(checkpoint);
     term = checkpoint.term();
   }
 
-  /// Keeps it from standing for election while its log is empty.
+  /// Prevents the member from standing for election while its log is empty.
   void awaitCheckpoint() {
     needsCheckpoint = true;
   }
@@ -113,10 +113,10 @@ final class RaftMember {
     proposals.clear();
   }
 
-  /// Appends if this member believes that it leads; `callback` hears when the index is applied
-  /// here.
+  /// Appends an entry if this member believes that it leads. `callback` runs when the entry's index
+  /// is applied here.
   ///
-  /// @return whether it was appended
+  /// @return whether the entry was appended
   boolean propose(Payload payload, @Nullable Landing callback) {
     if (role != Role.LEADER) {
       return false;
@@ -132,7 +132,7 @@ final class RaftMember {
     return true;
   }
 
-  /// Stands for election, as after a transfer of leadership or a spurious time-out.
+  /// Stands for election, as after a leadership transfer or a spurious timeout.
   void campaign() {
     if (process == null || role == Role.LEADER || (needsCheckpoint && log.isEmpty())) {
       return;
@@ -159,8 +159,8 @@ final class RaftMember {
     return shard;
   }
 
-  /// Returns the greatest B among applied entries of terms at or below `upTo`: the truth that the
-  /// oracle holds a read against.
+  /// Returns the greatest B among applied entries of terms at or below `upTo`. The oracle checks
+  /// reads against this value.
   long appliedBound(long upTo) {
     long bound = 0;
     for (int i = 0; i < applied; i++) {
@@ -327,7 +327,7 @@ final class RaftMember {
     scheduleApply();
   }
 
-  /// Tells the listener later, but in order.
+  /// Notifies the listener after a delay, but in order.
   private void announce(Consumer<Listener> news) {
     long now = world.scheduler().now();
     announceNanos = Math.max(announceNanos + 1, now + world.noticePause());

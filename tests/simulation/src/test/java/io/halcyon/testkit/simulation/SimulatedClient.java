@@ -9,9 +9,10 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// One client: an operation at a time, retried with the same id until it is answered.
+/// A client that runs one operation at a time, and retries it with the same id until it gets a
+/// response.
 ///
-/// It carries no timestamps: real-time order must hold for clients that share no clock with anyone.
+/// It carries no timestamps, because real-time order must hold for clients that share no clock.
 final class SimulatedClient {
   private static final List<Kind> KINDS = List.of(Kind.values());
 
@@ -33,7 +34,7 @@ final class SimulatedClient {
     world.scheduler().after(world.scheduler().between(100, 500), process, this::next);
   }
 
-  /// Finishes the operation under way and begins no other.
+  /// Finishes the operation in progress and starts no other.
   void stop() {
     stopped = true;
   }
@@ -55,7 +56,7 @@ final class SimulatedClient {
     long id = number * 1_000_000L + operations;
     Kind kind = KINDS.get(random.nextInt(KINDS.size()));
     String key = World.KEYS.get(random.nextInt(World.KEYS.size()));
-    // Small values come back, so that a late attempt may find what an earlier one missed.
+    // Small values recur, so that a late attempt may match a value that an earlier attempt did not.
     long value = random.nextBoolean() ? random.nextInt(3) : id * 1_000;
     long expected = random.nextBoolean() ? random.nextInt(3) : lastSeen;
     Invocation invocation =

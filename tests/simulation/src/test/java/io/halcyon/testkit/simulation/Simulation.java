@@ -7,23 +7,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Runs a small cluster under faults in virtual time; the seed decides everything.
+/// Runs a small cluster under faults in virtual time. The seed determines the whole run.
 ///
-/// Five nodes, a system shard and two data shards, a few clients with single-key operations. What
-/// is real: the rules in `txn` and the hybrid clock. What is modelled: Raft ({@link RaftMember}),
-/// the network, disks and clocks. What is checked: see {@link Oracle} and {@link History}, and that
-/// everything under way finishes once faults have ended.
+/// There are five nodes, a system shard, two data shards, and a few clients with single-key
+/// operations. The rules in `txn` and the hybrid clock are production code. Raft ({@link
+/// RaftMember}), the network, disks and clocks are modelled. {@link Oracle} and {@link History}
+/// check the invariants, and every operation in progress must finish once the faults have ended.
 public final class Simulation {
   private static final int CLIENTS_MAX = 7;
 
   private Simulation() {}
 
-  /// What a run came to.
+  /// The result of a run.
   ///
   /// @param violation the first broken invariant, if any
   /// @param operations how many operations clients finished
   /// @param events how many steps were taken
-  /// @param trace what happened, if it was asked for
+  /// @param trace the event trace, if tracing was enabled
   public record Result(
       long seed, Optional<String> violation, int operations, long events, String trace) {}
 
@@ -33,7 +33,7 @@ public final class Simulation {
     return run(seed, new World(seed, Settings.DEFAULT, weakenings, trace), trace);
   }
 
-  /// Runs one seed with all rules in force, under a given floor.
+  /// Runs one seed without mutations, in a given floor mode.
   static Result run(long seed, FloorMode mode) {
     Trace trace = new Trace(false);
     World world = new World(seed, Settings.DEFAULT, Set.of(), trace);
@@ -58,7 +58,7 @@ public final class Simulation {
         trace.text());
   }
 
-  /// Runs one seed with all rules in force.
+  /// Runs one seed without mutations.
   public static Result run(long seed) {
     return run(seed, EnumSet.noneOf(Weakening.class), false);
   }

@@ -1,6 +1,6 @@
 package io.halcyon.testkit.simulation;
 
-/// What can be killed and paused: everything scheduled for it dies or waits with it.
+/// A simulated process. Killing it drops its scheduled events, and pausing it delays them.
 final class Strand {
   private boolean alive = true;
   private long pausedUntilNanos;

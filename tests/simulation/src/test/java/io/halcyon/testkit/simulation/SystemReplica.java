@@ -16,9 +16,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// One replica of the system shard: the replicated member set, and at its leader the leases.
+/// One replica of the system shard. It holds the replicated member set and, as leader, the liveness
+/// leases.
 final class SystemReplica implements RaftMember.Listener {
-  /// Where an incarnation stands.
+  /// The membership status of an incarnation.
   enum Status {
     JOINING,
     ACTIVE,
@@ -115,7 +116,7 @@ final class SystemReplica implements RaftMember.Listener {
     authority.leadershipLost();
   }
 
-  /// Registers an incarnation; `reply` gets the other members as of its entry, or nothing if it is
+  /// Registers an incarnation. `reply` gets the other members as of its entry, or empty if it is
   /// refused.
   void register(Incarnation newcomer, Consumer<Optional<Set<Incarnation>>> reply) {
     if (!ready) {
@@ -140,14 +141,14 @@ final class SystemReplica implements RaftMember.Listener {
         });
   }
 
-  /// Activates an incarnation if it is still registered; `reply` hears whether it was.
+  /// Activates an incarnation if it is still registered. `reply` gets whether it was.
   void activate(Incarnation joining, Consumer<Boolean> reply) {
     if (ready) {
       propose(new Effect.Activate(joining), () -> reply.accept(standing(joining)));
     }
   }
 
-  /// Extends a lease; `reply` hears false if the incarnation is down.
+  /// Extends a lease. `reply` gets false if the incarnation is down.
   void renew(Incarnation member, Consumer<Boolean> reply) {
     if (world.weak(Weakening.GRANT_WITHOUT_ENTRY) && term != 0 && standing(member)) {
       if (authority.renewed(member, now())) {
@@ -169,7 +170,7 @@ final class SystemReplica implements RaftMember.Listener {
     }
   }
 
-  /// Returns what this replica has applied, for whoever watches.
+  /// Returns the member set that this replica has applied.
   List<Member> state() {
     return List.copyOf(members.values());
   }
@@ -229,8 +230,9 @@ final class SystemReplica implements RaftMember.Listener {
     }
   }
 
-  /// A guess, often wrong: what a broken connection says about its other end. It matters for a
-  /// lease after the election, and is drawn only then: each draw changes what a seed replays.
+  /// Returns a guess, often wrong, of the member's state, as a broken connection would suggest. It
+  /// matters only for one lease after the election, and is drawn only then, because each random
+  /// draw changes what a seed replays.
   private Vitality vitality(Incarnation member) {
     long wait = world.settings().leaseNanos() + world.settings().marginNanos();
     return now() - electedNanos < wait && world.scheduler().between(0, 4) < Scheduler.MILLI

@@ -18,7 +18,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Holds what shards answer against what has been decided, and remembers it for later decisions.
+/// Checks the shards' responses against the decisions so far, and records them for checking later
+/// decisions.
 final class TxnAnswers {
   private final TxnTruth truth;
   private final Map<TxnId, TxnOutcome> decided;
@@ -44,7 +45,7 @@ final class TxnAnswers {
       rows(owned, read, rows);
     } else if (response instanceof Response.Locked locked && request instanceof Request.Lock lock) {
       Owner owner = lock.txn().id().owner();
-      // What a key-share lock shows is no read: see TxnLocks.
+      // A key-share lock's result does not count as a read: see TxnLocks.
       if (lock.mode() != LockMode.KEY_SHARED) {
         locked.rows().forEach(row -> row(row, locked.at(), owner));
       }
@@ -58,9 +59,10 @@ final class TxnAnswers {
     }
   }
 
-  /// T2: visible everywhere or nowhere at every timestamp, because the truth is.
+  /// Checks a row against the reference model, in which transactions are atomic at every timestamp
+  /// (T2).
   void row(Row row, long at, @Nullable Owner reader) {
-    // A late copy of a request may see what its own transaction has committed meanwhile.
+    // A late duplicate of a request may see what its own transaction has committed meanwhile.
     Version expected = truth.at(row.key(), at, reader);
     TxnOracle.check(
         Objects.equals(row.version().value(), expected.value())
@@ -89,7 +91,7 @@ final class TxnAnswers {
     }
   }
 
-  /// Returns the part of a range that was told of.
+  /// Returns the part of a range that the response covers.
   private static Span covered(Span span, Request.Read read, Response.Rows rows) {
     for (Span rest : rows.rest()) {
       if (span.contains(rest.start())) {
@@ -130,7 +132,8 @@ final class TxnAnswers {
     if (ended.outcome() instanceof TxnOutcome.Committed) {
       TxnOracle.check(ended.outcome().equals(known), "told of an outcome that is not", ended);
     } else if (known instanceof TxnOutcome.Committed) {
-      // So long ago that it is forgotten; then nothing that could be read that way is left.
+      // A commit may be reported as aborted only if it was forgotten, and none of its intents
+      // remains.
       boolean forgotten =
           ended.outcome() instanceof TxnOutcome.Aborted(TxnOutcome.Cause cause)
               && cause == TxnOutcome.Cause.FORGOTTEN;

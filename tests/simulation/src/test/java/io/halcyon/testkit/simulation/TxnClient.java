@@ -6,8 +6,8 @@ import io.halcyon.txn.coordinator.Answer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// One client: a transaction at a time, tried at one router after the other under the same request
-/// id until it is told that it has taken effect.
+/// A client that runs one transaction at a time. It retries at different routers with the same
+/// request id until it learns that the transaction has committed.
 final class TxnClient {
   private static final int STATUS_ASKED = 3;
 
@@ -33,7 +33,7 @@ final class TxnClient {
     world.scheduler().after(world.scheduler().between(100, 500), process, this::next);
   }
 
-  /// Finishes the transaction under way and begins no other.
+  /// Finishes the transaction in progress and starts no other.
   void stop() {
     stopped = true;
   }
@@ -46,7 +46,7 @@ final class TxnClient {
     return current;
   }
 
-  /// Runs one program, whatever was said before.
+  /// Runs one program, even if the client was stopped.
   void run(TxnProgram program) {
     shownAtBegin = world.oracle().shownMax();
     current = program;
@@ -120,7 +120,7 @@ final class TxnClient {
     } else if (answer instanceof Answer.Failed failed
         && failed.reason() == Answer.Reason.TOO_OLD
         && program.equals(current)) {
-      // Whether it took effect cannot be told any more.
+      // The request is too old for its outcome to be determined.
       current = null;
       next();
     } else if (program.equals(current)) {

@@ -22,12 +22,12 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The session of a program at its router: says one statement after the other, starts over when it
-/// must, and tells the client how it ended.
+/// The session of a program at its router. It issues the commands in order, restarts when
+/// necessary, and reports the result to the client.
 final class TxnDriver {
-  /// What an attempt saw, for the oracle.
+  /// The rows that a command of an attempt read, for the oracle.
   ///
-  /// @param readAt the snapshot of the statement
+  /// @param readAt the snapshot of the command
   record Seen(Statement statement, long readAt, List<Row> rows) {}
 
   private static final long LEEWAY = HlcTimestamp.packMillis(10);
@@ -95,7 +95,7 @@ final class TxnDriver {
     return locks;
   }
 
-  /// Returns when it last asked to commit.
+  /// Returns the time of the last commit command.
   long commitNanos() {
     return commitNanos;
   }
@@ -104,7 +104,8 @@ final class TxnDriver {
     return committing;
   }
 
-  /// Returns the key whose new value the commit is answered with; null if it gives its own answer.
+  /// Returns the key whose new value is the commit's response, or null if the commit supplies its
+  /// own response.
   @Nullable Key answeredKey() {
     return scene.holding() && patch != null ? patch.key() : null;
   }
@@ -113,22 +114,22 @@ final class TxnDriver {
     return program.isolation();
   }
 
-  /// Returns the timestamp that the last attempt to commit was bound to.
+  /// Returns the maximum commit timestamp of the last commit command.
   long notAfter() {
     return notAfter;
   }
 
-  /// Returns what the last attempt to commit relied on without having read it.
+  /// Returns the check that the last commit command relied on without having read its key.
   @Nullable Check reliedOn() {
     return reliedOn;
   }
 
-  /// Returns the keys that this attempt has taken for vacant.
+  /// Returns the keys that this attempt has presumed to be absent.
   List<Key> presumed() {
     return presumed;
   }
 
-  /// Returns what this attempt patches, if anything.
+  /// Returns this attempt's patch, if any.
   Statement.@Nullable Patch patch() {
     return patch;
   }
@@ -140,7 +141,7 @@ final class TxnDriver {
     return touched;
   }
 
-  /// Remembers verdicts, for a mutant.
+  /// Records push results, for a mutation.
   void learn(List<Verdict> verdicts) {
     learned.addAll(verdicts);
   }
@@ -149,7 +150,7 @@ final class TxnDriver {
     return learned;
   }
 
-  /// Remembers prepared keys, for a mutant.
+  /// Records prepared keys, for a mutation.
   void prepared(List<Key> keys) {
     prepared.addAll(keys);
   }
@@ -158,22 +159,22 @@ final class TxnDriver {
     return prepared;
   }
 
-  /// Returns how it ended; null as long as it has not.
+  /// Returns the final result, or null while the transaction is running.
   @Nullable Answer end() {
     return end;
   }
 
-  /// Takes note that a statement is said.
+  /// Records that a command was issued.
   void asks() {
     waits = true;
   }
 
-  /// Returns whether a statement is under way.
+  /// Returns whether a command is in progress.
   boolean waits() {
     return waits;
   }
 
-  /// Takes the answer to the last statement, if there was one, and returns the next; null at the
+  /// Consumes the result of the previous command, if any. Returns the next command, or null at the
   /// end.
   @Nullable Statement next(@Nullable Answer answer) {
     waits = false;
@@ -185,7 +186,7 @@ final class TxnDriver {
       case Answer.MustRestart _
           when (!presumed.isEmpty() || patch != null)
               && coordinator.id().coordinator() % 2 == 0 -> {
-        // As SQL does, which has no request that it would repeat.
+        // Roll back as SQL does, which does not retry a request id.
         presumed = List.of();
         patch = null;
         return new Statement.Rollback();
@@ -229,7 +230,7 @@ final class TxnDriver {
     }
   }
 
-  /// What the locks since the savepoint have shown is from now on only read.
+  /// Releases the locks taken since the savepoint. Their rows count as plain reads from now on.
   private void unlock() {
     locks.subList(locksAtSavepoint, locks.size()).clear();
     seen.subList(seenAtSavepoint, seen.size())
@@ -241,7 +242,7 @@ final class TxnDriver {
 
   private void saw(long readAt, List<Row> rows) {
     if (program.steps().get(next - 1) instanceof TxnProgram.Step.Say say) {
-      // Own writes are not for the oracle.
+      // The oracle does not check reads of the transaction's own writes.
       List<Row> others =
           rows.stream()
               .filter(row -> !written.containsKey(row.key()) && !deleted.contains(row.key()))
@@ -298,8 +299,8 @@ final class TxnDriver {
     boolean remember = !scene.weak(TxnWeakening.FORGET_REFUSED_REQUEST);
     long snapshot = seen.stream().mapToLong(Seen::readAt).max().orElse(0);
     int hash = program.request().hashCode();
-    // The first attempts of a quarter of the programs may write only shortly after their snapshot;
-    // some others rely on a key for as long.
+    // In a quarter of the programs, the first attempt must commit shortly after its snapshot. Some
+    // others rely on a key that is known to be unchanged for as long.
     boolean bound = attempts == 0 && snapshot > 0 && hash % 4 == 0;
     notAfter = bound ? snapshot + LEEWAY : Long.MAX_VALUE;
     Key key = TxnScene.KEYS.get((hash >>> 3) % TxnScene.KEYS.size());
@@ -352,7 +353,7 @@ final class TxnDriver {
         .count();
   }
 
-  /// Returns what the client is to be answered, by whichever router: all that was read.
+  /// Returns the client's response, which lists all rows read. It is the same from any router.
   private Value report() {
     StringBuilder text = new StringBuilder();
     for (Seen each : seen) {

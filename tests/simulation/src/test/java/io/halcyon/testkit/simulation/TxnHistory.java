@@ -20,12 +20,13 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Every committed transaction with what it read and wrote, checked at the end.
+/// Records every committed transaction with its reads and writes, and checks them at the end.
 ///
-/// For serializable ones the order of commit timestamps is the serial order: each must have read
-/// what the ones before it left. Together with T1 (a write is strictly above what others read) and
-/// T5 (the order of timestamps agrees with real time) no cycle of ww, wr, rw and real-time edges is
-/// possible: along each edge the timestamp does not fall, and along rw it rises.
+/// For serializable transactions, the order of commit timestamps is the serial order: each must
+/// have read the state that its predecessors left. With T1 (a write is strictly above other
+/// transactions' reads) and T5 (timestamp order agrees with real time), no cycle of ww, wr, rw and
+/// real-time edges is possible. The timestamp never decreases along an edge, and increases along an
+/// rw edge.
 final class TxnHistory {
   private record Committed(
       TxnProgram program,
@@ -109,7 +110,8 @@ final class TxnHistory {
     }
   }
 
-  /// Whatever the isolation, what it has locked is at its commit as it has seen it.
+  /// Checks that the rows that a transaction locked are unchanged at its commit, at any isolation
+  /// level.
   private void locksHeld(Committed txn) {
     for (Seen seen : txn.seen) {
       if (seen.statement() instanceof Statement.Lock && !txn.wrote.isEmpty()) {
@@ -140,7 +142,7 @@ final class TxnHistory {
     }
   }
 
-  /// Also rows that no shard was asked for.
+  /// Checks the rows against the snapshot, including rows that were not read from a shard.
   private void asOfItsSnapshot(Committed txn, Seen seen) {
     for (Row row : seen.rows()) {
       Version expected = truth.at(row.key(), seen.readAt(), txn.owner);
@@ -164,7 +166,8 @@ final class TxnHistory {
         txn);
   }
 
-  /// Of what it read and wrote nobody else has committed a version in between.
+  /// Checks that no other transaction committed a version of a key between this transaction's read
+  /// and its write.
   private void firstCommitterWins(Committed txn, Seen seen) {
     for (Row row : seen.rows()) {
       if (txn.wrote.contains(row.key())) {
@@ -175,7 +178,7 @@ final class TxnHistory {
     }
   }
 
-  /// At the end, what a replica stores is what was decided.
+  /// Checks at the end that a replica stores every committed version.
   void matches(TxnState state, Set<Key> keys) {
     for (Key key : keys) {
       NavigableMap<Long, TxnTruth.Written> all = truth.versions().get(key);

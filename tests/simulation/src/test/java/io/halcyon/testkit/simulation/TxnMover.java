@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Moves keys between the shards as whoever leads the system shard would: dies at any point, is
-/// taken for dead while it is not, and asks with messages that are lost, late and doubled.
+/// Moves keys between the shards, as the system shard's leader would. A mover can crash at any
+/// point or be wrongly presumed dead, and its messages can be lost, delayed or duplicated.
 final class TxnMover {
   private static final int PATIENCE_MILLIS = 400;
 
@@ -29,17 +29,17 @@ final class TxnMover {
     this.scene = scene;
   }
 
-  /// Begins after a while.
+  /// Starts after a random delay.
   void start() {
     world.scheduler().after(world.scheduler().between(1, 400), process, this::takeOver);
   }
 
-  /// Begins no more movements; the one under way is finished.
+  /// Starts no more moves, but finishes the one in progress.
   void rest() {
     resting = true;
   }
 
-  /// Another one takes over; what this one has sent arrives all the same.
+  /// Crashes the mover and starts a successor. Messages already sent are still delivered.
   void crash() {
     process.kill();
     process = new Strand();
@@ -69,7 +69,7 @@ final class TxnMover {
     }
   }
 
-  /// One takeover of a movement.
+  /// One mover's attempt to drive a move.
   private final class Run {
     private final TxnRing.Move move;
     private final Movement movement;
@@ -162,7 +162,7 @@ final class TxnMover {
 
     private void release(Step.Release release) {
       if (scene.weak(TxnWeakening.MOVE_WITHOUT_FREEZE)) {
-        // Gives the keys up only after the ring has said so.
+        // The source gives up the keys only after the ring has changed.
         ask(move.from(), (replica, reply) -> told(replica, reply), () -> done(true));
         return;
       }
@@ -213,9 +213,10 @@ final class TxnMover {
       }
     }
 
-    /// Reads at the source's replica what the target then writes.
+    /// Copies the keys from the source's replica to the target.
     ///
-    /// @param epoch with which the replica must have given the keys up; 0 if it need not
+    /// @param epoch the epoch in which the replica must have given up the keys; 0 if it need not
+    ///   have
     private void copy(Session session, long epoch) {
       NodeId from = source;
       if (from == null) {
@@ -241,7 +242,8 @@ final class TxnMover {
                         alive,
                         () -> {
                           if (once.first()) {
-                            // The source goes on forgetting when it has given the keys up.
+                            // The source's deduplication horizon keeps advancing after it has given
+                            // up the keys.
                             terms =
                                 new Terms(
                                     terms.bound(),
@@ -261,9 +263,9 @@ final class TxnMover {
       ask(move.to(), (replica, reply) -> replica.tenancy().take(session, part, reply), then);
     }
 
-    /// Asks a shard's leader; without an answer, or with a refusal, the movement is taken over.
-    /// Only one replica begins to do it: the next is not asked before the one before it has said
-    /// that it does not lead.
+    /// Sends a request to a shard's leader. After a timeout or a refusal, the move is taken over.
+    /// Only one replica executes the request, as if each were tried only after the previous one had
+    /// replied that it is not the leader.
     private void ask(ShardId shard, Question question, Runnable then) {
       Once once = new Once();
       Once begun = new Once();
@@ -313,7 +315,7 @@ final class TxnMover {
     void ask(TxnReplica replica, Consumer<Boolean> reply);
   }
 
-  /// Lets the first of several go on.
+  /// Lets only the first of several callers proceed.
   private static final class Once {
     private boolean done;
 

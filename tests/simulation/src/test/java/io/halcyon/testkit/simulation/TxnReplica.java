@@ -25,12 +25,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One replica of a data shard: a shell around the participant that production runs, with a pause
-/// between any two steps.
+/// One replica of a data shard. It drives the production participant, with a pause between any two
+/// steps.
 final class TxnReplica implements RaftMember.Listener {
-  /// A call that waits for its answer.
+  /// A call that is waiting for its response.
   ///
-  /// @param known whether the request's client had been answered when this was asked
+  /// @param known whether the request had already been acknowledged to its client when the call
+  ///   arrived
   private record Waiting(
       Request request,
       long session,
@@ -38,17 +39,17 @@ final class TxnReplica implements RaftMember.Listener {
       boolean known,
       Consumer<@Nullable Response> reply) {}
 
-  /// What a leader knows in memory, in one term only.
+  /// A leader's in-memory state for one term.
   private static final class Leading {
     private final long term;
     private final Map<Long, Waiting> calls = new HashMap<>();
-    // What has landed while a change of rules was waited for.
+    // Proposals that completed while an ownership change was pending.
     private final List<Runnable> deferred = new ArrayList<>();
     private @Nullable Participant participant;
     private @Nullable TxnDisk disk;
     private long lastCall;
     private int proposals;
-    // Everything at or below it counts as read.
+    // All keys count as read up to this timestamp.
     private long raised;
 
     Leading(long term) {
@@ -67,7 +68,7 @@ final class TxnReplica implements RaftMember.Listener {
   private final TxnFollowerReads followerReads;
   private long appliedTerm;
   private @Nullable Leading leading;
-  // The kind of request that is being evaluated, for the clauses that concern only one kind.
+  // The request that is being evaluated, for mutations that affect only one kind of request.
   private @Nullable Request evaluating;
 
   TxnReplica(World world, TxnScene scene, NodeProcess node, RaftMember raft) {
@@ -117,7 +118,7 @@ final class TxnReplica implements RaftMember.Listener {
     node.later(() -> step(new Input.BoundMoved(), null));
   }
 
-  /// Returns whether the shard owns something else now.
+  /// Applies an effect. Returns whether the shard's ownership changed.
   private boolean apply(LogEntry.Effect effect) {
     if (effect instanceof LogEntry.Effect.Changes changes) {
       changes.changes().forEach(state::apply);
@@ -154,12 +155,12 @@ final class TxnReplica implements RaftMember.Listener {
             locks);
   }
 
-  /// Ends the participant for a planned change of leader.
+  /// Stops the participant for a planned leader change.
   void stopServing() {
     beginAgain(Objects.requireNonNull(leading));
   }
 
-  /// Begins a participant after a handover.
+  /// Starts a participant after a lock handover.
   void serve(LockTable locks) {
     begin(Objects.requireNonNull(leading), locks);
   }
@@ -168,8 +169,8 @@ final class TxnReplica implements RaftMember.Listener {
     return handover;
   }
 
-  /// What the shard owns has changed: as in a new term, whoever waits is refused, and everything up
-  /// to now counts as read.
+  /// Discards the participant, for example after an ownership change. As in a new term, pending
+  /// calls are refused, and all keys count as read up to now.
   private void beginAgain(Leading now) {
     List<Waiting> waiting = List.copyOf(now.calls.values());
     now.calls.clear();
@@ -184,7 +185,7 @@ final class TxnReplica implements RaftMember.Listener {
     return tenancy;
   }
 
-  /// Returns how many entries of this leader are on their way.
+  /// Returns the number of this leader's proposals in flight.
   int proposals() {
     Leading now = leading;
     return now == null ? 0 : now.proposals;
@@ -208,7 +209,7 @@ final class TxnReplica implements RaftMember.Listener {
     return new Payload(term, bound.next(node.hlc().peek(), node.hlc().physical().millis()), effect);
   }
 
-  /// Proposes what is not the participant's.
+  /// Proposes an effect that does not come from the participant.
   void propose(LogEntry.Effect effect, Consumer<Boolean> reply) {
     Leading now = leading;
     if (now == null) {
@@ -230,7 +231,7 @@ final class TxnReplica implements RaftMember.Listener {
     }
   }
 
-  /// Goes on after a change of rules.
+  /// Resumes after an ownership change.
   void resume() {
     Leading now = leading;
     if (now != null) {
@@ -239,7 +240,7 @@ final class TxnReplica implements RaftMember.Listener {
     }
   }
 
-  /// Tells the participant what has landed while a change of rules was waited for.
+  /// Reports to the participant the proposals that completed while an ownership change was pending.
   void takeLanded() {
     Leading now = leading;
     while (now != null && !now.deferred.isEmpty() && !tenancy.busy()) {
@@ -272,9 +273,9 @@ final class TxnReplica implements RaftMember.Listener {
     leading = null;
   }
 
-  /// Takes a router's request; `reply` gets null for a refusal.
+  /// Handles a router's request. `reply` gets null for a refusal.
   ///
-  /// @param epoch with which the router takes the shard's part of the ring to have changed last
+  /// @param epoch the epoch of the shard's last ownership change, according to the router
   void handle(Request request, long epoch, Consumer<@Nullable Response> reply) {
     Leading now = leading;
     if (!node.serving() || now == null || now.participant == null) {
@@ -424,7 +425,7 @@ final class TxnReplica implements RaftMember.Listener {
     if (waiting.request instanceof Request.Push
         && reply.response() instanceof Response.Pending(long above, _, _)
         && above > 0) {
-      // Only the log binds a later leader to this promise (C1).
+      // Only the log bound makes a later leader respect this push (C1).
       world.oracle().covered(node, raft, now.term, above);
     }
     boolean early =
@@ -449,7 +450,7 @@ final class TxnReplica implements RaftMember.Listener {
         term, bound.next(readAt, node.hlc().physical().millis()), new LogEntry.Effect.Nothing());
   }
 
-  /// The rule C1 in one term, with its weakened variants.
+  /// Rule C1 for one term, with its mutations.
   private final class Bound implements TermBound {
     private final long term;
     private final long raised;

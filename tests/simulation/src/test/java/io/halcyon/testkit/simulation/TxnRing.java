@@ -12,12 +12,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// What the system shard knows: which shard owns which key, and the movement under way. It is
-/// changed by compare-and-set and never lost; its own failover has a simulation of its own.
+/// The system shard's state: which shard owns each key, and the move in progress. It is changed by
+/// compare-and-set and never lost. The system shard's failover is simulated separately.
 final class TxnRing {
   /// One version of the ring.
   ///
-  /// @param owned with which epoch what a shard owns last changed
+  /// @param owned the epoch of each shard's last ownership change
   record Version(long epoch, Map<Key, ShardId> owners, Map<ShardId, Long> owned) {
     ShardId shardOf(Key key) {
       ShardId owner = owners.get(key);
@@ -41,7 +41,7 @@ final class TxnRing {
     }
   }
 
-  /// Keys on their way.
+  /// A move of keys in progress.
   record Move(MoveRecord record, ShardId from, ShardId to, Set<Key> keys) {
     Move with(MoveRecord next) {
       return new Move(next, from, to, keys);
@@ -61,7 +61,7 @@ final class TxnRing {
     this.current = new Version(1, owners, Map.of());
   }
 
-  /// Gives all keys to the first shard, and returns the ring in which it has split.
+  /// Assigns all keys to the first shard, and returns the ring as it will be after the split.
   Version unsplit() {
     Version split = at(2, current.owners(), Set.of(World.FIRST, World.SECOND));
     Map<Key, ShardId> owners = new TreeMap<>(current.owners());
@@ -83,7 +83,7 @@ final class TxnRing {
     move = new Move(new MoveRecord(moves, 0, MoveRecord.Phase.COPYING, 0), from, to, keys);
   }
 
-  /// Replaces the movement's record, if it is still the one before.
+  /// Replaces the move's record if it still equals `before`.
   boolean swap(MoveRecord before, MoveRecord after) {
     Move now = move;
     if (now == null || !now.record().equals(before)) {
@@ -97,14 +97,14 @@ final class TxnRing {
     move = null;
   }
 
-  /// Returns the ring in which a movement's keys have arrived.
+  /// Returns the ring in which the target owns the move's keys.
   Version handedOver(Move moving, long epoch) {
     Map<Key, ShardId> owners = new TreeMap<>(current.owners());
     moving.keys().forEach(key -> owners.put(key, moving.to()));
     return at(epoch, owners, Set.of(moving.from(), moving.to()));
   }
 
-  /// Returns the same ring under a later epoch, of which one shard knows.
+  /// Returns the same ring with a later epoch, which applies only to the source.
   Version reopened(ShardId source, long epoch) {
     return at(epoch, current.owners(), Set.of(source));
   }

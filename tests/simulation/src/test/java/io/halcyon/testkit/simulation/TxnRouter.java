@@ -19,10 +19,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A router: a shell around the coordinators that production runs. Dies in a crash with all of
-/// them.
+/// A simulated router that drives production coordinators. A crash loses all of them.
 final class TxnRouter {
-  /// How often a router's news of who leads are old.
+  /// The probability that a router uses a stale leader.
   private static final double STALE_ROUTE = 0.25;
 
   private final World world;
@@ -52,7 +51,7 @@ final class TxnRouter {
     tick();
   }
 
-  /// Sets the chance that the router dies at a message it is about to send.
+  /// Sets the probability that the router crashes before sending a message.
   void fragile(double chance) {
     crashChance = chance;
   }
@@ -104,7 +103,7 @@ final class TxnRouter {
     return scene;
   }
 
-  /// Returns the ring as this router knows it; its news are old at times.
+  /// Returns this router's view of the ring, which is sometimes stale.
   private TxnRing.Version ring() {
     if (!scene.moving()) {
       return scene.ring().current();
@@ -135,7 +134,7 @@ final class TxnRouter {
             });
   }
 
-  /// Does what a router does whose client has left.
+  /// Randomly abandons a transaction, as a router does when its client disconnects.
   private void giveUpAtTimes(long id, TxnDriver driver) {
     if (driver.equals(drivers.get(id)) && driver.waits() && scene.givesUp(0.1)) {
       boolean deserts = driver.coordinator().decisionOpen() || world.scheduler().chance(0.5);
@@ -243,7 +242,7 @@ final class TxnRouter {
   }
 
   /// Returns whether a request is a decision with writes that a ring change can separate from it.
-  /// Runs with splits often lose these or their answers.
+  /// Runs with splits often lose these requests or their responses.
   private static boolean maySeparate(Request request) {
     return (request instanceof Request.CommitOnePhase whole && whole.writes().size() > 1)
         || (request instanceof Request.Commit commit && !commit.writes().isEmpty());
@@ -294,7 +293,7 @@ final class TxnRouter {
             });
   }
 
-  /// Sends a request and hands on the answer, or null if none comes.
+  /// Sends a request. `reply` gets the response, or null on a refusal or timeout.
   void ask(ShardId shard, Request request, Consumer<@Nullable Response> reply) {
     boolean[] answered = {false};
     Consumer<@Nullable Response> once =
@@ -308,19 +307,19 @@ final class TxnRouter {
     world.scheduler().after(world.scheduler().between(60, 200), process, () -> once.accept(null));
   }
 
-  /// Runs a step after a rest.
+  /// Runs a step after a short delay.
   void soon(Runnable step) {
     world.scheduler().after(world.scheduler().between(3, 15), process, step);
   }
 
-  /// Asks what became of a request.
+  /// Queries the outcome of a request.
   void status(TxnProgram program, Consumer<@Nullable Response> client) {
     TxnRef txn = new TxnRef(new TxnId(program.request(), 0, 0), program.anchor());
     ShardId shard = scene.shardOf(program.anchor());
     deliver(shard, new Request.Status(txn), scene.ring().current().ownedEpoch(shard), client);
   }
 
-  /// Sends to a node that leads the shard, or believes so, or to any.
+  /// Sends a request to a node that leads the shard or believes that it does, or to a random voter.
   private void deliver(
       ShardId shard, Request request, long epoch, Consumer<@Nullable Response> reply) {
     long carried = Math.max(hlcSeen, request.latest());
@@ -354,7 +353,7 @@ final class TxnRouter {
             });
   }
 
-  /// Returns the leader, or whoever was it before, as a router with old news would ask.
+  /// Returns the leader or, like a router with a stale route, the previous leader.
   private NodeId choose(ShardId shard) {
     List<NodeId> voters = world.voters(shard);
     List<NodeId> leaders =

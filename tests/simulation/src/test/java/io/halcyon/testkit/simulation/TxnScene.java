@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What a run of transactions adds to a world: keys, routers, an oracle, and what is left out.
+/// The state that a transaction simulation adds to the cluster: keys, routers, an oracle, and the
+/// enabled features and mutations.
 final class TxnScene {
   static final List<Key> KEYS =
       List.of("k0", "k1", "k2", "k3", "k4", "k5").stream().map(Key::of).toList();
@@ -23,7 +24,7 @@ final class TxnScene {
   private final World world;
   private final Set<TxnWeakening> weakenings;
   private final TxnOracle oracle;
-  // Whether requests grow old within the run.
+  // Whether requests pass the deduplication horizon within the run.
   private final boolean forgets;
   private final double dawdling;
   private boolean moving;
@@ -57,8 +58,8 @@ final class TxnScene {
     this.dawdling = scheduler.chance(0.4) ? 0 : scheduler.random().nextDouble() * 0.5;
   }
 
-  /// Returns whether a router lays the writes of the anchor's shard with the decision, rather than
-  /// before it, as with nodes of the first release.
+  /// Returns whether a router sends the anchor shard's writes with the decision, instead of before
+  /// it as for nodes of the first release.
   boolean writesWithDecision() {
     return world.scheduler().chance(0.7);
   }
@@ -71,7 +72,7 @@ final class TxnScene {
     return weakenings.contains(weakening);
   }
 
-  /// Small times, so that rare turns come often.
+  /// Uses short timeouts, so that rare paths are taken often.
   ParticipantConfig participants() {
     boolean patient = weak(TxnWeakening.WAIT_FOR_THE_DEAD);
     return patient
@@ -81,10 +82,10 @@ final class TxnScene {
 
   CoordinatorConfig coordinators() {
     long lifetime = givesUp(0.3) ? world.scheduler().random().nextLong(10, 200) : lifetime();
-    // A push that waits first is evaluated again at a tick, where it is not told from a read.
+    // A delayed push is evaluated again at a tick, where the mutation cannot tell it from a read.
     long patience = weak(TxnWeakening.PUSH_WITHOUT_BOUND) ? 0 : 4;
-    // With two shards, first attempts must lock at once for both ways of locking to be tried.
-    // The impatient have so many pieces that some are still unsent when they give up.
+    // With two shards, first attempts must lock immediately, so that both ways of locking are
+    // exercised. Sessions that give up use so many chunks that some are still unsent at that point.
     return new CoordinatorConfig(
         1_000,
         1 << 20,
@@ -108,12 +109,12 @@ final class TxnScene {
     return forgets ? 1_200 : 3_000;
   }
 
-  /// From now on sessions give up at any moment, and transactions have little time.
+  /// Makes sessions give up at random moments, and shortens transaction lifetimes.
   void losePatience() {
     impatient = true;
   }
 
-  /// From now on erasures run: see {@link TxnErasure}.
+  /// Enables erasures: see {@link TxnErasure}.
   void erase() {
     erasing = true;
   }
@@ -122,7 +123,7 @@ final class TxnScene {
     return erasing;
   }
 
-  /// From now on routers spill writes between any two statements.
+  /// Makes routers spill writes between any two commands.
   void spill() {
     spilling = true;
   }
@@ -131,12 +132,12 @@ final class TxnScene {
     return spilling;
   }
 
-  /// From now on reads are provisional, and many are index joins: see {@link TxnIndexReads}.
+  /// Makes reads provisional, and many of them index joins: see {@link TxnIndexReads}.
   void readInOneRound() {
     oneRoundReads = true;
   }
 
-  /// From now on leaders close timestamps: see {@link TxnFollowerReads}.
+  /// Makes leaders close timestamps: see {@link TxnFollowerReads}.
   void readAtFollowers() {
     followerReads = true;
   }
@@ -149,7 +150,7 @@ final class TxnScene {
     return oneRoundReads;
   }
 
-  /// From now on shards read asynchronously and in pages: see {@link TxnDisk}.
+  /// Makes shards read asynchronously and in pages: see {@link TxnDisk}.
   void slowDownDisks() {
     slowDisks = true;
   }
@@ -158,7 +159,7 @@ final class TxnScene {
     return slowDisks;
   }
 
-  /// From now on keys come and go, and many are written without being read.
+  /// Enables inserts and deletions of keys, many of them blind writes.
   void insert() {
     inserting = true;
   }
@@ -167,7 +168,7 @@ final class TxnScene {
     return inserting;
   }
 
-  /// From now on transactions keep and prefetch rows, and patches are answered.
+  /// Makes transactions cache and prefetch rows, and patches return their results.
   void holdRows() {
     holding = true;
     locking = true;
@@ -178,7 +179,7 @@ final class TxnScene {
     return holding;
   }
 
-  /// From now on clients take values of a sequence instead of running transactions.
+  /// Makes clients take values from a sequence instead of running transactions.
   void serveSequence() {
     sequence = true;
   }
@@ -187,7 +188,7 @@ final class TxnScene {
     return sequence;
   }
 
-  /// From now on shards know all lock modes, and most transactions lock.
+  /// Enables all lock modes, and makes most transactions take locks.
   void lock() {
     locking = true;
   }
@@ -196,7 +197,7 @@ final class TxnScene {
     return locking;
   }
 
-  /// From now on leaders change by plan, too, and locks are handed over.
+  /// Enables planned leader changes with lock handover.
   void handOver() {
     handingOver = true;
   }
@@ -213,19 +214,20 @@ final class TxnScene {
     return lockChain;
   }
 
-  /// Returns a seed for grant numbers that is far from all before, and in no order with them.
+  /// Returns a seed for grant numbers that is far from all earlier seeds, and not ordered with
+  /// them.
   long nextGrantSeed() {
     participantsMade++;
     return Long.reverse(participantsMade);
   }
 
-  /// Returns whether somebody gives up now.
+  /// Returns whether a session gives up now.
   boolean givesUp(double chance) {
     return impatient && !calm && world.scheduler().chance(chance);
   }
 
-  /// Returns how long a router takes before it sends what ends a transaction: the time in which
-  /// others meet it.
+  /// Returns a router's delay before it sends a commit or resolve request. During this time other
+  /// transactions run into its intents.
   long dawdle() {
     Scheduler scheduler = world.scheduler();
     return !calm && scheduler.chance(dawdling) ? scheduler.between(5, 400) : 0;
@@ -236,17 +238,19 @@ final class TxnScene {
     calmNanos = world.scheduler().now();
   }
 
-  /// A mover has waited in vain, perhaps with keys that nobody serves: that counts as a fault.
+  /// Records that a mover timed out, possibly leaving keys that no shard serves. This counts as a
+  /// fault.
   void stalled() {
     calmNanos = world.scheduler().now();
   }
 
-  /// Returns whether faults had ended long before `bornNanos`: what is born then must not fail.
+  /// Returns whether the faults ended long before `bornNanos`. A transaction that starts then must
+  /// not fail.
   boolean calmBefore(long bornNanos) {
     return calm && bornNanos - calmNanos > CALM_MILLIS * Scheduler.MILLI;
   }
 
-  /// Counts a turn that a run has taken.
+  /// Counts a coverage point that the run has reached.
   void count(TxnTurn turn) {
     turns.merge(turn, 1, Integer::sum);
   }
@@ -271,7 +275,7 @@ final class TxnScene {
     routers.forEach(TxnRouter::start);
   }
 
-  /// Begins with one shard, which splits before any key moves.
+  /// Starts with one shard, which splits before any key moves.
   void beginUnsplit() {
     world.withoutSecondShard();
     split = new TxnSplit(world, this, ring.unsplit());
@@ -301,12 +305,12 @@ final class TxnScene {
     return ring;
   }
 
-  /// Returns the ring with which everything begins.
+  /// Returns the initial ring.
   TxnRing.Version first() {
     return first;
   }
 
-  /// Returns who owns a key now.
+  /// Returns the shard that currently owns a key.
   ShardId shardOf(Key key) {
     return ring.current().shardOf(key);
   }

@@ -15,19 +15,20 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// Runs transactions on a small cluster under faults in virtual time; the seed decides everything.
+/// Runs transactions on a small cluster under faults in virtual time. The seed determines the whole
+/// run.
 ///
-/// Five nodes, a system shard and two data shards, three routers that die, and clients that repeat
-/// their requests at other routers. What is real: the rules C1 to C3, the participant and the
-/// coordinator in `txn`. What is modelled: Raft, the network, disks and clocks. What is checked:
-/// see {@link TxnOracle} and {@link TxnHistory}; that everything under way finishes once faults
-/// have ended; and that nothing is left locked by coordinators that died.
+/// There are five nodes, a system shard, two data shards, three routers that crash, and clients
+/// that retry their requests at other routers. The rules C1 to C3, the participant and the
+/// coordinator in `txn` are production code. Raft, the network, disks and clocks are modelled.
+/// {@link TxnOracle} and {@link TxnHistory} check the invariants. In addition, all work in progress
+/// must finish once the faults have ended, and crashed coordinators must leave nothing locked.
 public final class TxnSimulation {
-  // A short lead of the bound, so that deposed leaders outlive it.
+  // The bound's lead is short, so that deposed leaders outlive it.
   private static final Settings SETTINGS = new Settings(250, 40, 50, 100, 3_500, 5_000);
   private static final int CLIENTS_MAX = 6;
   private static final int ROUTERS = 3;
-  // Some runs are stormy, others mostly contended.
+  // Some runs have frequent faults, and others mostly contention.
   private static final double[] RARITIES = {1, 3, 10};
 
   private final World world;
@@ -43,13 +44,13 @@ public final class TxnSimulation {
     this.scene = scene;
   }
 
-  /// What a run came to.
+  /// The result of a run.
   ///
   /// @param violation the first broken invariant, if any
-  /// @param commits how many transactions committed and were told so by their own attempt
+  /// @param commits how many transactions committed and were acknowledged by their own attempt
   /// @param events how many steps were taken
-  /// @param turns how often it went where it may hurt
-  /// @param trace what happened, if it was asked for
+  /// @param turns how often the run reached each coverage point
+  /// @param trace the event trace, if tracing was enabled
   public record Result(
       long seed,
       Optional<String> violation,
@@ -62,14 +63,14 @@ public final class TxnSimulation {
     }
   }
 
-  /// Runs one seed; keys move between the shards if one of the weakenings concerns that.
+  /// Runs one seed. Keys move between the shards if one of the mutations concerns moves.
   public static Result run(long seed, Set<TxnWeakening> weakenings, boolean tracing) {
     return run(seed, weakenings, weakenings.stream().anyMatch(TxnWeakening::ofMovement), tracing);
   }
 
   /// Runs one seed.
   ///
-  /// @param moving whether keys move between the shards all the while
+  /// @param moving whether keys move between the shards throughout the run
   public static Result run(
       long seed, Set<TxnWeakening> weakenings, boolean moving, boolean tracing) {
     return run(seed, weakenings, moving, _ -> {}, tracing);
@@ -109,18 +110,18 @@ public final class TxnSimulation {
         trace.text());
   }
 
-  /// Runs one seed with all rules in force.
+  /// Runs one seed without mutations.
   public static Result run(long seed) {
     return run(seed, EnumSet.noneOf(TxnWeakening.class), false);
   }
 
-  /// Runs one seed in which sessions give up at any moment; with every third, keys move.
+  /// Runs one seed in which sessions give up at random moments. Every third seed also moves keys.
   public static Result runImpatient(long seed, Set<TxnWeakening> weakenings, boolean tracing) {
     return run(seed, weakenings, seed % 3 == 0, TxnScene::losePatience, tracing);
   }
 
   /// Runs one seed in which writes are spilled, and committed in batches of one. Some seeds add
-  /// lock modes and savepoints, moving keys, impatient sessions or unread keys.
+  /// lock modes and savepoints, moving keys, sessions that give up, or blind writes.
   public static Result runSpilling(long seed, Set<TxnWeakening> weakenings, boolean tracing) {
     Consumer<TxnScene> manner =
         scene -> {
@@ -138,8 +139,8 @@ public final class TxnSimulation {
     return run(seed, weakenings, seed % 3 == 0, manner, tracing);
   }
 
-  /// Runs one seed in which keys are inserted, patched and deleted; with every third they move,
-  /// with every fourth sessions are impatient.
+  /// Runs one seed in which keys are inserted, patched and deleted. Every third seed adds moving
+  /// keys, and every fourth sessions that give up.
   public static Result runInserting(long seed, Set<TxnWeakening> weakenings, boolean tracing) {
     Consumer<TxnScene> manner = TxnScene::insert;
     return run(
@@ -150,8 +151,8 @@ public final class TxnSimulation {
         tracing);
   }
 
-  /// Runs one seed in which transactions keep and prefetch rows. Some seeds add moving keys,
-  /// impatient sessions, a split, lock handovers or asynchronous reads.
+  /// Runs one seed in which transactions cache and prefetch rows. Some seeds add moving keys,
+  /// sessions that give up, a split, lock handovers or asynchronous reads.
   public static Result runHolding(long seed, Set<TxnWeakening> weakenings, boolean tracing) {
     Consumer<TxnScene> manner =
         scene -> {
@@ -170,8 +171,8 @@ public final class TxnSimulation {
     return run(seed, weakenings, seed % 3 == 0, manner, tracing);
   }
 
-  /// Runs one seed in which clients share a sequence; with every fourth its shard splits, with
-  /// every second its key moves, with every third shards read asynchronously.
+  /// Runs one seed in which clients share a sequence. Every fourth seed splits its shard, every
+  /// second moves its key, and every third adds asynchronous reads.
   public static Result runSequence(long seed, Set<TxnWeakening> weakenings, boolean tracing) {
     Consumer<TxnScene> manner = TxnScene::serveSequence;
     if (seed % 4 == 0) {
@@ -185,9 +186,8 @@ public final class TxnSimulation {
         tracing);
   }
 
-  /// Runs one seed with all four lock modes, upgrades and savepoints; with every third keys move,
-  /// with every fourth sessions are impatient, with every fifth keys are written without being
-  /// read.
+  /// Runs one seed with all four lock modes, upgrades and savepoints. Every third seed adds moving
+  /// keys, every fourth sessions that give up, and every fifth blind writes.
   public static Result runLocking(long seed, Set<TxnWeakening> weakenings, boolean tracing) {
     Consumer<TxnScene> manner =
         scene -> {
@@ -202,15 +202,15 @@ public final class TxnSimulation {
     return run(seed, weakenings, seed % 3 == 0, manner, tracing);
   }
 
-  /// Runs one seed in which locks are handed over at planned leader changes; with every second,
-  /// keys move and take their locks along.
+  /// Runs one seed in which locks are handed over at planned leader changes. Every second seed also
+  /// moves keys with their locks.
   public static Result runHandingOver(long seed, Set<TxnWeakening> weakenings, boolean tracing) {
     Consumer<TxnScene> manner = TxnScene::lock;
     return run(seed, weakenings, seed % 2 == 0, manner.andThen(TxnScene::handOver), tracing);
   }
 
   /// Runs one seed with provisional reads, index joins and queries without a coordinator. Some
-  /// seeds add slow disks, moving keys, lock modes, deletions or impatient sessions.
+  /// seeds add slow disks, moving keys, lock modes, deletions or sessions that give up.
   public static Result runReadingInOneRound(
       long seed, Set<TxnWeakening> weakenings, boolean tracing) {
     Consumer<TxnScene> manner =
@@ -233,7 +233,7 @@ public final class TxnSimulation {
   }
 
   /// Runs one seed in which shards read asynchronously and in pages. Some seeds add lock modes,
-  /// moving keys, impatient sessions, unread keys or spilled writes.
+  /// moving keys, sessions that give up, blind writes or spilled writes.
   public static Result runWithSlowDisks(long seed, Set<TxnWeakening> weakenings, boolean tracing) {
     Consumer<TxnScene> manner =
         scene -> {
@@ -255,7 +255,7 @@ public final class TxnSimulation {
   }
 
   /// Runs one seed in which one shard splits, and keys then move between the halves while these
-  /// purge. Some seeds add lock modes, unread keys, spilled writes or slow disks.
+  /// purge. Some seeds add lock modes, blind writes, spilled writes or slow disks.
   public static Result runSplitting(long seed, Set<TxnWeakening> weakenings, boolean tracing) {
     Consumer<TxnScene> manner =
         scene -> {
@@ -277,8 +277,8 @@ public final class TxnSimulation {
     return run(seed, weakenings, true, manner, tracing);
   }
 
-  /// Runs one seed with erasures; with every third keys move, with every fourth sessions are
-  /// impatient.
+  /// Runs one seed with erasures. Every third seed adds moving keys, and every fourth sessions that
+  /// give up.
   public static Result runErasing(long seed, Set<TxnWeakening> weakenings, boolean tracing) {
     Consumer<TxnScene> manner = TxnScene::erase;
     return run(
@@ -354,7 +354,8 @@ public final class TxnSimulation {
     scene.oracle().locks().verify();
   }
 
-  /// Two take themselves for the one who moves keys, as after a failover that one has not heard of.
+  /// Starts the movers. Sometimes two run at once, as after a failover that the old leader has not
+  /// noticed.
   private void moveKeys() {
     movers.add(new TxnMover(world, scene));
     if (world.scheduler().chance(0.3)) {
@@ -400,7 +401,7 @@ public final class TxnSimulation {
             });
   }
 
-  /// Changes leaders of data shards for no reason: what they served must still hold.
+  /// Triggers random elections in data shards. Reads that the old leaders served must remain valid.
   private void unsettle() {
     Scheduler scheduler = world.scheduler();
     scheduler.after(
@@ -420,7 +421,7 @@ public final class TxnSimulation {
         });
   }
 
-  /// Lets everything under way finish.
+  /// Runs until all work in progress has finished.
   private void finish(long end) {
     while (!settled() && world.scheduler().step(end)) {
       world.oracle().afterEvent();
@@ -447,7 +448,7 @@ public final class TxnSimulation {
         && clients.stream().allMatch(TxnClient::idle);
   }
 
-  /// Reads everything until nothing is left to be cleaned up, as any later reader would.
+  /// Scans all keys until no intents or records are left to clean up, as any later reader would.
   private void sweep() {
     Scheduler scheduler = world.scheduler();
     TxnClient sweeper = new TxnClient(world, scene, 99);

@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A single operation at its router: asked for until it is answered, without a coordinator.
+/// A single operation at its router. It needs no coordinator, and is retried until it gets a
+/// result.
 final class TxnSingle {
   private static final Value ABSENT = new Value("-".getBytes(StandardCharsets.UTF_8), 0);
 
@@ -35,8 +36,8 @@ final class TxnSingle {
     this.request = new Request.Apply(txn, List.of(key), new UnlessOdd(key, written));
   }
 
-  /// Writes a key unless its value has an odd length. A record, so that traces are the same each
-  /// time.
+  /// Writes a key unless its value has an odd length. It is a record, so that traces are
+  /// deterministic.
   private record UnlessOdd(Key key, Value written) implements Request.Operation {
     @Override
     public Request.Evaluated evaluate(ShardState state, long at) {
@@ -47,7 +48,7 @@ final class TxnSingle {
     }
   }
 
-  /// Returns what the client is told: what the key was before.
+  /// Returns the client's response: the key's previous value.
   static Value report(@Nullable Value before) {
     return before == null ? ABSENT : before;
   }
@@ -71,7 +72,7 @@ final class TxnSingle {
     router.soon(this::start);
   }
 
-  /// Somebody holds the key: if it is over, says so to the shard.
+  /// Pushes the transaction that holds the key, and resolves its intent if it has ended.
   private void push(Blocker blocker) {
     TxnRef other = blocker.txn();
     router.ask(

@@ -20,9 +20,11 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What one replica's shard owns and takes in: a shell around the rules that production keeps.
+/// The key ownership of one replica's shard, including incoming moves. It drives the production
+/// ownership rules.
 final class TxnTenancy {
-  /// What a leader decides when nothing else is on its way; null if it must not.
+  /// An ownership change, which the leader decides when no other proposal is in flight. The
+  /// decision is null if the change is refused.
   interface Ruling {
     @Nullable Effect decide();
   }
@@ -57,7 +59,7 @@ final class TxnTenancy {
     }
   }
 
-  /// The shard is one half of a split.
+  /// Makes the shard one half of a split.
   void halved(TxnRing.Version ring) {
     tenure = tenure.owning(ring.epoch());
     if (raft.shard().equals(World.SECOND) || !scene.weak(TxnWeakening.SPLIT_KEEPS_KEYS)) {
@@ -102,18 +104,19 @@ final class TxnTenancy {
     return tenure.epoch();
   }
 
-  /// Returns whether a change of rules waits or is on its way: nothing else is evaluated then.
+  /// Returns whether an ownership change is pending or in flight. Nothing else is evaluated
+  /// meanwhile.
   boolean busy() {
     return asked != null;
   }
 
-  /// A new term knows nothing of what the last one was asked.
+  /// Discards the pending ownership change, which does not survive a term.
   void termEnds() {
     asked = null;
     proposed = false;
   }
 
-  /// Applies a change of rules; returns whether the shard owns something else now.
+  /// Applies an ownership change. Returns whether the set of owned keys changed.
   boolean applied(Effect.Ruled ruled) {
     tenure = ruled.tenure();
     boolean changed = !state().owned().equals(ruled.owned());
@@ -165,7 +168,7 @@ final class TxnTenancy {
     return spans.allMatch(span -> span.isPoint() ? owns(List.of(span.start())) : same);
   }
 
-  /// Takes a change of rules; it is decided when everything evaluated before has landed.
+  /// Submits an ownership change. It is decided once all earlier proposals have completed.
   void ask(Ruling ruling, Consumer<Boolean> reply) {
     if (asked != null) {
       reply.accept(false);
@@ -175,7 +178,7 @@ final class TxnTenancy {
     proceed();
   }
 
-  /// Looks whether what is asked can be decided.
+  /// Decides and proposes the pending ownership change, if no other proposal is in flight.
   void proceed() {
     Asked now = asked;
     if (now == null || proposed || replica.proposals() > 0) {
@@ -207,7 +210,8 @@ final class TxnTenancy {
 
   /// Lets a session write keys that the shard does not own.
   ///
-  /// @param reply gets whether it is admitted; `owned` whether the shard owns them
+  /// @param reply gets whether the session is admitted; `owned` gets whether the shard already owns
+  ///   the keys
   void admit(Session session, Set<Key> keys, boolean[] owned, Consumer<Boolean> reply) {
     ask(
         () -> {
@@ -228,7 +232,7 @@ final class TxnTenancy {
     return new Effect.Ruled(next, owned, 0, null);
   }
 
-  /// Has the shard own what a ring gives it.
+  /// Makes the shard own the keys that a ring assigns to it.
   void own(TxnRing.Version ring, ShardId shard, Consumer<Boolean> reply) {
     ask(
         () -> {
@@ -243,7 +247,8 @@ final class TxnTenancy {
         reply);
   }
 
-  /// The same, of keys that were taken in during a session, above everything their source served.
+  /// Takes ownership of the keys that a session has copied in. The shard then writes above every
+  /// timestamp that the source served.
   void install(
       TxnRing.Version ring, ShardId shard, Session session, Terms terms, Consumer<Boolean> reply) {
     long bound = scene.weak(TxnWeakening.MOVE_WITHOUT_LOW_WATER) ? 0 : terms.bound();
@@ -269,7 +274,7 @@ final class TxnTenancy {
     return tenure.mayWrite(session) || scene.weak(TxnWeakening.MOVE_WITHOUT_SESSIONS);
   }
 
-  /// Writes what was read at the source.
+  /// Writes the records that were read at the source.
   void take(Session session, TxnState.Part part, Consumer<Boolean> reply) {
     if (busy() || !mayWrite(session)) {
       reply.accept(false);
@@ -278,7 +283,7 @@ final class TxnTenancy {
     replica.propose(new Effect.Taken(part), reply);
   }
 
-  /// Deletes what is left of keys that have moved away.
+  /// Deletes the remaining records of keys that have moved away.
   void clean(Set<Key> keys, Consumer<Boolean> reply) {
     boolean owned = keys.stream().anyMatch(state().owned()::contains);
     if (busy() || !tenure.mayClean(owned)) {
@@ -288,7 +293,7 @@ final class TxnTenancy {
     replica.propose(new Effect.Taken(TxnState.Part.nothing(keys)), reply);
   }
 
-  /// What the source says when it has given keys up.
+  /// The state that the source hands over when it gives up keys.
   record Terms(long bound, long forgottenBefore, @Nullable Value locks) {}
 
   Terms terms() {

@@ -12,10 +12,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What has been decided, from the moment of the decision on: what every read must agree with. And
-/// what has been read, which no decision may contradict.
+/// The reference model of the database. It has every committed version from the moment of its
+/// decision, and every read must agree with those. It also has every read, which no later decision
+/// may contradict.
 final class TxnTruth {
-  /// A version that somebody has committed.
+  /// A committed version and its writer.
   record Written(TxnId writer, Optional<Value> value) {}
 
   private final NavigableMap<Key, NavigableMap<Long, Written>> versions = new TreeMap<>();
@@ -36,7 +37,7 @@ final class TxnTruth {
     return all == null ? 0 : all.lastKey();
   }
 
-  /// Returns what a key is at `at`, leaving out what `except` wrote.
+  /// Returns a key's version at `at`, ignoring the writes of `except`.
   Version at(Key key, long at, @Nullable Owner except) {
     NavigableMap<Long, Written> all = versions.getOrDefault(key, new TreeMap<>());
     for (var entry : all.headMap(at, true).descendingMap().entrySet()) {
@@ -48,7 +49,8 @@ final class TxnTruth {
     return Version.ABSENT;
   }
 
-  /// Returns when anybody but `except` first wrote `key` in `(after, upTo]`; 0 if nobody.
+  /// Returns the first timestamp in `(after, upTo]` at which a transaction other than `except`
+  /// wrote `key`, or 0 if there is none.
   long changed(Key key, long after, long upTo, Owner except) {
     NavigableMap<Long, Written> all = versions.getOrDefault(key, new TreeMap<>());
     if (after < upTo) {
@@ -61,19 +63,19 @@ final class TxnTruth {
     return 0;
   }
 
-  /// Somebody was told what `key` is at `at`.
+  /// Records a read of `key` at `at`.
   void read(Key key, long at, @Nullable Owner reader) {
     reads
         .computeIfAbsent(key, _ -> new HashMap<>())
         .merge(Optional.ofNullable(reader), at, Math::max);
   }
 
-  /// Returns the greatest timestamp at which anybody was told what `key` is.
+  /// Returns the greatest timestamp at which `key` was read.
   long readAt(Key key) {
     return reads.getOrDefault(key, Map.of()).values().stream().reduce(0L, Math::max);
   }
 
-  /// Returns the greatest timestamp at which anybody but `except` was told what `key` is.
+  /// Returns the greatest timestamp at which a reader other than `except` read `key`.
   long readAt(Key key, Owner except) {
     long latest = 0;
     for (var entry : reads.getOrDefault(key, Map.of()).entrySet()) {
@@ -84,7 +86,7 @@ final class TxnTruth {
     return latest;
   }
 
-  /// Returns the greatest timestamp at which `reader` was told what `key` is.
+  /// Returns the greatest timestamp at which `reader` read `key`.
   long toldAt(Key key, Owner reader) {
     return reads.getOrDefault(key, Map.of()).getOrDefault(Optional.of(reader), 0L);
   }

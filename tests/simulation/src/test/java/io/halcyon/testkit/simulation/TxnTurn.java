@@ -6,24 +6,24 @@ import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.TxnOutcome;
 import org.jspecify.annotations.Nullable;
 
-/// Turns that a run can take; a test sees to it that the fixed seeds take each.
+/// The protocol paths that a run can take. A test checks that the fixed seeds cover each.
 public enum TxnTurn {
-  /// All on one shard.
+  /// A transaction committed on a single shard.
   ONE_PHASE_COMMIT,
   TWO_PHASE_COMMIT,
-  /// The anchor's shard wrote in the entry that decided.
+  /// The anchor shard's writes were in the same entry as the decision.
   WROTE_WITH_DECISION,
   /// A commit timestamp was refused because of pushes, or of the low-water mark.
   MUST_MOVE,
-  /// A read met an intent.
+  /// A read was blocked by an intent.
   BLOCKED,
-  /// A reader made a commit come after it.
+  /// A reader pushed a commit above its read timestamp.
   PUSHED,
-  /// Somebody found out that the owner of an intent had committed, or had not.
+  /// A push found that the intent's transaction had already committed or aborted.
   FOUND_ENDED,
-  /// A silent coordinator's transaction was ended by somebody else.
+  /// Another transaction aborted the transaction of a silent coordinator.
   RECOVERED,
-  /// Somebody waited for a lock.
+  /// A transaction waited for a lock.
   WAITED,
   LOCK_REFUSED,
   /// A commit found that a lock was not held any more.
@@ -37,20 +37,20 @@ public enum TxnTurn {
   RESTARTED,
   AMBIGUOUS,
   TOO_OLD,
-  /// A transaction outlived its limit.
+  /// A transaction exceeded its lifetime.
   TIMEOUT,
   ROUTER_CRASHED,
   /// Keys have moved to the other shard.
   MOVED,
-  /// A movement of keys was given up.
+  /// A move of keys was aborted.
   MOVE_UNDONE;
 
-  /// Returns whether only runs in which keys move can take it.
+  /// Returns whether only runs with moving keys can reach this point.
   public boolean ofMovement() {
     return this == MOVED || this == MOVE_UNDONE;
   }
 
-  /// Returns which turn an answer of a shard is, if any.
+  /// Returns the coverage point of a shard's response, if any.
   static @Nullable TxnTurn of(Request request, Response response) {
     return switch (response) {
       case Response.Ended ended -> ofEnd(request, ended);
@@ -90,7 +90,7 @@ public enum TxnTurn {
     return null;
   }
 
-  /// Returns which turn an answer to a session is, if any.
+  /// Returns the coverage point of a session's result, if any.
   static @Nullable TxnTurn of(Answer answer) {
     return switch (answer) {
       case Answer.MustRestart restart ->

@@ -1,9 +1,9 @@
 package io.halcyon.testkit.simulation;
 
-/// One clause of the transaction protocol left out, at its ports or between its parts: the
-/// simulation must notice each.
+/// Mutations that each disable one rule of the transaction protocol, at its interfaces or between
+/// its components. The simulation must detect each.
 public enum TxnWeakening {
-  /// C2: outcomes and versions are told without waiting for the floor.
+  /// C2: outcomes and versions are returned without waiting for the floor.
   FORGET_FLOOR,
   /// C1: reads do not wait for a bound.
   READ_WITHOUT_BOUND,
@@ -11,83 +11,83 @@ public enum TxnWeakening {
   PREPARE_BELOW_LOW_WATER,
   /// C1: decisions ignore the low-water mark.
   DECIDE_BELOW_LOW_WATER,
-  /// C1: a push is answered without a bound.
+  /// C1: a push succeeds without a bound.
   PUSH_WITHOUT_BOUND,
-  /// C1: that a request is not decided is told without a bound.
+  /// C1: a request is reported as undecided without a bound.
   STATUS_WITHOUT_BOUND,
-  /// C1: proposals count as applied, and are answered, when they are appended.
+  /// C1: proposals count as applied, and are acknowledged, when they are appended.
   ANSWER_BEFORE_APPLIED,
-  /// S2: an entry counts although it was evaluated in another term.
+  /// S2: an entry takes effect although it was evaluated in another term.
   EFFECT_OF_OTHER_TERM,
-  /// T1: reads are not noted in the timestamp cache.
+  /// T1: reads are not recorded in the timestamp cache.
   READS_NOT_NOTED,
-  /// T1: ranges are not noted in the timestamp cache.
+  /// T1: range reads are not recorded in the timestamp cache.
   RANGES_NOT_NOTED,
-  /// T1: the timestamp cache forgets without raising its mark.
+  /// T1: the timestamp cache evicts without raising its low-water mark.
   CACHE_FORGETS,
-  /// A refresh is taken for granted.
+  /// A refresh succeeds without any check.
   SKIP_REFRESH,
-  /// One-phase commits do not check what was read.
+  /// One-phase commits do not validate their reads.
   SKIP_ONE_PHASE_CHECKS,
   /// A decision may be at or below a push.
   DECISION_IGNORES_PUSHES,
-  /// The anchor may decide later than up to where the reads are known to be unchanged.
+  /// The anchor may decide a commit timestamp above the one up to which the reads were validated.
   DECISION_PASSES_READS,
-  /// The commit timestamp ignores those at which participants prepared.
+  /// The commit timestamp ignores the participants' prepare timestamps.
   IGNORE_PREPARED_TIMESTAMP,
   /// Intents are resolved as committed before the decision is made.
   RESOLVE_BEFORE_DECISION,
-  /// The client is told of the commit before the decision is made.
+  /// The commit is acknowledged to the client before the decision is made.
   ANSWER_BEFORE_DECISION,
-  /// An attempt whose commit may still happen is given up without recording an abort.
+  /// An attempt that may still commit is abandoned without recording an abort.
   ABANDON_WITHOUT_RECORD,
-  /// Who finds a coordinator silent takes it for aborted without recording that.
+  /// A silent coordinator's transaction is treated as aborted without recording the abort.
   RECOVER_WITHOUT_RECORD,
-  /// A prepare that comes late lays intents again.
+  /// A late prepare writes resolved intents again.
   PREPARE_OF_RESOLVED_LAYS_INTENT,
-  /// Reads pass intents that may have been committed below them.
+  /// Reads ignore intents that may have committed below the read timestamp.
   READ_PASSES_INTENT,
-  /// An intent is taken for aborted when its owner was pushed to a lower timestamp only.
+  /// An intent is ignored although its transaction was pushed only to a lower timestamp.
   PUSH_COUNTS_FOR_LATER_READS,
-  /// T3: the outcome of a request is not remembered.
+  /// T3: the outcome of a request is not stored.
   FORGET_REQUEST,
-  /// T3: a request that wrote nothing is not remembered.
+  /// T3: the outcome of a request that wrote nothing is not stored.
   FORGET_REFUSED_REQUEST,
-  /// First committer wins is not checked.
+  /// The first-committer-wins rule is not checked.
   IGNORE_BASIS,
-  /// What was locked is not validated at commit, although locks die with their leader.
+  /// Locked rows are not validated at commit, although locks are lost with their leader.
   TRUST_LOCKS,
-  /// A one-phase commit ignores the timestamp that it is bound to.
+  /// A one-phase commit ignores its maximum commit timestamp.
   COMMIT_TOO_LATE,
-  /// Requests older than what is remembered are evaluated anew.
+  /// Requests older than the deduplication horizon are evaluated again.
   EVALUATE_OLD_REQUESTS,
-  /// Nobody is ever taken for dead.
+  /// Silent coordinators never time out.
   WAIT_FOR_THE_DEAD,
-  /// Coordinators do not tell whom they wait for.
+  /// Coordinators do not report which transactions they wait for.
   DEADLOCKS_UNSEEN,
   /// A commit of spilled writes is decided when its first batch is prepared.
   DECIDE_AFTER_FIRST_BATCH,
-  /// Its record is removed when its first batch is resolved.
+  /// The record of a commit of spilled writes is removed when its first batch is resolved.
   FORGET_AFTER_FIRST_BATCH,
-  /// A key that was presumed vacant is written although it is there.
+  /// A key that was presumed absent is written although it exists.
   INSERT_OVERWRITES,
-  /// A patch is written as it is, whatever is there.
+  /// A patch is written as the whole value, ignoring the existing one.
   PATCH_OVERWRITES,
   /// Locked rows that a refresh has skipped count as refreshed.
   SKIPPED_ROWS_REFRESHED,
   /// A commit without writes does not validate the rows that a refresh has skipped.
   SKIPPED_ROWS_NOT_VALIDATED,
-  /// What a patch has made is answered, but not remembered with the request.
+  /// A patch's result is returned, but not stored with the request's outcome.
   PATCH_ANSWER_FORGOTTEN,
   /// C1: a deposed leader serves a sequence from memory.
   SEQUENCE_WITHOUT_BOUND,
   /// C2: a sequence's values are returned before the floor has passed their log entry.
   SEQUENCE_WITHOUT_FLOOR,
-  /// Only the values that were asked for are logged, not those served from memory afterwards.
+  /// Only the requested values are logged, not those served from memory afterwards.
   SEQUENCE_NOT_LOGGED_AHEAD,
   /// The position that is written back omits the last value.
   SEQUENCE_WRITTEN_BACK_SHORT,
-  /// H1: a leader goes on granting and releasing locks while it saves them.
+  /// H1: a leader keeps granting and releasing locks while it saves them.
   HANDOVER_WHILE_SERVING,
   /// H2: a leader serves without having removed the saved locks.
   HANDOVER_LEAVES_PAGES,
@@ -97,7 +97,7 @@ public enum TxnWeakening {
   HANDOVER_RESUMED_WHEN_DEPOSED,
   /// Leadership is transferred before all locks are saved.
   HANDOVER_AFTER_TRANSFER,
-  /// A commit does not verify that the locks of what it writes are still held.
+  /// A commit does not verify that the locks on its written keys are still held.
   WRITTEN_LOCKS_NOT_VERIFIED,
   /// A commit does not verify its other locks, but only that their values are unchanged.
   READ_LOCKS_NOT_VERIFIED,
@@ -109,27 +109,27 @@ public enum TxnWeakening {
   KEY_SHARE_NOT_PINNED,
   /// A follower reads above its closed timestamp.
   FOLLOWER_READS_UNCLOSED,
-  /// A follower passes over intents.
+  /// A follower ignores intents.
   FOLLOWER_IGNORES_INTENTS,
-  /// A leader goes on writing below what it has closed.
+  /// A leader keeps writing below its closed timestamp.
   CLOSED_WITHOUT_PROMISE,
-  /// T2: a coordinator keeps a provisional answer that is newer than the snapshot.
+  /// T2: a coordinator keeps a provisional read result that is newer than the snapshot.
   NEWER_ANSWER_KEPT,
-  /// T2: a query without a coordinator does so.
+  /// T2: a query without a coordinator keeps such a result.
   QUERY_KEEPS_NEWER_ANSWER,
-  /// T1: the snapshot lies above a timestamp at which a shard has noted its provisional read.
+  /// T1: the snapshot is above the timestamp at which a shard recorded its provisional read.
   SNAPSHOT_ABOVE_LEAST_CLOCK,
   /// T5: the snapshot is taken from the versions that were read, not from the leaders' clocks.
   SNAPSHOT_AT_NEWEST_VERSION,
-  /// T1: the rows of an index join are not noted in the timestamp cache.
+  /// T1: the rows of an index join are not recorded in the timestamp cache.
   JOINED_ROWS_NOT_NOTED,
-  /// R1: a shard follows entries to rows that it does not own.
+  /// R1: a shard follows index entries to rows that it does not own.
   JOIN_IGNORES_OWNERSHIP,
   /// An asynchronous read takes versions and intents from different states.
   READ_WITHOUT_SNAPSHOT,
-  /// Prefetched versions are used although a later change has landed.
+  /// Prefetched versions are used although a later change has been applied.
   STALE_PREFETCH,
-  /// A page of intents is used although a later change has landed.
+  /// A page of intents is used although a later change has been applied.
   STALE_INTENT_PAGE,
   /// The validation of a range ends with its first page.
   VALIDATION_OF_FIRST_PAGE,
@@ -137,7 +137,7 @@ public enum TxnWeakening {
   VALIDATION_WITHOUT_RESERVATION,
   /// A new leader does not index the intents of earlier terms.
   EARLIER_INTENTS_NOT_INDEXED,
-  /// R1: the parent of a split goes on serving the child's keys.
+  /// R1: the parent of a split keeps serving the child's keys.
   SPLIT_KEEPS_KEYS,
   /// R2: a replica that crashes between the split entry and the checkpoint does not write it later.
   SPLIT_NOT_REDONE,
@@ -149,11 +149,11 @@ public enum TxnWeakening {
   SPLIT_BEFORE_LOCKS_SAVED,
   /// R3: a replica of the child that has no data stands for election.
   EMPTY_CHILD_STANDS,
-  /// R4: a shard purges all that it does not own.
+  /// R4: a shard purges all keys that it does not own.
   PURGE_OF_UNOWNED,
-  /// R4: keys that return are still purged.
+  /// R4: keys that have moved back are still purged.
   PURGE_OF_RETURNED,
-  /// A commit whose keys were separated is prepared without asking whether it was decided.
+  /// A commit whose keys were separated is prepared without checking whether it was decided.
   REGROUP_WITHOUT_STATUS,
 
   /// An erasure removes commit records while older transactions can still prepare.
@@ -162,79 +162,79 @@ public enum TxnWeakening {
   /// An erasure removes commit records without waiting for older intents.
   ERASE_DESPITE_INTENTS,
 
-  /// R1: the source serves moving keys until the ring says that the target does.
+  /// R1: the source serves moving keys until the ring assigns them to the target.
   MOVE_WITHOUT_FREEZE,
-  /// C1: the target may write under what the source has served.
+  /// C1: the target may write below reads that the source has served.
   MOVE_WITHOUT_LOW_WATER,
-  /// T3: what the source remembers of requests stays there.
+  /// T3: the source's request outcomes are not moved.
   MOVE_WITHOUT_REQUESTS,
-  /// The source's intents stay there.
+  /// The source's intents are not moved.
   MOVE_WITHOUT_INTENTS,
-  /// The source's decision records stay there.
+  /// The source's transaction records are not moved.
   MOVE_WITHOUT_RECORDS,
-  /// T3: the target does not forget what the source has forgotten.
+  /// T3: the target does not adopt the source's deduplication horizon.
   MOVE_WITHOUT_MARK,
-  /// The target takes records from whoever brings them, however late.
+  /// The target accepts records from any move session, however stale.
   MOVE_WITHOUT_SESSIONS,
-  /// Ranges are read in parts though keys have moved between the parts.
+  /// Ranges are read in parts although keys have moved between the parts.
   READ_ACROSS_MOVES;
 
-  /// Returns whether it concerns the commit of spilled writes.
+  /// Returns whether the mutation concerns the commit of spilled writes.
   public boolean ofSpilling() {
     return this == DECIDE_AFTER_FIRST_BATCH || this == FORGET_AFTER_FIRST_BATCH;
   }
 
-  /// Returns whether it concerns keys that are inserted or patched without being read.
+  /// Returns whether the mutation concerns blind inserts or patches.
   public boolean ofUnreadKeys() {
     return this == INSERT_OVERWRITES || this == PATCH_OVERWRITES;
   }
 
-  /// Returns whether it concerns the four lock modes, or the verification of locks.
+  /// Returns whether the mutation concerns the four lock modes, or the verification of locks.
   public boolean ofLockModes() {
     return compareTo(WRITTEN_LOCKS_NOT_VERIFIED) >= 0 && compareTo(KEY_SHARE_NOT_PINNED) <= 0;
   }
 
-  /// Returns whether it concerns held rows, or the answers of patches.
+  /// Returns whether the mutation concerns cached rows, or the results of patches.
   public boolean ofHeldRows() {
     return compareTo(SKIPPED_ROWS_REFRESHED) >= 0 && compareTo(PATCH_ANSWER_FORGOTTEN) <= 0;
   }
 
-  /// Returns whether it concerns reads at closed timestamps.
+  /// Returns whether the mutation concerns reads at closed timestamps.
   public boolean ofFollowerReads() {
     return compareTo(FOLLOWER_READS_UNCLOSED) >= 0 && compareTo(CLOSED_WITHOUT_PROMISE) <= 0;
   }
 
-  /// Returns whether it concerns sequences.
+  /// Returns whether the mutation concerns sequences.
   public boolean ofSequences() {
     return compareTo(SEQUENCE_WITHOUT_BOUND) >= 0 && compareTo(SEQUENCE_WRITTEN_BACK_SHORT) <= 0;
   }
 
-  /// Returns whether it concerns the handover of locks.
+  /// Returns whether the mutation concerns the handover of locks.
   public boolean ofHandover() {
     return compareTo(HANDOVER_WHILE_SERVING) >= 0 && compareTo(HANDOVER_AFTER_TRANSFER) <= 0;
   }
 
-  /// Returns whether it concerns provisional reads or index joins.
+  /// Returns whether the mutation concerns provisional reads or index joins.
   public boolean ofOneRoundReads() {
     return compareTo(NEWER_ANSWER_KEPT) >= 0 && compareTo(JOIN_IGNORES_OWNERSHIP) <= 0;
   }
 
-  /// Returns whether it concerns asynchronous reads or paging.
+  /// Returns whether the mutation concerns asynchronous reads or paging.
   public boolean ofSlowDisks() {
     return compareTo(READ_WITHOUT_SNAPSHOT) >= 0 && compareTo(EARLIER_INTENTS_NOT_INDEXED) <= 0;
   }
 
-  /// Returns whether it concerns erasures.
+  /// Returns whether the mutation concerns erasures.
   public boolean ofErasure() {
     return this == ERASE_WITHOUT_FENCE || this == ERASE_DESPITE_INTENTS;
   }
 
-  /// Returns whether it concerns shard splits.
+  /// Returns whether the mutation concerns shard splits.
   public boolean ofSplits() {
     return compareTo(SPLIT_KEEPS_KEYS) >= 0 && compareTo(REGROUP_WITHOUT_STATUS) <= 0;
   }
 
-  /// Returns whether it concerns keys that move between shards.
+  /// Returns whether the mutation concerns keys that move between shards.
   public boolean ofMovement() {
     return compareTo(MOVE_WITHOUT_FREEZE) >= 0;
   }

@@ -10,17 +10,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 
-/// The simulation notices each clause of the transaction protocol that is left out, so its silence
-/// means something.
+/// Checks that the simulation detects each mutation of the transaction protocol, so that a run
+/// without violations is meaningful.
 ///
-/// Not among them, since no run has noticed them (ADR 0011). A denial of a request that was
-/// acknowledged: whoever can still answer has been heard of by the floor, and has mostly applied
-/// the request by then. A target that does not forget what its source has forgotten: the marks of
-/// two shards seldom differ by more than the age of a request that is still repeated.
+/// Two mutations are excluded, since no run has detected them (ADR 0011). `STATUS_WITHOUT_BOUND`
+/// would deny an acknowledged request. But the floor has the clock of any leader that can still
+/// respond, and that leader has usually applied the request by then. With `MOVE_WITHOUT_MARK`, the
+/// target does not adopt the source's deduplication horizon. But the horizons of two shards seldom
+/// differ by more than the age of a request that is still being retried.
 class TxnWeakeningTest {
   private static final int SEEDS_MAX = 1_500;
 
-  /// Seeds that noticed the rarer ones when last looked at: tried first, to save time.
+  /// Seeds that are known to detect the rarer mutations. They are tried first, to save time.
   private static final long[] TELLING = {
     1, 171, 363, 4, 12, 27, 41, 45, 247, 626, 7, 23, 51, 59, 1037, 1429, 4185, 8753, 411, 5_300_858
   };
@@ -75,7 +76,8 @@ class TxnWeakeningTest {
         : TxnSimulation.run(seed, weakenings, false);
   }
 
-  /// A commit is seldom given up while a copy of it can still succeed, but by the impatient.
+  /// Only sessions that give up at random often abandon a commit while a duplicate of it can still
+  /// succeed.
   @Test
   void whoGivesUpACommitMustHaveThatRecorded() {
     Set<TxnWeakening> weakenings = EnumSet.of(TxnWeakening.ABANDON_WITHOUT_RECORD);

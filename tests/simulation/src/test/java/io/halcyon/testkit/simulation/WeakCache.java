@@ -8,7 +8,7 @@ import io.halcyon.txn.record.Span;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The timestamp cache that production runs, with its weakened variants.
+/// Wraps the production timestamp cache, and applies its mutations.
 final class WeakCache implements ReadCache {
   private static final int REMEMBERED = 4;
 

@@ -1,49 +1,51 @@
 package io.halcyon.testkit.simulation;
 
-/// One clause of the rules left out, in the simulation's shell: the simulation must notice each.
+/// Mutations that each disable one rule of the protocols in the simulation's harness. The
+/// simulation must detect each.
 public enum Weakening {
-  /// C2: answers do not wait for the floor.
+  /// C2: responses do not wait for the floor.
   FORGET_FLOOR,
-  /// C2, C3: members add a newcomer only once it is active.
+  /// C2, C3: members add a joining node only once it is active.
   FLOOR_IGNORES_JOINING,
-  /// C2: the lease is checked when an operation begins and not again before its answer.
+  /// C2: the lease is checked when an operation begins, but not again before its response.
   LEASE_NOT_RECHECKED,
   /// C1: reads do not wait for a bound.
   READ_WITHOUT_BOUND,
   /// C1: a bound counts whatever the term of its entry.
   BOUND_OF_LATER_TERM,
-  /// C1: the low-water mark is taken at the election instead of after the first own entry.
+  /// C1: the low-water mark is taken at the election instead of after the leader's first entry.
   LOW_WATER_WITHOUT_FIRST_ENTRY,
   /// C1: reads do not wait for writes in flight at or below them.
   READ_PASSES_WRITE_IN_FLIGHT,
   /// C3: a restarted clock begins at physical time, not at the persisted bound.
   CLOCK_FORGETS_BOUND,
-  /// C3: a new leader of the system shard declares nodes down without waiting a lease.
+  /// C3: a new leader of the system shard declares nodes down without waiting for one lease.
   NO_WAIT_AFTER_ELECTION,
   /// C3: a new leader of the system shard waits from its start, not from the last entry's arrival.
   ARRIVALS_NOT_NOTED,
-  /// C3: a lease is granted without an entry of the own term after the request.
+  /// C3: a lease is granted without committing an entry in the leader's term after the request.
   GRANT_WITHOUT_ENTRY,
   /// C3: a lease counts from the arrival of its grant.
   LEASE_FROM_REPLY,
-  /// C3: grants count before the node is activated, and so it serves.
+  /// C3: grants count before the node is activated, so it serves while joining.
   SERVE_WHILE_JOINING,
-  /// C3: a newcomer activates after it registered, without introductions.
+  /// C3: a joining node activates after registering, without introductions.
   NO_INTRODUCTIONS,
   /// C3: when a member goes down during a join, the others are not asked again.
   NO_SECOND_ROUND(FloorMode.UPGRADE),
-  /// C3: members learn of newcomers by introductions only, not from the system shard's state too.
+  /// C3: members learn of joining nodes only by introductions, not also from the system shard's
+  /// state.
   ONLY_INTRODUCTIONS,
-  /// C3: activation does not ask whether the incarnation is still registered.
+  /// C3: activation does not check whether the incarnation is still registered.
   UNCONDITIONAL_ACTIVATION,
-  /// S2: an entry counts although it was evaluated in another term.
+  /// S2: an entry takes effect although it was evaluated in another term.
   EFFECT_OF_OTHER_TERM,
-  /// S2, C3: an entry of the system shard names the term it is proposed in, not the one in which
-  /// the leases were looked at.
+  /// S2, C3: an entry of the system shard carries the term in which it is proposed, not the one in
+  /// which the leases were checked.
   EVALUATED_IN_TERM_OF_PROPOSAL,
-  /// T3: a retried write is evaluated anew.
+  /// T3: a retried write is evaluated again.
   FORGET_OUTCOMES,
-  /// T3: a failed comparison is answered without being remembered under its id.
+  /// T3: a failed comparison is returned without being stored under its request id.
   FORGET_FAILED_CONDITION,
   /// C2: responses do not wait for the quorum floor.
   QUORUM_FLOOR_NOT_AWAITED(FloorMode.QUORUM),
@@ -55,7 +57,7 @@ public enum Weakening {
   FLOOR_IGNORES_GRANTOR_CLOCK(FloorMode.QUORUM),
   /// C2: a report lists the holders of an earlier moment than its clock.
   HOLDERS_READ_BEFORE_CLOCK(FloorMode.QUORUM),
-  /// C2: a relay answers with its own clock.
+  /// C2: a relay responds with its own clock.
   RELAY_OF_OWN_CLOCK(FloorMode.QUORUM),
   /// C2: an aggregator replies with its clock instead of its floor.
   AGGREGATOR_RELAYS_CLOCK(FloorMode.AGGREGATED),
@@ -71,7 +73,7 @@ public enum Weakening {
   GRANT_TIMED_FROM_REPLY(FloorMode.QUORUM),
   /// C4: a holder ignores that the grantor has shortened the lease.
   GRANT_AS_LONG_AS_REQUESTED(FloorMode.QUORUM),
-  /// C4: a grantor allows nothing for the rates of clocks.
+  /// C4: a grantor allows no margin for clock drift.
   GRANT_WITHOUT_MARGIN(FloorMode.QUORUM),
   /// C4: a restarted grantor assumes that it has granted nothing.
   RESTART_FORGETS_GRANTS(FloorMode.QUORUM),
@@ -104,7 +106,7 @@ public enum Weakening {
   /// C4: the member floor ends when the upgrade begins.
   UPGRADE_DROPS_MEMBER_FLOOR(FloorMode.UPGRADE);
 
-  /// The floor under which the clause is tested.
+  /// The floor mode in which the mutation is tested.
   final FloorMode floorMode;
 
   Weakening() {

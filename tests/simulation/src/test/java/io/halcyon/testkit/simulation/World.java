@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Everything of one run: five machines, the system shard and two data shards on them.
+/// The simulated cluster of one run: five machines that host the system shard and two data shards.
 ///
-/// The fifth machine is new: it joins for the first time in the middle of the run.
+/// The fifth machine is new, and first joins in the middle of the run.
 final class World {
   static final ShardId FIRST = new ShardId(1);
   static final ShardId SECOND = new ShardId(2);
@@ -73,13 +73,13 @@ final class World {
     }
   }
 
-  /// Leaves the second shard to be split off the first; to be called before anything starts.
+  /// Removes the second shard, so that it can be split off the first. Call before anything starts.
   void withoutSecondShard() {
     machines().forEach(machine -> machine.rafts().remove(SECOND));
     voters.put(SECOND, voters(FIRST));
   }
 
-  /// Returns an offset that two nodes' clocks may have without being out of order.
+  /// Returns a random clock offset within the skew that nodes tolerate.
   long skew() {
     return scheduler.random().nextLong(-45, 46);
   }
@@ -95,7 +95,7 @@ final class World {
         .toList();
   }
 
-  /// Returns how long a process dawdles between two steps.
+  /// Returns a process's delay between two steps.
   long pause() {
     double dice = scheduler.random().nextDouble();
     if (stormy && dice < longPauses) {
@@ -107,7 +107,7 @@ final class World {
     return dice < 0.98 ? scheduler.between(0, 6) : scheduler.between(0, 80);
   }
 
-  /// Returns how late a replica hears that it leads, or leads no more.
+  /// Returns the delay before a replica is notified that it has gained or lost the leadership.
   long noticePause() {
     int latest = transactions == null ? 300 : 1_000;
     return stormy && scheduler.chance(lateNotices) ? scheduler.between(0, latest) : pause();
@@ -122,18 +122,19 @@ final class World {
     return dice < 0.995 ? scheduler.between(0, 5) : scheduler.between(0, 150);
   }
 
-  /// Makes this a world of transactions; to be called before anything starts.
+  /// Enables transactions in this cluster. Call before anything starts.
   TxnScene transactions(Set<TxnWeakening> left) {
     TxnScene scene = new TxnScene(this, left);
     transactions = scene;
     if (!left.isEmpty()) {
-      // The cheapest to simulate; the rules of transactions are the same under every floor.
+      // This mode is the cheapest to simulate, and the transaction rules are the same in every
+      // mode.
       floorMode = FloorMode.MEMBERS;
     }
     return scene;
   }
 
-  /// Returns what transactions add; null in a world of single-key operations.
+  /// Returns the transaction context, or null in a run of single-key operations.
   @Nullable TxnScene transactions() {
     return transactions;
   }
@@ -142,7 +143,7 @@ final class World {
     return floorMode;
   }
 
-  /// Overrides the mode that the seed chose; to be called before anything starts.
+  /// Overrides the mode that the seed chose. Call before anything starts.
   void floorMode(FloorMode mode) {
     floorMode = mode;
   }

@@ -62,9 +62,9 @@ public final class RestoreRun {
   /// Runs the restore.
   ///
   /// @throws BackupException if the backup is damaged, or the cluster is not empty; nothing was
-  ///     written
+  ///   written
   /// @throws io.halcyon.core.failure.HalcyonException if the cluster failed, or cannot accept the
-  ///     tables; key-value pairs may have been written, but no table
+  ///   tables; key-value pairs may have been written, but no table
   public Result run() throws IOException, InterruptedException {
     RestorePoint point = RestorePoint.of(request.from(), request.at());
     Chain chain = point.chain();

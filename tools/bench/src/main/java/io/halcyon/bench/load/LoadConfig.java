@@ -4,7 +4,8 @@ import java.time.Duration;
 
 /// One measurement.
 ///
-/// @param clients logical clients of a closed loop, or operations under way at most in an open loop
+/// @param clients logical clients of a closed loop, or operations in progress at most in an open
+///   loop
 /// @param records how many records exist before it
 /// @param operationsPerSecond 0 for a closed loop; else operations start at this rate whether or
 ///   not earlier ones are done

@@ -37,7 +37,7 @@ public final class Preload {
   /// Returns when all records are written; failed writes are retried.
   ///
   /// @throws IllegalStateException if more writes fail than there are records, a whole window of
-  ///     in-flight writes fails in a row, or no write completes for a long time
+  ///   in-flight writes fails in a row, or no write completes for a long time
   public void run() throws InterruptedException {
     long begin = System.nanoTime();
     long report = begin;

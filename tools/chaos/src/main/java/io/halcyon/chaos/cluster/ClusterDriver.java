@@ -70,7 +70,7 @@ public interface ClusterDriver extends AutoCloseable {
   /// Waits until every started server reports that it is ready.
   ///
   /// @throws IllegalStateException naming the unready servers, when `patience` has passed or a
-  ///     server has exited unexpectedly
+  ///   server has exited unexpectedly
   void awaitReady(Duration patience);
 
   /// Returns the servers that should be running but are not ready, each with its reported reason.

@@ -19,7 +19,7 @@ final class Firewalls implements Network {
   private Disorder disorder = Disorder.NONE;
 
   /// @param entry the command prefix that runs a command in a host's network namespace; empty while
-  ///     the host has none
+  ///   the host has none
   Firewalls(Map<ServerId, String> addresses, Function<ServerId, Optional<List<String>>> entry) {
     this.addresses = addresses;
     this.entry = entry;

@@ -32,7 +32,7 @@ public final class ChaosRun {
   }
 
   /// @throws IllegalStateException if the cluster does not become ready, or a fault cannot be
-  ///     injected
+  ///   injected
   /// @throws HalcyonException if no router responds at the start
   public ChaosReport run(Judge judge) throws InterruptedException {
     try (cluster;

@@ -13,14 +13,14 @@ import java.util.List;
 /// @param workloads at least one
 /// @param kinds the kinds of faults, at least one
 /// @param rounds the number of faults of each kind after which the run ends; 0: when its time is
-///     over
+///   over
 /// @param timeout the timeout of each operation, retries included
 /// @param startPatience how long the cluster may take to start serving
 /// @param recoveryPatience how long after a fault is healed the cluster may take to be readable and
-///     writable everywhere; exceeding it is a failure
+///   writable everywhere; exceeding it is a failure
 /// @param calm the pause between recovery and the next fault
 /// @param addedNodes started only once the workloads run; if there are any, the only faults are
-///     kills during automatic splits, and the run ends when the cluster has spread over all nodes
+///   kills during automatic splits, and the run ends when the cluster has spread over all nodes
 public record ChaosSpec(
     RunSpec traffic,
     List<WorkloadKind> workloads,

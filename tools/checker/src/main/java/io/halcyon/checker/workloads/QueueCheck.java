@@ -14,7 +14,7 @@ import java.util.TreeMap;
 /// dequeued at most once, only if it was enqueued, and none is lost.
 ///
 /// @param drained whether consumers continued until the queue was empty, so that an element that
-///     was never dequeued is lost
+///   was never dequeued is lost
 public record QueueCheck(String queue, String taken, boolean drained) implements WorkloadCheck {
   @Override
   public WorkloadVerdict check(TransactionHistory history) {

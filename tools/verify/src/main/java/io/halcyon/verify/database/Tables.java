@@ -37,7 +37,7 @@ public interface Tables {
   /// Removes the first elements from the queue.
   ///
   /// @param skipping whether to skip elements that another transaction has locked, rather than wait
-  ///     for them
+  ///   for them
   /// @param taking receives the elements before they may be removed, and again on each retry
   void take(int most, boolean skipping, Consumer<List<Long>> taking);
 
@@ -58,7 +58,7 @@ public interface Tables {
   /// Adds a member, or updates the one with this id.
   ///
   /// @return whether it succeeded, rather than being rejected because the badge is taken or the
-  ///     team is missing
+  ///   team is missing
   boolean put(Member member);
 
   void removeMember(long id);

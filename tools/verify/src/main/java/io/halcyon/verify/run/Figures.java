@@ -12,7 +12,7 @@ import java.util.List;
 /// @param failed how many certainly had no effect, including serialization failures
 /// @param ambiguous how many may have taken effect
 /// @param median the median latency of successful operations, to which `p99` and `slowest` also
-///     refer
+///   refer
 /// @param longestGap the longest time without a success
 /// @param gapFrom when that gap began, from the start of the run
 public record Figures(

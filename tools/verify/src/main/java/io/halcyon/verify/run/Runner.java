@@ -50,7 +50,7 @@ public final class Runner {
   ///
   /// @throws HalcyonException if no router responds at the start
   /// @throws IllegalStateException if fault injection failed, leaving the cluster in an unknown
-  ///     state
+  ///   state
   public Verification run(List<WorkloadKind> kinds, Disturbance disturbance, Judge judge)
       throws InterruptedException {
     boolean transactions = servesTransactions();

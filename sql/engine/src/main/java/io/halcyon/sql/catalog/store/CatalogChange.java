@@ -92,7 +92,7 @@ final class CatalogChange {
   /// Checks that this change can be rebased onto a committed change.
   ///
   /// @param written selects the ids of all objects that this change would write, whether modified
-  ///     or not
+  ///   or not
   /// @throws SqlError 40001, naming the conflicting object
   void requireIndependentOf(CatalogChange first, Predicate<Integer> written) {
     for (CatalogChange change : List.of(first, this)) {

@@ -56,7 +56,7 @@ public final class CatalogEdit {
   /// Checks that the edited catalog is within the size limit of routers.
   ///
   /// @return the size in bytes of the definitions of the session's temporary tables, including the
-  ///     edits
+  ///   edits
   /// @throws io.halcyon.sql.error.SqlError 54000
   public long requireRoom() {
     size = size == null ? new CatalogSize(base) : size;
@@ -100,7 +100,7 @@ public final class CatalogEdit {
   /// Rebases the edits onto a later committed version.
   ///
   /// @throws io.halcyon.sql.error.SqlError 40001 if the edits, or those at a savepoint, are not
-  ///     independent of the committed changes; nothing changes in that case
+  ///   independent of the committed changes; nothing changes in that case
   public void rebase(CatalogSnapshot committed) {
     State moved = rebased(state, committed);
     IdentityHashMap<State, State> known = new IdentityHashMap<>();

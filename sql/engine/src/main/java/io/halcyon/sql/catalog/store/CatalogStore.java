@@ -126,7 +126,7 @@ public final class CatalogStore {
   ///
   /// @return the first id
   /// @throws SqlError 54000 if the ids are exhausted; higher numbers are reserved for allocated
-  ///     storage ids
+  ///   storage ids
   public static int takeIds(StorageTransaction transaction, int count) {
     int first = count(transaction, CatalogIndex.NEXT_ID, CatalogSnapshot.FIRST_USER_ID, count);
     if (StorageNumbers.isDraft(first + count - 1)) {

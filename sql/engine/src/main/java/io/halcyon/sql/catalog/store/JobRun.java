@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 /// The lease and progress of an unfinished job, which its owner rewrites periodically. Immutable.
 ///
 /// @param until the end of the lease. The owner writes nothing above this timestamp, and no
-///     takeover happens below it
+///   takeover happens below it
 /// @param positions the storage ids of the sequences that the statement creates, which are the same
-///     for every run
+///   for every run
 /// @param checkpoint null before the first checkpoint
 /// @param setbacks the number of takeovers since the job last made progress
 /// @param trouble the reason for the last interruption; null if there was none or it is unknown
@@ -27,7 +27,7 @@ public record JobRun(
   ///
   /// @param work a digest of the backfill plan
   /// @param next the first key that has not been read; null if none remains. See {@link
-  ///     CheckpointKeys}
+  ///   CheckpointKeys}
   /// @param rows the number of rows processed
   /// @param rowsExpected the table's row count according to its statistics; 0 if there are none
   public record Checkpoint(

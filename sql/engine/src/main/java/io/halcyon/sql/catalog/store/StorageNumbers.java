@@ -58,7 +58,7 @@ public final class StorageNumbers {
   /// @param index 0 for all keys of the storage id
   /// @param draft whether a transaction may still commit a catalog that references them
   /// @param at for a shadow id, the time of its allocation or renewal; for dropped keys, a
-  ///     timestamp above which no reader uses them
+  ///   timestamp above which no reader uses them
   public record Unused(int number, int index, boolean draft, long at) {
     /// Returns the prefix of the keys.
     public byte[] start() {
