@@ -4,7 +4,7 @@
     <file>${halcyon.log.file}</file>
     <append>true</append>
     <encoder class="io.halcyon.cli.output.TextLogEncoder"/>
-    <filter class="io.halcyon.cli.output.HarmlessWarnings"/>
+    <filter class="io.halcyon.cli.output.StaleLeaderWarningFilter"/>
   </appender>
   <logger name="org.apache.ratis" level="WARN"/>
   <logger name="io.grpc" level="WARN"/>

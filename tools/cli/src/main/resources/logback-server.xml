@@ -2,7 +2,7 @@
 <configuration>
   <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
     <encoder class="io.halcyon.cli.output.TextLogEncoder"/>
-    <filter class="io.halcyon.cli.output.HarmlessWarnings"/>
+    <filter class="io.halcyon.cli.output.StaleLeaderWarningFilter"/>
   </appender>
   <logger name="org.apache.ratis" level="WARN"/>
   <logger name="io.grpc" level="WARN"/>

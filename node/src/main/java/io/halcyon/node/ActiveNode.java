@@ -12,20 +12,20 @@ import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.floor.TimestampLeases;
 import io.halcyon.node.identity.NodeIdentity;
 import io.halcyon.node.liveness.LeaseKeeper;
-import io.halcyon.node.liveness.Pace;
+import io.halcyon.node.liveness.NodeLatencySampler;
 import io.halcyon.node.liveness.ServingLease;
 import io.halcyon.node.membership.ClusterView;
-import io.halcyon.node.membership.Farewell;
-import io.halcyon.node.membership.Joining;
+import io.halcyon.node.membership.JoinDriver;
+import io.halcyon.node.membership.LeaveNotifier;
 import io.halcyon.node.membership.Members;
 import io.halcyon.node.membership.SystemLeaderCalls;
-import io.halcyon.node.movement.TokenSteps;
+import io.halcyon.node.rebalance.TokenSteps;
 import io.halcyon.node.repair.ReplicaComparisons;
 import io.halcyon.node.repair.Scrubber;
-import io.halcyon.node.replica.HeldKeys;
+import io.halcyon.node.replica.LockMemoryLimiter;
 import io.halcyon.node.replica.Replica;
+import io.halcyon.node.replica.ReplicaContext;
 import io.halcyon.node.replica.ReplicaSet;
-import io.halcyon.node.replica.Serving;
 import io.halcyon.node.sharding.AutoSharder;
 import io.halcyon.node.sharding.MachineSampler;
 import io.halcyon.node.system.SystemLeader;
@@ -74,21 +74,21 @@ final class ActiveNode implements AutoCloseable {
   private final ReplicaSet replicas = new ReplicaSet();
   private final SystemLeaderCalls systemLeaderCalls;
   private final LeaseKeeper lease;
-  private final Pace pace;
+  private final NodeLatencySampler latencySampler;
   private final MachineSampler machine;
   private final ClockRelay relay;
-  private final Duties duties;
+  private final PeriodicTasks periodicTasks;
   private final ViewFeed feed;
   private final Runnable unsubscribe;
   private volatile @Nullable SystemLeader systemLeader;
   private volatile @Nullable SystemShard systemShard;
-  private final Holdings holdings;
-  private final Repairs repairs;
+  private final ReplicaReconciler reconciler;
+  private final ReplicaRepairManager repairs;
   private final TokenSteps tokenSteps;
   private final ReplicaComparisons comparisons;
   private final Scrubber scrubber;
-  private volatile boolean closed;
-  private volatile boolean active;
+  private volatile boolean isClosed;
+  private volatile boolean isActive;
 
   private ActiveNode(NodeIdentity identity, NodeResources resources) throws IOException {
     this.identity = identity;
@@ -96,7 +96,7 @@ final class ActiveNode implements AutoCloseable {
     this.clock = resources.clock();
     Incarnation self = identity.self();
     Floor floorSet = new Floor(self);
-    this.floor = new FloorKeeper(floorSet, clock, new News());
+    this.floor = new FloorKeeper(floorSet, clock, new PeerClockExchange());
     this.timestampLeases =
         new TimestampLeases(
             self.node(), clock, floor, resources.config().liveness(), this::leadsData);
@@ -109,8 +109,8 @@ final class ActiveNode implements AutoCloseable {
             timestampLeases::acknowledgedEpoch,
             systemLeaderCalls,
             view,
-            this::reading,
-            this::declaredDown);
+            this::latencyReading,
+            this::onDeclaredDown);
     this.members = new Members(self, clock, floor, new MemberTable(self, floorSet), lease::lost);
     this.peers =
         PeerTransport.start(
@@ -119,10 +119,11 @@ final class ActiveNode implements AutoCloseable {
             resources.peerBind(),
             node -> view.dialAddresses(node, resources.book()),
             clock::tick,
-            new News(),
+            new PeerClockExchange(),
             clock.physical(),
             resources.loops().sockets());
-    this.pace = new Pace(peers, resources.metrics()::logSyncs, clock.physical());
+    this.latencySampler =
+        new NodeLatencySampler(peers, resources.metrics()::logSyncs, clock.physical());
     this.machine = new MachineSampler(resources.addresses().rpc(), clock.physical());
     this.relay = new ClockRelay(peers, clock, floor);
     AggregationService.start(peers, floor, view::current, resources.timer());
@@ -143,8 +144,9 @@ final class ActiveNode implements AutoCloseable {
             resources.peers(),
             resources.config().membership().join(),
             resources.timer());
-    this.holdings = new Holdings(self.node(), resources, raft, replicas, new Around());
-    this.repairs = new Repairs(this, resources, raft);
+    this.reconciler =
+        new ReplicaReconciler(self.node(), resources, raft, replicas, new ReconcilerCallbacks());
+    this.repairs = new ReplicaRepairManager(this, resources, raft);
     this.tokenSteps =
         new TokenSteps(
             resources.peers(), resources.addresses().rpc(), resources.clock().physical());
@@ -155,28 +157,28 @@ final class ActiveNode implements AutoCloseable {
         new Scrubber(
             resources.config().scrub(),
             // A replica that could not be opened has not been scrubbed either.
-            pace -> raft.scrub(pace) && repairs.outOfService().isEmpty(),
+            throttle -> raft.scrub(throttle) && repairs.outOfService().isEmpty(),
             () -> comparisons.compareLed(replicas.all()));
-    this.duties = new Duties(this, resources);
-    this.unsubscribe = view.listen(this::learn);
+    this.periodicTasks = new PeriodicTasks(this, resources);
+    this.unsubscribe = view.listen(this::onClusterState);
   }
 
   /// Opens the node's replicas and starts joining the cluster in the background.
   static ActiveNode start(NodeIdentity identity, NodeResources resources) throws IOException {
     ActiveNode node = new ActiveNode(identity, resources);
 
-    node.holdings.open(resources.view().current());
-    node.duties.start();
+    node.reconciler.open(resources.view().current());
+    node.periodicTasks.start();
     node.scrubber.start();
     node.feed.start();
     resources.background().execute(node::join);
     return node;
   }
 
-  private void learn(ClusterState state) {
+  private void onClusterState(ClusterState state) {
     members.learn(state);
     timestampLeases.adopt(state.getGrantors());
-    resources.background().execute(() -> adapt(state));
+    resources.background().execute(() -> reconcile(state));
     state.getNodesList().stream()
         .map(node -> new NodeId(node.getId()))
         .filter(node -> !node.equals(identity.node()))
@@ -184,17 +186,17 @@ final class ActiveNode implements AutoCloseable {
     peers.addressesChanged();
   }
 
-  private void adapt(ClusterState state) {
-    if (!closed) {
-      duties.stateChanged();
-      holdings.follow(state, this::closed);
+  private void reconcile(ClusterState state) {
+    if (!isClosed) {
+      periodicTasks.onClusterStateChanged();
+      reconciler.reconcile(state, this::isClosed);
     }
   }
 
   private void join() {
     Incarnation self = identity.self();
-    Joining joining =
-        new Joining(
+    JoinDriver joining =
+        new JoinDriver(
             self,
             this::registration,
             () -> {
@@ -212,9 +214,9 @@ final class ActiveNode implements AutoCloseable {
       inviteOthers();
       if (joining.run()) {
         lease.activated(self);
-        active = true;
+        isActive = true;
       } else {
-        declaredDown(self);
+        onDeclaredDown(self);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -223,19 +225,19 @@ final class ActiveNode implements AutoCloseable {
 
   /// Rejoins as a new incarnation. The logs, stores and connections stay open: only responses
   /// depend on membership.
-  private void declaredDown(Incarnation which) {
-    resources.background().execute(() -> beginAgain(which));
+  private void onDeclaredDown(Incarnation which) {
+    resources.background().execute(() -> rejoin(which));
   }
 
-  private void beginAgain(Incarnation ended) {
+  private void rejoin(Incarnation ended) {
     synchronized (this) {
       // Several threads may notice that an incarnation has ended; only one starts the next.
-      if (closed || !identity.self().equals(ended)) {
+      if (isClosed || !identity.self().equals(ended)) {
         return;
       }
-      active = false;
-      Refusals.Write count = () -> identity = resources.directory().nextStart(identity);
-      if (!resources.refusals().insist(this::closed, count)) {
+      isActive = false;
+      DiskWriteRetry.Write count = () -> identity = resources.directory().nextStart(identity);
+      if (!resources.diskWriteRetry().retryUntilWritten(this::isClosed, count)) {
         return;
       }
       Incarnation self = identity.self();
@@ -252,7 +254,7 @@ final class ActiveNode implements AutoCloseable {
   private void inviteOthers() throws InterruptedException {
     ClusterState state = resources.view().current();
     boolean creating = state.getNodesList().stream().anyMatch(n -> n.getIncarnation() == 0);
-    while (creating && !closed && !resources.bootstrap().inviteOthers(state, identity.node())) {
+    while (creating && !isClosed && !resources.bootstrap().inviteOthers(state, identity.node())) {
       new CountDownLatch(1).await(INVITE_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
       state = resources.view().current();
       creating = state.getNodesList().stream().anyMatch(n -> n.getIncarnation() == 0);
@@ -269,8 +271,8 @@ final class ActiveNode implements AutoCloseable {
         .build();
   }
 
-  private Pace.Reading reading() {
-    return pace.reading(duties.leadership().stalledFor());
+  private NodeLatencySampler.Reading latencyReading() {
+    return latencySampler.reading(periodicTasks.leadership().stalledFor());
   }
 
   private InetSocketAddress raftAddress(NodeId node) {
@@ -297,7 +299,7 @@ final class ActiveNode implements AutoCloseable {
     return timestampLeases;
   }
 
-  Serving.Lease servingLease() {
+  ReplicaContext.Lease servingLease() {
     return new ServingLease(lease, timestampLeases);
   }
 
@@ -324,12 +326,12 @@ final class ActiveNode implements AutoCloseable {
     return peers;
   }
 
-  boolean active() {
-    return active;
+  boolean isActive() {
+    return isActive;
   }
 
-  boolean closed() {
-    return closed;
+  boolean isClosed() {
+    return isClosed;
   }
 
   ReplicaComparisons comparisons() {
@@ -341,7 +343,7 @@ final class ActiveNode implements AutoCloseable {
   }
 
   AutoSharder autoSharder() {
-    return duties.autoSharder();
+    return periodicTasks.autoSharder();
   }
 
   Scrubber scrubber() {
@@ -352,12 +354,12 @@ final class ActiveNode implements AutoCloseable {
     return tokenSteps;
   }
 
-  Repairs repairs() {
+  ReplicaRepairManager repairs() {
     return repairs;
   }
 
-  Holdings holdings() {
-    return holdings;
+  ReplicaReconciler reconciler() {
+    return reconciler;
   }
 
   Optional<SystemShard> systemShard() {
@@ -374,8 +376,8 @@ final class ActiveNode implements AutoCloseable {
     return current;
   }
 
-  boolean leaseOverdue() {
-    return Optional.ofNullable(systemLeader).filter(SystemLeader::overdue).isPresent();
+  boolean isLeaseOverdue() {
+    return Optional.ofNullable(systemLeader).filter(SystemLeader::isLeaseOverdue).isPresent();
   }
 
   SystemLeaderCalls systemLeaderCalls() {
@@ -384,32 +386,32 @@ final class ActiveNode implements AutoCloseable {
 
   /// Transfers the leadership of every shard to other nodes, and returns the number of transfers.
   int moveLeadersAway() {
-    return duties.leadership().moveLeadersAway();
+    return periodicTasks.leadership().moveLeadersAway();
   }
 
   /// Releases the node's leases and notifies the cluster, so that other nodes need not wait for
   /// their expiry. The node stops serving; the caller then calls {@link #close}.
   void leave() throws InterruptedException {
-    closed = true;
+    isClosed = true;
     lease.close();
     timestampLeases.close();
-    Farewell.say(identity.self(), systemLeaderCalls, clock);
+    LeaveNotifier.notifyLeader(identity.self(), systemLeaderCalls, clock);
   }
 
   /// Requests the clocks of the nodes that delay responses (C2).
   void exchangeClocks() {
-    floor.remind();
-    relay.askAround();
+    floor.retryClockRequests();
+    relay.requestSilentClocks();
   }
 
   @Override
   public void close() {
-    closed = true;
+    isClosed = true;
     lease.close();
     scrubber.close();
     unsubscribe.run();
     feed.close();
-    duties.close();
+    periodicTasks.close();
     // Closing one log takes about a second, so all are closed in parallel.
     try (ExecutorService closing = Executors.newVirtualThreadPerTaskExecutor()) {
       replicas.all().forEach(replica -> closing.execute(replica::close));
@@ -419,20 +421,20 @@ final class ActiveNode implements AutoCloseable {
   }
 
   /// Exchanges clock readings and grantor reports between the floor and the peer transport.
-  private final class News implements PeerListener, FloorKeeper.News {
+  private final class PeerClockExchange implements PeerListener, FloorKeeper.ClockRequester {
     @Override
     public void ask(Set<NodeId> lagging, long timestamp) {
-      lagging.forEach(member -> peers.askClock(member, timestamp));
+      lagging.forEach(member -> peers.requestClock(member, timestamp));
     }
 
     @Override
-    public boolean comesWithEntries(ShardId shard, NodeId node) {
+    public boolean replicationReturnsClock(ShardId shard, NodeId node) {
       return resources.view().hosts(node, shard);
     }
 
     @Override
-    public boolean heard(Incarnation from, long hlc) {
-      return floor.heard(from.node(), hlc);
+    public boolean onClock(Incarnation from, long hlc) {
+      return floor.onClockReading(from.node(), hlc);
     }
 
     @Override
@@ -441,27 +443,27 @@ final class ActiveNode implements AutoCloseable {
     }
 
     @Override
-    public boolean reported(Incarnation from, long hlc, byte[] report) {
+    public boolean onClockReport(Incarnation from, long hlc, byte[] report) {
       return timestampLeases.reported(from.node(), hlc, report);
     }
   }
 
   /// Updates the rest of the node when a replica is opened or deleted.
-  private final class Around implements Holdings.Surroundings {
-    private final HeldKeys held = HeldKeys.ofHeap();
+  private final class ReconcilerCallbacks implements ReplicaReconciler.Callbacks {
+    private final LockMemoryLimiter lockMemory = LockMemoryLimiter.ofHeap();
 
     @Override
-    public Serving serving() {
-      return new Serving(clock, floor, servingLease(), held);
+    public ReplicaContext context() {
+      return new ReplicaContext(clock, floor, servingLease(), lockMemory);
     }
 
     @Override
     public Replica.Listener listener() {
-      return new Events();
+      return new ReplicaListener();
     }
 
     @Override
-    public Repairs repairs() {
+    public ReplicaRepairManager repairs() {
       return repairs;
     }
 
@@ -493,7 +495,7 @@ final class ActiveNode implements AutoCloseable {
   }
 
   /// Handles the events of this node's replicas.
-  private final class Events implements Replica.Listener {
+  private final class ReplicaListener implements Replica.Listener {
     @Override
     public ClusterState cluster() {
       return resources.view().current();
@@ -501,28 +503,28 @@ final class ActiveNode implements AutoCloseable {
 
     @Override
     public void storeReached(ShardId shard, ShardStore store, long epoch) {
-      holdings.children().reached(shard, store, epoch);
-      if (!closed
+      reconciler.children().onStoreReached(shard, store, epoch);
+      if (!isClosed
           && cluster().getShardsList().stream()
               .anyMatch(
                   child -> child.getSplitEpoch() != 0 && child.getSplitFrom() == shard.value())) {
-        resources.background().execute(() -> adapt(cluster()));
+        resources.background().execute(() -> reconcile(cluster()));
       }
     }
 
     @Override
     public void leading(ShardId shard, long term) {
-      resources.background().execute(() -> began(shard));
+      resources.background().execute(() -> onLeadershipGained(shard));
     }
 
-    private void began(ShardId shard) {
+    private void onLeadershipGained(ShardId shard) {
       try {
         if (shard.equals(ShardId.SYSTEM)) {
-          systemLeader().gained();
+          systemLeader().onLeadershipGained();
           systemShard().orElseThrow().seed(resources.view().current());
         } else {
           timestampLeases.tick();
-          duties.leadership().installOwnership(shard);
+          periodicTasks.leadership().installOwnership(shard);
         }
       } catch (HalcyonException e) {
         log.atInfo()
@@ -545,18 +547,18 @@ final class ActiveNode implements AutoCloseable {
 
     @Override
     public void notLeading(ShardId shard) {
-      if (!closed) {
+      if (!isClosed) {
         resources.background().execute(timestampLeases::tick);
       }
       SystemLeader office = systemLeader;
       if (shard.equals(ShardId.SYSTEM) && office != null) {
-        office.lost();
+        office.onLeadershipLost();
       }
     }
 
     @Override
     public void failed(ShardId shard, Failure failure) {
-      repairs.failed(shard, failure);
+      repairs.onFailure(shard, failure);
     }
 
     @Override

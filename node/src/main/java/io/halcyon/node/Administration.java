@@ -5,16 +5,16 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
-import io.halcyon.node.movement.RingPlans;
 import io.halcyon.node.placement.Placement;
 import io.halcyon.node.placement.RuleRecords;
+import io.halcyon.node.rebalance.RingPlans;
 import io.halcyon.node.repair.ReplicaHealth;
 import io.halcyon.node.replica.IntentStats;
 import io.halcyon.node.replica.Replica;
-import io.halcyon.node.replica.Rings;
+import io.halcyon.node.replica.RingCodec;
 import io.halcyon.node.rpc.AdminService;
 import io.halcyon.node.sharding.ShardingRecords;
-import io.halcyon.node.system.HistoryHolds;
+import io.halcyon.node.system.ProtectedTimestampRecords;
 import io.halcyon.node.system.SystemSettingRecords;
 import io.halcyon.proto.v1.ChangePlacementRequest;
 import io.halcyon.proto.v1.ChangePlacementResponse;
@@ -32,8 +32,8 @@ import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.proto.v1.SetSystemSettingRequest;
 import io.halcyon.raftstorage.log.LogStatus;
 import io.halcyon.rpc.Failures;
-import io.halcyon.rpc.release.Levels;
-import io.halcyon.rpc.release.Upgrade;
+import io.halcyon.rpc.version.ClusterVersions;
+import io.halcyon.rpc.version.Upgrade;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,10 +70,10 @@ final class Administration implements AdminService.Host {
     ClusterState state = node.view().current();
     GetClusterResponse.Builder response = GetClusterResponse.newBuilder().setState(state);
     Optional<Ring> ring =
-        state.hasRing() ? Optional.of(Rings.parse(state.getRing())) : Optional.empty();
+        state.hasRing() ? Optional.of(RingCodec.parse(state.getRing())) : Optional.empty();
     node.current().ifPresent(active -> response.addAllReplicas(statuses(active, ring)));
     node.clockStatus().ifPresent(response::addClocks);
-    if (Levels.of(state) >= Levels.SPLITS) {
+    if (ClusterVersions.of(state) >= ClusterVersions.SPLITS) {
       node.current().ifPresent(active -> addSharding(active, response));
     }
     return response.build();
@@ -129,8 +129,8 @@ final class Administration implements AdminService.Host {
     return answer
         .setIntents(intents.count())
         .setOldestIntentMillis(intents.oldest().toMillis())
-        .setBehind(replica.behind())
-        .setPurging(replica.tenancy().purge().unfinished())
+        .setBehind(replica.isBehind())
+        .setPurging(replica.tokenOwnership().purge().isUnfinished())
         .setRole(status.role().name())
         .setTerm(status.term())
         .setAppliedIndex(status.appliedIndex())
@@ -192,7 +192,7 @@ final class Administration implements AdminService.Host {
         current()
             .systemLeader()
             .change(before -> ShardingRecords.afterCommand(before, plans.apply(before)));
-    return plans.answer().toBuilder().setStateVersion(after.getVersion()).build();
+    return plans.response().toBuilder().setStateVersion(after.getVersion()).build();
   }
 
   @Override
@@ -219,7 +219,8 @@ final class Administration implements AdminService.Host {
   public int finalizeUpgrade() {
     // Checked on the node, because the command and its router may still run the old release.
     RouterList routers = node.routers();
-    return Levels.of(current().systemLeader().change(before -> finalized(before, routers)));
+    return ClusterVersions.of(
+        current().systemLeader().change(before -> finalized(before, routers)));
   }
 
   private static ClusterState finalized(ClusterState before, RouterList routers) {
@@ -232,8 +233,8 @@ final class Administration implements AdminService.Host {
     if (refusal.isPresent()) {
       throw new HalcyonException(refusal.get());
     }
-    return upgrade.raisesLevel()
-        ? before.toBuilder().setLevel(Levels.possible(before)).build()
+    return upgrade.raisesClusterVersion()
+        ? before.toBuilder().setLevel(ClusterVersions.newestSupported(before)).build()
         : before;
   }
 
@@ -241,7 +242,7 @@ final class Administration implements AdminService.Host {
   public void holdHistory(HoldHistoryRequest request) {
     current()
         .systemLeader()
-        .change(before -> HistoryHolds.changed(before, request, node.nowMillis()));
+        .change(before -> ProtectedTimestampRecords.changed(before, request, node.nowMillis()));
   }
 
   private void change(long target, UnaryOperator<NodeRecord.Builder> change) {
@@ -266,7 +267,7 @@ final class Administration implements AdminService.Host {
     }
     Replica replica = replicas.apply(shard);
     List<NodeId> voters = replica.status().membership().members();
-    if (replica.leading() && !voters.contains(new NodeId(target))) {
+    if (replica.isLeading() && !voters.contains(new NodeId(target))) {
       throw new HalcyonException(
           new Failure.Invalid(
               "n%d has no replica of s%d; name one of %s".formatted(target, shard, voters)));

@@ -11,7 +11,7 @@ import io.halcyon.node.identity.NodeDirectory;
 import io.halcyon.node.membership.ClusterView;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.raftstorage.engine.ShardStore;
-import io.halcyon.raftstorage.log.StoreHome;
+import io.halcyon.raftstorage.log.StoreDirectory;
 import io.halcyon.raftstorage.ratis.RatisHost;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -55,7 +55,7 @@ final class ChildStores {
   /// Writes the child's checkpoint if the store is at a split entry; see
   /// `Replica.Listener.storeReached`. The store does not advance until this succeeds, so the call
   /// is repeated after a crash or a full disk.
-  void reached(ShardId parent, ShardStore store, long epoch) {
+  void onStoreReached(ShardId parent, ShardStore store, long epoch) {
     store.splits().child().ifPresent(child -> write(store, child));
     passedEpochs.put(parent, epoch);
   }
@@ -63,11 +63,11 @@ final class ChildStores {
   private synchronized void write(ShardStore store, ShardId child) {
     Path partial = root.resolve(PARTIAL + child);
     try {
-      if (!needed(child) || hasCheckpoint(child)) {
+      if (!isNeeded(child) || hasCheckpoint(child)) {
         return;
       }
       DurableFiles.createDirectories(root);
-      StoreHome.deleteTree(partial);
+      StoreDirectory.deleteTree(partial);
       store.splits().link(partial.resolve("store"));
       DurableFiles.move(partial.resolve("store"), checkpoint(child));
       Files.delete(partial);
@@ -81,7 +81,7 @@ final class ChildStores {
     }
   }
 
-  private boolean needed(ShardId child) {
+  private boolean isNeeded(ShardId child) {
     return child.value() > view.current().getLastShard()
         || (view.hosts(self, child) && !directory.hasHeld(child));
   }
@@ -102,7 +102,7 @@ final class ChildStores {
   /// Installs a shard's checkpoint as its store, if it has a checkpoint and has never been opened.
   synchronized void install(ShardId child, Path store, RatisHost raft) {
     try {
-      if (hasCheckpoint(child) && !StrictFiles.exists(store) && needed(child)) {
+      if (hasCheckpoint(child) && !StrictFiles.exists(store) && isNeeded(child)) {
         raft.createLog(child);
         DurableFiles.move(checkpoint(child), store);
       }
@@ -115,9 +115,10 @@ final class ChildStores {
   synchronized void deleteUnneeded() {
     try {
       for (Path file : StrictFiles.list(root)) {
-        if (ShardId.parse(file.getFileName().toString()).filter(this::needed).isEmpty()) {
+        if (ShardId.parse(file.getFileName().toString()).filter(this::isNeeded).isEmpty()) {
           // Renamed first, so that a crash leaves no incomplete store under a shard's name.
-          StoreHome.deleteTree(Files.move(file, root.resolve(PARTIAL + Randomness.identity())));
+          StoreDirectory.deleteTree(
+              Files.move(file, root.resolve(PARTIAL + Randomness.identity())));
         }
       }
     } catch (IOException e) {

@@ -3,9 +3,9 @@ package io.halcyon.node;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.PlacementGroups;
-import io.halcyon.node.liveness.Stalls;
+import io.halcyon.node.liveness.DiskStallDetector;
 import io.halcyon.node.membership.ClusterView;
-import io.halcyon.node.movement.TokenMover;
+import io.halcyon.node.rebalance.TokenMover;
 import io.halcyon.node.repair.ReplicaSteps;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaSet;
@@ -42,7 +42,7 @@ final class Leadership {
 
   /// Below cluster version 12 a transfer loses locks, so balancing waits this long for a moment
   /// without any.
-  private static final long LOCKS_PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
+  private static final long LOCK_WAIT_NANOS_MAX = Duration.ofSeconds(30).toNanos();
 
   /// Includes the time to save the locks; Raft's own transfer times out sooner.
   private static final long HANDOVER_SECONDS = 20;
@@ -51,15 +51,15 @@ final class Leadership {
   private static final long LAG_ENTRIES_MAX = 1_000;
 
   /// The time since which a condition has held for a shard that this node leads, within one term.
-  private record Lead(long term, long sinceNanos) {}
+  private record TermSince(long term, long sinceNanos) {}
 
   private final ActiveNode node;
   private final NodeResources resources;
   private final ReplicaSteps steps;
-  private final Stalls stalls = new Stalls();
+  private final DiskStallDetector stallDetector = new DiskStallDetector();
   private final Map<ShardId, Long> lastTransfer = new ConcurrentHashMap<>();
-  private final Map<ShardId, Lead> leads = new ConcurrentHashMap<>();
-  private final Map<ShardId, Lead> deferrals = new ConcurrentHashMap<>();
+  private final Map<ShardId, TermSince> leads = new ConcurrentHashMap<>();
+  private final Map<ShardId, TermSince> deferrals = new ConcurrentHashMap<>();
 
   Leadership(ActiveNode node, NodeResources resources) {
     this.node = node;
@@ -71,7 +71,7 @@ final class Leadership {
   /// Later ownership changes come only from token moves and splits.
   void installOwnership(ShardId shard) {
     Replica replica = node.replicas().find(shard.value());
-    if (replica == null || !replica.leading() || replica.ownedEpoch() != 0) {
+    if (replica == null || !replica.isLeading() || replica.ownedEpoch() != 0) {
       return;
     }
     ClusterState state = resources.view().current();
@@ -82,63 +82,67 @@ final class Leadership {
     long minHlc = rule(shard).getMinHlc();
     if (first && (minHlc == 0 || resources.clock().merge(minHlc))) {
       // Other shards may have changed since. The next run checks whether the entry was committed.
-      var _ = replica.own().putOwnership(state.getRing().toBuilder().setEpoch(1).build());
+      var _ =
+          replica.internalWrites().putOwnership(state.getRing().toBuilder().setEpoch(1).build());
     }
   }
 
   /// Detects logs whose writes do not reach the disk, and transfers the leadership of their shards
-  /// (docs/internals/raft-and-ratis.md#disk-faults). Called every {@link Stalls#LOOK}.
-  void escapeStalls() {
+  /// (docs/internals/raft-and-ratis.md#disk-faults). Called every {@link
+  /// DiskStallDetector#CHECK_INTERVAL}.
+  void transferStalledLeaders() {
     Map<ShardId, Long> unsynced = new HashMap<>();
     node.replicas()
         .all()
         .forEach(replica -> unsynced.put(replica.shard(), replica.unsyncedIndex()));
-    for (ShardId shard : stalls.look(unsynced, resources.clock().physical().monotonicNanos())) {
+    for (ShardId shard :
+        stallDetector.check(unsynced, resources.clock().physical().monotonicNanos())) {
       Replica replica = node.replicas().find(shard.value());
       if (replica != null) {
-        Stalls.heir(replica.status().membership(), unsynced.getOrDefault(shard, Long.MAX_VALUE))
-            .ifPresent(heir -> escape(replica, heir));
+        DiskStallDetector.successor(
+                replica.status().membership(), unsynced.getOrDefault(shard, Long.MAX_VALUE))
+            .ifPresent(successor -> resignTo(replica, successor));
       }
     }
   }
 
   /// Resigns in favor of another voter. After a failure, the next check retries.
-  private static void escape(Replica replica, NodeId heir) {
+  private static void resignTo(Replica replica, NodeId successor) {
     var _ =
         replica
-            .resign(heir)
+            .resign(successor)
             .whenComplete((_, error) ->
                 (error == null ? log.atWarn() : log.atDebug().setCause(error))
                     .addKeyValue("shard", replica.shard())
-                    .addKeyValue("to", heir)
+                    .addKeyValue("to", successor)
                     .log("the log does not get to the disk: handing the shard over"));
   }
 
   /// Returns the longest time that a log has been waiting for the disk; zero if none is waiting.
   Duration stalledFor() {
-    return stalls.longest();
+    return stallDetector.longestStall();
   }
 
   /// Transfers leadership to the preferred leader: the first replica whose node is up, not draining
   /// and not slow, in the leader zone if there is such a replica.
   void balance() {
     for (Replica replica : node.replicas().all()) {
-      if (replica.distrusted()) {
+      if (replica.hasAbandonedTerm()) {
         // Only a new term settles the uncertain log, so any reachable replica may take over.
         otherHosts(replica.shard()).stream()
-            .filter(this::reachable)
+            .filter(this::isReachable)
             .findAny()
             .ifPresent(target -> transfer(replica, target));
-      } else if (replica.leading()) {
+      } else if (replica.isLeading()) {
         if (!replica.shard().equals(ShardId.SYSTEM)) {
           installOwnership(replica.shard());
         }
         boolean must = mustLeave(replica);
-        if (must || settled(replica)) {
+        if (must || mayMoveForBalance(replica)) {
           preferred(replica.shard())
               .filter(target -> !target.equals(node.identity().node()))
-              .filter(target -> reachable(target) && caughtUp(replica, target))
-              .filter(target -> !steps.behind(replica.shard(), target))
+              .filter(target -> isReachable(target) && isCaughtUp(replica, target))
+              .filter(target -> !steps.isBehind(replica.shard(), target))
               .filter(_ -> must || !waitsForLocks(replica))
               .ifPresent(target -> transfer(replica, target));
         }
@@ -150,16 +154,20 @@ final class Leadership {
   private boolean mustLeave(Replica replica) {
     NodeId self = node.identity().node();
     return resources.view().node(self).filter(n -> !shouldLead(n)).isPresent()
-        || resources.view().shard(replica.shard()).filter(s -> loses(s, self)).isPresent();
+        || resources
+            .view()
+            .shard(replica.shard())
+            .filter(s -> isLosingReplica(s, self))
+            .isPresent();
   }
 
   private boolean waitsForLocks(Replica replica) {
-    return replica.wouldLoseLocks() && nanosSinceFirst(deferrals, replica) < LOCKS_PATIENCE_NANOS;
+    return replica.wouldLoseLocks() && nanosSinceFirst(deferrals, replica) < LOCK_WAIT_NANOS_MAX;
   }
 
   /// Returns whether balancing may move the leader: the shard is new or has been led here for a
   /// while, and no token move needs its leader.
-  private boolean settled(Replica replica) {
+  private boolean mayMoveForBalance(Replica replica) {
     // The system shard adds little load, and all liveness leases depend on it. It must not move to
     // a node that has just started.
     if (replica.shard().equals(ShardId.SYSTEM)
@@ -171,13 +179,13 @@ final class Leadership {
   }
 
   /// Returns the time since the first call for a shard in its current term.
-  private long nanosSinceFirst(Map<ShardId, Lead> firsts, Replica replica) {
+  private long nanosSinceFirst(Map<ShardId, TermSince> firsts, Replica replica) {
     long now = resources.clock().physical().monotonicNanos();
     long term = replica.leaderTerm();
-    Lead lead =
+    TermSince lead =
         firsts.merge(
             replica.shard(),
-            new Lead(term, now),
+            new TermSince(term, now),
             (before, fresh) -> before.term() == term ? before : fresh);
     return now - lead.sinceNanos();
   }
@@ -185,7 +193,7 @@ final class Leadership {
   /// Returns whether the connected process is the one that the cluster considers active. A transfer
   /// to a dead node, or to one that has not joined yet, costs seconds without a leader. A process
   /// that has rejoined stays connected under its first incarnation.
-  private boolean reachable(NodeId target) {
+  private boolean isReachable(NodeId target) {
     return node.transport()
         .connected(target)
         .flatMap(
@@ -195,7 +203,7 @@ final class Leadership {
 
   /// Returns whether the target's log is nearly current. A follower whose disk hangs may lag by few
   /// entries, but has acknowledged none in this term.
-  private static boolean caughtUp(Replica replica, NodeId target) {
+  private static boolean isCaughtUp(Replica replica, NodeId target) {
     LogStatus status = replica.status();
     return status.membership().followers().stream()
         .anyMatch(follower ->
@@ -210,7 +218,7 @@ final class Leadership {
         .flatMap(record ->
             record.getReplicasList().stream()
                 .map(replica -> new NodeId(replica.getNode()))
-                .filter(host -> !loses(record, host)))
+                .filter(host -> !isLosingReplica(record, host)))
         .map(view::node)
         .flatMap(Optional::stream)
         .filter(Leadership::shouldLead)
@@ -242,7 +250,7 @@ final class Leadership {
 
   /// Returns whether a node's replica is about to be removed: its replacement, if any, already
   /// votes.
-  private static boolean loses(ShardRecord shard, NodeId host) {
+  private static boolean isLosingReplica(ShardRecord shard, NodeId host) {
     return shard.hasMove()
         && shard.getMove().getFrom() == host.value()
         && (shard.getMove().getTo() == 0
@@ -273,7 +281,7 @@ final class Leadership {
   int moveLeadersAway() {
     List<Future<Boolean>> moves =
         node.replicas().all().stream()
-            .filter(Replica::leading)
+            .filter(Replica::isLeading)
             .map(replica -> resources.background().submit(() -> moveAway(replica)))
             .toList();
     int moved = 0;
@@ -302,7 +310,7 @@ final class Leadership {
   private boolean moveAway(Replica replica) {
     List<NodeId> behind = new ArrayList<>();
     for (NodeId target : otherHosts(replica.shard())) {
-      if (steps.behind(replica.shard(), target)) {
+      if (steps.isBehind(replica.shard(), target)) {
         behind.add(target);
       } else if (transferAndWait(replica, target)) {
         return true;

@@ -13,7 +13,7 @@ import io.halcyon.node.identity.NodeDirectory;
 import io.halcyon.node.identity.NodeIdentity;
 import io.halcyon.node.membership.Bootstrap;
 import io.halcyon.node.membership.ClusterView;
-import io.halcyon.node.placement.Bandwidth;
+import io.halcyon.node.placement.CheckpointThrottle;
 import io.halcyon.node.placement.LabelChanges;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.rpc.GrpcCheckpoints;
@@ -33,9 +33,9 @@ import io.halcyon.rpc.HostPort;
 import io.halcyon.rpc.clock.ClockWatch;
 import io.halcyon.rpc.http.HttpEndpoints;
 import io.halcyon.rpc.http.HttpPage;
+import io.halcyon.rpc.memory.MemoryPool;
 import io.halcyon.rpc.monitor.MetricSampler;
 import io.halcyon.rpc.monitor.ProcessResources;
-import io.halcyon.rpc.room.Room;
 import io.halcyon.rpc.tls.Tls;
 import io.halcyon.rpc.trace.Tracing;
 import io.netty.channel.ChannelFactory;
@@ -79,7 +79,7 @@ public final class Node implements AutoCloseable {
   private final HlcClock clock;
   private final NodeMetrics metrics = new NodeMetrics();
   private final ClusterView view = new ClusterView();
-  private final Refusals refusals = new Refusals();
+  private final DiskWriteRetry diskWriteRetry = new DiskWriteRetry();
   private final @Nullable Tls tls;
   private final AddressBook book;
   private final EventLoops loops;
@@ -162,14 +162,15 @@ public final class Node implements AutoCloseable {
             .orElse(null);
     InetAddress ip = AddressBook.parse(config.advertiseIp());
     this.book = new AddressBook(ip == null ? Map.of() : Map.of(config.advertiseHost(), ip));
-    var _ = view.listen(book::learn);
+    var _ = view.listen(book::update);
     this.loops = EventLoops.ofServer(tls, book, sockets);
     this.peers = new GrpcPeers(loops);
     this.stopGuard = new StopGuard(this::quorums, peers, view, pools.background(), physical);
     this.checkpoints =
-        new GrpcCheckpoints(peers, view, new Bandwidth(config.placement(), physical), physical);
+        new GrpcCheckpoints(
+            peers, view, new CheckpointThrottle(config.placement(), physical), physical);
     this.storage = StorageEnvironment.open(config.storage());
-    Room changes = Room.ofHeap(physical, pools.timer());
+    MemoryPool changes = MemoryPool.ofHeap(physical, pools.timer());
     this.watches = new Watches(pools.background(), changes, physical);
     ProcessResources process = new ProcessResources(config.data());
     // A node whose certificate has expired never learns the cluster's time.
@@ -196,7 +197,7 @@ public final class Node implements AutoCloseable {
                 sampler,
                 tracing,
                 clock::tick,
-                Room.ofHeap(physical, pools.timer()),
+                MemoryPool.ofHeap(physical, pools.timer()),
                 changes),
             () -> {
               ActiveNode node = current;
@@ -208,7 +209,7 @@ public final class Node implements AutoCloseable {
         HttpEndpoints.builder()
             .metrics(metrics::scrape)
             .health(() -> Optional.ofNullable(failure.get()).map(Exception::toString))
-            .readiness(this::unready)
+            .readiness(this::unreadyReason)
             .localAction("/prepare-stop", this::prepareStop)
             .start(resolved(config.httpListen()));
     this.addresses = advertised(server.port(), http.port());
@@ -246,8 +247,8 @@ public final class Node implements AutoCloseable {
     var _ =
         node.pools.timer().scheduleAtFixedRate(node::extendBound, 500, 500, TimeUnit.MILLISECONDS);
     node.sampler.start();
-    node.watches.driveBy(node.pools.timer());
-    node.pools.background().execute(node::takePart);
+    node.watches.pollOn(node.pools.timer());
+    node.pools.background().execute(node::joinCluster);
     return node;
   }
 
@@ -266,13 +267,13 @@ public final class Node implements AutoCloseable {
     try {
       clocks.keepBoundAhead();
     } catch (UncheckedIOException e) {
-      cannotTakePart(e);
+      failFatally(e);
     }
   }
 
   /// Closes the node and reports the cause through {@link #whenClosed}. The owner of the node
   /// decides whether to exit.
-  private void cannotTakePart(Exception e) {
+  private void failFatally(Exception e) {
     if (!closed && failure.compareAndSet(null, e)) {
       log.atError()
           .addKeyValue("failure", Objects.requireNonNullElse(e.getCause(), e).toString())
@@ -287,7 +288,7 @@ public final class Node implements AutoCloseable {
   }
 
   /// Determines the node's identity, then starts joining the cluster.
-  private void takePart() {
+  private void joinCluster() {
     try {
       NodeIdentity identity = directory.nextStart(findIdentity());
       LabelChanges.check(saved, identity.node().value(), config.labels());
@@ -296,15 +297,14 @@ public final class Node implements AutoCloseable {
         if (!closed) {
           ActiveNode node = ActiveNode.start(identity, resources());
           current = node;
-          var _ =
-              node.raft().whenDead().thenAccept(why -> cannotTakePart(new HalcyonException(why)));
+          var _ = node.raft().whenDead().thenAccept(why -> failFatally(new HalcyonException(why)));
         }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException | RuntimeException e) {
       // This thread's outermost handler: without it the node would stay idle and look healthy.
-      cannotTakePart(e);
+      failFatally(e);
     }
   }
 
@@ -318,11 +318,12 @@ public final class Node implements AutoCloseable {
     // Not published in the view yet: routers that contact this node would take it for the latest
     // state.
     saved = directory.state().orElse(saved);
-    book.learn(saved);
+    book.update(saved);
     clockWatch.start();
     clocks.awaitUsable();
     if (identity == null) {
-      identity = new Newcomer(config, directory, peers, bootstrap, clock, addresses).register();
+      identity =
+          new NodeRegistration(config, directory, peers, bootstrap, clock, addresses).register();
       known = identity;
     }
     return identity;
@@ -360,7 +361,7 @@ public final class Node implements AutoCloseable {
 
     @Override
     public void checked() {
-      clocks.compared();
+      clocks.onCompared();
     }
   }
 
@@ -381,7 +382,7 @@ public final class Node implements AutoCloseable {
     return new NodeResources(
         config,
         directory,
-        refusals,
+        diskWriteRetry,
         addresses,
         peerBind(),
         tls == null ? null : tls::peerEngine,
@@ -439,7 +440,7 @@ public final class Node implements AutoCloseable {
     return new InetSocketAddress(parsed.getHostString(), parsed.getPort());
   }
 
-  Optional<String> unready() {
+  Optional<String> unreadyReason() {
     if (closed || failure.get() != null) {
       return Optional.of("the node is ending");
     }
@@ -451,11 +452,11 @@ public final class Node implements AutoCloseable {
     if (node == null) {
       return Optional.of("the node has no cluster yet");
     }
-    Optional<String> refused = refusals.any();
+    Optional<String> refused = diskWriteRetry.currentFailure();
     if (refused.isPresent()) {
       return refused;
     }
-    if (!node.active()) {
+    if (!node.isActive()) {
       return Optional.of("the node is joining its cluster");
     }
     if (!node.lease().valid()) {
@@ -465,7 +466,7 @@ public final class Node implements AutoCloseable {
     if (failure.isPresent()) {
       return failure.map(why -> "a replica is out of service: " + why.message());
     }
-    Optional<ShardId> repairing = node.repairs().running().stream().findFirst();
+    Optional<ShardId> repairing = node.repairs().inProgress().stream().findFirst();
     if (repairing.isPresent()) {
       return repairing.map(shard -> "the replica of shard " + shard + " is being repaired");
     }
@@ -476,7 +477,7 @@ public final class Node implements AutoCloseable {
                 shard.getSplitFrom() == 0 || shard.getId() != view.current().getSplit().getChild())
             .map(shard -> new ShardId(shard.getId()))
             .filter(shard -> view.hosts(node.identity().node(), shard))
-            .flatMap(shard -> unready(shard, node.replicas().find(shard.value())).stream())
+            .flatMap(shard -> unreadyReason(shard, node.replicas().find(shard.value())).stream())
             .findFirst();
     if (reason.isEmpty()) {
       hasBeenReady = true;
@@ -487,7 +488,7 @@ public final class Node implements AutoCloseable {
   /// Returns why a replica keeps the node from being ready. A rolling restart stops the next node
   /// once this one is ready, and then needs this node's replicas for a quorum. Lagging later,
   /// during a burst of writes, does not make the node unready.
-  private Optional<String> unready(ShardId shard, @Nullable Replica replica) {
+  private Optional<String> unreadyReason(ShardId shard, @Nullable Replica replica) {
     if (replica == null) {
       return Optional.of("the replica of shard " + shard + " is not open yet");
     }
@@ -497,7 +498,7 @@ public final class Node implements AutoCloseable {
     if (replica.status().progress().lastIndex() == 0) {
       return Optional.of("the replica of shard " + shard + " has not received its log yet");
     }
-    return !hasBeenReady && replica.behind()
+    return !hasBeenReady && replica.isBehind()
         ? Optional.of("the replica of shard " + shard + " is catching up")
         : Optional.empty();
   }
@@ -517,12 +518,12 @@ public final class Node implements AutoCloseable {
   /// Returns whether the node is an active member of its cluster and holds its liveness lease.
   public boolean active() {
     ActiveNode node = current;
-    return node != null && node.active() && node.lease().valid();
+    return node != null && node.isActive() && node.lease().valid();
   }
 
   /// Returns whether the node is active and each of its shards has a leader.
   public boolean ready() {
-    return unready().isEmpty();
+    return unreadyReason().isEmpty();
   }
 
   /// Returns the node's advertised addresses.
@@ -573,7 +574,7 @@ public final class Node implements AutoCloseable {
   public void shutDown(Duration grace) {
     stopGuard.shutdownBegan();
     ActiveNode node = current;
-    if (node != null && node.active()) {
+    if (node != null && node.isActive()) {
       Future<?> left =
           pools
               .background()

@@ -2,8 +2,8 @@ package io.halcyon.node;
 
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.proto.internal.v1.RegisterRequest;
-import io.halcyon.rpc.release.Build;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.Build;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.util.Map;
 
 /// A node's advertised addresses, each `host:port`.
@@ -20,8 +20,8 @@ public record NodeAddresses(String rpc, String peer, String http, String ip) {
         .setHlc(clock.tick())
         .setWallMillis(clock.physical().millis())
         .setRelease(Build.CURRENT.label())
-        .setOldestLevel(Levels.BUILD.oldest())
-        .setNewestLevel(Levels.BUILD.newest())
+        .setOldestLevel(ClusterVersions.BUILD.oldest())
+        .setNewestLevel(ClusterVersions.BUILD.newest())
         .putAllLabels(labels);
   }
 }

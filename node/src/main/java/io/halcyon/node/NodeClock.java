@@ -28,7 +28,7 @@ final class NodeClock implements AutoCloseable {
   private static final long POLL_MILLIS = 100;
 
   /// Every start waits briefly; only a longer wait is logged.
-  private static final Duration QUIET = Duration.ofSeconds(5);
+  private static final Duration LOG_WAIT_AFTER = Duration.ofSeconds(5);
 
   private static final ClockProblem UNCHECKED =
       new ClockProblem(
@@ -43,7 +43,7 @@ final class NodeClock implements AutoCloseable {
   private volatile @Nullable ClockProblem waiting;
 
   NodeClock(PhysicalClock machine, ClockConfig config, NodeDirectory directory) throws IOException {
-    this.time = new GuardedClock(machine, config, GuardedClock.PATIENCE);
+    this.time = new GuardedClock(machine, config, GuardedClock.STEP_DELAY);
     time.holdAt(0);
     this.bound = directory.hlcBound(time);
     time.holdAt(bound.reachedMillis());
@@ -59,7 +59,7 @@ final class NodeClock implements AutoCloseable {
   }
 
   /// Records that the time has been compared with that of the other nodes.
-  void compared() {
+  void onCompared() {
     if (time.checked()) {
       checked.countDown();
     }
@@ -77,7 +77,8 @@ final class NodeClock implements AutoCloseable {
     String logged = "";
     for (ClockProblem why = obstacle(); why != null; why = obstacle()) {
       waiting = why;
-      if (time.monotonicNanos() - since > QUIET.toNanos() && !logged.equals(why.advice())) {
+      if (time.monotonicNanos() - since > LOG_WAIT_AFTER.toNanos()
+          && !logged.equals(why.advice())) {
         logged = why.advice();
         log.atWarn().addKeyValue("advice", why.advice()).log(why.what());
       }
@@ -91,7 +92,7 @@ final class NodeClock implements AutoCloseable {
     boolean known = time.checked();
     long latest = HlcTimestamp.millisOf(hybrid.peek());
     long lead = latest - (known ? time.millis() : time.reading().wallMillis());
-    if (lead > QUIET.toMillis()) {
+    if (lead > LOG_WAIT_AFTER.toMillis()) {
       return new ClockProblem(
           "the node's stored clock bound is %s %s"
               .formatted(ClockProblem.offset(lead), known ? "the cluster time" : "its wall clock"),

@@ -4,7 +4,7 @@ import io.halcyon.core.hlc.GuardedClock;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.ShardId;
-import io.halcyon.node.liveness.Pace;
+import io.halcyon.node.liveness.NodeLatencySampler;
 import io.halcyon.node.repair.Scrubber;
 import io.halcyon.node.replica.ReplicaMetrics;
 import io.halcyon.node.rpc.OperationMetrics;
@@ -60,14 +60,14 @@ final class NodeMetrics implements AutoCloseable {
   }
 
   /// Returns the number and total duration of the fsyncs of this node's logs.
-  Pace.Syncs logSyncs() {
+  NodeLatencySampler.Syncs logSyncs() {
     long count = 0;
     double nanos = 0;
     for (ReplicaMetrics replica : replicas.values()) {
       count += replica.logSyncs().count();
       nanos += replica.logSyncs().totalTime(TimeUnit.NANOSECONDS);
     }
-    return new Pace.Syncs(count, nanos);
+    return new NodeLatencySampler.Syncs(count, nanos);
   }
 
   ShardingMetrics sharding() {
@@ -157,7 +157,7 @@ final class NodeMetrics implements AutoCloseable {
             node,
             n -> {
               ActiveNode active = n.get();
-              return active == null ? 0 : active.floor().waiting();
+              return active == null ? 0 : active.floor().waiterCount();
             })
         .description("Responses delayed until every leader's clock has passed their timestamp (C2)")
         .register(registry);

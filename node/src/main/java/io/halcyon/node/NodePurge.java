@@ -11,7 +11,7 @@ import io.halcyon.node.replica.ReplicaErasure;
 import io.halcyon.proto.internal.v1.PurgeFilesResponse;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.StagedFiles;
-import io.halcyon.raftstorage.log.StoreHome;
+import io.halcyon.raftstorage.log.StoreDirectory;
 import io.halcyon.raftstorage.ratis.RatisHost;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -113,7 +113,7 @@ final class NodePurge {
   private void otherFiles(ActiveNode node, Set<ShardId> open, List<String> obstacles) {
     try {
       node.repairs()
-          .running()
+          .inProgress()
           .forEach(shard -> obstacles.add(shard + ": the replica is being repaired"));
       node.raft().existing().stream()
           .filter(shard -> !open.contains(shard))
@@ -139,7 +139,7 @@ final class NodePurge {
 
   private static void delete(Path tree) throws IOException {
     if (StrictFiles.exists(tree)) {
-      StoreHome.deleteTree(tree);
+      StoreDirectory.deleteTree(tree);
       DurableFiles.force(tree.resolveSibling("."));
     }
   }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 record NodeResources(
     NodeConfig config,
     NodeDirectory directory,
-    Refusals refusals,
+    DiskWriteRetry diskWriteRetry,
     NodeAddresses addresses,
     InetSocketAddress peerBind,
     @Nullable PeerSecurity peerSecurity,

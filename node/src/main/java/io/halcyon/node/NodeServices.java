@@ -61,7 +61,7 @@ final class NodeServices {
   }
 
   NodeHistoryService.Host history(ReplicaConfig config) {
-    return new HistoryHost(
+    return new NodeHistoryHandler(
         node, this::current, shards()::replica, new NodePurge(directory), config);
   }
 
@@ -137,12 +137,12 @@ final class NodeServices {
             new Failure.Unavailable(
                 "this is node " + active.identity().node() + ", not node " + target));
       }
-      active.holdings().prepare(new ShardId(shard));
+      active.reconciler().prepare(new ShardId(shard));
     }
 
     @Override
     public MoveTokensResponse moveTokens(MoveTokensRequest request) {
-      return current().tokenSteps().step(replica(request.getShard()), request);
+      return current().tokenSteps().execute(replica(request.getShard()), request);
     }
 
     @Override

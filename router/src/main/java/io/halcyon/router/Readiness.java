@@ -25,13 +25,13 @@ final class Readiness implements ClockWatch.Host, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Readiness.class);
 
   /// Long enough for two consecutive clock polls to time out.
-  private static final Duration SILENCE_MAX = Duration.ofSeconds(4);
+  private static final Duration UNRESPONSIVE_MAX = Duration.ofSeconds(4);
 
   private final ClusterView view;
   private final List<String> contacts;
   private final GuardedClock clock;
   private volatile @Nullable ClockWatch watch;
-  private volatile boolean cutOff;
+  private volatile boolean disconnected;
 
   // Guarded by this.
   private Consumer<Boolean> health = _ -> {};
@@ -50,7 +50,7 @@ final class Readiness implements ClockWatch.Host, AutoCloseable {
   }
 
   /// Registers the callback that keeps the gRPC health service up to date.
-  synchronized void tell(Consumer<Boolean> serving) {
+  synchronized void publishTo(Consumer<Boolean> serving) {
     health = serving;
     publish();
   }
@@ -63,8 +63,8 @@ final class Readiness implements ClockWatch.Host, AutoCloseable {
   Optional<String> problem() {
     return view.problem()
         .or(() ->
-            cutOff
-                ? Optional.of("no node has answered for " + SILENCE_MAX.toSeconds() + " s")
+            disconnected
+                ? Optional.of("no node has answered for " + UNRESPONSIVE_MAX.toSeconds() + " s")
                 : Optional.empty())
         .or(() -> clock.problem().filter(ClockProblem::unready).map(ClockProblem::toString));
   }
@@ -96,9 +96,9 @@ final class Readiness implements ClockWatch.Host, AutoCloseable {
 
   @Override
   public void checked() {
-    boolean silent = Objects.requireNonNull(watch).silence().compareTo(SILENCE_MAX) >= 0;
-    if (silent != cutOff) {
-      cutOff = silent;
+    boolean silent = Objects.requireNonNull(watch).silence().compareTo(UNRESPONSIVE_MAX) >= 0;
+    if (silent != disconnected) {
+      disconnected = silent;
       log.atLevel(silent ? Level.WARN : Level.INFO)
           .log(silent ? "no node answers: not ready" : "a node answers again");
     }

@@ -31,39 +31,39 @@ import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.NodeConnections;
 import io.halcyon.router.erasure.Erasure;
 import io.halcyon.router.feed.Feeds;
-import io.halcyon.router.history.HistoryFigures;
-import io.halcyon.router.history.HistoryKeeper;
-import io.halcyon.router.history.OldReads;
+import io.halcyon.router.history.HistoryGauges;
+import io.halcyon.router.history.ProtectedTimestampUpdater;
+import io.halcyon.router.history.ProtectedTimestamps;
 import io.halcyon.router.kv.Admission;
-import io.halcyon.router.kv.KvFront;
+import io.halcyon.router.kv.KvRequestHandler;
 import io.halcyon.router.lease.LeaseExpiry;
 import io.halcyon.router.lease.Locks;
 import io.halcyon.router.metrics.RouterMetrics;
 import io.halcyon.router.notify.ClusterNotifications;
+import io.halcyon.router.peers.ClusterSessions;
+import io.halcyon.router.peers.ClusterStatistics;
+import io.halcyon.router.peers.ClusterTransactions;
+import io.halcyon.router.peers.PeerRequestHandler;
+import io.halcyon.router.peers.PeerRouters;
+import io.halcyon.router.peers.SharedSettings;
 import io.halcyon.router.pgwire.PostgresServer;
 import io.halcyon.router.rpc.ClusterLink;
 import io.halcyon.router.rpc.RouterServer;
 import io.halcyon.router.shardmap.ClusterView;
-import io.halcyon.router.siblings.ClusterSessions;
-import io.halcyon.router.siblings.ClusterStatistics;
-import io.halcyon.router.siblings.ClusterTransactions;
-import io.halcyon.router.siblings.OwnAnswers;
-import io.halcyon.router.siblings.SharedSettings;
-import io.halcyon.router.siblings.Siblings;
-import io.halcyon.router.sql.LoopTimeouts;
+import io.halcyon.router.sql.EventLoopTimeouts;
 import io.halcyon.router.sql.SqlConfig;
 import io.halcyon.router.sql.SqlServices;
 import io.halcyon.router.sql.SqlSessions;
 import io.halcyon.router.sql.WarmUp;
-import io.halcyon.router.transact.BlockingTransactions;
-import io.halcyon.router.transact.KvPrograms;
-import io.halcyon.router.transact.LargeTransactions;
-import io.halcyon.router.transact.Obstacles;
-import io.halcyon.router.transact.OneShots;
-import io.halcyon.router.transact.RequestObserver;
-import io.halcyon.router.transact.TransactionDesk;
-import io.halcyon.router.transact.TransactionStorage;
-import io.halcyon.router.transact.Transactions;
+import io.halcyon.router.txn.BlockingTransactions;
+import io.halcyon.router.txn.IntentResolver;
+import io.halcyon.router.txn.KvPrograms;
+import io.halcyon.router.txn.LargeTransactions;
+import io.halcyon.router.txn.ProgramExecutor;
+import io.halcyon.router.txn.RequestObserver;
+import io.halcyon.router.txn.TransactionAdmin;
+import io.halcyon.router.txn.TransactionStorage;
+import io.halcyon.router.txn.Transactions;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.rpc.AddressBook;
 import io.halcyon.rpc.EventLoops;
@@ -72,16 +72,16 @@ import io.halcyon.rpc.HlcExchange;
 import io.halcyon.rpc.HostPort;
 import io.halcyon.rpc.RpcServerConfig;
 import io.halcyon.rpc.http.HttpEndpoints;
+import io.halcyon.rpc.memory.MemoryPool;
 import io.halcyon.rpc.monitor.MetricSampler;
 import io.halcyon.rpc.monitor.ProcessResources;
-import io.halcyon.rpc.release.Build;
-import io.halcyon.rpc.release.Levels;
-import io.halcyon.rpc.room.Room;
 import io.halcyon.rpc.tls.Tls;
 import io.halcyon.rpc.trace.Tracing;
+import io.halcyon.rpc.version.Build;
+import io.halcyon.rpc.version.ClusterVersions;
+import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.engine.EngineConfig;
 import io.halcyon.sql.engine.SqlEngine;
-import io.halcyon.sql.engine.StoredEngine;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.memory.SpillSpace;
 import io.halcyon.sql.notify.NotificationFeed;
@@ -131,7 +131,7 @@ public final class Router implements AutoCloseable {
     this.config = config;
     this.shownHost = config.listen().shownHost();
     this.admission = new Admission(config.admission());
-    this.clock = new GuardedClock(machine, ClockConfig.DEFAULT, GuardedClock.PATIENCE);
+    this.clock = new GuardedClock(machine, ClockConfig.DEFAULT, GuardedClock.STEP_DELAY);
     this.readiness = new Readiness(view, config.contacts(), clock);
   }
 
@@ -175,7 +175,7 @@ public final class Router implements AutoCloseable {
     Tls tls =
         config.tls().open("router.tls", Tls::router, List.of(config.listen().host())).orElse(null);
     AddressBook addresses = new AddressBook(Map.of());
-    view.onChange(map -> addresses.learn(map.state()));
+    view.onChange(map -> addresses.update(map.state()));
     EventLoops loops = EventLoops.ofServer(tls, addresses, sockets);
     closers.push(loops::close);
     RouterMetrics metrics = new RouterMetrics();
@@ -192,11 +192,11 @@ public final class Router implements AutoCloseable {
     NodeConnections connections =
         new NodeConnections(view, config.connectionsPerNode(), FrameConfig.DEFAULT, loops, hlc);
     closers.push(connections::close);
-    Room room = Room.ofHeap(clock, loops.next());
-    RouterGauges.register(metrics, room);
+    MemoryPool pool = MemoryPool.ofHeap(clock, loops.next());
+    RouterGauges.register(metrics, pool);
     Dispatcher dispatcher =
-        new Dispatcher(view, connections, room, loops.next(), clock, config.retry(), metrics);
-    dispatcher.locatedAt(config.labels());
+        new Dispatcher(view, connections, pool, loops.next(), clock, config.retry(), metrics);
+    dispatcher.setLabels(config.labels());
     Transactions transactions =
         new Transactions(
             dispatcher,
@@ -206,22 +206,22 @@ public final class Router implements AutoCloseable {
             config.transactions(),
             metrics.transactions());
     transactions.traceWith(tracing);
-    dispatcher.unblockBy(new Obstacles(transactions));
+    dispatcher.setBlockerResolver(new IntentResolver(transactions));
     // Runs after the server has closed, so that in-flight transactions can still clean up their
     // intents and locks.
     closers.push(() -> transactions.awaitEnd(config.closeGrace()));
-    OneShots oneShots = new OneShots(transactions);
-    KvFront front =
-        new KvFront(
+    ProgramExecutor programExecutor = new ProgramExecutor(transactions);
+    KvRequestHandler kvHandler =
+        new KvRequestHandler(
             dispatcher,
-            new KvPrograms(oneShots),
+            new KvPrograms(programExecutor),
             admission,
-            transactions.oldReads(),
+            transactions.protectedTimestamps(),
             clock,
             config.kv(),
             metrics);
     ClusterEvents events = new ClusterEvents(clock);
-    view.onChange(map -> events.heard(map.state()));
+    view.onChange(map -> events.onClusterState(map.state()));
     ClusterLink cluster = ClusterLink.start(config.contacts(), view, loops, config.retry(), clock);
     closers.push(cluster::close);
     readiness.start(cluster);
@@ -247,39 +247,40 @@ public final class Router implements AutoCloseable {
         new TransactionStorage(
             transactions, bulk, watches, new SqlPlacement(new PlacementRules(operators, view)));
     sqlStorage = storage;
-    StoredEngine engine =
+    DistributedSqlEngine engine =
         engine(
             storage,
             clock,
             new ClusterNotifications(watches, () -> NotificationStore.now(storage)));
-    transactions.support(new LargeTransactions(engine.memory().space()));
+    transactions.enableLargeTransactions(new LargeTransactions(engine.memory().space()));
     Access access = new Access(engine::catalog, clock, tls == null, config.auditAccess());
     if (!access.isOpen()) {
-      closers.push(access.begin(loops.next()));
+      closers.push(access.startRefreshing(loops.next()));
     }
-    LoopTimeouts timeouts = new LoopTimeouts(loops.next());
+    EventLoopTimeouts timeouts = new EventLoopTimeouts(loops.next());
     // A listener recognizes its own notifications by this number, so routers must not assign the
     // same numbers.
     AtomicInteger sessions = new AtomicInteger((int) (Randomness.identity() >>> 34));
     StatementLog statements =
         new StatementLog(clock, config.console().slowStatement(), metrics::statement);
     OpenSessions open =
-        new OpenSessions(clock, timeouts, room, statements, tracing, this::shownAddress);
+        new OpenSessions(clock, timeouts, pool, statements, tracing, this::shownAddress);
     KeyNames keyNames = new KeyNames(engine, clock);
-    TransactionDesk desk = new TransactionDesk(transactions, this::shownAddress, keyNames::ofOwn);
-    Siblings others = cluster.siblings(this::name);
+    TransactionAdmin transactionAdmin =
+        new TransactionAdmin(transactions, this::shownAddress, keyNames::ofCachedCatalog);
+    PeerRouters peers = cluster.peerRouters(this::name);
     SharedSettings settings =
-        new SharedSettings(view, operators, others, statements, clock, this::shownAddress);
+        new SharedSettings(view, operators, peers, statements, clock, this::shownAddress);
     Activity activity = new Activity(statements, transactions.conflicts(), keyNames);
     LocalReports reports = new LocalReports(this::name, startSampler(metrics, tls), activity);
-    OwnAnswers own =
-        new OwnAnswers(
+    PeerRequestHandler localHandler =
+        new PeerRequestHandler(
             open,
-            desk,
-            statistics(engine, others),
+            transactionAdmin,
+            statistics(engine, peers),
             settings,
             reports,
-            () -> transactions.oldReads().readers(id));
+            () -> transactions.protectedTimestamps().readers(id));
     SqlServices services =
         new SqlServices(
             engine,
@@ -289,7 +290,7 @@ public final class Router implements AutoCloseable {
             settings,
             access,
             open,
-            new ClusterSessions(own, others),
+            new ClusterSessions(localHandler, peers),
             PreparedMemory.ofHeap());
     sqlServices = services;
     metrics.gauge(
@@ -300,7 +301,12 @@ public final class Router implements AutoCloseable {
     metrics.sql().watchConnections("grpc", sql::count, config.sql().sessionsMax());
     Feeds feeds =
         new Feeds(
-            watches, engine, storage, transactions.oldReads(), access, config.watch().feedsMax());
+            watches,
+            engine,
+            storage,
+            transactions.protectedTimestamps(),
+            access,
+            config.watch().feedsMax());
     metrics.gauge("halcyon.router.feeds", "Open change feeds", feeds::count);
     metrics.gauge("halcyon.router.sql.sessions", "Open sessions of SQL over gRPC", sql::count);
     RouterGauges.register(metrics, engine.memory());
@@ -308,32 +314,32 @@ public final class Router implements AutoCloseable {
     serve(
         loops,
         new RouterServer.Services(
-            front,
+            kvHandler,
             transactions,
-            oneShots,
+            programExecutor,
             blocking,
             new Locks(blocking, watches, clock),
-            desk,
-            new ClusterTransactions(own, others, desk),
+            transactionAdmin,
+            new ClusterTransactions(localHandler, peers, transactionAdmin),
             watches,
             feeds,
             operators,
             keyNames,
             sql,
-            new Exporter(dispatcher, transactions.oldReads()),
+            new Exporter(dispatcher, transactions.protectedTimestamps()),
             new Loader(dispatcher, admission, bulk, clock),
             new TableRestores(storage, engine),
-            new Erasure.Services(operators, engine, others.after(own), clock),
+            new Erasure.Services(operators, engine, peers.withLocal(localHandler), clock),
             hlc,
             tracing,
             access,
-            room,
-            Room.ofTransport(clock, loops.next())));
-    cluster.attend(name(), own);
+            pool,
+            MemoryPool.ofTransport(clock, loops.next())));
+    cluster.servePeerRequests(name(), localHandler);
     LeaseExpiry expiry = new LeaseExpiry(dispatcher, blocking, clock);
     expiry.start();
     closers.push(expiry::close);
-    keepHistory(transactions.oldReads(), operators, metrics, clock);
+    startProtectedTimestampUpdater(transactions.protectedTimestamps(), operators, metrics, clock);
     if (config.postgres().enabled()) {
       servePostgres(new PostgresServer.Services(services, tls, metrics.sql()::error), metrics);
     }
@@ -344,7 +350,7 @@ public final class Router implements AutoCloseable {
             events,
             activity,
             new ClusterReports(
-                () -> view.current().state(), reports, others, cluster.metricHistories()),
+                () -> view.current().state(), reports, peers, cluster.metricHistories()),
             new SqlReports(services, engine::catalog),
             clock),
         tls,
@@ -356,19 +362,24 @@ public final class Router implements AutoCloseable {
     closers.push(engine::releaseCatalogLease);
   }
 
-  private void keepHistory(
-      OldReads reads, ClusterAdmin operators, RouterMetrics metrics, PhysicalClock clock) {
-    HistoryKeeper keeper =
-        new HistoryKeeper(
-            reads,
+  private void startProtectedTimestampUpdater(
+      ProtectedTimestamps protectedTimestamps,
+      ClusterAdmin operators,
+      RouterMetrics metrics,
+      PhysicalClock clock) {
+    ProtectedTimestampUpdater updater =
+        new ProtectedTimestampUpdater(
+            protectedTimestamps,
             HoldHistoryRequest.newBuilder().setId(id).setHolder(shownAddress()).build(),
             () -> view.current().state(),
             hold -> operators.holdHistory(hold, config.transactions().callTimeout()),
             clock);
-    keeper.start();
-    closers.push(keeper::close);
+    updater.start();
+    closers.push(updater::close);
     RouterGauges.register(
-        metrics, reads, new HistoryFigures(() -> view.current().state().getHistory(), clock));
+        metrics,
+        protectedTimestamps,
+        new HistoryGauges(() -> view.current().state().getHistory(), clock));
   }
 
   private void serve(EventLoops loops, RouterServer.Services services) throws IOException {
@@ -393,11 +404,11 @@ public final class Router implements AutoCloseable {
     closers.push(services.feeds()::close);
     closers.push(() -> services.sql().close(config.closeGrace()));
     grpcPort = server.port();
-    readiness.tell(server::serving);
-    closers.push(() -> readiness.tell(_ -> {}));
+    readiness.publishTo(server::serving);
+    closers.push(() -> readiness.publishTo(_ -> {}));
   }
 
-  private StoredEngine engine(
+  private DistributedSqlEngine engine(
       TransactionStorage storage, PhysicalClock clock, NotificationFeed notifications) {
     SqlConfig sql = config.sql();
     EngineConfig bounds =
@@ -408,16 +419,16 @@ public final class Router implements AutoCloseable {
             sql.spillBytesMax(),
             sql.catalogLease(),
             sql.jobLease());
-    return new StoredEngine(storage, bounds, clock, notifications);
+    return new DistributedSqlEngine(storage, bounds, clock, notifications);
   }
 
-  private ClusterStatistics statistics(SqlEngine engine, Siblings others) {
+  private ClusterStatistics statistics(SqlEngine engine, PeerRouters peers) {
     if (!config.sql().statistics()) {
       engine.counters().disable();
     }
     ClusterStatistics statistics =
         new ClusterStatistics(
-            engine.counters(), others, id, () -> Levels.of(view.current().state()));
+            engine.counters(), peers, id, () -> ClusterVersions.of(view.current().state()));
     statistics.start();
     closers.push(statistics::close);
     return statistics;
@@ -508,8 +519,8 @@ public final class Router implements AutoCloseable {
         .setId(id)
         .setAddress(shownAddress())
         .setRelease(Build.CURRENT.label())
-        .setOldestLevel(Levels.BUILD.oldest())
-        .setNewestLevel(Levels.BUILD.newest())
+        .setOldestLevel(ClusterVersions.BUILD.oldest())
+        .setNewestLevel(ClusterVersions.BUILD.newest())
         .build();
   }
 
@@ -535,7 +546,7 @@ public final class Router implements AutoCloseable {
 
   /// Starts the SQL [warm-up][WarmUp]; the router is not ready until it ends. Useful only once per
   /// process. Does not block.
-  public Router warmedUp() {
+  public Router startWarmUp() {
     WarmUp begun =
         WarmUp.begin(Objects.requireNonNull(sqlServices), Objects.requireNonNull(sqlStorage), view);
     warmUp = begun;

@@ -1,15 +1,15 @@
 package io.halcyon.router;
 
 import io.halcyon.router.activity.Carriers;
-import io.halcyon.router.admin.ClusterFigures;
-import io.halcyon.router.history.HistoryFigures;
-import io.halcyon.router.history.OldReads;
+import io.halcyon.router.admin.ClusterSummary;
+import io.halcyon.router.history.HistoryGauges;
+import io.halcyon.router.history.ProtectedTimestamps;
 import io.halcyon.router.kv.Admission;
 import io.halcyon.router.metrics.RouterMetrics;
 import io.halcyon.router.shardmap.ClusterView;
-import io.halcyon.router.transact.Transactions;
+import io.halcyon.router.txn.Transactions;
 import io.halcyon.router.watch.Watches;
-import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.memory.MemoryPool;
 import io.halcyon.rpc.state.Placements;
 import io.halcyon.sql.memory.ProcessMemory;
 
@@ -40,7 +40,7 @@ final class RouterGauges {
     metrics.gauge(
         "halcyon.router.shards.underreplicated",
         "Under-replicated shards",
-        () -> ClusterFigures.underreplicated(view.current().state()));
+        () -> ClusterSummary.underreplicated(view.current().state()));
     metrics.gauge(
         "halcyon.router.placement.rules.unmet",
         "Placement rules that are not met",
@@ -62,17 +62,17 @@ final class RouterGauges {
         transactions::bufferedBytes);
   }
 
-  static void register(RouterMetrics metrics, Room room) {
+  static void register(RouterMetrics metrics, MemoryPool pool) {
     metrics.gauge(
-        "halcyon.router.room.bytes", "Bytes of large messages and pages in flight", room::bytes);
+        "halcyon.router.room.bytes", "Bytes of large messages and pages in flight", pool::bytes);
     metrics.gauge(
         "halcyon.router.room.waiting",
         "Requests and watches queued for the large-message memory pool",
-        room::waiting);
+        pool::waiting);
     metrics.gauge(
         "halcyon.router.room.evictions",
         "Stalled clients whose memory reservation was revoked",
-        room::evictions);
+        pool::evictions);
   }
 
   static void register(RouterMetrics metrics, ProcessMemory memory) {
@@ -90,24 +90,25 @@ final class RouterGauges {
         memory.space()::written);
   }
 
-  static void register(RouterMetrics metrics, OldReads reads, HistoryFigures figures) {
+  static void register(
+      RouterMetrics metrics, ProtectedTimestamps protectedTimestamps, HistoryGauges gauges) {
     metrics.gauge(
         "halcyon.router.oldest.read.seconds",
         "Age of the oldest protected timestamp; 0 if there is none",
-        reads::oldestSeconds);
+        protectedTimestamps::oldestSeconds);
     metrics.gauge(
         "halcyon.router.history.protected.ratio",
         "Age of the oldest protection over its bound",
-        figures::protectedRatio);
+        gauges::protectedRatio);
     metrics.gauge(
-        "halcyon.router.backup.age.seconds", "Age of the newest backup", figures::backupAgeSeconds);
+        "halcyon.router.backup.age.seconds", "Age of the newest backup", gauges::backupAgeSeconds);
     metrics.gauge(
         "halcyon.router.backup.continuous.lag.seconds",
         "Age of the last recorded position of a continuous backup",
-        figures::continuousLagSeconds);
+        gauges::continuousLagSeconds);
     metrics.gauge(
         "halcyon.router.erasure.pending.seconds",
         "Age of an erasure that has not succeeded",
-        figures::pendingErasureSeconds);
+        gauges::pendingErasureSeconds);
   }
 }

@@ -9,7 +9,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.hlc.SystemClock;
-import io.halcyon.core.wire.Bodies;
+import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.v1.AdminGrpc;
 import io.halcyon.proto.v1.BatchRequest;
@@ -38,8 +38,8 @@ import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.FrameConfig;
 import io.halcyon.rpc.FrameConnection;
-import io.halcyon.rpc.FrameHop;
 import io.halcyon.rpc.HlcExchange;
+import io.halcyon.rpc.PipelineService;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -165,11 +165,15 @@ class RouterIT {
   void servesTheBatchingStream() {
     try (FrameConnection stream =
         FrameConnection.open(
-            router.grpcAddress(), FrameHop.KV, FrameConfig.DEFAULT, loops, HlcExchange.NONE)) {
+            router.grpcAddress(),
+            PipelineService.KV,
+            FrameConfig.DEFAULT,
+            loops,
+            HlcExchange.NONE)) {
       List<Outcome> puts = new ArrayList<>();
       for (int i = 0; i < 500; i++) {
         byte[] body =
-            Bodies.put(
+            OpBodyCodec.put(
                 Harness.key("key" + i),
                 ("v" + i).getBytes(java.nio.charset.StandardCharsets.UTF_8),
                 0,
@@ -178,7 +182,8 @@ class RouterIT {
       }
       puts.forEach(put -> assertThat(put.body()).hasSize(8));
       for (int i = 0; i < 500; i += 50) {
-        byte[] answer = send(stream, OpKind.GET, Bodies.get(Harness.key("key" + i), 0, 0)).body();
+        byte[] answer =
+            send(stream, OpKind.GET, OpBodyCodec.get(Harness.key("key" + i), 0, 0)).body();
         assertThat(Harness.value(answer)).isEqualTo("v" + i);
       }
     }

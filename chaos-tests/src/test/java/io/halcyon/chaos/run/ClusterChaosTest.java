@@ -12,7 +12,7 @@ import io.halcyon.verify.run.RunFiles;
 import io.halcyon.verify.run.RunSpec;
 import io.halcyon.verify.run.Watcher;
 import io.halcyon.verify.workload.Decision;
-import io.halcyon.verify.workload.Judge;
+import io.halcyon.verify.workload.HistoryChecker;
 import io.halcyon.verify.workload.WorkloadKind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -151,8 +151,8 @@ class ClusterChaosTest {
             Set.of());
 
     ChaosReport report =
-        new ChaosRun(spec, new LocalCluster(cluster, cluster.launch()), Watcher.NOBODY)
-            .run(new Judge(256L << 20));
+        new ChaosRun(spec, new LocalCluster(cluster, cluster.launch()), Watcher.NONE)
+            .run(new HistoryChecker(256L << 20));
 
     RunFiles.write(report.verification(), Map.of(), report::addTo, directory);
     System.out.println(describe(report));
@@ -187,7 +187,7 @@ class ClusterChaosTest {
             Locale.ROOT,
             "chaos: seed %d, %d operations, %.2f %% ambiguous; worst recovery and gaps:%n",
             report.verification().seed(),
-            report.verification().sum(figures -> figures.operations()),
+            report.verification().sum(stats -> stats.operations()),
             report.ambiguousPercent()));
     report
         .byKind()

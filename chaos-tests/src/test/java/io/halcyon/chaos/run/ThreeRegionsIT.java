@@ -189,7 +189,7 @@ class ThreeRegionsIT {
       }
     }
     Network network = cluster.network().orElseThrow();
-    network.become(Network.Disorder.cutting(cut));
+    network.setFaults(Network.Disorder.cutting(cut));
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       var outages =
           TABLES.stream()
@@ -209,7 +209,7 @@ class ThreeRegionsIT {
             .isEqualTo(region.equals("eu") && outage.table.equals("pinned"));
       }
     }
-    network.become(Network.Disorder.NONE);
+    network.setFaults(Network.Disorder.NONE);
     cluster.awaitReady(PATIENCE);
   }
 

@@ -52,12 +52,12 @@ public final class AsyncClient {
 
   /// Reads a key. The result includes the snapshot timestamp.
   public CompletableFuture<GetResult> get(byte[] key, ReadOptions options) {
-    return submit(() -> Calls.get(key, options));
+    return submit(() -> RequestEncoders.get(key, options));
   }
 
   /// Reads several keys in one snapshot.
   public CompletableFuture<MultiGetResult> multiGet(List<byte[]> keys, ReadOptions options) {
-    return submit(() -> Calls.multiGet(List.copyOf(keys), options));
+    return submit(() -> RequestEncoders.multiGet(List.copyOf(keys), options));
   }
 
   public CompletableFuture<MultiGetResult> multiGet(List<byte[]> keys) {
@@ -79,11 +79,11 @@ public final class AsyncClient {
   ///
   /// @param ttl the time to live; zero means that the key never expires
   public CompletableFuture<HlcTimestamp> put(byte[] key, byte[] value, Duration ttl) {
-    return submitWrite(id -> Calls.put(key, value, ttl, id));
+    return submitWrite(id -> RequestEncoders.put(key, value, ttl, id));
   }
 
   public CompletableFuture<DeleteResult> delete(byte[] key) {
-    return submitWrite(id -> Calls.delete(key, id));
+    return submitWrite(id -> RequestEncoders.delete(key, id));
   }
 
   public CompletableFuture<DeleteResult> delete(String key) {
@@ -92,7 +92,7 @@ public final class AsyncClient {
 
   /// Adds to a decimal integer value; an absent key counts as zero.
   public CompletableFuture<IncrementResult> increment(byte[] key, long delta) {
-    return submitWrite(id -> Calls.increment(key, delta, id));
+    return submitWrite(id -> RequestEncoders.increment(key, delta, id));
   }
 
   public CompletableFuture<IncrementResult> increment(String key, long delta) {
@@ -101,12 +101,12 @@ public final class AsyncClient {
 
   /// Writes several keys atomically. The keys may be on different shards.
   public CompletableFuture<BatchResult> batch(List<? extends Write> writes) {
-    return submitWrite(id -> Calls.batch(List.copyOf(writes), id));
+    return submitWrite(id -> RequestEncoders.batch(List.copyOf(writes), id));
   }
 
   /// Runs a conditional operation, atomically.
   public CompletableFuture<ConditionalResult> conditional(Conditional conditional) {
-    return submitWrite(id -> Calls.conditional(conditional, id));
+    return submitWrite(id -> RequestEncoders.conditional(conditional, id));
   }
 
   /// Sets a key's value if its current value equals `expected`.
@@ -141,7 +141,7 @@ public final class AsyncClient {
   ///
   /// @param pageToken the token of the previous page; empty for the first page
   public CompletableFuture<ScanPage> scanPage(Scan scan, byte[] pageToken) {
-    return submit(() -> Calls.scan(scan, pageToken));
+    return submit(() -> RequestEncoders.scan(scan, pageToken));
   }
 
   /// Runs a whole transaction in one request; see {@link Program}.
@@ -206,7 +206,7 @@ public final class AsyncClient {
             session,
             session.transactions().open(router),
             request,
-            new AnchorChoice(anchor.orElse(null)),
+            new AnchorTracker(anchor.orElse(null)),
             patience);
     return new Begun(transaction, transaction.begin(options, anchor));
   }

@@ -46,7 +46,7 @@ public final class AsyncTransaction {
   private final String traceparent;
   private final TransactionStream stream;
   private final RequestId request;
-  private final AnchorChoice anchor;
+  private final AnchorTracker anchor;
   private final Duration timeout;
 
   /// Why the first write was not sent. The router never sees such a write, so it cannot refuse the
@@ -57,7 +57,7 @@ public final class AsyncTransaction {
       Session session,
       TransactionStream stream,
       RequestId request,
-      AnchorChoice anchor,
+      AnchorTracker anchor,
       Duration timeout) {
     this.session = session;
     this.traceparent = session.traceparent();
@@ -146,16 +146,16 @@ public final class AsyncTransaction {
                 () -> {
                   TxnRequest.Builder message =
                       TxnRequest.newBuilder().setLock(TxnMessages.lock(lock, keys));
-                  anchor.sent(first);
+                  anchor.onSent(first);
                   return message;
                 })
             .whenComplete((result, thrown) -> {
               if (thrown == null
                   || Failures.fromException(thrown) instanceof Failure.LockNotAvailable) {
-                anchor.locked(first);
+                anchor.onLocked(first);
               }
             });
-    anchor.mayBeChosenBy(answered);
+    anchor.onLockSent(answered);
     return answered.thenApply(answer -> {
       TxnRows rows = rows(answer);
       return new LockResult(
@@ -198,10 +198,10 @@ public final class AsyncTransaction {
     return done(
             () -> {
               TxnRequest.Builder message = encoder.get();
-              anchor.sent(own);
+              anchor.onSent(own);
               return message;
             })
-        .thenRun(() -> anchor.written(own));
+        .thenRun(() -> anchor.onWritten(own));
   }
 
   /// See [TransactionContext#fence].
@@ -275,7 +275,7 @@ public final class AsyncTransaction {
           new CommitOutcome.Ambiguous(
               request,
               answer.getAmbiguous().getAnchor().isEmpty()
-                  ? Optional.ofNullable(anchor.ofCommit())
+                  ? Optional.ofNullable(anchor.commitAnchor())
                   : Optional.of(answer.getAmbiguous().getAnchor().toByteArray()),
               answer.getAmbiguous().getMessage());
       case BEGUN, ROWS, DONE, ROLLED_BACK, KIND_NOT_SET ->
@@ -290,7 +290,7 @@ public final class AsyncTransaction {
     return why instanceof Failure.Unsupported
         ? new CommitOutcome.Failed(why)
         : new CommitOutcome.Ambiguous(
-            request, Optional.ofNullable(anchor.ofCommit()), why.message());
+            request, Optional.ofNullable(anchor.commitAnchor()), why.message());
   }
 
   /// `Internal` and `Ambiguous` do not rule out that the commit was applied.
@@ -315,7 +315,7 @@ public final class AsyncTransaction {
     return said(() -> TxnRequest.newBuilder().setRestart(TxnRestart.getDefaultInstance()))
         .thenAccept(answer -> {
           expect(answer, TxnResponse.KindCase.BEGUN);
-          anchor.restarted(answer.getBegun().getAnchor().toByteArray());
+          anchor.onRestarted(answer.getBegun().getAnchor().toByteArray());
         });
   }
 
@@ -385,7 +385,7 @@ public final class AsyncTransaction {
 
   private HalcyonException failed(TxnFailed failed) {
     if (!failed.getAnchor().isEmpty()) {
-      anchor.locked(failed.getAnchor().toByteArray());
+      anchor.onLocked(failed.getAnchor().toByteArray());
     }
     return new HalcyonException(Failures.of(failed.getFailure()));
   }

@@ -28,7 +28,7 @@ public final class Feed implements AutoCloseable {
   private static final int SILENT_INTERVALS = 3;
 
   private final FeedSpec spec;
-  private final LastingStream<FollowResponse> stream;
+  private final ReconnectingStream<FollowResponse> stream;
   private final Session session;
   private volatile String position;
   private volatile long openedAt;
@@ -43,7 +43,8 @@ public final class Feed implements AutoCloseable {
     spec.tables().forEach(Text::wellFormed);
     Duration silence = spec.progress().multipliedBy(SILENT_INTERVALS).plus(SILENCE_MARGIN);
     this.stream =
-        new LastingStream<>(session, silence, router -> session.watches().open(router, request()));
+        new ReconnectingStream<>(
+            session, silence, router -> session.watches().open(router, request()));
   }
 
   private FollowRequest request() {
@@ -78,7 +79,7 @@ public final class Feed implements AutoCloseable {
   /// has caught up once a batch's resolved timestamp reaches it. Empty before the first batch, and
   /// if the router's version does not report it.
   public Optional<HlcTimestamp> openedAt() {
-    return openedAt == 0 ? Optional.empty() : Optional.of(Answers.timestamp(openedAt));
+    return openedAt == 0 ? Optional.empty() : Optional.of(ResponseDecoders.timestamp(openedAt));
   }
 
   /// Waits for the next batch.
@@ -111,7 +112,7 @@ public final class Feed implements AutoCloseable {
     return Optional.of(
         new FeedBatch(
             events,
-            resolved == 0 ? Optional.empty() : Optional.of(Answers.timestamp(resolved)),
+            resolved == 0 ? Optional.empty() : Optional.of(ResponseDecoders.timestamp(resolved)),
             response.getPosition(),
             response.getEnded()));
   }
@@ -156,7 +157,7 @@ public final class Feed implements AutoCloseable {
               throw new HalcyonException(
                   new Failure.Internal("a feed's event of unknown kind: newer server?"));
         };
-    HlcTimestamp timestamp = Answers.timestamp(event.getTimestamp());
+    HlcTimestamp timestamp = ResponseDecoders.timestamp(event.getTimestamp());
     return new FeedEvent(
         operation,
         timestamp,

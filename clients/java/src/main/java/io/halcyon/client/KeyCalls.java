@@ -34,7 +34,7 @@ final class KeyCalls {
     options.fence().ifPresent(fence -> request.setFence(fence.message()));
     PutResponse response = calls.write(UnaryMethod.PUT, request.build());
     GetResponse previous = checked(options, response.hasPrevious(), response.getPrevious());
-    return new PutResult(Answers.timestamp(response.getTimestamp()), entry(previous));
+    return new PutResult(ResponseDecoders.timestamp(response.getTimestamp()), entry(previous));
   }
 
   DeleteRangeResult delete(byte[] key, WriteOptions options) {
@@ -47,7 +47,7 @@ final class KeyCalls {
     DeleteResponse response = calls.write(UnaryMethod.DELETE, request.build());
     GetResponse previous = checked(options, response.hasPrevious(), response.getPrevious());
     return new DeleteRangeResult(
-        Answers.timestamp(response.getTimestamp()),
+        ResponseDecoders.timestamp(response.getTimestamp()),
         response.getExisted() ? 1 : 0,
         entry(previous).stream().toList());
   }
@@ -63,7 +63,7 @@ final class KeyCalls {
     options.fence().ifPresent(fence -> request.setFence(fence.message()));
     DeleteRangeResponse response = calls.bulk(UnaryMethod.DELETE_RANGE, request.build(), true);
     return new DeleteRangeResult(
-        Answers.timestamp(response.getTimestamp()),
+        ResponseDecoders.timestamp(response.getTimestamp()),
         response.getDeleted(),
         response.getPreviousList().stream().map(ProgramMessages::entry).toList());
   }

@@ -21,7 +21,7 @@ public final class Observation implements AutoCloseable {
 
   private final Session session;
   private final String name;
-  private final LastingStream<LockHolder> stream;
+  private final ReconnectingStream<LockHolder> stream;
   private @Nullable LockHolder last;
 
   private Observation(Session session, String name) {
@@ -30,7 +30,8 @@ public final class Observation implements AutoCloseable {
     ObserveRequest request =
         ObserveRequest.newBuilder().setName(Text.byteString(name)).setHeartbeats(true).build();
     this.stream =
-        new LastingStream<>(session, SILENCE, router -> session.watches().open(router, request));
+        new ReconnectingStream<>(
+            session, SILENCE, router -> session.watches().open(router, request));
   }
 
   static Observation open(Session session, String name) {

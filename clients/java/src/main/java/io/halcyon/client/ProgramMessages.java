@@ -84,7 +84,7 @@ final class ProgramMessages {
         response.getSucceeded(),
         response.getRefusal(),
         results,
-        Answers.timestamp(response.getTimestamp()));
+        ResponseDecoders.timestamp(response.getTimestamp()));
   }
 
   private static ProgramResult.StepResult result(OneShotResult result) {
@@ -104,7 +104,7 @@ final class ProgramMessages {
     return new Entry(
         found.getKey().toByteArray(),
         found.getValue().toByteArray(),
-        Answers.timestamp(found.getTimestamp()),
+        ResponseDecoders.timestamp(found.getTimestamp()),
         found.getExpiresAtMillis());
   }
 }

@@ -22,7 +22,7 @@ public final class RangeWatch implements AutoCloseable {
   /// @param previous the value before the event; empty if the key was absent
   public record Change(WatchEvent event, Optional<byte[]> previous) {}
 
-  private final LastingStream<WatchResponse> stream;
+  private final ReconnectingStream<WatchResponse> stream;
   private volatile long resolved;
 
   private RangeWatch(Session session, KeyRange range, HlcTimestamp after) {
@@ -34,7 +34,7 @@ public final class RangeWatch implements AutoCloseable {
             .setReturnPrevious(true)
             .build();
     this.stream =
-        new LastingStream<>(
+        new ReconnectingStream<>(
             session,
             SILENCE,
             router ->

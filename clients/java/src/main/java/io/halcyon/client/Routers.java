@@ -3,8 +3,8 @@ package io.halcyon.client;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.FrameConfig;
 import io.halcyon.rpc.FrameConnection;
-import io.halcyon.rpc.FrameHop;
 import io.halcyon.rpc.HlcExchange;
+import io.halcyon.rpc.PipelineService;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -53,8 +53,8 @@ final class Routers implements AutoCloseable {
   private static List<FrameConnection> connect(
       String address, ClientConfig config, EventLoops loops, HlcExchange hlc) {
     return IntStream.range(0, config.connectionsPerRouter())
-        .mapToObj(
-            ignored -> FrameConnection.open(address, FrameHop.KV, FrameConfig.DEFAULT, loops, hlc))
+        .mapToObj(ignored ->
+            FrameConnection.open(address, PipelineService.KV, FrameConfig.DEFAULT, loops, hlc))
         .toList();
   }
 

@@ -59,7 +59,7 @@ final class Session implements AutoCloseable {
   private final CallLimit limit;
   private final HalcyonException tooMany;
   private final Set<Call> pausing = ConcurrentHashMap.newKeySet();
-  private final Set<LastingStream<?>> openStreams = ConcurrentHashMap.newKeySet();
+  private final Set<ReconnectingStream<?>> openStreams = ConcurrentHashMap.newKeySet();
   private final Set<Lease> renewedLeases = ConcurrentHashMap.newKeySet();
   private final ClientThreads renewers = new ClientThreads("halcyon-lease");
   private final ClientThreads listeners = new ClientThreads("halcyon-watch");
@@ -288,14 +288,14 @@ final class Session implements AutoCloseable {
     }
   }
 
-  void opened(LastingStream<?> stream) {
+  void opened(ReconnectingStream<?> stream) {
     openStreams.add(stream);
     if (closed.get()) {
       stream.close();
     }
   }
 
-  void closed(LastingStream<?> stream) {
+  void closed(ReconnectingStream<?> stream) {
     openStreams.remove(stream);
   }
 
@@ -328,7 +328,7 @@ final class Session implements AutoCloseable {
       renewers.awaitEnd(wait);
       closed.set(true);
       closing.countDown();
-      openStreams.forEach(LastingStream::close);
+      openStreams.forEach(ReconnectingStream::close);
       routers.close();
       channels.close();
       pausing.forEach(this::abandon);

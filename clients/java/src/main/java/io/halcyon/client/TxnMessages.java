@@ -81,13 +81,13 @@ final class TxnMessages {
         new Entry(
             row.getKey().toByteArray(),
             found.getValue().toByteArray(),
-            Answers.timestamp(found.getTimestamp()),
+            ResponseDecoders.timestamp(found.getTimestamp()),
             found.getExpiresAtMillis()));
   }
 
   static CommitOutcome.Committed committed(TxnCommitted committed) {
     return new CommitOutcome.Committed(
-        Answers.timestamp(committed.getTimestamp()),
+        ResponseDecoders.timestamp(committed.getTimestamp()),
         committed.getAnswer().toByteArray(),
         committed.getByOtherAttempt());
   }

@@ -33,7 +33,7 @@ public final class Watch implements AutoCloseable {
 
   private final Session session;
   private final WatchSpec spec;
-  private final LastingStream<WatchResponse> stream;
+  private final ReconnectingStream<WatchResponse> stream;
   private volatile long resolved;
   private volatile boolean closedByOwner;
   private long delivered;
@@ -49,7 +49,8 @@ public final class Watch implements AutoCloseable {
     }
     Duration silence = spec.progress().multipliedBy(SILENT_INTERVALS).plus(SILENCE_MARGIN);
     this.stream =
-        new LastingStream<>(session, silence, router -> session.watches().open(router, request()));
+        new ReconnectingStream<>(
+            session, silence, router -> session.watches().open(router, request()));
   }
 
   private WatchRequest request() {
@@ -121,7 +122,7 @@ public final class Watch implements AutoCloseable {
 
   static WatchEvent event(io.halcyon.proto.v1.WatchEvent event) {
     byte[] key = event.getKey().toByteArray();
-    HlcTimestamp timestamp = Answers.timestamp(event.getTimestamp());
+    HlcTimestamp timestamp = ResponseDecoders.timestamp(event.getTimestamp());
     return switch (event.getKind()) {
       case PUT -> new WatchEvent.Put(key, event.getValue().toByteArray(), timestamp);
       case DELETE -> new WatchEvent.Deleted(key, timestamp);

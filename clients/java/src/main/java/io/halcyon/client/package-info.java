@@ -6,7 +6,7 @@
 /// shards or nodes.
 ///
 /// Start with {@link io.halcyon.client.HalcyonClient}. A key-value call passes through {@link
-/// io.halcyon.client.AsyncClient}, `Calls` (encoding) and `OperationRun` (retries).
+/// io.halcyon.client.AsyncClient}, `RequestEncoders` (encoding) and `OperationRun` (retries).
 @NullMarked
 package io.halcyon.client;
 

@@ -13,13 +13,13 @@ import io.halcyon.proto.v1.WatchRequest;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.FrameHandler;
-import io.halcyon.rpc.FrameHop;
 import io.halcyon.rpc.FrameServer;
 import io.halcyon.rpc.FrameServerConfig;
+import io.halcyon.rpc.PipelineService;
 import io.halcyon.rpc.Responder;
 import io.halcyon.rpc.RpcServer;
 import io.halcyon.rpc.RpcServerConfig;
-import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.memory.MemoryPool;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -56,7 +56,9 @@ final class FakeRouter implements AutoCloseable {
     this.store = store;
     FrameServer frameServer =
         new FrameServer(
-            FrameServerConfig.DEFAULT, Room.ofHeap(SystemClock.INSTANCE, loops.next()), loops);
+            FrameServerConfig.DEFAULT,
+            MemoryPool.ofHeap(SystemClock.INSTANCE, loops.next()),
+            loops);
     RpcServer.Builder builder =
         RpcServer.builder(
                 new RpcServerConfig(
@@ -66,7 +68,8 @@ final class FakeRouter implements AutoCloseable {
                     Duration.ofMillis(100),
                     100),
                 loops)
-            .service(frameServer.bind(new Service().bindService(), FrameHop.KV, Handler::new))
+            .service(
+                frameServer.bind(new Service().bindService(), PipelineService.KV, Handler::new))
             .frames(frameServer);
     for (BindableService service : more) {
       builder.service(service.bindService());

@@ -5,7 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.RequestId;
-import io.halcyon.core.wire.Bodies;
+import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.CallResult;
@@ -43,7 +43,7 @@ final class FakeStore {
   synchronized byte[] serve(OpRequest request) throws InvalidProtocolBufferException {
     return switch (request.kind()) {
       case GET -> get(request.key());
-      case PUT -> once(request.requestId(), () -> Bodies.putResult(put(request)));
+      case PUT -> once(request.requestId(), () -> OpBodyCodec.putResult(put(request)));
       case DELETE -> once(request.requestId(), () -> delete(request.key()));
       case READ_CALL, WRITE_CALL -> call(Call.parseFrom(request.body())).toByteArray();
       case TXN_CALL, BOUND_WRITE, FOLLOWER_READ ->
@@ -72,8 +72,8 @@ final class FakeStore {
   private byte[] get(byte[] key) {
     Version version = versions.get(key);
     return version == null
-        ? Bodies.getResult(clock, 0, 0, new byte[0])
-        : Bodies.getResult(clock, version.timestamp(), version.ttlMillis(), version.value());
+        ? OpBodyCodec.getResult(clock, 0, 0, new byte[0])
+        : OpBodyCodec.getResult(clock, version.timestamp(), version.ttlMillis(), version.value());
   }
 
   private long put(OpRequest request) {
@@ -90,7 +90,7 @@ final class FakeStore {
 
   private byte[] delete(byte[] key) {
     boolean existed = versions.remove(key) != null;
-    return Bodies.deleteResult(++clock, existed);
+    return OpBodyCodec.deleteResult(++clock, existed);
   }
 
   private CallResult call(Call call) throws InvalidProtocolBufferException {

@@ -25,27 +25,27 @@ import org.jspecify.annotations.Nullable;
 public final class AddressBook {
   private final Map<String, InetAddress> fixed;
   private final Set<Watcher> watchers = ConcurrentHashMap.newKeySet();
-  private volatile Map<String, InetAddress> told;
+  private volatile Map<String, InetAddress> advertised;
 
   private record Watcher(String host, Runnable moved) {}
 
   /// @param fixed this process's own addresses, which override the cluster state
   public AddressBook(Map<String, InetAddress> fixed) {
     this.fixed = Map.copyOf(fixed);
-    this.told = this.fixed;
+    this.advertised = this.fixed;
   }
 
   /// Updates the addresses from a newer cluster state.
-  public synchronized void learn(ClusterState state) {
-    Map<String, InetAddress> before = told;
+  public synchronized void update(ClusterState state) {
+    Map<String, InetAddress> before = advertised;
     Map<String, InetAddress> after = new HashMap<>();
     // A name or an address may have passed from a down node to a live one.
     state.getNodesList().stream()
         .sorted(Comparator.comparing(node -> node.getLiveness() != NodeRecord.Liveness.DOWN))
-        .forEach(node -> note(node, after));
+        .forEach(node -> addAddress(node, after));
     after.values().removeAll(fixed.values());
     after.putAll(fixed);
-    told = Map.copyOf(after);
+    advertised = Map.copyOf(after);
     for (Watcher watcher : watchers) {
       if (!Objects.equals(before.get(watcher.host()), after.get(watcher.host()))) {
         watcher.moved().run();
@@ -53,7 +53,7 @@ public final class AddressBook {
     }
   }
 
-  private static void note(NodeRecord node, Map<String, InetAddress> addresses) {
+  private static void addAddress(NodeRecord node, Map<String, InetAddress> addresses) {
     String address = node.getRpcAddress();
     String host =
         HostPort.canonicalHost(address.substring(0, Math.max(0, address.lastIndexOf(':'))));
@@ -71,8 +71,8 @@ public final class AddressBook {
   }
 
   /// Returns the address that a host's node has advertised; null if there is none.
-  public @Nullable InetAddress told(String host) {
-    return told.get(host);
+  public @Nullable InetAddress advertised(String host) {
+    return advertised.get(host);
   }
 
   /// Returns all addresses to try, the most likely first. An advertised address may be stale too,
@@ -80,7 +80,7 @@ public final class AddressBook {
   ///
   /// @throws UnknownHostException if there is no address
   List<InetAddress> lookUp(String host) throws UnknownHostException {
-    Map<String, InetAddress> known = told;
+    Map<String, InetAddress> known = advertised;
     InetAddress own = known.get(host);
     if (own == null) {
       return List.of(InetAddress.getAllByName(host));

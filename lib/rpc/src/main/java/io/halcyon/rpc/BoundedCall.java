@@ -10,8 +10,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.halcyon.core.failure.Failure;
-import io.halcyon.rpc.room.Room;
-import io.halcyon.rpc.room.Share;
+import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MemoryReservation;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /// Thread-safe. The state of incoming messages is owned by the call's event loop.
 final class BoundedCall {
   private static final Logger log = LoggerFactory.getLogger(BoundedCall.class);
-  private static final Failure NO_ROOM =
+  private static final Failure NO_MEMORY =
       new Failure.Overloaded(
           "too many large messages are arriving at once: send fewer at a time",
           Duration.ofMillis(100));
@@ -38,12 +38,12 @@ final class BoundedCall {
   private static final long AHEAD_BYTES_MAX = 1 << 20;
 
   private final Executor loop;
-  private final Share outgoing;
-  private final Share incoming;
+  private final MemoryReservation outgoing;
+  private final MemoryReservation incoming;
   private volatile Context.@Nullable CancellableContext context;
   private long arrivingBytes;
-  private long countedBytes;
-  private boolean judging;
+  private long reservedBytes;
+  private boolean checkScheduled;
   private volatile boolean refused;
 
   @GuardedBy("this")
@@ -55,7 +55,7 @@ final class BoundedCall {
   @GuardedBy("this")
   private long unsentBytes;
 
-  BoundedCall(Executor loop, Share outgoing, Share incoming) {
+  BoundedCall(Executor loop, MemoryReservation outgoing, MemoryReservation incoming) {
     this.loop = loop;
     this.outgoing = outgoing;
     this.incoming = incoming;
@@ -83,50 +83,50 @@ final class BoundedCall {
   }
 
   /// Accounts for more received bytes of a message.
-  void arriving(long bytes) {
+  void onBytesReceived(long bytes) {
     arrivingBytes += bytes;
-    if (!counted() && !judging) {
+    if (!tryReserve() && !checkScheduled) {
       // Defer the decision, because the rest of the message may be in the same read.
-      judging = true;
-      loop.execute(this::judge);
+      checkScheduled = true;
+      loop.execute(this::rejectUnlessReserved);
     }
   }
 
   /// Reserves memory for the partial message if it needs any; returns whether that succeeded.
-  private boolean counted() {
-    if (arrivingBytes <= Room.SMALL_BYTES) {
+  private boolean tryReserve() {
+    if (arrivingBytes <= MemoryPool.SMALL_BYTES) {
       return true;
     }
-    if (arrivingBytes > countedBytes) {
+    if (arrivingBytes > reservedBytes) {
       // gRPC does not report the message's length. Reserving ahead rejects oversized messages
       // early. That matters because their bytes stay in memory as long as they share buffers with
       // other messages.
       long expected = arrivingBytes + Math.min(AHEAD_TIMES * arrivingBytes, AHEAD_BYTES_MAX);
-      if (!incoming.offer(expected - countedBytes)) {
+      if (!incoming.tryReserveUnqueued(expected - reservedBytes)) {
         return false;
       }
-      countedBytes = expected;
+      reservedBytes = expected;
     }
-    incoming.moved();
-    incoming.stalled(this::evict);
+    incoming.markProgress();
+    incoming.markStalled(this::evict);
     return true;
   }
 
-  private void judge() {
-    judging = false;
-    if (!counted()) {
+  private void rejectUnlessReserved() {
+    checkScheduled = false;
+    if (!tryReserve()) {
       refuse();
     }
   }
 
   /// Releases the reservation of a message that has arrived completely.
-  void arrived() {
-    if (countedBytes > 0) {
-      incoming.moved();
-      incoming.keep(0);
+  void onMessageReceived() {
+    if (reservedBytes > 0) {
+      incoming.markProgress();
+      incoming.shrinkTo(0);
     }
     arrivingBytes = 0;
-    countedBytes = 0;
+    reservedBytes = 0;
   }
 
   private synchronized void refuse() {
@@ -134,7 +134,7 @@ final class BoundedCall {
     if (started != null && !closed) {
       refused = true;
       closed = true;
-      started.close(Failures.status(NO_ROOM), Failures.trailers(NO_ROOM));
+      started.close(Failures.status(NO_MEMORY), Failures.trailers(NO_MEMORY));
       // Otherwise the client would still send the rest.
       reset();
     }
@@ -152,7 +152,7 @@ final class BoundedCall {
               incoming.close();
             },
             Runnable::run);
-    return new Heard<>(next.startCall(new Sending<>(call), headers), call);
+    return new CallListener<>(next.startCall(new AccountedCall<>(call), headers), call);
   }
 
   private static long size(Object message) {
@@ -165,8 +165,8 @@ final class BoundedCall {
     return 0;
   }
 
-  private final class Sending<Q, A> extends SimpleForwardingServerCall<Q, A> {
-    Sending(ServerCall<Q, A> call) {
+  private final class AccountedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+    AccountedCall(ServerCall<Q, A> call) {
       super(call);
     }
 
@@ -192,9 +192,10 @@ final class BoundedCall {
         }
         long before = unsentBytes;
         unsentBytes += size(message);
-        if (unsentBytes > Room.SMALL_BYTES) {
-          outgoing.add(before > Room.SMALL_BYTES ? unsentBytes - before : unsentBytes);
-          outgoing.stalled(BoundedCall.this::evict);
+        if (unsentBytes > MemoryPool.SMALL_BYTES) {
+          outgoing.forceReserve(
+              before > MemoryPool.SMALL_BYTES ? unsentBytes - before : unsentBytes);
+          outgoing.markStalled(BoundedCall.this::evict);
         }
       }
     }
@@ -210,10 +211,10 @@ final class BoundedCall {
     }
   }
 
-  private final class Heard<Q> extends SimpleForwardingServerCallListener<Q> {
+  private final class CallListener<Q> extends SimpleForwardingServerCallListener<Q> {
     private final ServerCall<Q, ?> call;
 
-    Heard(ServerCall.Listener<Q> listener, ServerCall<Q, ?> call) {
+    CallListener(ServerCall.Listener<Q> listener, ServerCall<Q, ?> call) {
       super(listener);
       this.call = call;
     }
@@ -237,8 +238,8 @@ final class BoundedCall {
       synchronized (BoundedCall.this) {
         if (unsentBytes > 0 && call.isReady()) {
           unsentBytes = 0;
-          outgoing.moved();
-          outgoing.keep(0);
+          outgoing.markProgress();
+          outgoing.shrinkTo(0);
         }
       }
       super.onReady();

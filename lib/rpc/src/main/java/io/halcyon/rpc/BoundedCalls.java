@@ -6,7 +6,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
-import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.memory.MemoryPool;
 import java.util.function.Predicate;
 
 /// Wraps the calls of selected methods in {@link BoundedCall}s. Thread-safe.
@@ -15,12 +15,13 @@ final class BoundedCalls extends ServerStreamTracer.Factory implements ServerInt
   private static final ServerStreamTracer UNTRACED = new ServerStreamTracer() {};
 
   private final EventLoops loops;
-  private final Room outgoing;
-  private final Room incoming;
+  private final MemoryPool outgoing;
+  private final MemoryPool incoming;
   private final Predicate<String> methods;
 
   /// @param methods selects methods by their full names
-  BoundedCalls(EventLoops loops, Room outgoing, Room incoming, Predicate<String> methods) {
+  BoundedCalls(
+      EventLoops loops, MemoryPool outgoing, MemoryPool incoming, Predicate<String> methods) {
     this.loops = loops;
     this.outgoing = outgoing;
     this.incoming = incoming;
@@ -32,7 +33,8 @@ final class BoundedCalls extends ServerStreamTracer.Factory implements ServerInt
     if (!methods.test(method)) {
       return UNTRACED;
     }
-    BoundedCall call = new BoundedCall(loops.here(), outgoing.share(), incoming.share());
+    BoundedCall call =
+        new BoundedCall(loops.here(), outgoing.newReservation(), incoming.newReservation());
     return new ServerStreamTracer() {
       @Override
       public Context filterContext(Context context) {
@@ -41,12 +43,12 @@ final class BoundedCalls extends ServerStreamTracer.Factory implements ServerInt
 
       @Override
       public void inboundWireSize(long bytes) {
-        call.arriving(bytes);
+        call.onBytesReceived(bytes);
       }
 
       @Override
       public void inboundMessageRead(int number, long wireBytes, long bytes) {
-        call.arrived();
+        call.onMessageReceived();
       }
     };
   }

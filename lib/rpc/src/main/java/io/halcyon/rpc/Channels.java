@@ -100,7 +100,7 @@ public final class Channels {
   private static NettyChannelBuilder builder(String address, @Nullable AddressBook book) {
     HostPort server = HostPort.parse(address);
     if (book != null) {
-      return BookResolver.channel(server, book);
+      return AddressBookResolver.channel(server, book);
     }
     // The address is the path of a URI, where brackets and a zone's percent sign need escaping.
     String path = server.toString().replace("%", "%25").replace("[", "%5B").replace("]", "%5D");

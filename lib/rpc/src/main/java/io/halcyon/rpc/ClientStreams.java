@@ -66,7 +66,7 @@ final class ClientStreams {
   private final OutstandingOperations outstanding;
   private final ArrayDeque<ClientOperation> waiting = new ArrayDeque<>();
   private final FrameWriter writer = new FrameWriter();
-  private final Pulse pulse;
+  private final KeepAliveMonitor keepAlive;
   private final LongAdder frames = new LongAdder();
   private final LongAdder operations = new LongAdder();
   private final LongAdder connects = new LongAdder();
@@ -94,7 +94,8 @@ final class ClientStreams {
     this.outstanding =
         new OutstandingOperations(
             loop, released, () -> waiting.removeIf(operation -> operation.done));
-    this.pulse = new Pulse(loop, config.silenceMax(), this::ping, this::silent);
+    this.keepAlive =
+        new KeepAliveMonitor(loop, config.silenceMax(), this::ping, this::onPeerTimeout);
   }
 
   /// May be called by any thread.
@@ -120,7 +121,9 @@ final class ClientStreams {
     call = attempt;
     timer =
         loop.schedule(
-            () -> giveUp(attempt), config.connectTimeout().toMillis(), TimeUnit.MILLISECONDS);
+            () -> onConnectTimeout(attempt),
+            config.connectTimeout().toMillis(),
+            TimeUnit.MILLISECONDS);
     start(attempt);
   }
 
@@ -129,7 +132,7 @@ final class ClientStreams {
   }
 
   private void start(ClientCall<byte[], byte[]> attempt) {
-    attempt.start(new Answers(attempt), new Metadata());
+    attempt.start(new StreamListener(attempt), new Metadata());
     attempt.request(PREFETCH_FRAMES);
   }
 
@@ -152,7 +155,7 @@ final class ClientStreams {
     start(attempt);
   }
 
-  private void giveUp(ClientCall<byte[], byte[]> attempt) {
+  private void onConnectTimeout(ClientCall<byte[], byte[]> attempt) {
     if (attempt.equals(call) && state == State.CONNECTING) {
       ended(attempt, "no connection within " + config.connectTimeout().toMillis() + " ms");
       attempt.cancel("no connection in time", null);
@@ -166,7 +169,7 @@ final class ClientStreams {
     if (state == State.CONNECTING) {
       state = State.UP;
       cancelTimer();
-      pulse.start();
+      keepAlive.start();
       connects.increment();
     }
     flush();
@@ -216,11 +219,11 @@ final class ClientStreams {
       needless.cancel("the stream that it was to replace has ended", null);
     }
     cancelTimer();
-    pulse.stop();
+    keepAlive.stop();
     boolean wasUp = state == State.UP;
     problem = failure;
     state = State.WAITING;
-    timer = loop.schedule(this::connect, pauseNanos(), TimeUnit.NANOSECONDS);
+    timer = loop.schedule(this::connect, backoffNanos(), TimeUnit.NANOSECONDS);
     failedAttempts++;
     if (wasUp) {
       log.atInfo()
@@ -232,7 +235,7 @@ final class ClientStreams {
 
   /// Returns the next backoff delay. It doubles up to the maximum, and jitter shortens it by up to
   /// half.
-  private long pauseNanos() {
+  private long backoffNanos() {
     long longest = config.backoffMax().toNanos();
     long doubled = config.backoffMin().toNanos() << Math.min(failedAttempts, DOUBLINGS_MAX);
     long pause = doubled <= 0 ? longest : Math.min(doubled, longest);
@@ -297,7 +300,7 @@ final class ClientStreams {
     }
   }
 
-  private void silent() {
+  private void onPeerTimeout() {
     ClientCall<byte[], byte[]> current = call;
     if (current != null) {
       ended(current, "nothing heard for " + config.silenceMax().toMillis() + " ms");
@@ -307,7 +310,7 @@ final class ClientStreams {
 
   private void received(ClientCall<byte[], byte[]> attempt, byte[] frame) {
     if (attempt.equals(call)) {
-      pulse.heard();
+      keepAlive.onReceived();
     } else if (!retired.contains(attempt)) {
       return;
     }
@@ -318,9 +321,9 @@ final class ClientStreams {
       while (reader.hasNext()) {
         OpReply reply = reader.nextReply();
         if (skewed) {
-          outstanding.distrust(reply);
+          outstanding.failSkewed(reply);
         } else {
-          outstanding.answer(reply);
+          outstanding.complete(reply);
         }
       }
       attempt.request(1);
@@ -342,7 +345,7 @@ final class ClientStreams {
     state = State.CLOSED;
     problem = new Failure.Unavailable("connection to " + channel.authority() + " is closed");
     cancelTimer();
-    pulse.stop();
+    keepAlive.stop();
     ClientCall<byte[], byte[]> last = call;
     call = null;
     if (last != null) {
@@ -366,10 +369,10 @@ final class ClientStreams {
   }
 
   /// Forwards one stream's callbacks to the event loop. Nearly all of them already run there.
-  private final class Answers extends ClientCall.Listener<byte[]> {
+  private final class StreamListener extends ClientCall.Listener<byte[]> {
     private final ClientCall<byte[], byte[]> attempt;
 
-    Answers(ClientCall<byte[], byte[]> attempt) {
+    StreamListener(ClientCall<byte[], byte[]> attempt) {
       this.attempt = attempt;
     }
 

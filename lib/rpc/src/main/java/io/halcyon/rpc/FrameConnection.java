@@ -58,7 +58,7 @@ public final class FrameConnection implements AutoCloseable {
   private final LongAdder refused = new LongAdder();
 
   private FrameConnection(
-      String address, FrameHop hop, FrameConfig config, EventLoops loops, HlcExchange hlc) {
+      String address, PipelineService hop, FrameConfig config, EventLoops loops, HlcExchange hlc) {
     this.address = address;
     this.config = config;
     this.loop = loops.group().next();
@@ -73,7 +73,7 @@ public final class FrameConnection implements AutoCloseable {
   /// @param address `host:port`
   /// @throws IllegalArgumentException if the address is malformed
   public static FrameConnection open(
-      String address, FrameHop hop, FrameConfig config, EventLoops loops, HlcExchange hlc) {
+      String address, PipelineService hop, FrameConfig config, EventLoops loops, HlcExchange hlc) {
     FrameConnection connection = new FrameConnection(address, hop, config, loops, hlc);
     connection.loop.execute(connection.streams::connect);
     return connection;

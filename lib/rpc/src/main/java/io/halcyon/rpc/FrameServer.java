@@ -7,7 +7,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.halcyon.core.failure.Failure;
-import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.memory.MemoryPool;
 import io.netty.channel.EventLoop;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,14 +19,14 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Its services must be served by a {@link RpcServer} on the same event loops. Thread-safe.
 public final class FrameServer {
   private final FrameServerConfig config;
-  private final Room room;
+  private final MemoryPool pool;
   private final EventLoops loops;
   private final Set<ServerPipeline> streams = ConcurrentHashMap.newKeySet();
   private volatile boolean draining;
 
-  /// @param room the memory pool for large responses
-  public FrameServer(FrameServerConfig config, Room room, EventLoops loops) {
-    this.room = room;
+  /// @param pool the memory pool for large responses
+  public FrameServer(FrameServerConfig config, MemoryPool pool, EventLoops loops) {
+    this.pool = pool;
     this.config = config;
     this.loops = loops;
   }
@@ -35,7 +35,7 @@ public final class FrameServer {
   ///
   /// @throws IllegalArgumentException if the service has no such method
   public ServerServiceDefinition bind(
-      ServerServiceDefinition generated, FrameHop hop, FrameHandler.Factory handlers) {
+      ServerServiceDefinition generated, PipelineService hop, FrameHandler.Factory handlers) {
     MethodDescriptor<byte[], byte[]> pipeline = hop.method();
     ServiceDescriptor described = generated.getServiceDescriptor();
     if (generated.getMethod(pipeline.getFullMethodName()) == null) {
@@ -86,7 +86,7 @@ public final class FrameServer {
       return new ServerCall.Listener<>() {};
     }
     ServerPipeline stream =
-        new ServerPipeline(config, room, loop, call, handlers.open(), streams::remove);
+        new ServerPipeline(config, pool, loop, call, handlers.open(), streams::remove);
     streams.add(stream);
     call.sendHeaders(new Metadata());
     stream.start();

@@ -64,7 +64,7 @@ final class OutstandingOperations {
     fail(operation, failure, false);
   }
 
-  void answer(OpReply reply) {
+  void complete(OpReply reply) {
     ClientOperation operation = byId.remove(reply.id());
     if (operation == null) {
       return; // its deadline has passed
@@ -84,7 +84,7 @@ final class OutstandingOperations {
 
   /// Fails an operation whose response carried an HLC that is too far ahead. A write may still have
   /// been applied.
-  void distrust(OpReply reply) {
+  void failSkewed(OpReply reply) {
     ClientOperation operation = byId.remove(reply.id());
     if (operation != null) {
       String detail = "the answering server's clock is too far ahead";

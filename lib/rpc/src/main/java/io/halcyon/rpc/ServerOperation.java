@@ -1,7 +1,7 @@
 package io.halcyon.rpc;
 
 import io.halcyon.core.failure.Failure;
-import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.memory.MemoryPool;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ final class ServerOperation implements Responder {
   boolean admitted;
 
   /// Null unless this is a get whose response may wait for others.
-  @Nullable Convoy convoy;
+  @Nullable ResponseBatch batch;
 
   /// The bytes that the operation uses of its stream's memory reservation; guarded by that
   /// reservation.
@@ -61,7 +61,7 @@ final class ServerOperation implements Responder {
 
   @Override
   public boolean reserve(long bytes) {
-    if (bytes <= Room.SMALL_BYTES || stream.reserve(this, bytes)) {
+    if (bytes <= MemoryPool.SMALL_BYTES || stream.reserve(this, bytes)) {
       return true;
     }
     fail(Failure.Overloaded.noRoom(bytes));

@@ -9,8 +9,8 @@ import io.halcyon.core.wire.FrameWriter;
 import io.halcyon.core.wire.MalformedFrameException;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
-import io.halcyon.rpc.room.Room;
-import io.halcyon.rpc.room.Share;
+import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MemoryReservation;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.Queue;
@@ -30,9 +30,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// Any thread may queue a response. The first queued response schedules a drain at the tail of the
 /// event loop, which sends all responses queued by then as one frame, unless it waits for a {@link
-/// Convoy} to complete. As backpressure, no more requests are read while the peer does not read
-/// responses. Large responses hold reserved memory until they are in a frame, and small responses
-/// overtake them.
+/// ResponseBatch} to complete. As backpressure, no more requests are read while the peer does not
+/// read responses. Large responses hold reserved memory until they are in a frame, and small
+/// responses overtake them.
 ///
 /// All state except the queues and their counters is owned by the event loop.
 final class ServerPipeline extends ServerCall.Listener<byte[]> {
@@ -42,7 +42,7 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
   private static final int FRAME_MARGIN_BYTES = 1024;
 
   /// This many responses are worth a frame, and their callers keep the CPUs busy in the meantime.
-  private static final int ANSWERS_ENOUGH = 32;
+  private static final int FLUSH_RESPONSES = 32;
 
   private final FrameServerConfig config;
   private final EventLoop loop;
@@ -56,11 +56,11 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
   private final AtomicBoolean flushScheduled = new AtomicBoolean();
   private final AtomicLong smallBytes = new AtomicLong();
   private final long smallBytesMax;
-  private final Share share;
+  private final MemoryReservation reservation;
 
   private final AtomicInteger answeredOps = new AtomicInteger();
-  private Convoy convoy = new Convoy();
-  private @Nullable ScheduledFuture<?> convoyEnd;
+  private ResponseBatch batch = new ResponseBatch();
+  private @Nullable ScheduledFuture<?> batchTimeout;
   private int openOps;
   private int inFlightOps;
   private long inFlightBytes;
@@ -71,14 +71,14 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
 
   ServerPipeline(
       FrameServerConfig config,
-      Room room,
+      MemoryPool pool,
       EventLoop loop,
       ServerCall<byte[], byte[]> call,
       FrameHandler handler,
       Consumer<ServerPipeline> ended) {
     this.config = config;
-    this.share = room.share();
-    this.smallBytesMax = Math.min(config.inFlightBytesMax(), room.bytesMax() / 4);
+    this.reservation = pool.newReservation();
+    this.smallBytesMax = Math.min(config.inFlightBytesMax(), pool.bytesMax() / 4);
     this.loop = loop;
     this.call = call;
     this.handler = handler;
@@ -104,13 +104,13 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
       return;
     }
     Failure malformed = null;
-    Convoy gets = new Convoy();
+    ResponseBatch gets = new ResponseBatch();
     try {
       FrameReader reader = new FrameReader(frame);
       long hlc = reader.hlc();
       boolean skewed = hlc != 0 && !handler.mergeHlc(hlc);
       if (!reader.hasNext()) {
-        pinged();
+        onPing();
       }
       while (reader.hasNext()) {
         accept(reader.nextRequest(), skewed, gets);
@@ -120,8 +120,8 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
       malformed = new Failure.Invalid("malformed frame: " + e.getMessage());
     }
     handler.frameEnd();
-    if (gets.awaited()) {
-      convoy = gets;
+    if (gets.shouldWait()) {
+      batch = gets;
     }
     if (malformed != null) {
       end(Failures.status(malformed), Failures.trailers(malformed));
@@ -132,13 +132,13 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
 
   /// Responds to an empty frame with an empty frame, which serves as a heartbeat and carries the
   /// HLC.
-  private void pinged() {
+  private void onPing() {
     if (call.isReady()) {
       call.sendMessage(writer.finish(handler.hlc()));
     }
   }
 
-  private void accept(OpRequest request, boolean skewed, Convoy gets) {
+  private void accept(OpRequest request, boolean skewed, ResponseBatch gets) {
     openOps++;
     ServerOperation operation =
         new ServerOperation(this, request.id(), request.kind().writes(), request.bodyLength());
@@ -154,8 +154,8 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
       inFlightBytes += request.bodyLength();
       operation.admitted = true;
       if (request.kind() == OpKind.GET && config.convoyMax().compareTo(Duration.ZERO) > 0) {
-        gets.join();
-        operation.convoy = gets;
+        gets.addGet();
+        operation.batch = gets;
       }
       handle(request, operation);
     }
@@ -178,26 +178,26 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
 
   /// Tries to reserve memory for an operation's response. May be called by any thread.
   boolean reserve(ServerOperation operation, long bytes) {
-    synchronized (share) {
+    synchronized (reservation) {
       if (operation.isAnswered() || bytes <= operation.reserved) {
         return true;
       }
-      boolean taken = share.offer(bytes - operation.reserved);
+      boolean taken = reservation.tryReserveUnqueued(bytes - operation.reserved);
       operation.reserved = taken ? bytes : operation.reserved;
       return taken;
     }
   }
 
   /// Sets the reserved memory of an answered operation to exactly this size.
-  private void hold(ServerOperation operation, long bytes) {
+  private void setReserved(ServerOperation operation, long bytes) {
     if (bytes == 0 && operation.reserved == 0) {
       return;
     }
-    synchronized (share) {
+    synchronized (reservation) {
       if (bytes > operation.reserved) {
-        share.add(bytes - operation.reserved);
+        reservation.forceReserve(bytes - operation.reserved);
       } else {
-        share.giveBack(operation.reserved - bytes);
+        reservation.release(operation.reserved - bytes);
       }
       operation.reserved = bytes;
     }
@@ -211,17 +211,17 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
           new Failure.Internal("answer of " + body.length + " bytes does not fit in a frame"));
     } else if (!operation.writes
         && !operation.failed()
-        && body.length <= Room.SMALL_BYTES
+        && body.length <= MemoryPool.SMALL_BYTES
         && smallBytes.get() + body.length > smallBytesMax) {
       operation.replace(overloaded("too many bytes of answers wait for this stream's reader"));
     }
     int bytes = operation.body().length;
-    boolean large = bytes > Room.SMALL_BYTES;
-    hold(operation, large ? bytes : 0);
+    boolean large = bytes > MemoryPool.SMALL_BYTES;
+    setReserved(operation, large ? bytes : 0);
     smallBytes.addAndGet(large ? 0 : bytes);
     answeredOps.incrementAndGet();
-    if (operation.convoy != null) {
-      operation.convoy.answered();
+    if (operation.batch != null) {
+      operation.batch.onResponse();
     }
     (large ? answeredLarge : answered).add(operation);
     if (flushScheduled.compareAndSet(false, true)) {
@@ -233,36 +233,37 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
   }
 
   private void flushUnlessAwaiting() {
-    if (!convoy.awaited() || answeredOps.get() >= ANSWERS_ENOUGH) {
+    if (!batch.shouldWait() || answeredOps.get() >= FLUSH_RESPONSES) {
       flush();
-    } else if (convoyEnd == null) {
-      Convoy late = convoy;
-      convoyEnd =
-          loop.schedule(() -> giveUp(late), config.convoyMax().toNanos(), TimeUnit.NANOSECONDS);
+    } else if (batchTimeout == null) {
+      ResponseBatch late = batch;
+      batchTimeout =
+          loop.schedule(
+              () -> onBatchTimeout(late), config.convoyMax().toNanos(), TimeUnit.NANOSECONDS);
     }
   }
 
   /// Stops waiting for a batch, so that gets on a hung node delay other responses only once.
-  private void giveUp(Convoy late) {
-    late.giveUp();
+  private void onBatchTimeout(ResponseBatch late) {
+    late.stopWaiting();
     flush();
   }
 
   private void flush() {
-    if (convoyEnd != null) {
-      convoyEnd.cancel(false);
-      convoyEnd = null;
+    if (batchTimeout != null) {
+      batchTimeout.cancel(false);
+      batchTimeout = null;
     }
     if (closed) {
-      forget();
+      discardResponses();
       return;
     }
     while (call.isReady() && !(answered.isEmpty() && answeredLarge.isEmpty())) {
-      share.moved();
+      reservation.markProgress();
       writeFrame();
     }
     if (!call.isReady() && !answeredLarge.isEmpty()) {
-      share.stalled(() -> execute(this::evict));
+      reservation.markStalled(() -> execute(this::evict));
     }
     requestMore();
     endIfDone();
@@ -275,10 +276,10 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
     end(Failures.status(failure), Failures.trailers(failure));
   }
 
-  private void forget() {
+  private void discardResponses() {
     answered.clear();
     answeredLarge.clear();
-    share.close();
+    reservation.close();
   }
 
   private void writeFrame() {
@@ -289,8 +290,8 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
       }
       byte[] body = operation.body();
       writer.reply(operation.id, operation.failed(), body, 0, body.length);
-      hold(operation, 0);
-      smallBytes.addAndGet(body.length > Room.SMALL_BYTES ? 0 : -body.length);
+      setReserved(operation, 0);
+      smallBytes.addAndGet(body.length > MemoryPool.SMALL_BYTES ? 0 : -body.length);
       answeredOps.decrementAndGet();
       openOps--;
       if (operation.admitted) {
@@ -333,7 +334,7 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
   private void closed() {
     if (!closed) {
       closed = true;
-      forget();
+      discardResponses();
       ended.accept(this);
       handler.closed();
     }

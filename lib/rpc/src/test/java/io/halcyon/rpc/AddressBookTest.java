@@ -28,7 +28,7 @@ class AddressBookTest {
   }
 
   private void learn(NodeRecord... nodes) {
-    book.learn(ClusterState.newBuilder().addAllNodes(List.of(nodes)).build());
+    book.update(ClusterState.newBuilder().addAllNodes(List.of(nodes)).build());
   }
 
   @Test
@@ -37,21 +37,21 @@ class AddressBookTest {
         node("a", "10.0.0.2", Liveness.ACTIVE),
         node("a", "10.0.0.1", Liveness.DOWN),
         node("b", "10.0.0.2", Liveness.DOWN));
-    assertThat(book.told("a")).isEqualTo(ip("10.0.0.2"));
-    assertThat(book.told("b")).isNull();
+    assertThat(book.advertised("a")).isEqualTo(ip("10.0.0.2"));
+    assertThat(book.advertised("b")).isNull();
   }
 
   @Test
   void aProcessKnowsBetterWhereItIsThanAnOldState() {
     learn(node("self", "10.0.0.1", Liveness.ACTIVE), node("a", "10.0.0.9", Liveness.ACTIVE));
-    assertThat(book.told("self")).isEqualTo(ip("10.0.0.9"));
-    assertThat(book.told("a")).as("it cannot be here, too").isNull();
+    assertThat(book.advertised("self")).isEqualTo(ip("10.0.0.9"));
+    assertThat(book.advertised("a")).as("it cannot be here, too").isNull();
   }
 
   @Test
   void whatIsNoAddressIsNotLookedUp() {
     learn(node("a", "localhost", Liveness.ACTIVE));
-    assertThat(book.told("a")).isNull();
+    assertThat(book.advertised("a")).isNull();
   }
 
   /// A name that is an address stands for one that the name server knows.

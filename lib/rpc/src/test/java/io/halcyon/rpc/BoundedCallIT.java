@@ -19,8 +19,8 @@ import io.halcyon.proto.v1.KeyValue;
 import io.halcyon.proto.v1.KvGrpc;
 import io.halcyon.proto.v1.PutRequest;
 import io.halcyon.proto.v1.PutResponse;
-import io.halcyon.rpc.room.Room;
-import io.halcyon.rpc.room.Share;
+import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MemoryReservation;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -40,8 +40,8 @@ class BoundedCallIT {
 
   private final FakeClock clock = new FakeClock();
   private final EventLoops loops = EventLoops.start(1);
-  private final Room outgoing = new Room(ROOM_BYTES, clock, loops.next());
-  private final Room incoming = new Room(ROOM_BYTES, clock, loops.next());
+  private final MemoryPool outgoing = new MemoryPool(ROOM_BYTES, clock, loops.next());
+  private final MemoryPool incoming = new MemoryPool(ROOM_BYTES, clock, loops.next());
   private final CountDownLatch answered = new CountDownLatch(1);
   private final AtomicInteger puts = new AtomicInteger();
   private RpcServer server;
@@ -87,8 +87,8 @@ class BoundedCallIT {
   private CompletableFuture<Boolean> turnOfAnother() {
     CompletableFuture<Boolean> turn = new CompletableFuture<>();
     outgoing
-        .share()
-        .await(
+        .newReservation()
+        .reserveAsync(
             1 << 20,
             clock.monotonicNanos() + SECONDS.toNanos(3_600),
             () -> turn.complete(true),
@@ -132,8 +132,8 @@ class BoundedCallIT {
   void aMessageWithoutRoomIsRefusedAndHasNoEffect() {
     var kv = KvGrpc.newBlockingStub(channel);
     PutRequest put = PutRequest.newBuilder().setValue(LARGE).build();
-    try (Share others = incoming.share()) {
-      others.add(ROOM_BYTES);
+    try (MemoryReservation others = incoming.newReservation()) {
+      others.forceReserve(ROOM_BYTES);
 
       assertThatThrownBy(() -> kv.put(put))
           .isInstanceOfSatisfying(

@@ -381,7 +381,8 @@ class FrameConnectionIT {
   }
 
   private FrameConnection connection(String address, FrameConfig config, HlcExchange clock) {
-    FrameConnection connection = FrameConnection.open(address, FrameHop.KV, config, loops, clock);
+    FrameConnection connection =
+        FrameConnection.open(address, PipelineService.KV, config, loops, clock);
     opened.add(connection);
     return connection;
   }

@@ -18,7 +18,7 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.proto.v1.GetRequest;
 import io.halcyon.proto.v1.GetResponse;
 import io.halcyon.proto.v1.KvGrpc;
-import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.memory.MemoryPool;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -38,7 +38,9 @@ class RpcServerIT {
   void start() throws IOException {
     FrameServer frames =
         new FrameServer(
-            FrameServerConfig.DEFAULT, Room.ofHeap(SystemClock.INSTANCE, loops.next()), loops);
+            FrameServerConfig.DEFAULT,
+            MemoryPool.ofHeap(SystemClock.INSTANCE, loops.next()),
+            loops);
     server =
         RpcServer.builder(
                 RpcServerConfig.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
@@ -46,7 +48,7 @@ class RpcServerIT {
             .blocking(
                 frames.bind(
                     new UnaryKv().bindService(),
-                    FrameHop.KV,
+                    PipelineService.KV,
                     () -> {
                       throw new IllegalStateException("no pipeline in this test");
                     }))

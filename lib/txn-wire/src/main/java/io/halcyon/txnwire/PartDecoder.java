@@ -18,9 +18,9 @@ import io.halcyon.proto.internal.v1.WaitPolicyCode;
 import io.halcyon.proto.internal.v1.WriteRecord;
 import io.halcyon.txn.lock.Blocker;
 import io.halcyon.txn.lock.LockMode;
+import io.halcyon.txn.participant.PushResult;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
-import io.halcyon.txn.participant.Verdict;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
@@ -37,21 +37,21 @@ final class PartDecoder {
   private PartDecoder() {}
 
   static Key key(ByteString bytes) {
-    return new Key(Bounds.key(bytes));
+    return new Key(MessageLimits.key(bytes));
   }
 
   static long timestamp(long packed) {
-    return Bounds.natural(packed, "timestamp");
+    return MessageLimits.nonNegative(packed, "timestamp");
   }
 
   static long millis(long millis) {
-    return Bounds.natural(millis, "duration");
+    return MessageLimits.nonNegative(millis, "duration");
   }
 
   static Value value(ValueRecord message) {
     return new Value(
-        Bounds.value(message.getBytes()),
-        Bounds.natural(message.getExpiresAtMillis(), "time of expiry"));
+        MessageLimits.value(message.getBytes()),
+        MessageLimits.nonNegative(message.getExpiresAtMillis(), "time of expiry"));
   }
 
   static @Nullable Value value(boolean present, ValueRecord message) {
@@ -59,24 +59,24 @@ final class PartDecoder {
   }
 
   static Value answer(boolean present, ValueRecord message) {
-    Bounds.present(present, "answer");
+    MessageLimits.requirePresent(present, "answer");
     return value(message);
   }
 
   static TxnId id(TxnIdRecord message) {
-    Bounds.present(message.hasRequest(), "request id");
+    MessageLimits.requirePresent(message.hasRequest(), "request id");
     var request = message.getRequest();
     return new TxnId(
         new RequestId(
             request.getSession(),
             request.getSequence(),
-            Bounds.natural(request.getCreatedMillis(), "time of a request")),
+            MessageLimits.nonNegative(request.getCreatedMillis(), "time of a request")),
         message.getCoordinator(),
-        Bounds.natural(message.getAttempt(), "attempt"));
+        MessageLimits.nonNegative(message.getAttempt(), "attempt"));
   }
 
   static TxnId id(boolean present, TxnIdRecord message) {
-    Bounds.present(present, "transaction id");
+    MessageLimits.requirePresent(present, "transaction id");
     return id(message);
   }
 
@@ -85,18 +85,18 @@ final class PartDecoder {
   }
 
   static TxnRef ref(boolean present, TxnRefRecord message) {
-    Bounds.present(present, "transaction");
+    MessageLimits.requirePresent(present, "transaction");
     return ref(message);
   }
 
   static Span span(SpanRecord message) {
-    Key start = new Key(Bounds.bound(message.getStart()));
+    Key start = new Key(MessageLimits.bound(message.getStart()));
     if (!message.hasEnd()) {
       return new Span(start, null);
     }
-    Key end = new Key(Bounds.bound(message.getEnd()));
+    Key end = new Key(MessageLimits.bound(message.getEnd()));
     if (end.compareTo(start) < 0) {
-      throw Bounds.invalid("span that ends before it starts");
+      throw MessageLimits.invalid("span that ends before it starts");
     }
     return new Span(start, end);
   }
@@ -117,25 +117,25 @@ final class PartDecoder {
           case WRITE_KIND_UNSPECIFIED -> Write.Kind.PUT;
           case WRITE_KIND_INSERT -> Write.Kind.INSERT;
           case WRITE_KIND_PATCH -> Write.Kind.PATCH;
-          case UNRECOGNIZED -> throw Bounds.unknown("kind of write");
+          case UNRECOGNIZED -> throw MessageLimits.unknown("kind of write");
         },
         message.getKeepsKey(),
         message.getGrant());
   }
 
   static Request.Check check(CheckRecord message) {
-    Bounds.present(message.hasSpan(), "span");
+    MessageLimits.requirePresent(message.hasSpan(), "span");
     return new Request.Check(
         span(message.getSpan()), timestamp(message.getFrom()), message.getGrant());
   }
 
-  static Verdict verdict(VerdictRecord message) {
+  static PushResult verdict(VerdictRecord message) {
     TxnId txn = id(message.hasTxn(), message.getTxn());
     return switch (message.getKindCase()) {
-      case COMMITTED_AT -> new Verdict.Committed(txn, timestamp(message.getCommittedAt()));
-      case ABORTED -> new Verdict.Aborted(txn);
-      case ABOVE -> new Verdict.Above(txn, timestamp(message.getAbove()));
-      case KIND_NOT_SET -> throw Bounds.unknown("verdict");
+      case COMMITTED_AT -> new PushResult.Committed(txn, timestamp(message.getCommittedAt()));
+      case ABORTED -> new PushResult.Aborted(txn);
+      case ABOVE -> new PushResult.Above(txn, timestamp(message.getAbove()));
+      case KIND_NOT_SET -> throw MessageLimits.unknown("verdict");
     };
   }
 
@@ -152,11 +152,11 @@ final class PartDecoder {
   }
 
   static TxnOutcome outcome(boolean present, OutcomeRecord message) {
-    Bounds.present(present, "outcome");
+    MessageLimits.requirePresent(present, "outcome");
     return switch (message.getKindCase()) {
       case COMMITTED_AT -> new TxnOutcome.Committed(timestamp(message.getCommittedAt()));
       case ABORTED_BY -> new TxnOutcome.Aborted(cause(message.getAbortedBy()));
-      case KIND_NOT_SET -> throw Bounds.unknown("outcome");
+      case KIND_NOT_SET -> throw MessageLimits.unknown("outcome");
     };
   }
 
@@ -166,7 +166,7 @@ final class PartDecoder {
       case LOCK_MODE_NO_KEY_EXCLUSIVE -> LockMode.NO_KEY_EXCLUSIVE;
       case LOCK_MODE_SHARED -> LockMode.SHARED;
       case LOCK_MODE_EXCLUSIVE -> LockMode.EXCLUSIVE;
-      case LOCK_MODE_UNSPECIFIED, UNRECOGNIZED -> throw Bounds.unknown("lock mode");
+      case LOCK_MODE_UNSPECIFIED, UNRECOGNIZED -> throw MessageLimits.unknown("lock mode");
     };
   }
 
@@ -175,7 +175,7 @@ final class PartDecoder {
       case WAIT_POLICY_WAIT -> Request.WaitPolicy.WAIT;
       case WAIT_POLICY_NOWAIT -> Request.WaitPolicy.NOWAIT;
       case WAIT_POLICY_SKIP_LOCKED -> Request.WaitPolicy.SKIP_LOCKED;
-      case WAIT_POLICY_UNSPECIFIED, UNRECOGNIZED -> throw Bounds.unknown("wait policy");
+      case WAIT_POLICY_UNSPECIFIED, UNRECOGNIZED -> throw MessageLimits.unknown("wait policy");
     };
   }
 
@@ -186,7 +186,8 @@ final class PartDecoder {
       case ABORT_CAUSE_OPERATOR -> TxnOutcome.Cause.OPERATOR;
       case ABORT_CAUSE_SUPERSEDED -> TxnOutcome.Cause.SUPERSEDED;
       case ABORT_CAUSE_FORGOTTEN -> TxnOutcome.Cause.FORGOTTEN;
-      case ABORT_CAUSE_UNSPECIFIED, UNRECOGNIZED -> throw Bounds.unknown("cause of an abort");
+      case ABORT_CAUSE_UNSPECIFIED, UNRECOGNIZED ->
+          throw MessageLimits.unknown("cause of an abort");
     };
   }
 }

@@ -21,9 +21,9 @@ import io.halcyon.proto.internal.v1.WriteKind;
 import io.halcyon.proto.internal.v1.WriteRecord;
 import io.halcyon.txn.lock.Blocker;
 import io.halcyon.txn.lock.LockMode;
+import io.halcyon.txn.participant.PushResult;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
-import io.halcyon.txn.participant.Verdict;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
@@ -116,12 +116,12 @@ final class PartEncoder {
         .build();
   }
 
-  static VerdictRecord verdict(Verdict verdict) {
-    VerdictRecord.Builder message = VerdictRecord.newBuilder().setTxn(id(verdict.txn()));
-    return switch (verdict) {
-      case Verdict.Committed committed -> message.setCommittedAt(committed.at()).build();
-      case Verdict.Aborted _ -> message.setAborted(TxnDone.getDefaultInstance()).build();
-      case Verdict.Above above -> message.setAbove(above.pushedTo()).build();
+  static VerdictRecord verdict(PushResult pushResult) {
+    VerdictRecord.Builder message = VerdictRecord.newBuilder().setTxn(id(pushResult.txn()));
+    return switch (pushResult) {
+      case PushResult.Committed committed -> message.setCommittedAt(committed.at()).build();
+      case PushResult.Aborted _ -> message.setAborted(TxnDone.getDefaultInstance()).build();
+      case PushResult.Above above -> message.setAbove(above.pushedTo()).build();
     };
   }
 

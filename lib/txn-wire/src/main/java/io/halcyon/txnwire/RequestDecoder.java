@@ -1,7 +1,7 @@
 package io.halcyon.txnwire;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.sequence.Progression;
+import io.halcyon.core.sequence.SequenceSpec;
 import io.halcyon.proto.internal.v1.IndexJoinRecord;
 import io.halcyon.proto.internal.v1.LockModeCode;
 import io.halcyon.proto.internal.v1.TxnCall;
@@ -52,7 +52,7 @@ final class RequestDecoder {
       case RELEASE ->
           new Request.Release(
               PartDecoder.ref(call.getRelease().hasTxn(), call.getRelease().getTxn()));
-      case KIND_NOT_SET -> throw Bounds.unknown("kind of request");
+      case KIND_NOT_SET -> throw MessageLimits.unknown("kind of request");
     };
   }
 
@@ -61,20 +61,20 @@ final class RequestDecoder {
         read.hasReader() ? PartDecoder.id(read.getReader()) : null,
         PartDecoder.timestamp(read.getReadAt()),
         Lists.map(read.getSpansList(), PartDecoder::span),
-        Bounds.natural(read.getLimit(), "limit"),
+        MessageLimits.nonNegative(read.getLimit(), "limit"),
         read.getReverse(),
         Lists.map(read.getKnownList(), PartDecoder::verdict),
-        Bounds.natural(read.getLimitEach(), "limit of each range"),
+        MessageLimits.nonNegative(read.getLimitEach(), "limit of each range"),
         read.getProvisional(),
         read.hasJoin() ? join(read.getJoin()) : null);
   }
 
   private static IndexJoin join(IndexJoinRecord join) {
-    Bounds.present(join.hasMapping(), "mapping of an index join");
+    MessageLimits.requirePresent(join.hasMapping(), "mapping of an index join");
     return new IndexJoin(
         PartDecoder.value(join.getMapping()),
-        Bounds.natural(join.getRowsMax(), "row limit of an index join"),
-        Bounds.natural(join.getEntriesMax(), "entry limit of an index join"));
+        MessageLimits.nonNegative(join.getRowsMax(), "row limit of an index join"),
+        MessageLimits.nonNegative(join.getEntriesMax(), "entry limit of an index join"));
   }
 
   private static Request.Lock lock(TxnLock lock) {
@@ -84,7 +84,7 @@ final class RequestDecoder {
         PartDecoder.mode(lock.getMode()),
         PartDecoder.policy(lock.getPolicy()),
         PartDecoder.timestamp(lock.getReadAt()),
-        Bounds.natural(lock.getSequence(), "sequence"));
+        MessageLimits.nonNegative(lock.getSequence(), "sequence"));
   }
 
   private static Request.Unlock unlock(TxnUnlock unlock) {
@@ -94,7 +94,7 @@ final class RequestDecoder {
         unlock.getKeep() == LockModeCode.LOCK_MODE_UNSPECIFIED
             ? null
             : PartDecoder.mode(unlock.getKeep()),
-        Bounds.natural(unlock.getSequence(), "sequence"));
+        MessageLimits.nonNegative(unlock.getSequence(), "sequence"));
   }
 
   private static Request.Refresh refresh(TxnRefresh refresh) {
@@ -136,13 +136,13 @@ final class RequestDecoder {
 
   private static Request.NextValues nextValues(TxnNextValues next) {
     if (next.getIncrement() == 0 || next.getMin() > next.getMax()) {
-      throw Bounds.unknown("kind of sequence");
+      throw MessageLimits.unknown("kind of sequence");
     }
     return new Request.NextValues(
         PartDecoder.ref(next.hasTxn(), next.getTxn()),
-        new Progression(
+        new SequenceSpec(
             next.getFirst(), next.getIncrement(), next.getMin(), next.getMax(), next.getCycle()),
-        Bounds.natural(next.getCount(), "count"));
+        MessageLimits.nonNegative(next.getCount(), "count"));
   }
 
   private static Request.Push push(TxnPush push) {

@@ -1,7 +1,7 @@
 package io.halcyon.txnwire;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.sequence.Progression;
+import io.halcyon.core.sequence.SequenceSpec;
 import io.halcyon.proto.internal.v1.IndexJoinRecord;
 import io.halcyon.proto.internal.v1.LockModeCode;
 import io.halcyon.proto.internal.v1.TxnAbort;
@@ -153,14 +153,14 @@ final class RequestEncoder {
   }
 
   private static TxnNextValues nextValues(Request.NextValues next) {
-    Progression progression = next.progression();
+    SequenceSpec spec = next.spec();
     return TxnNextValues.newBuilder()
         .setTxn(PartEncoder.ref(next.txn()))
-        .setFirst(progression.first())
-        .setIncrement(progression.increment())
-        .setMin(progression.min())
-        .setMax(progression.max())
-        .setCycle(progression.cycle())
+        .setFirst(spec.first())
+        .setIncrement(spec.increment())
+        .setMin(spec.min())
+        .setMax(spec.max())
+        .setCycle(spec.cycle())
         .setCount(next.count())
         .build();
   }

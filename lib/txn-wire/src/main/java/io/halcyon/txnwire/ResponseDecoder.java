@@ -38,7 +38,7 @@ final class ResponseDecoder {
           new Response.MustMove(PartDecoder.timestamp(result.getMustMove().getLeast()));
       case CHANGED -> changed(result.getChanged());
       case WRITE_CONFLICT -> writeConflict(result.getWriteConflict());
-      case KIND_NOT_SET -> throw Bounds.unknown("kind of response");
+      case KIND_NOT_SET -> throw MessageLimits.unknown("kind of response");
     };
   }
 
@@ -95,7 +95,7 @@ final class ResponseDecoder {
 
   private static Response.Changed changed(TxnChanged changed) {
     return new Response.Changed(
-        new Key(Bounds.bound(changed.getKey())),
+        new Key(MessageLimits.bound(changed.getKey())),
         PartDecoder.timestamp(changed.getAt()),
         changed.hasBy() ? PartDecoder.ref(changed.getBy()) : null);
   }

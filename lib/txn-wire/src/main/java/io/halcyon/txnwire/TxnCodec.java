@@ -79,7 +79,7 @@ public final class TxnCodec {
   private static byte[] bytes(MessageLite message) {
     int size = message.getSerializedSize();
     if (size > MESSAGE_BYTES_MAX) {
-      throw Bounds.invalid(
+      throw MessageLimits.invalid(
           "transaction message of "
               + size
               + " bytes exceeds the limit of "
@@ -90,11 +90,11 @@ public final class TxnCodec {
   }
 
   private static <T> T parse(Parser<T> parser, byte[] buffer, int offset, int length) {
-    Bounds.message(buffer, offset, length);
+    MessageLimits.checkMessage(buffer, offset, length);
     try {
       return parser.parseFrom(buffer, offset, length);
     } catch (InvalidProtocolBufferException e) {
-      throw Bounds.malformed(e);
+      throw MessageLimits.malformed(e);
     }
   }
 }

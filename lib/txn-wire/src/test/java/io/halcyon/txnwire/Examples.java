@@ -1,12 +1,12 @@
 package io.halcyon.txnwire;
 
 import io.halcyon.core.id.RequestId;
-import io.halcyon.core.sequence.Progression;
+import io.halcyon.core.sequence.SequenceSpec;
 import io.halcyon.txn.lock.Blocker;
 import io.halcyon.txn.lock.LockMode;
+import io.halcyon.txn.participant.PushResult;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
-import io.halcyon.txn.participant.Verdict;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
@@ -31,11 +31,11 @@ final class Examples {
   private static final Value VALUE =
       new Value("value".getBytes(StandardCharsets.UTF_8), 1_790_000_060_000L);
   private static final long AT = 1_790_000_000_000L << 16 | 3;
-  private static final List<Verdict> KNOWN =
+  private static final List<PushResult> KNOWN =
       List.of(
-          new Verdict.Committed(ID, AT),
-          new Verdict.Aborted(OTHER.id()),
-          new Verdict.Above(OTHER.id(), AT + 1));
+          new PushResult.Committed(ID, AT),
+          new PushResult.Aborted(OTHER.id()),
+          new PushResult.Above(OTHER.id(), AT + 1));
   private static final List<Write> WRITES =
       List.of(new Write(A, VALUE, AT), new Write(B, null, Write.BLIND));
   private static final List<Request.Check> CHECKS =
@@ -68,7 +68,7 @@ final class Examples {
           new Request.Forget(TXN),
           new Request.Release(TXN),
           new Request.Status(TXN),
-          new Request.NextValues(TXN, new Progression(1, -1, -2, 3, true), 5),
+          new Request.NextValues(TXN, new SequenceSpec(1, -1, -2, 3, true), 5),
           new Request.Lock(TXN, List.of(A), LockMode.KEY_SHARED, Request.WaitPolicy.WAIT, AT, 3),
           new Request.Unlock(TXN, List.of(A, B), LockMode.NO_KEY_EXCLUSIVE, 4),
           new Request.Prepare(TXN, List.of(new Write(A, VALUE, AT, Write.Kind.PUT, true, 77)), AT),

@@ -2,13 +2,13 @@ package io.halcyon.txnwire;
 
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.core.sequence.Progression;
+import io.halcyon.core.sequence.SequenceSpec;
 import io.halcyon.txn.lock.Blocker;
 import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.IndexJoin;
+import io.halcyon.txn.participant.PushResult;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
-import io.halcyon.txn.participant.Verdict;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
@@ -43,7 +43,7 @@ final class RandomRecords {
               list(this::span),
               random.nextInt(Integer.MAX_VALUE),
               random.nextBoolean(),
-              list(this::verdict),
+              list(this::pushResult),
               random.nextInt(Integer.MAX_VALUE),
               random.nextBoolean(),
               maybe(() -> new IndexJoin(value(), random.nextInt(1_000), random.nextInt(1_000))));
@@ -67,10 +67,10 @@ final class RandomRecords {
               timestamp(),
               random.nextBoolean(),
               value(),
-              list(this::verdict),
+              list(this::pushResult),
               random.nextBoolean() ? Long.MAX_VALUE : timestamp());
       case Request.Refresh _ ->
-          new Request.Refresh(id(), list(this::check), timestamp(), list(this::verdict));
+          new Request.Refresh(id(), list(this::check), timestamp(), list(this::pushResult));
       case Request.Push _ -> new Request.Push(ref(), timestamp(), timestamp());
       case Request.Commit _ ->
           new Request.Commit(ref(), timestamp(), timestamp(), value(), list(this::write));
@@ -79,7 +79,7 @@ final class RandomRecords {
       case Request.NextValues _ ->
           new Request.NextValues(
               ref(),
-              new Progression(
+              new SequenceSpec(
                   random.nextLong(),
                   random.nextLong() | 1,
                   -timestamp(),
@@ -197,11 +197,11 @@ final class RandomRecords {
     return new Request.Check(span(), timestamp(), random.nextLong());
   }
 
-  private Verdict verdict() {
+  private PushResult pushResult() {
     return switch (random.nextInt(3)) {
-      case 0 -> new Verdict.Committed(id(), timestamp());
-      case 1 -> new Verdict.Aborted(id());
-      default -> new Verdict.Above(id(), timestamp());
+      case 0 -> new PushResult.Committed(id(), timestamp());
+      case 1 -> new PushResult.Aborted(id());
+      default -> new PushResult.Above(id(), timestamp());
     };
   }
 

@@ -3,11 +3,11 @@ package io.halcyon.node.floor;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.proto.v1.ClusterState;
-import io.halcyon.raftstorage.transport.Answer;
 import io.halcyon.raftstorage.transport.PeerMessage;
+import io.halcyon.raftstorage.transport.PeerResponder;
 import io.halcyon.raftstorage.transport.PeerService;
 import io.halcyon.raftstorage.transport.PeerTransport;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
@@ -49,8 +49,8 @@ public final class AggregationService implements PeerService {
   }
 
   @Override
-  public void request(Incarnation from, byte[] body, Answer answer) {
-    answer.fail("floor aggregation takes only one-way messages");
+  public void request(Incarnation from, byte[] body, PeerResponder responder) {
+    responder.fail("floor aggregation takes only one-way messages");
   }
 
   @Override
@@ -70,7 +70,7 @@ public final class AggregationService implements PeerService {
       implements FloorAggregator.Host {
     @Override
     public boolean enabled() {
-      return Levels.of(state.get()) >= Levels.SPLITS;
+      return ClusterVersions.of(state.get()) >= ClusterVersions.SPLITS;
     }
 
     @Override
@@ -92,8 +92,8 @@ public final class AggregationService implements PeerService {
     }
 
     @Override
-    public void askClocks(Set<NodeId> nodes, long timestamp) {
-      nodes.forEach(node -> peers.askClock(node, timestamp));
+    public void requestClocks(Set<NodeId> nodes, long timestamp) {
+      nodes.forEach(node -> peers.requestClock(node, timestamp));
     }
 
     @Override

@@ -4,8 +4,8 @@ import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.runtime.Randomness;
-import io.halcyon.raftstorage.transport.Answer;
 import io.halcyon.raftstorage.transport.PeerMessage;
+import io.halcyon.raftstorage.transport.PeerResponder;
 import io.halcyon.raftstorage.transport.PeerService;
 import io.halcyon.raftstorage.transport.PeerTransport;
 import java.nio.ByteBuffer;
@@ -27,7 +27,7 @@ public final class ClockRelay implements PeerService {
   /// The service number; distinct from those of Raft's messages.
   private static final int SERVICE = 201;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private final PeerTransport peers;
   private final HlcClock clock;
@@ -43,8 +43,8 @@ public final class ClockRelay implements PeerService {
 
   /// Requests, through a random peer, the clock of each silent node that delays responses. Called
   /// periodically; a failed request is retried only by the next call.
-  public synchronized void askAround() {
-    Set<NodeId> silent = floor.silent();
+  public synchronized void requestSilentClocks() {
+    Set<NodeId> silent = floor.silentNodes();
     if (silent.isEmpty()) {
       return;
     }
@@ -62,32 +62,33 @@ public final class ClockRelay implements PeerService {
                   others.get(random.nextInt(others.size())),
                   SERVICE,
                   message(member.value()),
-                  PATIENCE)
-              .thenAccept(reading -> floor.heard(member, ByteBuffer.wrap(reading).getLong()));
+                  TIMEOUT)
+              .thenAccept(
+                  reading -> floor.onClockReading(member, ByteBuffer.wrap(reading).getLong()));
     }
   }
 
   @Override
-  public void request(Incarnation from, byte[] body, Answer answer) {
+  public void request(Incarnation from, byte[] body, PeerResponder responder) {
     long id = body.length == Long.BYTES ? ByteBuffer.wrap(body).getLong() : 0;
     if (id == peers.self().node().value()) {
-      answer.ok(message(clock.tick()));
+      responder.ok(message(clock.tick()));
     } else if (id > 0 && peers.connected(new NodeId(id)).isPresent()) {
-      pass(new NodeId(id), answer);
+      forward(new NodeId(id), responder);
     } else {
-      answer.fail("no connection to node " + id);
+      responder.fail("no connection to node " + id);
     }
   }
 
-  private void pass(NodeId to, Answer answer) {
+  private void forward(NodeId to, PeerResponder responder) {
     var _ =
         peers
-            .request(to, SERVICE, message(to.value()), PATIENCE)
+            .request(to, SERVICE, message(to.value()), TIMEOUT)
             .whenComplete((reading, failure) -> {
               if (failure == null) {
-                answer.ok(PeerMessage.of(reading));
+                responder.ok(PeerMessage.of(reading));
               } else {
-                answer.fail(failure.toString());
+                responder.fail(failure.toString());
               }
             });
   }

@@ -64,7 +64,7 @@ public final class FloorAggregator {
 
     void send(NodeId to, Message message);
 
-    void askClocks(Set<NodeId> nodes, long timestamp);
+    void requestClocks(Set<NodeId> nodes, long timestamp);
 
     void schedule(long delayNanos, Runnable task);
   }
@@ -149,7 +149,7 @@ public final class FloorAggregator {
   }
 
   /// Handles a message. The floor may have risen afterwards.
-  public synchronized void received(NodeId from, Message message) {
+  public synchronized void onMessage(NodeId from, Message message) {
     switch (message) {
       case Request request -> {
         addSavings(request.savings());
@@ -231,13 +231,13 @@ public final class FloorAggregator {
     }
   }
 
-  private void addSavings(long questions) {
+  private void addSavings(long clockRequests) {
     if (reached(windowEndNanos)) {
       windowEndNanos = now() + WINDOW_NANOS;
       windowSavings = 0;
       countPeers();
     }
-    windowSavings += questions;
+    windowSavings += clockRequests;
     if (windowSavings > peers * roundsPerWindow()) {
       worthwhileUntilNanos = now() + WINDOW_NANOS;
     }
@@ -259,7 +259,7 @@ public final class FloorAggregator {
     roundScheduled = false;
     nextRoundNanos = now() + roundNanos();
     roundHlc = clock.tick();
-    host.askClocks(quorum.lagging(roundHlc, roundHlc), roundHlc);
+    host.requestClocks(quorum.lagging(roundHlc, roundHlc), roundHlc);
   }
 
   private void countPeers() {

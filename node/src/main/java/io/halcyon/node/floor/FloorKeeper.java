@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe. A task runs on the thread that delivers a clock reading, or on the caller's.
 public final class FloorKeeper {
-  /// Requests the HLC of other nodes. Their responses arrive through {@link #heard}.
-  public interface News {
+  /// Requests the HLC of other nodes. Their responses arrive through {@link #onClockReading}.
+  public interface ClockRequester {
     /// Requests the clocks of some nodes. Must not block, and costs nothing for a node to which a
     /// message is being sent anyway.
     ///
@@ -34,7 +34,7 @@ public final class FloorKeeper {
     void ask(Set<NodeId> members, long timestamp);
 
     /// Returns whether replicating a new entry of the shard already returns the node's clock.
-    default boolean comesWithEntries(ShardId shard, NodeId node) {
+    default boolean replicationReturnsClock(ShardId shard, NodeId node) {
       return false;
     }
   }
@@ -48,7 +48,7 @@ public final class FloorKeeper {
   private volatile Floor floor;
   private final QuorumFloor quorum;
   private final HlcClock clock;
-  private final News news;
+  private final ClockRequester clockRequester;
   private volatile @Nullable FloorAggregator aggregator;
   // Guarded by itself.
   private final PriorityQueue<Waiter> waiters =
@@ -57,11 +57,11 @@ public final class FloorKeeper {
   private final AtomicLong earliestBefore = new AtomicLong();
   private final AtomicLong earliestAtReminder = new AtomicLong();
 
-  public FloorKeeper(Floor floor, HlcClock clock, News news) {
+  public FloorKeeper(Floor floor, HlcClock clock, ClockRequester clockRequester) {
     this.floor = floor;
     this.quorum = new QuorumFloor(floor.self().node());
     this.clock = clock;
-    this.news = news;
+    this.clockRequester = clockRequester;
   }
 
   /// Returns the greatest timestamp that a response may expose now.
@@ -80,7 +80,7 @@ public final class FloorKeeper {
         new FloorAggregator(floor.self().node(), quorum, clock, host, AGGREGATED_PEERS_MIN);
     aggregator = started;
     return (from, message) -> {
-      started.received(from, message);
+      started.onMessage(from, message);
       wake();
     };
   }
@@ -113,22 +113,22 @@ public final class FloorKeeper {
 
   /// Requests clocks for `timestamp`, which was assigned to the next entry of `shard`, so that the
   /// floor has normally passed it before the entry commits.
-  public void assigned(ShardId shard, long timestamp) {
+  public void onTimestampAssigned(ShardId shard, long timestamp) {
     Set<NodeId> others = lagging(timestamp);
-    others.removeIf(member -> news.comesWithEntries(shard, member));
-    ask(others, timestamp);
+    others.removeIf(member -> clockRequester.replicationReturnsClock(shard, member));
+    requestClocks(others, timestamp);
   }
 
-  private void ask(Set<NodeId> members, long timestamp) {
+  private void requestClocks(Set<NodeId> members, long timestamp) {
     FloorAggregator current = aggregator;
     if (current == null || !current.delegate(timestamp, members.size())) {
-      askDirectly(members, timestamp);
+      requestClocksDirectly(members, timestamp);
     }
   }
 
-  private void askDirectly(Set<NodeId> members, long timestamp) {
+  private void requestClocksDirectly(Set<NodeId> members, long timestamp) {
     if (!members.isEmpty()) {
-      news.ask(members, timestamp);
+      clockRequester.ask(members, timestamp);
     }
   }
 
@@ -145,7 +145,7 @@ public final class FloorKeeper {
     // A clock reading may have arrived between the check and the registration.
     wake();
     if (!passed(timestamp)) {
-      ask(lagging(timestamp), timestamp);
+      requestClocks(lagging(timestamp), timestamp);
     }
   }
 
@@ -160,12 +160,12 @@ public final class FloorKeeper {
   /// the current incarnation's clock is at least as high (C3).
   ///
   /// @return false if the reading is rejected as too far ahead; the caller must ignore its message
-  public boolean heard(NodeId node, long hlc) {
+  public boolean onClockReading(NodeId node, long hlc) {
     if (!clock.merge(hlc)) {
       return false;
     }
-    floor.heardOf(node, hlc);
-    quorum.heard(node, hlc);
+    floor.recordNodeClock(node, hlc);
+    quorum.recordClock(node, hlc);
     wake();
     return true;
   }
@@ -182,29 +182,29 @@ public final class FloorKeeper {
 
   /// Repeats the clock requests that responses are waiting for. Called periodically, because a
   /// request can be lost with its connection.
-  public void remind() {
+  public void retryClockRequests() {
     long waiting = earliest;
     // Under aggregation some response is always waiting for the next round.
     boolean overdue = earliestAtReminder.getAndSet(waiting) == waiting || !aggregated();
     if (overdue && waiting != Long.MAX_VALUE && !passed(waiting)) {
-      askDirectly(lagging(waiting), Long.MAX_VALUE);
+      requestClocksDirectly(lagging(waiting), Long.MAX_VALUE);
     }
   }
 
   /// Returns the nodes whose clocks a response has been waiting for since at least the last call.
-  public Set<NodeId> silent() {
+  public Set<NodeId> silentNodes() {
     long waiting = earliest;
     boolean stuck = earliestBefore.getAndSet(waiting) == waiting && waiting != Long.MAX_VALUE;
     return stuck ? lagging(waiting) : Set.of();
   }
 
   /// Returns whether a member's clock is known to have reached a timestamp.
-  public boolean heardSince(Incarnation member, long timestamp) {
+  public boolean hasClockReached(Incarnation member, long timestamp) {
     return floor.has(member) && !floor.lagging(timestamp).contains(member);
   }
 
   /// Returns the number of delayed responses.
-  public int waiting() {
+  public int waiterCount() {
     synchronized (waiters) {
       return waiters.size();
     }

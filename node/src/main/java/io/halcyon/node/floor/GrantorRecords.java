@@ -7,7 +7,7 @@ import io.halcyon.proto.v1.GrantorsRecord;
 import io.halcyon.proto.v1.ReplicaMove;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ShardRecord;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.floor.GrantorChange;
 import io.halcyon.txn.floor.Grantors;
 import java.util.List;
@@ -85,7 +85,7 @@ public final class GrantorRecords {
   }
 
   private static boolean supported(ClusterState state) {
-    return Levels.of(state) >= Levels.FAULT_ISOLATION;
+    return ClusterVersions.of(state) >= ClusterVersions.FAULT_ISOLATION;
   }
 
   private static ClusterState with(ClusterState state, Grantors grantors) {

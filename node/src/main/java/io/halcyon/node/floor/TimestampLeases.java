@@ -10,8 +10,8 @@ import io.halcyon.proto.internal.v1.TimestampLeaseRequest;
 import io.halcyon.proto.internal.v1.TimestampLeaseResponse;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GrantorsRecord;
-import io.halcyon.raftstorage.transport.Answer;
 import io.halcyon.raftstorage.transport.PeerMessage;
+import io.halcyon.raftstorage.transport.PeerResponder;
 import io.halcyon.raftstorage.transport.PeerService;
 import io.halcyon.raftstorage.transport.PeerTransport;
 import io.halcyon.txn.floor.Grantors;
@@ -250,12 +250,12 @@ public final class TimestampLeases implements PeerService {
   }
 
   @Override
-  public void request(Incarnation from, byte[] body, Answer answer) {
+  public void request(Incarnation from, byte[] body, PeerResponder responder) {
     try {
-      answer.ok(
+      responder.ok(
           PeerMessage.of(grant(from.node(), TimestampLeaseRequest.parseFrom(body)).toByteArray()));
     } catch (InvalidProtocolBufferException e) {
-      answer.fail("malformed timestamp lease request: " + e.getMessage());
+      responder.fail("malformed timestamp lease request: " + e.getMessage());
     }
     floor.wake();
   }
@@ -298,7 +298,7 @@ public final class TimestampLeases implements PeerService {
                 .setGrantors(GrantorRecords.record(grantors))
                 .build()
                 .toByteArray());
-    transport.peers().forEach(peer -> transport.askClock(peer, Long.MAX_VALUE));
+    transport.peers().forEach(peer -> transport.requestClock(peer, Long.MAX_VALUE));
   }
 
   /// Returns the report for a frame whose clock has been read; null if there is none yet.

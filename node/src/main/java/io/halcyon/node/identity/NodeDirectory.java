@@ -6,9 +6,9 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.proto.v1.ClusterState;
-import io.halcyon.raftstorage.log.StoreHome;
-import io.halcyon.rpc.release.Levels;
-import io.halcyon.rpc.release.Release;
+import io.halcyon.raftstorage.log.StoreDirectory;
+import io.halcyon.rpc.version.ClusterVersions;
+import io.halcyon.rpc.version.Release;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
@@ -65,7 +65,7 @@ public final class NodeDirectory implements AutoCloseable {
     NodeDirectory directory = new NodeDirectory(root, channel, lock);
     try {
       directory.requireReadable();
-      StoreHome.deleteTree(directory.outgoing());
+      StoreDirectory.deleteTree(directory.outgoing());
     } catch (IOException e) {
       directory.close();
       throw e;
@@ -75,7 +75,10 @@ public final class NodeDirectory implements AutoCloseable {
 
   private void requireReadable() throws IOException {
     Optional<String> refusal =
-        state().flatMap(last -> Levels.BUILD.refusal("halcyon " + Release.name(), Levels.of(last)));
+        state()
+            .flatMap(last ->
+                ClusterVersions.BUILD.refusal(
+                    "halcyon " + Release.name(), ClusterVersions.of(last)));
     if (refusal.isPresent()) {
       throw new IOException(root + " cannot be used: " + refusal.get());
     }

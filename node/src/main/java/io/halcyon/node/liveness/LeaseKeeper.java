@@ -5,7 +5,7 @@ import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.node.membership.ClusterView;
 import io.halcyon.node.membership.SystemLeaderCalls;
-import io.halcyon.node.replica.Serving;
+import io.halcyon.node.replica.ReplicaContext;
 import io.halcyon.proto.internal.v1.RenewLeaseRequest;
 import io.halcyon.proto.internal.v1.RenewLeaseResponse;
 import io.halcyon.proto.v1.ClusterState;
@@ -23,14 +23,14 @@ import org.slf4j.LoggerFactory;
 /// reports whether it is valid.
 ///
 /// Thread-safe. {@link #renew} blocks; a timer starts each call on a separate thread.
-public final class LeaseKeeper implements Serving.Lease {
+public final class LeaseKeeper implements ReplicaContext.Lease {
   private static final Logger log = LoggerFactory.getLogger(LeaseKeeper.class);
 
   private final HlcClock clock;
   private final LongSupplier grantorsEpoch;
   private final SystemLeaderCalls systemLeader;
   private final ClusterView view;
-  private final Supplier<Pace.Reading> pace;
+  private final Supplier<NodeLatencySampler.Reading> latency;
   private final Consumer<Incarnation> declaredDown;
   private final LeaseHolder holder = new LeaseHolder();
   // The activated incarnation; null while joining. A grant from before the activation does not
@@ -41,7 +41,8 @@ public final class LeaseKeeper implements Serving.Lease {
 
   /// @param view receives the system leader's cluster state with a renewal, if the view is out of
   ///   date
-  /// @param pace supplies this node's current disk and network latency, which every request reports
+  /// @param latency supplies this node's current disk and network latency, which every request
+  ///   reports
   /// @param declaredDown called when the cluster has declared the registered incarnation down; the
   ///   node must then rejoin
   public LeaseKeeper(
@@ -49,13 +50,13 @@ public final class LeaseKeeper implements Serving.Lease {
       LongSupplier grantorsEpoch,
       SystemLeaderCalls systemLeader,
       ClusterView view,
-      Supplier<Pace.Reading> pace,
+      Supplier<NodeLatencySampler.Reading> latency,
       Consumer<Incarnation> declaredDown) {
     this.clock = clock;
     this.grantorsEpoch = grantorsEpoch;
     this.systemLeader = systemLeader;
     this.view = view;
-    this.pace = pace;
+    this.latency = latency;
     this.declaredDown = declaredDown;
   }
 
@@ -75,7 +76,7 @@ public final class LeaseKeeper implements Serving.Lease {
     if (self == null) {
       return;
     }
-    Pace.Reading reading = pace.get();
+    NodeLatencySampler.Reading reading = latency.get();
     ClusterState known = view.current();
     // The lease is timed on the monotonic clock, from before the request is sent.
     long request = holder.requestSent(clock.physical().monotonicNanos());

@@ -40,7 +40,7 @@ public final class Bootstrap {
   ///
   /// @param identity null if the node must register with the cluster to get one
   /// @param state the known cluster state, with at least the addresses of some nodes
-  public record Found(@Nullable NodeIdentity identity, @Nullable ClusterState state) {}
+  public record Discovery(@Nullable NodeIdentity identity, @Nullable ClusterState state) {}
 
   private final MembershipConfig config;
   private final NodeDirectory directory;
@@ -86,33 +86,33 @@ public final class Bootstrap {
   /// Waits until the node has an identity or knows a cluster to join.
   ///
   /// @throws InterruptedException when the node is closed meanwhile
-  public Found find() throws IOException, InterruptedException {
+  public Discovery find() throws IOException, InterruptedException {
     int round = 0;
     while (true) {
-      List<HelloResponse> answers = greetAll();
+      List<HelloResponse> responses = helloAll();
       Optional<HelloResponse> member =
-          answers.stream().filter(answer -> !answer.getClusterId().isEmpty()).findFirst();
+          responses.stream().filter(response -> !response.getClusterId().isEmpty()).findFirst();
       if (invited.isDone()) {
-        return new Found(invited.join(), directory.state().orElse(null));
+        return new Discovery(invited.join(), directory.state().orElse(null));
       }
       if (member.isPresent()) {
-        return new Found(null, null);
+        return new Discovery(null, null);
       }
       if (config.bootstrapNodes() > 0
           && member.isEmpty()
-          && answers.size() >= config.bootstrapNodes()
-          && first(answers).getRpcAddress().equals(self.getRpcAddress())) {
-        return create(answers);
+          && responses.size() >= config.bootstrapNodes()
+          && first(responses).getRpcAddress().equals(self.getRpcAddress())) {
+        return create(responses);
       }
       if (round++ % 40 == 0) {
         log.atInfo()
-            .addKeyValue("reachable", answers.size())
+            .addKeyValue("reachable", responses.size())
             .addKeyValue("wanted", config.bootstrapNodes())
             .log("waiting for a cluster");
       }
       try {
         NodeIdentity identity = invited.get(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-        return new Found(identity, directory.state().orElse(null));
+        return new Discovery(identity, directory.state().orElse(null));
       } catch (TimeoutException e) {
         log.atTrace().log("nobody has invited this node yet: greeting the others again");
       } catch (java.util.concurrent.ExecutionException e) {
@@ -123,25 +123,25 @@ public final class Bootstrap {
 
   /// Returns the responses of the nodes in the join list, including this node's own if it is
   /// listed. A node that is not listed may join a cluster, but never creates one.
-  private List<HelloResponse> greetAll() {
-    List<HelloResponse> answers = new ArrayList<>();
+  private List<HelloResponse> helloAll() {
+    List<HelloResponse> responses = new ArrayList<>();
     if (config.join().isEmpty() || config.join().contains(self.getRpcAddress())) {
-      answers.add(self);
+      responses.add(self);
     }
     for (String address : config.join()) {
       if (address.equals(self.getRpcAddress())) {
         continue;
       }
       try {
-        HelloResponse answer =
+        HelloResponse response =
             peers.hello(
                 address,
                 HelloRequest.newBuilder()
                     .setRpcAddress(self.getRpcAddress())
                     .setRaftAddress(self.getRaftAddress())
                     .build());
-        if (answers.stream().noneMatch(a -> a.getRpcAddress().equals(answer.getRpcAddress()))) {
-          answers.add(answer);
+        if (responses.stream().noneMatch(a -> a.getRpcAddress().equals(response.getRpcAddress()))) {
+          responses.add(response);
         }
       } catch (HalcyonException e) {
         log.atDebug()
@@ -150,14 +150,14 @@ public final class Bootstrap {
             .log("no answer");
       }
     }
-    return answers;
+    return responses;
   }
 
-  private static HelloResponse first(List<HelloResponse> answers) {
-    return answers.stream().min(Comparator.comparing(HelloResponse::getRpcAddress)).orElseThrow();
+  private static HelloResponse first(List<HelloResponse> responses) {
+    return responses.stream().min(Comparator.comparing(HelloResponse::getRpcAddress)).orElseThrow();
   }
 
-  private Found create(List<HelloResponse> members) throws IOException {
+  private Discovery create(List<HelloResponse> members) throws IOException {
     String clusterId = "%016x".formatted(Randomness.identity());
     ClusterState state = InitialState.of(clusterId, members, config.shards(), config.replication());
     long own =
@@ -174,7 +174,7 @@ public final class Bootstrap {
         .addKeyValue("nodes", members.size())
         .log("cluster created");
     inviteOthers(state, identity.node());
-    return new Found(identity, state);
+    return new Discovery(identity, state);
   }
 
   /// Sends the initial state to the initial nodes that do not have it yet.

@@ -106,10 +106,10 @@ public final class ClusterView {
     if (named == null) {
       return List.of();
     }
-    InetAddress told = book.told(named.getHostString());
-    return told == null
+    InetAddress advertised = book.advertised(named.getHostString());
+    return advertised == null
         ? List.of(named)
-        : List.of(new InetSocketAddress(told, named.getPort()), named);
+        : List.of(new InetSocketAddress(advertised, named.getPort()), named);
   }
 
   private boolean taken(NodeRecord gone) {

@@ -4,7 +4,7 @@ import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.node.floor.GrantorRecords;
-import io.halcyon.node.replica.Rings;
+import io.halcyon.node.replica.RingCodec;
 import io.halcyon.node.sharding.ShardingRecords;
 import io.halcyon.proto.internal.v1.HelloResponse;
 import io.halcyon.proto.v1.ClusterState;
@@ -12,7 +12,7 @@ import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.proto.v1.ShardingState;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
@@ -37,7 +37,7 @@ final class InitialState {
         ClusterState.newBuilder()
             .setClusterId(clusterId)
             .setVersion(1)
-            .setLevel(Levels.BUILD.newest());
+            .setLevel(ClusterVersions.BUILD.newest());
     for (int i = 0; i < ordered.size(); i++) {
       state.addNodes(
           NodeRecord.newBuilder()
@@ -61,7 +61,7 @@ final class InitialState {
     state.putSettings(ClusterSettings.REPLICATION, Integer.toString(replication));
     state.setSharding(ShardingState.newBuilder().setShardsMin(1));
     ClusterState first =
-        GrantorRecords.reset(state.setRing(Rings.record(Ring.initial(vnodes))).build());
+        GrantorRecords.reset(state.setRing(RingCodec.toRecord(Ring.initial(vnodes))).build());
     return chosenShards > 0 ? ShardingRecords.chosen(first) : first;
   }
 }

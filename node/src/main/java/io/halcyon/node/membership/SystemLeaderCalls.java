@@ -35,7 +35,7 @@ public final class SystemLeaderCalls {
   private final Peers peers;
   private final ClusterView view;
   private final List<String> contacts;
-  private final Map<String, Integer> underWay = new ConcurrentHashMap<>();
+  private final Map<String, Integer> inFlight = new ConcurrentHashMap<>();
   private volatile @Nullable String lastGood;
 
   /// @param contacts addresses to try while the view is empty
@@ -69,7 +69,7 @@ public final class SystemLeaderCalls {
   private <Q, A> A call(BiFunction<String, Q, A> method, Q request) {
     Set<String> tried = new LinkedHashSet<>();
     List<String> toTry = candidates();
-    toTry.sort(Comparator.comparing(underWay::containsKey));
+    toTry.sort(Comparator.comparing(inFlight::containsKey));
     HalcyonException last =
         new HalcyonException(new Failure.Unavailable("no node of the cluster is known"));
     for (int i = 0; i < toTry.size(); i++) {
@@ -88,7 +88,7 @@ public final class SystemLeaderCalls {
           int next = i + 1;
           view.node(hint)
               .map(NodeRecord::getRpcAddress)
-              .filter(leader -> !underWay.containsKey(leader))
+              .filter(leader -> !inFlight.containsKey(leader))
               .ifPresent(leader -> toTry.add(next, leader));
         } else if (!retriable(e.failure())) {
           throw e;
@@ -99,11 +99,11 @@ public final class SystemLeaderCalls {
   }
 
   private <Q, A> A counted(BiFunction<String, Q, A> method, String address, Q request) {
-    underWay.merge(address, 1, Integer::sum);
+    inFlight.merge(address, 1, Integer::sum);
     try {
       return method.apply(address, request);
     } finally {
-      underWay.computeIfPresent(address, (_, calls) -> calls == 1 ? null : calls - 1);
+      inFlight.computeIfPresent(address, (_, calls) -> calls == 1 ? null : calls - 1);
     }
   }
 

@@ -2,7 +2,7 @@ package io.halcyon.node.placement;
 
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.PlacementGroups;
-import io.halcyon.node.movement.ShardSplits;
+import io.halcyon.node.rebalance.ShardSplits;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaRecord;
@@ -26,7 +26,7 @@ final class Layout {
   private static final class Assigned {
     int replicas;
     int leads;
-    final List<ShardRecord> whole = new ArrayList<>();
+    final List<ShardRecord> fullyAvailable = new ArrayList<>();
   }
 
   /// Outweighs every difference in spread.
@@ -40,10 +40,11 @@ final class Layout {
   private final List<Long> targets;
   private final Map<Integer, List<Long>> groupTargets = new HashMap<>();
   private final List<ShardRecord> settled = new ArrayList<>();
-  private final List<ShardRecord> whole = new ArrayList<>();
+  private final List<ShardRecord> fullyAvailable = new ArrayList<>();
   private final List<ShardRecord> changeable = new ArrayList<>();
-  // The failure domains of the {@link #whole} shards; thousands of shards have few distinct ones.
-  private final Set<List<Integer>> wholeDomains = new HashSet<>();
+  // The failure domains of the {@link #fullyAvailable} shards; thousands of shards have few
+  // distinct ones.
+  private final Set<List<Integer>> fullyAvailableDomains = new HashSet<>();
   private final Map<List<Integer>, Boolean> allowedMoves = new HashMap<>();
 
   /// @param lost the nodes that are considered dead
@@ -84,10 +85,10 @@ final class Layout {
       changeable.add(shard);
     }
     if (up == hosts.size()) {
-      whole.add(shard);
-      wholeDomains.add(domains.of(hosts));
+      fullyAvailable.add(shard);
+      fullyAvailableDomains.add(domains.of(hosts));
       for (long host : hosts) {
-        assigned(host).whole.add(shard);
+        assigned(host).fullyAvailable.add(shard);
       }
     }
   }
@@ -149,13 +150,13 @@ final class Layout {
 
   /// Returns the {@link #settled} shards whose replicas are all on live nodes. Balancing takes no
   /// live replica from any other shard.
-  List<ShardRecord> whole() {
-    return whole;
+  List<ShardRecord> fullyAvailable() {
+    return fullyAvailable;
   }
 
-  /// Returns the {@link #whole} shards that have a replica on a node.
-  List<ShardRecord> wholeOn(long node) {
-    return assigned(node).whole;
+  /// Returns the {@link #fullyAvailable} shards that have a replica on a node.
+  List<ShardRecord> fullyAvailableOn(long node) {
+    return assigned(node).fullyAvailable;
   }
 
   /// Returns whether a quorum of the shard's replicas is up, so that its membership can change.
@@ -251,17 +252,17 @@ final class Layout {
         + domains.spread(domains.of(among));
   }
 
-  /// Returns the {@link #whole} shards whose spread may not be optimal.
+  /// Returns the {@link #fullyAvailable} shards whose spread may not be optimal.
   List<ShardRecord> poorlySpread() {
     List<Integer> up = domains.of(nodes.keySet().stream().filter(this::isUp).toList());
     Map<Integer, Long> bounds = new HashMap<>();
-    Set<List<Integer>> poor = new HashSet<>(wholeDomains);
+    Set<List<Integer>> poor = new HashSet<>(fullyAvailableDomains);
     poor.removeIf(among ->
         domains.spread(among)
             == bounds.computeIfAbsent(among.size(), size -> domains.spreadBound(up, size)));
     return poor.isEmpty()
         ? List.of()
-        : whole.stream().filter(shard -> poor.contains(domains.of(hosts(shard)))).toList();
+        : fullyAvailable.stream().filter(shard -> poor.contains(domains.of(hosts(shard)))).toList();
   }
 
   /// Returns false if every move between two nodes would worsen a shard's spread.
@@ -269,7 +270,7 @@ final class Layout {
     return allowedMoves.computeIfAbsent(
         domains.of(List.of(from, to)),
         pair ->
-            wholeDomains.stream()
+            fullyAvailableDomains.stream()
                 .anyMatch(among -> domains.allowsMove(among, pair.getFirst(), pair.getLast())));
   }
 }

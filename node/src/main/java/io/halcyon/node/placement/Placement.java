@@ -6,8 +6,8 @@ import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.PlacementRule;
 import io.halcyon.proto.v1.ReplicaMove;
 import io.halcyon.proto.v1.ShardRecord;
-import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.state.Placements;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -63,7 +63,7 @@ public final class Placement {
   /// Returns how long the target node of a move may be down before the move is abandoned with
   /// everything copied so far. That is long enough for a restart, unless the shard is
   /// under-replicated.
-  static Duration patience(ClusterState state, ShardRecord shard) {
+  static Duration targetDownTimeout(ClusterState state, ShardRecord shard) {
     Layout layout = Layout.ofNodes(state);
     boolean whole =
         shard.getMove().getFrom() != 0 && Layout.replicas(shard).stream().allMatch(layout::isUp);
@@ -146,7 +146,7 @@ public final class Placement {
   /// Picks a surplus replica to remove. Replicas that are down go first, so a removal never costs a
   /// shard its quorum.
   private Optional<Move> surplus() {
-    if (Levels.of(state) < Levels.PLACEMENT) {
+    if (ClusterVersions.of(state) < ClusterVersions.PLACEMENT) {
       return Optional.empty();
     }
     for (ShardRecord shard : layout.changeable()) {
@@ -212,7 +212,7 @@ public final class Placement {
   }
 
   private Optional<Move> intoLeaderZone() {
-    return layout.whole().stream()
+    return layout.fullyAvailable().stream()
         .filter(shard -> shard.getGroup() != PlacementGroups.UNPINNED)
         .filter(shard -> !layout.hasLeaderZone(shard.getGroup(), Layout.hosts(shard)))
         .flatMap(shard ->
@@ -266,7 +266,7 @@ public final class Placement {
   }
 
   private Optional<Move> movable(long from, long to) {
-    return layout.wholeOn(from).stream()
+    return layout.fullyAvailableOn(from).stream()
         .filter(shard -> {
           List<Long> hosts = Layout.hosts(shard);
           List<Long> after = Layout.with(Layout.without(hosts, from), to);

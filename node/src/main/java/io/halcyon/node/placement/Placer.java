@@ -60,7 +60,7 @@ public final class Placer {
   private final PhysicalClock clock;
   private final Executor background;
   private final Map<Long, Long> downSince = new HashMap<>();
-  private final Set<Integer> underWay = ConcurrentHashMap.newKeySet();
+  private final Set<Integer> inProgress = ConcurrentHashMap.newKeySet();
   private @Nullable Plan lastPlan;
 
   public Placer(
@@ -84,17 +84,17 @@ public final class Placer {
     Set<Long> lost = downFor(config.lostAfter().toNanos());
     UnaryOperator<ClusterState> next = before -> plan(before, lost);
     // A move that is stuck without a quorum does not count against the limit.
-    long going = moving(state).stream().filter(Layout.ofNodes(state)::hasMajority).count();
+    long active = moving(state).stream().filter(Layout.ofNodes(state)::hasMajority).count();
     // A no-op update would still cost a log entry.
-    for (long room = config.movesMax() - going;
-        room > 0 && !next.apply(state).equals(state);
-        room--) {
+    for (long slots = config.movesMax() - active;
+        slots > 0 && !next.apply(state).equals(state);
+        slots--) {
       state = records.change(next);
     }
     for (ShardRecord shard : moving(state)) {
-      boolean given = givenUp(state, shard, lost);
-      if (underWay.add(shard.getId())) {
-        background.execute(() -> carryOn(shard, given));
+      boolean abandon = shouldAbandon(state, shard, lost);
+      if (inProgress.add(shard.getId())) {
+        background.execute(() -> advance(shard, abandon));
       }
     }
   }
@@ -137,7 +137,7 @@ public final class Placer {
     return found;
   }
 
-  private boolean givenUp(ClusterState state, ShardRecord shard, Set<Long> lost) {
+  private boolean shouldAbandon(ClusterState state, ShardRecord shard, Set<Long> lost) {
     long gaining = shard.getMove().getTo();
     if (gaining == 0) {
       Layout layout = new Layout(state.toBuilder().clearShards().build(), lost);
@@ -152,19 +152,19 @@ public final class Placer {
                         || !Placements.allows(rule, node.getLabelsMap())));
     return leaves
         || lost.contains(gaining)
-        || downFor(Placement.patience(state, shard).toNanos()).contains(gaining);
+        || downFor(Placement.targetDownTimeout(state, shard).toNanos()).contains(gaining);
   }
 
-  private void carryOn(ShardRecord shard, boolean givenUp) {
+  private void advance(ShardRecord shard, boolean abandon) {
     try {
       List<Long> hosts = Layout.replicas(shard);
       ReplicaMove move = shard.getMove();
       if (move.getTo() != 0 && !hosts.contains(move.getTo())) {
-        gain(shard, givenUp);
-      } else if (move.getTo() == 0 && givenUp) {
+        addReplica(shard, abandon);
+      } else if (move.getTo() == 0 && abandon) {
         cancelRemoval(shard);
       } else {
-        lose(shard, hosts.contains(move.getFrom()));
+        removeReplica(shard, hosts.contains(move.getFrom()));
       }
     } catch (HalcyonException e) {
       log.atDebug()
@@ -172,25 +172,25 @@ public final class Placer {
           .addKeyValue("failure", e.failure().message())
           .log("a move waits");
     } finally {
-      underWay.remove(shard.getId());
+      inProgress.remove(shard.getId());
     }
   }
 
-  private void gain(ShardRecord shard, boolean givenUp) {
+  private void addReplica(ShardRecord shard, boolean abandon) {
     ShardId id = new ShardId(shard.getId());
     ReplicaMove move = shard.getMove();
     NodeId to = new NodeId(move.getTo());
-    if (givenUp) {
-      if (steps.done(id, to, Step.REMOVE, true)) {
+    if (abandon) {
+      if (steps.tryStep(id, to, Step.REMOVE, true)) {
         records.change(state -> MoveRecords.cancelled(state, shard.getId(), move));
         log.atWarn().addKeyValue("shard", id).addKeyValue("to", to).log("a replica's move ended");
       }
       return;
     }
-    if (steps.opened(id, to)
-        && steps.done(id, to, Step.ADD_LEARNER, true)
-        && !steps.behind(id, to)
-        && steps.done(id, to, Step.PROMOTE, true)) {
+    if (steps.tryOpen(id, to)
+        && steps.tryStep(id, to, Step.ADD_LEARNER, true)
+        && !steps.isBehind(id, to)
+        && steps.tryStep(id, to, Step.PROMOTE, true)) {
       records.change(state -> MoveRecords.gained(state, shard.getId(), move));
       log.atInfo().addKeyValue("shard", id).addKeyValue("node", to).log("replica gained");
     }
@@ -200,7 +200,7 @@ public final class Placer {
   /// yet.
   private void cancelRemoval(ShardRecord shard) {
     ReplicaMove move = shard.getMove();
-    if (steps.done(new ShardId(shard.getId()), new NodeId(move.getFrom()), Step.PROMOTE, true)) {
+    if (steps.tryStep(new ShardId(shard.getId()), new NodeId(move.getFrom()), Step.PROMOTE, true)) {
       records.change(state -> MoveRecords.cancelled(state, shard.getId(), move));
     }
   }
@@ -210,7 +210,7 @@ public final class Placer {
     return 2 * rest.stream().filter(counts).count() > rest.size();
   }
 
-  private void lose(ShardRecord shard, boolean listed) {
+  private void removeReplica(ShardRecord shard, boolean listed) {
     ShardId id = new ShardId(shard.getId());
     ReplicaMove move = shard.getMove();
     if (id.equals(ShardId.SYSTEM) && !GrantorRecords.settled(records.current())) {
@@ -219,7 +219,7 @@ public final class Placer {
     if (move.getTo() == 0 && !keepsMajority(shard, Layout.ofNodes(records.current())::isUp)) {
       return; // a node has gone down since the removal was planned
     }
-    if (!listed || steps.done(id, new NodeId(move.getFrom()), Step.REMOVE, true)) {
+    if (!listed || steps.tryStep(id, new NodeId(move.getFrom()), Step.REMOVE, true)) {
       records.change(state -> MoveRecords.ended(state, shard.getId(), move));
       if (listed) {
         log.atInfo()

@@ -4,13 +4,13 @@ import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.ring.PlacementGroups;
-import io.halcyon.node.movement.RingPlans;
+import io.halcyon.node.rebalance.RingPlans;
 import io.halcyon.proto.v1.ChangePlacementRequest;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.PlacementRule;
 import io.halcyon.proto.v1.PlacementRule.Phase;
-import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.state.Placements;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -27,10 +27,10 @@ public final class RuleRecords {
   ///   `Unavailable` if a rule must wait for a ring change, or for nodes that are down or drained
   public static ClusterState changed(
       ClusterState state, ChangePlacementRequest request, long nowMillis) {
-    if (Levels.of(state) < Levels.PLACEMENT) {
+    if (ClusterVersions.of(state) < ClusterVersions.PLACEMENT) {
       throw invalid(
           "changing placement or replication needs cluster version "
-              + Levels.PLACEMENT
+              + ClusterVersions.PLACEMENT
               + "; finalize the upgrade first");
     }
     return switch (request.getChangeCase()) {

@@ -18,7 +18,7 @@ public final class SplitPlacement {
   public static ClusterState separated(ClusterState state, int parent, int child, long node) {
     Layout layout = new Layout(state, Set.of());
     List<ShardRecord> halves =
-        layout.whole().stream()
+        layout.fullyAvailable().stream()
             .filter(shard -> shard.getId() == parent || shard.getId() == child)
             .sorted(Comparator.comparingInt(ShardRecord::getId))
             .toList();

@@ -28,22 +28,22 @@ import java.util.stream.Collectors;
 /// @param lost the nodes that belong to the cluster and have no report
 /// @param state the cluster state after the recovery
 public record RecoveryPlan(
-    List<Survivor> survivors, List<NodeId> lost, List<Fate> shards, ClusterState state) {
+    List<SurvivorReport> survivors, List<NodeId> lost, List<ShardPlan> shards, ClusterState state) {
   /// Routers may have received newer states from lost nodes, and accept only a higher version.
   private static final long VERSIONS_SKIPPED = 1_000_000;
 
-  private static final Comparator<Survivor.Held> RECENCY =
-      Comparator.comparingLong(Survivor.Held::term)
-          .thenComparingLong(Survivor.Held::index)
-          .thenComparing(Survivor.Held::node, Comparator.reverseOrder());
+  private static final Comparator<SurvivorReport.ReplicaReport> RECENCY =
+      Comparator.comparingLong(SurvivorReport.ReplicaReport::term)
+          .thenComparingLong(SurvivorReport.ReplicaReport::index)
+          .thenComparing(SurvivorReport.ReplicaReport::node, Comparator.reverseOrder());
 
   /// The plan for one shard.
   ///
   /// @param best the replica with the most recent log
   /// @param left the surviving nodes that have a replica
   /// @param majority whether those nodes form a quorum; if so, `best` has every acknowledged write
-  public record Fate(Survivor.Held best, List<NodeId> left, boolean majority) {
-    public Fate {
+  public record ShardPlan(SurvivorReport.ReplicaReport best, List<NodeId> left, boolean majority) {
+    public ShardPlan {
       left = List.copyOf(left);
     }
 
@@ -63,8 +63,8 @@ public record RecoveryPlan(
   ///
   /// @throws HalcyonException with `Invalid` if the reports are inconsistent, or a recovery is
   ///   unnecessary or impossible
-  public static RecoveryPlan of(List<Survivor> survivors) {
-    Set<NodeId> left = survivors.stream().map(Survivor::node).collect(Collectors.toSet());
+  public static RecoveryPlan of(List<SurvivorReport> survivors) {
+    Set<NodeId> left = survivors.stream().map(SurvivorReport::node).collect(Collectors.toSet());
     if (survivors.stream().map(each -> each.state().getClusterId()).distinct().count() != 1) {
       throw refused("the reports are not of one cluster");
     }
@@ -74,27 +74,27 @@ public record RecoveryPlan(
     ClusterState before =
         survivors.stream()
             .max(
-                Comparator.comparingLong((Survivor each) -> each.state().getVersion())
-                    .thenComparing(Survivor::node))
+                Comparator.comparingLong((SurvivorReport each) -> each.state().getVersion())
+                    .thenComparing(SurvivorReport::node))
             .orElseThrow()
             .state();
-    Map<Integer, List<Survivor.Held>> held =
+    Map<Integer, List<SurvivorReport.ReplicaReport>> held =
         survivors.stream()
             .flatMap(each -> each.replicas().stream())
             .collect(Collectors.groupingBy(replica -> replica.shard().value()));
-    List<Fate> shards =
+    List<ShardPlan> shards =
         before.getShardsList().stream()
             .filter(shard -> !isUnopenedChild(before, shard, survivors))
             .map(shard ->
-                fate(new ShardId(shard.getId()), held.getOrDefault(shard.getId(), List.of())))
+                planShard(new ShardId(shard.getId()), held.getOrDefault(shard.getId(), List.of())))
             .toList();
-    if (shards.stream().allMatch(Fate::majority)) {
+    if (shards.stream().allMatch(ShardPlan::majority)) {
       throw refused(
           "every shard has its majority: start these nodes again, and name the lost ones with `halcyon admin node decommission`");
     }
     List<NodeId> lost =
         before.getNodesList().stream()
-            .filter(node -> takesPart(before, node))
+            .filter(node -> isClusterMember(before, node))
             .map(node -> new NodeId(node.getId()))
             .filter(node -> !left.contains(node))
             .toList();
@@ -104,7 +104,7 @@ public record RecoveryPlan(
   /// Returns whether a shard is the child of an unfinished split and has no replica yet. It is then
   /// placed like its parent.
   private static boolean isUnopenedChild(
-      ClusterState state, ShardRecord shard, List<Survivor> survivors) {
+      ClusterState state, ShardRecord shard, List<SurvivorReport> survivors) {
     return state.hasSplit()
         && state.getSplit().getChild() == shard.getId()
         && !state.getRing().getShardsList().contains(shard.getId())
@@ -113,14 +113,14 @@ public record RecoveryPlan(
             .noneMatch(replica -> replica.shard().value() == shard.getId());
   }
 
-  private static boolean takesPart(ClusterState state, NodeRecord node) {
+  private static boolean isClusterMember(ClusterState state, NodeRecord node) {
     return node.getLiveness() != NodeRecord.Liveness.DOWN
         || state.getShardsList().stream()
             .flatMap(shard -> shard.getReplicasList().stream())
             .anyMatch(replica -> replica.getNode() == node.getId());
   }
 
-  private static Fate fate(ShardId shard, List<Survivor.Held> replicas) {
+  private static ShardPlan planShard(ShardId shard, List<SurvivorReport.ReplicaReport> replicas) {
     if (replicas.isEmpty()) {
       throw refused(
           "none of these nodes has a whole replica of "
@@ -128,15 +128,16 @@ public record RecoveryPlan(
               + ": add the report of one that has, cut a damaged log with `halcyon recover cut` and inspect again,"
               + " or restore a backup into a new cluster");
     }
-    Survivor.Held best = Collections.max(replicas, RECENCY);
-    List<NodeId> left = replicas.stream().map(Survivor.Held::node).sorted().toList();
-    return new Fate(
+    SurvivorReport.ReplicaReport best = Collections.max(replicas, RECENCY);
+    List<NodeId> left = replicas.stream().map(SurvivorReport.ReplicaReport::node).sorted().toList();
+    return new ShardPlan(
         best,
         left,
         best.voters().stream().filter(left::contains).count() > best.voters().size() / 2);
   }
 
-  private static ClusterState after(ClusterState before, List<NodeId> lost, List<Fate> shards) {
+  private static ClusterState after(
+      ClusterState before, List<NodeId> lost, List<ShardPlan> shards) {
     ClusterState.Builder after =
         before.toBuilder().setVersion(before.getVersion() + VERSIONS_SKIPPED);
     for (NodeRecord.Builder node : after.getNodesBuilderList()) {
@@ -144,15 +145,17 @@ public record RecoveryPlan(
         node.setLiveness(NodeRecord.Liveness.DOWN).setDecommissioning(true);
       }
     }
-    Map<Integer, Fate> fates =
+    Map<Integer, ShardPlan> shardPlans =
         shards.stream()
-            .collect(Collectors.toMap(fate -> fate.best().shard().value(), fate -> fate));
+            .collect(
+                Collectors.toMap(
+                    shardPlan -> shardPlan.best().shard().value(), shardPlan -> shardPlan));
     for (ShardRecord.Builder shard : after.getShardsBuilderList()) {
-      boolean unopened = !fates.containsKey(shard.getId());
-      Fate fate =
-          Objects.requireNonNull(fates.get(unopened ? shard.getSplitFrom() : shard.getId()));
-      if (fate.forced()) {
-        long node = fate.best().node().value();
+      boolean unopened = !shardPlans.containsKey(shard.getId());
+      ShardPlan shardPlan =
+          Objects.requireNonNull(shardPlans.get(unopened ? shard.getSplitFrom() : shard.getId()));
+      if (shardPlan.forced()) {
+        long node = shardPlan.best().node().value();
         shard
             .clearMove()
             .clearLeaderHint()

@@ -13,7 +13,7 @@ import io.halcyon.raftstorage.engine.AppliedPosition;
 import io.halcyon.raftstorage.engine.StorageConfig;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
 import io.halcyon.raftstorage.entry.EntryWriter;
-import io.halcyon.raftstorage.log.StoreHome;
+import io.halcyon.raftstorage.log.StoreDirectory;
 import io.halcyon.raftstorage.ratis.LogCut;
 import io.halcyon.raftstorage.ratis.StoppedLog;
 import java.io.IOException;
@@ -61,14 +61,14 @@ public final class StoppedNode implements AutoCloseable {
   /// Reads all logs and returns the node's report. Changes no data.
   ///
   /// @param damaged receives the failure of each replica that is omitted because it is damaged
-  public Survivor inspect(Consumer<Failure> damaged) throws IOException {
-    List<Survivor.Held> replicas = new ArrayList<>();
+  public SurvivorReport inspect(Consumer<Failure> damaged) throws IOException {
+    List<SurvivorReport.ReplicaReport> replicas = new ArrayList<>();
     for (ShardId shard : directory.held()) {
       try {
         StoppedLog log = read(shard);
         if (log.last().term() > 0) {
           replicas.add(
-              new Survivor.Held(
+              new SurvivorReport.ReplicaReport(
                   shard, identity.node(), log.last().term(), log.last().index(), log.voters()));
         }
       } catch (HalcyonException e) {
@@ -78,7 +78,7 @@ public final class StoppedNode implements AutoCloseable {
         damaged.accept(e.failure());
       }
     }
-    return new Survivor(identity.node(), identity.incarnation(), newest, replicas);
+    return new SurvivorReport(identity.node(), identity.incarnation(), newest, replicas);
   }
 
   /// Executes this node's part of a plan. May be repeated until the node starts. At its start, the
@@ -107,8 +107,8 @@ public final class StoppedNode implements AutoCloseable {
             .getRaftAddress();
     List<ShardId> own =
         plan.shards().stream()
-            .filter(fate -> fate.forced() && fate.best().node().equals(self))
-            .map(fate -> fate.best().shard())
+            .filter(shardPlan -> shardPlan.forced() && shardPlan.best().node().equals(self))
+            .map(shardPlan -> shardPlan.best().shard())
             .toList();
     for (ShardId shard : own) {
       read(shard).makeOnlyVoter(self, address, term -> entry(shard, term, plan.state()));
@@ -119,19 +119,19 @@ public final class StoppedNode implements AutoCloseable {
 
   /// Plans a cut for each replica whose log is damaged. Changes no data.
   ///
-  /// @param hopeless receives the failure of each replica that no cut can fix
-  public SortedMap<ShardId, LogCut> damagedLogs(Consumer<Failure> hopeless) throws IOException {
+  /// @param unrepairable receives the failure of each replica that no cut can fix
+  public SortedMap<ShardId, LogCut> damagedLogs(Consumer<Failure> unrepairable) throws IOException {
     SortedMap<ShardId, LogCut> cuts = new TreeMap<>();
     for (ShardId shard : directory.held()) {
       try (StorageEnvironment storage = StorageEnvironment.open(StorageConfig.DEFAULT);
-          StoreHome home = openStore(shard, storage)) {
-        LogCut.plan(directory.raft(), identity.clusterId(), shard, home.store().applied())
+          StoreDirectory storeDir = openStore(shard, storage)) {
+        LogCut.plan(directory.raft(), identity.clusterId(), shard, storeDir.store().applied())
             .ifPresent(cut -> cuts.put(shard, cut));
       } catch (HalcyonException e) {
         if (!(e.failure() instanceof Failure.Corrupted)) {
           throw e;
         }
-        hopeless.accept(e.failure());
+        unrepairable.accept(e.failure());
       }
     }
     return cuts;
@@ -159,11 +159,11 @@ public final class StoppedNode implements AutoCloseable {
     return originals;
   }
 
-  private StoreHome openStore(ShardId shard, StorageEnvironment storage) throws IOException {
+  private StoreDirectory openStore(ShardId shard, StorageEnvironment storage) throws IOException {
     if (directory.isRepairing(shard)) {
       throw new HalcyonException(new Failure.Corrupted(shard, "its replacement was not finished"));
     }
-    return StoreHome.open(shard, directory.stores().resolve(shard.toString()), storage);
+    return StoreDirectory.open(shard, directory.stores().resolve(shard.toString()), storage);
   }
 
   private byte[] entry(ShardId shard, long term, ClusterState state) {
@@ -174,13 +174,13 @@ public final class StoppedNode implements AutoCloseable {
 
   private StoppedLog read(ShardId shard) throws IOException {
     try (StorageEnvironment storage = StorageEnvironment.open(StorageConfig.DEFAULT);
-        StoreHome home = openStore(shard, storage)) {
-      AppliedPosition applied = home.store().applied();
+        StoreDirectory storeDir = openStore(shard, storage)) {
+      AppliedPosition applied = storeDir.store().applied();
       if (!shard.equals(ShardId.SYSTEM)) {
         return StoppedLog.read(directory.raft(), identity.clusterId(), shard, applied, _ -> {});
       }
       logged = new LoggedState();
-      logged.add(home.store());
+      logged.add(storeDir.store());
       // The store's state counts even if the log turns out to be damaged.
       seen(logged.newest());
       StoppedLog log =

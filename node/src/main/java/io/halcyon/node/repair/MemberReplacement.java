@@ -27,9 +27,9 @@ public final class MemberReplacement {
 
   /// A learner is promoted if, within this many polls, it receives all entries that were committed
   /// before the first poll (Ongaro's thesis, section 4.2.1).
-  private static final int LOOKS = 50;
+  private static final int POLLS_MAX = 50;
 
-  private static final Duration LOOK = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   private MemberReplacement() {}
 
@@ -39,7 +39,7 @@ public final class MemberReplacement {
   ///   is not possible yet
   public static void step(Replica leader, NodeId node, ReplaceReplicaRequest.Step step) {
     LogStatus status = leader.status();
-    if (!leader.leading()) {
+    if (!leader.isLeading()) {
       throw new HalcyonException(new Failure.NotLeader(leader.shard(), leader.leaderHint()));
     }
     List<NodeId> members = new ArrayList<>(status.membership().members());
@@ -96,7 +96,7 @@ public final class MemberReplacement {
   }
 
   private static boolean reaches(Replica leader, NodeId node, long index) {
-    for (int look = 0; look < LOOKS; look++) {
+    for (int poll = 0; poll < POLLS_MAX; poll++) {
       long match =
           leader.status().membership().followers().stream()
               .filter(follower -> follower.node().equals(node))
@@ -106,7 +106,7 @@ public final class MemberReplacement {
       if (match == 0 || match >= index) {
         return match > 0;
       }
-      LockSupport.parkNanos(LOOK.toNanos());
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
     return false;
   }

@@ -67,7 +67,7 @@ public final class ReplicaComparisons {
   public void compareLed(Collection<Replica> replicas) {
     for (Replica replica : replicas) {
       try {
-        if (replica.leading() && hosts(replica).size() > 1) {
+        if (replica.isLeading() && hosts(replica).size() > 1) {
           var _ = compare(replica);
         }
       } catch (HalcyonException e) {

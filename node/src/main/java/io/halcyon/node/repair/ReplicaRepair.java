@@ -38,7 +38,7 @@ public final class ReplicaRepair {
     void resume(ShardId shard) throws InterruptedException;
 
     /// Called when the replica has caught up and votes again.
-    void whole(ShardId shard);
+    void onRepaired(ShardId shard);
   }
 
   private final NodeId self;
@@ -58,7 +58,7 @@ public final class ReplicaRepair {
 
   /// Repairs this node's replica of a shard. Returns when the repair has finished or is abandoned.
   public void run(ShardId shard) throws InterruptedException {
-    if (!steps.others(shard, self)) {
+    if (!steps.hasOtherReplicas(shard, self)) {
       log.atError()
           .addKeyValue("shard", shard)
           .log(
@@ -73,10 +73,10 @@ public final class ReplicaRepair {
     }
     local.setAside(shard);
     local.openEmpty(shard);
-    until(shard, Step.ADD_LEARNER);
-    until(shard, Step.PROMOTE);
+    retryStep(shard, Step.ADD_LEARNER);
+    retryStep(shard, Step.PROMOTE);
     if (!closed.getAsBoolean()) {
-      local.whole(shard);
+      local.onRepaired(shard);
       log.atInfo().addKeyValue("shard", shard).log("replica replaced");
     }
   }
@@ -86,7 +86,7 @@ public final class ReplicaRepair {
   /// vote.
   private void leaveGroup(ShardId shard) throws InterruptedException {
     for (int refusals = 1;
-        !closed.getAsBoolean() && !steps.done(shard, self, Step.REMOVE, true);
+        !closed.getAsBoolean() && !steps.tryStep(shard, self, Step.REMOVE, true);
         refusals++) {
       if (refusals % REFUSALS_BEFORE_RESUME == 0) {
         local.resume(shard);
@@ -95,8 +95,8 @@ public final class ReplicaRepair {
     }
   }
 
-  private void until(ShardId shard, Step step) throws InterruptedException {
-    while (!closed.getAsBoolean() && !steps.done(shard, self, step, false)) {
+  private void retryStep(ShardId shard, Step step) throws InterruptedException {
+    while (!closed.getAsBoolean() && !steps.tryStep(shard, self, step, false)) {
       new CountDownLatch(1).await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
   }

@@ -34,7 +34,7 @@ public final class ReplicaSteps {
   }
 
   /// Returns whether a node other than `node` is known to have a replica of the shard.
-  public boolean others(ShardId shard, NodeId node) {
+  public boolean hasOtherReplicas(ShardId shard, NodeId node) {
     return hosts(shard).stream().anyMatch(host -> host.getId() != node.value());
   }
 
@@ -43,31 +43,31 @@ public final class ReplicaSteps {
   ///
   /// @param self whether to try `node` too, which may be the leader
   /// @return whether the step is done
-  public boolean done(ShardId shard, NodeId node, Step step, boolean self) {
+  public boolean tryStep(ShardId shard, NodeId node, Step step, boolean self) {
     Failure last = new Failure.Unavailable("no other node is known to have a replica");
-    List<NodeRecord> asked = new ArrayList<>(hosts(shard));
-    asked.removeIf(host -> host.getId() == node.value());
-    view.node(node).filter(_ -> self).ifPresent(asked::add);
-    for (NodeRecord host : asked) {
-      Failure failure = failure(host, shard, node, step);
+    List<NodeRecord> candidates = new ArrayList<>(hosts(shard));
+    candidates.removeIf(host -> host.getId() == node.value());
+    view.node(node).filter(_ -> self).ifPresent(candidates::add);
+    for (NodeRecord host : candidates) {
+      Failure failure = send(host, shard, node, step);
       if (failure == null) {
         return true;
       }
       // The leader's error is more useful than a follower's `NotLeader`.
       last = failure instanceof Failure.NotLeader ? last : failure;
     }
-    waits(shard, node, step, last);
+    logPostponed(shard, node, step, last);
     return false;
   }
 
   /// Makes a node open an empty replica that waits to be added as a learner.
   ///
   /// @return whether the replica is open
-  public boolean opened(ShardId shard, NodeId node) {
+  public boolean tryOpen(ShardId shard, NodeId node) {
     NodeRecord host = view.node(node).orElse(NodeRecord.getDefaultInstance());
-    Failure failure = failure(host, shard, node, Step.OPEN);
+    Failure failure = send(host, shard, node, Step.OPEN);
     if (failure != null) {
-      waits(shard, node, Step.OPEN, failure);
+      logPostponed(shard, node, Step.OPEN, failure);
     }
     return failure == null;
   }
@@ -75,7 +75,7 @@ public final class ReplicaSteps {
   /// Returns whether a node reports a large apply backlog for its replica, which as a leader would
   /// serve nothing until it has caught up. Also true if the node does not respond: a transfer to it
   /// would block the shard until the timeout.
-  public boolean behind(ShardId shard, NodeId node) {
+  public boolean isBehind(ShardId shard, NodeId node) {
     try {
       return view.node(node).stream()
           .flatMap(host -> peers.cluster(host.getRpcAddress()).getReplicasList().stream())
@@ -86,7 +86,7 @@ public final class ReplicaSteps {
     }
   }
 
-  private static void waits(ShardId shard, NodeId node, Step step, Failure failure) {
+  private static void logPostponed(ShardId shard, NodeId node, Step step, Failure failure) {
     log.atInfo()
         .addKeyValue("shard", shard)
         .addKeyValue("node", node)
@@ -95,7 +95,7 @@ public final class ReplicaSteps {
         .log("a replica's change waits");
   }
 
-  private @Nullable Failure failure(NodeRecord host, ShardId shard, NodeId node, Step step) {
+  private @Nullable Failure send(NodeRecord host, ShardId shard, NodeId node, Step step) {
     try {
       peers.replaceReplica(
           host.getRpcAddress(),

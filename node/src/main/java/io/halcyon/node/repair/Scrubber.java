@@ -1,6 +1,6 @@
 package io.halcyon.node.repair;
 
-import io.halcyon.raftstorage.engine.ScrubPace;
+import io.halcyon.raftstorage.engine.ScrubThrottle;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,7 +16,7 @@ public final class Scrubber implements AutoCloseable {
   public interface Target {
     /// Reads all data under the given throttle, and returns whether all of it was read and is
     /// intact.
-    boolean scrub(ScrubPace pace) throws InterruptedException;
+    boolean scrub(ScrubThrottle throttle) throws InterruptedException;
   }
 
   private static final Logger log = LoggerFactory.getLogger(Scrubber.class);

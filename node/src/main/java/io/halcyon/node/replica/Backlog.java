@@ -31,7 +31,7 @@ final class Backlog {
     this.config = config;
   }
 
-  /// Counts a write until {@link #taken} is called, or returns why it must not be queued.
+  /// Counts a write until {@link #release} is called, or returns why it must not be queued.
   ///
   /// @param nanosLeft supplies the time until the write's deadline
   @Nullable Failure admit(int size, LongSupplier nanosLeft) {
@@ -50,23 +50,23 @@ final class Backlog {
   }
 
   /// Counts a write that is queued regardless of the limits.
-  void admitAnyway(int size) {
+  void admitUnconditionally(int size) {
     ops.incrementAndGet();
     bytes.addAndGet(size);
   }
 
   private Failure refuse(int size, String what) {
-    taken(size);
+    release(size);
     return new Failure.Overloaded("shard " + shard + " has " + what, RETRY_AFTER);
   }
 
-  void taken(int size) {
+  void release(int size) {
     ops.decrementAndGet();
     bytes.addAndGet(-size);
   }
 
   /// Records an entry's latency from its proposal to its outcome.
-  void replicated(long nanos) {
+  void recordLatency(long nanos) {
     entryNanos.accumulateAndGet(nanos, (mean, last) -> mean + (last - mean) / SMOOTHING);
   }
 

@@ -21,7 +21,7 @@ import io.halcyon.proto.v1.ConditionalRequest;
 import io.halcyon.proto.v1.IncrementRequest;
 import io.halcyon.proto.v1.Operation;
 import io.halcyon.proto.v1.Write;
-import io.halcyon.txn.movement.Session;
+import io.halcyon.txn.movement.MoveSession;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -55,7 +55,7 @@ sealed interface Command {
 
   /// Returns whether this is a client's request. Its response exposes data, so it obeys C2 and C4,
   /// and its request id is recorded. All other commands are the node's own housekeeping.
-  default boolean serves() {
+  default boolean isClientRequest() {
     return true;
   }
 
@@ -138,7 +138,7 @@ sealed interface Command {
     }
 
     @Override
-    default boolean serves() {
+    default boolean isClientRequest() {
       return false;
     }
   }
@@ -156,7 +156,7 @@ sealed interface Command {
   /// flight.
   ///
   /// @param locksSaved whether it is evaluated while the shard is suspended and its locks are saved
-  record Rule(Ruling ruling, boolean locksSaved) implements Keyless {}
+  record ChangeOwnership(OwnershipChange change, boolean locksSaved) implements Keyless {}
 
   /// Writes raw records of moving tokens, as copied from another store, or removes them.
   ///
@@ -164,7 +164,7 @@ sealed interface Command {
   ///   tokens that have moved away
   /// @param effects an entry that contains only record effects
   /// @param purge whether the effects remove the leftovers of a split
-  record Records(@Nullable Session session, TokenSet tokens, byte[] effects, boolean purge)
+  record Records(@Nullable MoveSession session, TokenSet tokens, byte[] effects, boolean purge)
       implements Keyless {}
 
   /// Advances the deduplication horizon: outcomes of older requests may be dropped.

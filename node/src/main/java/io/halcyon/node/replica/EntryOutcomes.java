@@ -10,36 +10,36 @@ import java.util.List;
 /// Thread-safe.
 final class EntryOutcomes {
   private final Replica replica;
-  private final Serving serving;
+  private final ReplicaContext context;
 
-  EntryOutcomes(Replica replica, Serving serving) {
+  EntryOutcomes(Replica replica, ReplicaContext context) {
     this.replica = replica;
-    this.serving = serving;
+    this.context = context;
   }
 
   /// Processes the completed entries, in log order.
-  void completed(LeaderState state) {
+  void processCompleted(LeaderState state) {
     boolean applied = false;
     for (InFlightEntry entry : state.takeCompleted()) {
       switch (entry.outcome) {
         case Outcome.Applied _ -> {
           applied = true;
-          finish(state, entry, true);
-          entry.done();
-          landed(entry);
-          answerEntry(entry);
+          releaseWrites(state, entry, true);
+          entry.markDone();
+          notifyParticipant(entry);
+          respondToEntry(entry);
         }
         case Outcome.Rejected(Failure failure) -> {
-          finish(state, entry, false);
-          entry.done();
-          landed(entry);
+          releaseWrites(state, entry, false);
+          entry.markDone();
+          notifyParticipant(entry);
           entry.writes.forEach(write -> write.fail(failure));
         }
         case Outcome.Unknown(String detail) -> {
           // The entry may still be applied, so its keys stay pending. Only a new term settles its
           // outcome.
-          replica.distrust(state);
-          entry.done();
+          replica.abandonTerm(state);
+          entry.markDone();
           entry.writes.forEach(write -> write.fail(new Failure.Ambiguous(detail)));
         }
         case null -> throw new IllegalStateException("completed without outcome");
@@ -47,50 +47,50 @@ final class EntryOutcomes {
     }
     if (applied) {
       // The apply thread holds none of the log's locks; a thread that reports a failure may.
-      replica.proposer().kickHere();
+      replica.proposer().runInline();
     } else {
-      replica.proposer().kick();
+      replica.proposer().schedule();
     }
   }
 
   /// Notifies the participant, unless the entry was evaluated in plain mode.
-  private void landed(InFlightEntry entry) {
+  private void notifyParticipant(InFlightEntry entry) {
     if (entry.host != null) {
-      replica.proposer().landed(entry);
+      replica.proposer().onEntryCompleted(entry);
     }
   }
 
-  private void finish(LeaderState state, InFlightEntry entry, boolean applied) {
+  private void releaseWrites(LeaderState state, InFlightEntry entry, boolean applied) {
     for (PendingWrite write : entry.writes) {
       replica.replicationSpans().record(write.span(), entry);
       for (int stripe : write.stripes()) {
         state.pending.end(stripe, applied ? write.commitTimestamp() : 0);
       }
-      if (write.command().serves()) {
+      if (write.command().isClientRequest()) {
         state.writesById.remove(write.command().id(), write);
       }
     }
   }
 
-  private void answerEntry(InFlightEntry entry) {
+  private void respondToEntry(InFlightEntry entry) {
     if (entry.lastTimestamp == 0 || replica.isSystem()) {
-      entry.writes.forEach(PendingWrite::answer);
+      entry.writes.forEach(PendingWrite::respond);
     } else {
-      answerWhenPassed(entry.lastTimestamp, entry.session, entry.writes);
+      respondAfterFloor(entry.lastTimestamp, entry.session, entry.writes);
     }
   }
 
   /// Responds once the floor has passed `timestamp` (C2). Writes that began under the liveness
   /// lease, as they do below cluster version 12, fail as ambiguous if that lease has lapsed
   /// meanwhile (C3). The timestamp lease (C4) needs no second check.
-  void answerWhenPassed(long timestamp, long session, List<PendingWrite> writes) {
-    serving
+  void respondAfterFloor(long timestamp, long session, List<PendingWrite> writes) {
+    context
         .floor()
         .whenPassed(
             timestamp,
             () -> {
-              if (replica.isSystem() || serving.mayAnswer(session)) {
-                writes.forEach(PendingWrite::answer);
+              if (replica.isSystem() || context.mayRespond(session)) {
+                writes.forEach(PendingWrite::respond);
               } else {
                 Failure failure =
                     new Failure.Ambiguous(

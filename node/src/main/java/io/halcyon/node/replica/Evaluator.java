@@ -3,7 +3,7 @@ package io.halcyon.node.replica;
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.core.wire.Bodies;
+import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.PairReader;
 import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.v1.BatchResponse;
@@ -86,7 +86,7 @@ final class Evaluator {
           Command.Confirm _,
           Command.Forget _,
           Command.Records _,
-          Command.Rule _,
+          Command.ChangeOwnership _,
           Command.Drop _ ->
           throw new IllegalStateException("touches no key: " + command);
     };
@@ -100,12 +100,13 @@ final class Evaluator {
       case Command.Forget forget -> entry.forgetBefore(forget.beforeMillis());
       case Command.Records records ->
           entry.append(new EntryReader(records.effects(), 0, records.effects().length));
-      case Command.Rule _ -> throw new IllegalStateException("a rule is evaluated alone");
+      case Command.ChangeOwnership _ ->
+          throw new IllegalStateException("a rule is evaluated alone");
       case Command.Drop drop -> {
         entry.drop(drop.start(), drop.end());
         if (drop.readUntil() > 0) {
           // Only the leader's GC horizon is known to be past this timestamp.
-          Tenancy.refuseReadsBelow(drop.readUntil() + 1, entry);
+          TokenOwnership.raiseGcHorizon(drop.readUntil() + 1, entry);
         }
       }
     }
@@ -131,11 +132,11 @@ final class Evaluator {
           new Failure.DeadlineExceeded("the bulk load arrived after its sender's lease expired"));
     }
     if (load.visible()) {
-      Scratch scratch = new Scratch(timestamp);
+      WriteBuffer buffer = new WriteBuffer(timestamp);
       for (PairReader pair = new PairReader(load.pairs()); pair.next(); ) {
-        scratch.add(new Effect(pair.key(), 0, pair.value()));
+        buffer.add(new Effect(pair.key(), 0, pair.value()));
       }
-      scratch.commit();
+      buffer.commit();
     } else {
       sink.load(load.pairs(), timestamp);
     }
@@ -169,7 +170,7 @@ final class Evaluator {
             request.buffer(),
             request.valueOffset(),
             request.valueOffset() + request.valueLength()));
-    return new Result(Bodies.putResult(timestamp), null);
+    return new Result(OpBodyCodec.putResult(timestamp), null);
   }
 
   private Result delete(Command.Delete delete, long timestamp) {
@@ -178,21 +179,21 @@ final class Evaluator {
       sink.delete(delete.key(), timestamp);
       overlay.delete(delete.key());
     }
-    return new Result(Bodies.deleteResult(timestamp, existed), null);
+    return new Result(OpBodyCodec.deleteResult(timestamp, existed), null);
   }
 
   private Result increment(Command.Increment increment, long timestamp) {
-    Scratch scratch = new Scratch(timestamp);
-    Failure refused = scratch.increment(increment.key(), increment.delta());
+    WriteBuffer buffer = new WriteBuffer(timestamp);
+    Failure refused = buffer.increment(increment.key(), increment.delta());
     if (refused != null) {
       return new Result(new byte[0], refused);
     }
-    scratch.commit();
+    buffer.commit();
     return new Result(
         CallResult.newBuilder()
             .setIncrement(
                 IncrementResponse.newBuilder()
-                    .setValue(scratch.lastIncrement)
+                    .setValue(buffer.lastIncrement)
                     .setTimestamp(timestamp))
             .build()
             .toByteArray(),
@@ -200,14 +201,14 @@ final class Evaluator {
   }
 
   private Result batch(Command.Batch batch, long timestamp) {
-    Scratch scratch = new Scratch(timestamp);
+    WriteBuffer buffer = new WriteBuffer(timestamp);
     for (int i = 0; i < batch.writes().size(); i++) {
-      Failure refused = scratch.write(batch.keys().get(i), batch.writes().get(i), null);
+      Failure refused = buffer.write(batch.keys().get(i), batch.writes().get(i), null);
       if (refused != null) {
         return new Result(new byte[0], refused);
       }
     }
-    scratch.commit();
+    buffer.commit();
     return written(timestamp);
   }
 
@@ -219,7 +220,7 @@ final class Evaluator {
     }
     List<Operation> branch = holds ? command.then() : command.otherwise();
     int firstKey = compares + (holds ? 0 : command.then().size());
-    Scratch scratch = new Scratch(timestamp);
+    WriteBuffer buffer = new WriteBuffer(timestamp);
     ConditionalResponse.Builder response =
         ConditionalResponse.newBuilder().setSucceeded(holds).setTimestamp(timestamp);
     for (int i = 0; i < branch.size(); i++) {
@@ -228,14 +229,14 @@ final class Evaluator {
       Operation operation = branch.get(i);
       Failure refused =
           operation.hasWrite()
-              ? scratch.write(key, operation.getWrite(), result)
-              : scratch.get(key, result);
+              ? buffer.write(key, operation.getWrite(), result)
+              : buffer.get(key, result);
       if (refused != null) {
         return new Result(new byte[0], refused);
       }
       response.addResults(result);
     }
-    scratch.commit();
+    buffer.commit();
     return new Result(CallResult.newBuilder().setConditional(response).build().toByteArray(), null);
   }
 
@@ -245,7 +246,7 @@ final class Evaluator {
 
   /// Buffers the writes of one command. Its later operations see them, and all are discarded if one
   /// operation fails.
-  private final class Scratch {
+  private final class WriteBuffer {
     private final long timestamp;
 
     /// The last write of each key: an entry has one effect per key and timestamp.
@@ -254,12 +255,12 @@ final class Evaluator {
     private long lastIncrement;
     private int resultBytes;
 
-    Scratch(long timestamp) {
+    WriteBuffer(long timestamp) {
       this.timestamp = timestamp;
     }
 
     @Nullable Failure get(byte[] key, OperationResult.Builder result) {
-      Version version = see(key);
+      Version version = read(key);
       if (version == null) {
         return null;
       }
@@ -283,7 +284,7 @@ final class Evaluator {
           yield null;
         }
         case DELETE -> {
-          boolean existed = see(key) != null;
+          boolean existed = read(key) != null;
           if (existed) {
             add(new Effect(key, 0, null));
           }
@@ -304,7 +305,7 @@ final class Evaluator {
     }
 
     @Nullable Failure increment(byte[] key, long delta) {
-      Version version = see(key);
+      Version version = read(key);
       long before = 0;
       if (version != null) {
         String text = new String(version.value(), StandardCharsets.UTF_8);
@@ -325,7 +326,7 @@ final class Evaluator {
       return null;
     }
 
-    private @Nullable Version see(byte[] key) {
+    private @Nullable Version read(byte[] key) {
       Effect effect = effects.get(new Key(key));
       if (effect == null) {
         return current(key, timestamp);

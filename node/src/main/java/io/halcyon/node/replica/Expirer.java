@@ -4,7 +4,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.raftstorage.engine.Expired;
+import io.halcyon.raftstorage.engine.ExpiredKey;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,7 +25,7 @@ public final class Expirer {
 
   private final PhysicalClock clock;
   private final Executor background;
-  private final Set<ShardId> underWay = ConcurrentHashMap.newKeySet();
+  private final Set<ShardId> inProgress = ConcurrentHashMap.newKeySet();
 
   /// @param background reads the store for the batches after the first
   public Expirer(PhysicalClock clock, Executor background) {
@@ -36,43 +36,44 @@ public final class Expirer {
   /// Starts deleting the versions that have expired by now, unless the shard's last run is still in
   /// progress. Blocks on the store. Failures are left to the next run.
   public void run(Replica replica) {
-    if (underWay.add(replica.shard())) {
+    if (inProgress.add(replica.shard())) {
       next(replica, clock.millis());
     }
   }
 
   private void next(Replica replica, long untilMillis) {
-    boolean goesOn = false;
+    boolean continues = false;
     try {
-      List<Expired> batch = batch(replica, untilMillis);
+      List<ExpiredKey> batch = batch(replica, untilMillis);
       if (!batch.isEmpty()) {
         var _ =
             replica
-                .own()
-                .expire(Lists.map(batch, Expired::key), Lists.map(batch, Expired::timestamp))
-                .thenAcceptAsync(deleted -> landed(replica, untilMillis, deleted), background);
-        goesOn = true;
+                .internalWrites()
+                .expire(Lists.map(batch, ExpiredKey::key), Lists.map(batch, ExpiredKey::timestamp))
+                .thenAcceptAsync(
+                    deleted -> onBatchCompleted(replica, untilMillis, deleted), background);
+        continues = true;
       }
     } catch (HalcyonException e) {
       // The store is being closed or replaced. It reports corruption itself.
       log.atDebug().addKeyValue("shard", replica.shard()).setCause(e).log("nothing expired");
     } finally {
-      if (!goesOn) {
-        underWay.remove(replica.shard());
+      if (!continues) {
+        inProgress.remove(replica.shard());
       }
     }
   }
 
-  private void landed(Replica replica, long untilMillis, boolean deleted) {
+  private void onBatchCompleted(Replica replica, long untilMillis, boolean deleted) {
     if (deleted) {
       next(replica, untilMillis);
     } else {
-      underWay.remove(replica.shard());
+      inProgress.remove(replica.shard());
     }
   }
 
-  private static List<Expired> batch(Replica replica, long untilMillis) {
-    List<Expired> due = replica.store().expired(untilMillis, BATCH_KEYS, replica::owns);
+  private static List<ExpiredKey> batch(Replica replica, long untilMillis) {
+    List<ExpiredKey> due = replica.store().expired(untilMillis, BATCH_KEYS, replica::owns);
     int count = 0;
     for (int bytes = 0; count < due.size() && bytes < BATCH_BYTES; count++) {
       bytes += due.get(count).key().length;

@@ -33,21 +33,21 @@ final class Exports {
   static final int BLOCKING_MAX = 64;
 
   private final Replica replica;
-  private final Serving serving;
+  private final ReplicaContext context;
 
-  Exports(Replica replica, Serving serving) {
+  Exports(Replica replica, ReplicaContext context) {
     this.replica = replica;
-    this.serving = serving;
+    this.context = context;
   }
 
   /// @param epoch see {@link Ownership#checkRange}
   void serve(ShardExportRequest request, long epoch, Reply reply) {
-    byte[] answer;
+    byte[] body;
     try {
-      answer = CallResult.newBuilder().setShardExport(page(request, epoch)).build().toByteArray();
+      body = CallResult.newBuilder().setShardExport(page(request, epoch)).build().toByteArray();
     } catch (HalcyonException e) {
       if (e.failure() instanceof Failure.Corrupted) {
-        replica.storeFailed(e.failure());
+        replica.onStoreFailure(e.failure());
         // Redirect the caller to a replica whose data is undamaged.
         reply.fail(replica.notLeader());
       } else {
@@ -55,7 +55,7 @@ final class Exports {
       }
       return;
     }
-    reply.ok(answer);
+    reply.ok(body);
   }
 
   private ShardExportResponse page(ShardExportRequest request, long epoch) {
@@ -63,21 +63,21 @@ final class Exports {
     byte[] end = request.getEnd().toByteArray();
     long readAt = request.getReadTimestamp();
     check(request, start, end);
-    Failure unleased = replica.admittance().unleased();
-    if (unleased != null) {
-      throw failed(unleased);
+    Failure leaseFailure = replica.preconditions().checkLease();
+    if (leaseFailure != null) {
+      throw failed(leaseFailure);
     }
-    long session = serving.lease().session();
+    long session = context.lease().session();
     Ownership ownership = replica.ownership();
     Failure refused = ownership.checkRange(epoch);
     if (refused != null) {
       throw failed(refused);
     }
-    if (!serving.clock().merge(readAt)) {
+    if (!context.clock().merge(readAt)) {
       throw failed(
           new Failure.OutOfRange("timestamp " + readAt + " is too far in the future to be read"));
     }
-    long resolved = replica.servingTerm() == 0 ? -1 : replica.resolved();
+    long resolved = replica.servingTerm() == 0 ? -1 : replica.resolvedTimestamp();
     if (resolved < 0) {
       throw failed(replica.notLeader());
     }
@@ -93,7 +93,7 @@ final class Exports {
     if (replica.ownership() != ownership) {
       throw failed(new Failure.NotOwner(replica.shard(), replica.ownership().epoch()));
     }
-    if (!serving.mayAnswer(session)) {
+    if (!context.mayRespond(session)) {
       throw failed(new Failure.Unavailable("the node lost its liveness lease during the read"));
     }
     return page;
@@ -123,8 +123,8 @@ final class Exports {
   }
 
   private static int limit(ShardExportRequest request) {
-    int asked = request.getLimitBytes();
-    return asked <= 0 ? PAGE_BYTES_DEFAULT : Math.min(asked, PAGE_BYTES_MAX);
+    int requested = request.getLimitBytes();
+    return requested <= 0 ? PAGE_BYTES_DEFAULT : Math.min(requested, PAGE_BYTES_MAX);
   }
 
   /// Returns a limited number of keys whose intents may commit at or below a timestamp.

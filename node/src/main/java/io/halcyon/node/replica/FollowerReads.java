@@ -24,30 +24,34 @@ final class FollowerReads {
   private static final Logger log = LoggerFactory.getLogger(FollowerReads.class);
 
   private final Replica replica;
-  private final Serving serving;
-  private final Evaluation evaluation;
+  private final ReplicaContext context;
+  private final EvaluationExecutors executors;
   private final Semaphore queue;
 
   /// @param queuedMax the maximum number of reads that wait for the read pool
-  FollowerReads(Replica replica, Serving serving, Evaluation evaluation, int queuedMax) {
+  FollowerReads(
+      Replica replica, ReplicaContext context, EvaluationExecutors executors, int queuedMax) {
     this.replica = replica;
-    this.serving = serving;
-    this.evaluation = evaluation;
+    this.context = context;
+    this.executors = executors;
     this.queue = new Semaphore(queuedMax);
   }
 
   /// Returns the timestamp up to which a replica may read without its leader; 0 if it may not.
   /// Check the ownership after this call: a later closed timestamp does not cover keys that have
   /// moved away.
-  static long closed(Replica replica, Serving serving) {
-    return replica.problem() == null && serving.lease().validForFollower() ? replica.closedTs() : 0;
+  static long readableTimestamp(Replica replica, ReplicaContext context) {
+    return replica.problem() == null && context.lease().validForFollower()
+        ? replica.closedTimestamp()
+        : 0;
   }
 
   void serve(OpRequest request, Reply reply) {
     OpRequest call = request.txnCall();
     LeaderState leader = replica.leader();
     if (leader != null) {
-      if (leader.closing.wantAtFollowers(request.snapshotAgeMillis(), serving.nowNanos())) {
+      if (leader.closedTimestampPolicy.requestFollowerReads(
+          request.snapshotAgeMillis(), context.nowNanos())) {
         publish(leader);
       }
       if (call.bodyLength() == 0) {
@@ -56,7 +60,7 @@ final class FollowerReads {
         replica.transact(call, reply);
       }
     } else if (call.bodyLength() > 0 && queue.tryAcquire()) {
-      evaluation.reads().execute(() -> answer(call, reply));
+      executors.reads().execute(() -> serveAsFollower(call, reply));
     } else {
       reply.fail(replica.notLeader());
     }
@@ -64,17 +68,17 @@ final class FollowerReads {
 
   /// Commits empty entries, because a closed timestamp reaches followers only in the log.
   private void publish(LeaderState leader) {
-    long intervalNanos = leader.closing.nextPublication(serving.nowNanos());
+    long intervalNanos = leader.closedTimestampPolicy.nextPublication(context.nowNanos());
     if (intervalNanos > 0 && replica.leader() == leader) {
       // Nothing above the floor is closed, and in an idle cluster the floor advances only on
       // request.
-      serving.floor().assigned(replica.shard(), serving.clock().tick());
-      var _ = replica.own().renewBound();
-      evaluation.later().run(() -> publish(leader), intervalNanos);
+      context.floor().onTimestampAssigned(replica.shard(), context.clock().tick());
+      var _ = replica.internalWrites().renewBound();
+      executors.scheduler().schedule(() -> publish(leader), intervalNanos);
     }
   }
 
-  private void answer(OpRequest call, Reply reply) {
+  private void serveAsFollower(OpRequest call, Reply reply) {
     try {
       Response.Rows rows = read(call);
       if (rows == null) {
@@ -85,7 +89,7 @@ final class FollowerReads {
       }
     } catch (HalcyonException e) {
       if (e.failure() instanceof Failure.Corrupted) {
-        replica.storeFailed(e.failure());
+        replica.onStoreFailure(e.failure());
       }
       // The leader will report the failure, unless only this replica has it.
       reply.fail(replica.notLeader());
@@ -99,11 +103,12 @@ final class FollowerReads {
 
   private Response.@Nullable Rows read(OpRequest call) {
     ShardStore store = replica.store();
-    long closed = closed(replica, serving);
+    long closed = readableTimestamp(replica, context);
     Ownership ownership = replica.ownership();
     if (!(TxnCodec.decodeRequest(call.buffer(), call.bodyOffset(), call.bodyLength())
             instanceof Request.Read read)
-        || HostedRequests.spans(ownership, call.epoch(), read.spans(), Function.identity())
+        || ParticipantPreconditions.checkSpans(
+                ownership, call.epoch(), read.spans(), Function.identity())
             != null) {
       return null;
     }

@@ -11,9 +11,9 @@ import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.internal.v1.ShardFragmentRequest;
 import io.halcyon.proto.internal.v1.ShardFragmentResponse;
 import io.halcyon.proto.internal.v1.SqlFailure;
-import io.halcyon.raftstorage.engine.Extract;
+import io.halcyon.raftstorage.engine.BatchScanResult;
+import io.halcyon.raftstorage.engine.DecodedBatch;
 import io.halcyon.raftstorage.engine.RowVisitor;
-import io.halcyon.raftstorage.engine.WalkEnd;
 import io.halcyon.sql.encoding.EntryColumns;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.error.SqlError;
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 /// timestamp (C1, T1), except by existing intents. While there are such intents, the response lists
 /// them and nothing is evaluated. Otherwise the snapshot is immutable, and is read without the
 /// participant. The intents of a finished bulk transaction are merged in instead ({@link
-/// MergedWalk}).
+/// IntentMergingScan}).
 ///
 /// A follower evaluates a bounded-staleness read if the timestamp is closed and no intent blocks
 /// it.
@@ -58,20 +58,20 @@ final class Fragments {
   private static final Duration SLICE = Duration.ofMillis(200);
 
   private final Replica replica;
-  private final Serving serving;
+  private final ReplicaContext context;
 
-  Fragments(Replica replica, Serving serving) {
+  Fragments(Replica replica, ReplicaContext context) {
     this.replica = replica;
-    this.serving = serving;
+    this.context = context;
   }
 
   /// @param epoch the epoch of the shard's last ownership change, as the caller knows it
   void serve(ShardFragmentRequest request, long epoch, Reply reply, long deadlineNanos) {
     try {
-      answer(request, epoch, reply, deadlineNanos);
+      respond(request, epoch, reply, deadlineNanos);
     } catch (HalcyonException e) {
       if (e.failure() instanceof Failure.Corrupted) {
-        replica.storeFailed(e.failure());
+        replica.onStoreFailure(e.failure());
         // Redirect the caller to a replica whose data is undamaged.
         reply.fail(replica.notLeader());
       } else if (request.getFollowerRead() && replica.leader() == null) {
@@ -83,7 +83,7 @@ final class Fragments {
     }
   }
 
-  private void answer(ShardFragmentRequest request, long epoch, Reply reply, long deadlineNanos) {
+  private void respond(ShardFragmentRequest request, long epoch, Reply reply, long deadlineNanos) {
     byte[] start = request.getStart().toByteArray();
     byte[] end = request.getEnd().toByteArray();
     long readAt = request.getReadTimestamp();
@@ -97,39 +97,39 @@ final class Fragments {
     if (request.getFollowerRead()) {
       LeaderState leader = replica.leader();
       if (leader == null) {
-        answerAsFollower(request, epoch, reply, deadlineNanos);
+        respondAsFollower(request, epoch, reply, deadlineNanos);
         return;
       }
       if (replica.store().closedTs() < readAt) {
         awaitEntriesInFlight(leader, deadlineNanos);
       }
     }
-    Failure unleased = replica.admittance().unleased();
-    if (unleased != null) {
-      throw failed(unleased);
+    Failure leaseFailure = replica.preconditions().checkLease();
+    if (leaseFailure != null) {
+      throw failed(leaseFailure);
     }
-    long session = serving.lease().session();
+    long session = context.lease().session();
     Ownership ownership = replica.ownership();
     Failure refused = ownership.checkRange(epoch);
     if (refused != null) {
       throw failed(refused);
     }
-    if (!serving.clock().merge(readAt)) {
+    if (!context.clock().merge(readAt)) {
       throw failed(
           new Failure.OutOfRange("timestamp " + readAt + " is too far in the future to be read"));
     }
     requireCovered(readAt);
     Evaluated evaluated = evaluateOwned(request, ownership, deadlineNanos);
-    if (!reply.reserve(evaluated.answer.length)) {
+    if (!reply.reserve(evaluated.body.length)) {
       return;
     }
-    serving
+    context
         .floor()
         .whenPassed(
             evaluated.shown,
             () -> {
-              if (serving.mayAnswer(session)) {
-                reply.ok(evaluated.answer);
+              if (context.mayRespond(session)) {
+                reply.ok(evaluated.body);
               } else {
                 reply.fail(
                     new Failure.Unavailable("the node lost its liveness lease during the read"));
@@ -137,17 +137,17 @@ final class Fragments {
             });
   }
 
-  private void answerAsFollower(
+  private void respondAsFollower(
       ShardFragmentRequest request, long epoch, Reply reply, long deadlineNanos) {
-    long closed = FollowerReads.closed(replica, serving);
+    long closed = FollowerReads.readableTimestamp(replica, context);
     Ownership ownership = replica.ownership();
     if (closed < request.getReadTimestamp() || ownership.checkRange(epoch) != null) {
       throw failed(replica.notLeader());
     }
     Evaluated evaluated = evaluateOwned(request, ownership, deadlineNanos);
-    if (reply.reserve(evaluated.answer.length)) {
+    if (reply.reserve(evaluated.body.length)) {
       replica.metrics().followerRead();
-      reply.ok(evaluated.answer);
+      reply.ok(evaluated.body);
     }
   }
 
@@ -160,7 +160,7 @@ final class Fragments {
     }
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     newest.whenDone(() -> done.complete(true));
-    if (!done.completeOnTimeout(false, deadlineNanos - serving.nowNanos(), TimeUnit.NANOSECONDS)
+    if (!done.completeOnTimeout(false, deadlineNanos - context.nowNanos(), TimeUnit.NANOSECONDS)
             .join()
         || replica.leader() != leader) {
       throw failed(replica.notLeader());
@@ -172,8 +172,8 @@ final class Fragments {
     TokenSet tokens =
         request.getFirstsCount() == 0
             ? null
-            : Rings.tokens(request.getFirstsList(), request.getLastsList());
-    Evaluated evaluated = evaluate(request, new Wanted(ownership, tokens), deadlineNanos);
+            : RingCodec.tokens(request.getFirstsList(), request.getLastsList());
+    Evaluated evaluated = evaluate(request, new OwnedKeyFilter(ownership, tokens), deadlineNanos);
     if (replica.ownership() != ownership) {
       throw failed(new Failure.NotOwner(replica.shard(), replica.ownership().epoch()));
     }
@@ -188,24 +188,25 @@ final class Fragments {
       throw failed(replica.notLeader());
     }
     if (!replica.bound().covers(term, readAt)) {
-      var _ = replica.own().renewBound();
+      var _ = replica.internalWrites().renewBound();
       throw failed(new Failure.Unavailable("the replica has not confirmed its leadership yet"));
     }
   }
 
   /// @param shown the greatest timestamp that the response depends on
-  private record Evaluated(byte[] answer, long shown) {}
+  private record Evaluated(byte[] body, long shown) {}
 
-  private Evaluated evaluate(ShardFragmentRequest request, Wanted wanted, long deadlineNanos) {
+  private Evaluated evaluate(
+      ShardFragmentRequest request, OwnedKeyFilter keyFilter, long deadlineNanos) {
     byte[] fragment = request.getFragment().toByteArray();
     long readAt = request.getReadTimestamp();
     try {
-      ColocatedReads colocated = new ColocatedReads(wanted, readAt);
+      ColocatedReads colocated = new ColocatedReads(keyFilter, readAt);
       byte[] from = request.getStart().toByteArray();
       byte[] to = request.getEnd().toByteArray();
-      var asked = MultiRangeFragment.of(fragment, from, to);
+      var requested = MultiRangeFragment.of(fragment, from, to);
       FragmentRun run =
-          FragmentRun.of(asked.fragment(), colocated, () -> requireBefore(deadlineNanos));
+          FragmentRun.of(requested.fragment(), colocated, () -> requireBefore(deadlineNanos));
       Walk walk = walk(from, to, readAt);
       List<ByteString> blocking = new ArrayList<>(walk.blocking);
       run.forEachColocatedRange((start, end) -> blocking.addAll(colocated.blocking(start, end)));
@@ -221,28 +222,28 @@ final class Fragments {
                         blocking.stream().distinct().limit(Exports.BLOCKING_MAX).toList())),
             0);
       }
-      long begun = serving.nowNanos();
-      WalkEnd walked =
+      long begun = context.nowNanos();
+      BatchScanResult scanned =
           walk.over.apply(
-              asked.ranges(),
+              requested.ranges(),
               new Rows(
                   run,
-                  wanted,
-                  batch -> run.take(batch) && serving.nowNanos() - begun < SLICE.toNanos(),
+                  keyFilter,
+                  batch -> run.take(batch) && context.nowNanos() - begun < SLICE.toNanos(),
                   new AtomicBoolean()));
       PageCounts counts = run.counts();
       ShardFragmentResponse.Builder response =
           ShardFragmentResponse.newBuilder()
-              .setOfTokens(wanted.tokens != null)
+              .setOfTokens(keyFilter.tokens != null)
               .setRowsRead(counts.read())
               .setRowsMatched(counts.matched())
               .addAllColocatedRowsRead(counts.colocated())
               .setOutput(UnsafeByteOperations.unsafeWrap(run.finish()));
-      byte[] resume = walked.resumeKey();
+      byte[] resume = scanned.resumeKey();
       if (resume != null) {
         response.setResume(ByteString.copyFrom(resume));
       }
-      return new Evaluated(bytes(response), Math.max(walked.shown(), colocated.shown));
+      return new Evaluated(bytes(response), Math.max(scanned.shown(), colocated.shown));
     } catch (SqlError e) {
       String detail = e.detail();
       String hint = e.hint();
@@ -257,26 +258,28 @@ final class Fragments {
     }
   }
 
-  private WalkEnd walk(List<KeyRange> ranges, long readAt, Rows rows) {
+  private BatchScanResult walk(List<KeyRange> ranges, long readAt, Rows rows) {
     long shown = 0;
     for (KeyRange range : ranges) {
       if (rows.full.get()) {
-        return new WalkEnd(range.start(), shown);
+        return new BatchScanResult(range.start(), shown);
       }
-      WalkEnd end =
-          replica.store().walk(range.start(), range.toBefore(), readAt, EXAMINED_MAX, rows);
+      BatchScanResult end =
+          replica.store().scanBatches(range.start(), range.toBefore(), readAt, EXAMINED_MAX, rows);
       shown = Math.max(shown, end.shown());
       if (end.resumeKey() != null) {
-        return new WalkEnd(end.resumeKey(), shown);
+        return new BatchScanResult(end.resumeKey(), shown);
       }
     }
-    return new WalkEnd(null, shown);
+    return new BatchScanResult(null, shown);
   }
 
   /// @param blocking the keys of the intents that must be decided first
   /// @param merged whether the scan merges in the intents of bulk transactions
   private record Walk(
-      List<ByteString> blocking, boolean merged, BiFunction<List<KeyRange>, Rows, WalkEnd> over) {}
+      List<ByteString> blocking,
+      boolean merged,
+      BiFunction<List<KeyRange>, Rows, BatchScanResult> over) {}
 
   private Walk walk(byte[] start, byte[] end, long readAt) {
     List<ByteString> blocking = Exports.blocking(replica, start, end, readAt);
@@ -285,7 +288,7 @@ final class Fragments {
     if (blocking.isEmpty() || index == null || !index.isResolving(span)) {
       return new Walk(blocking, false, (ranges, rows) -> walk(ranges, readAt, rows));
     }
-    MergedWalk merged = new MergedWalk(replica, index, span, readAt);
+    IntentMergingScan merged = new IntentMergingScan(replica, index, span, readAt);
     return new Walk(
         Lists.map(merged.blocking(), key -> ByteString.copyFrom(key.bytes())),
         true,
@@ -294,13 +297,13 @@ final class Fragments {
 
   /// Reads the right inputs of colocated joins for one page.
   private final class ColocatedReads implements LocalEntries {
-    private final Wanted wanted;
+    private final OwnedKeyFilter keyFilter;
     private final long readAt;
     private boolean hasIntents;
     private long shown;
 
-    ColocatedReads(Wanted wanted, long readAt) {
-      this.wanted = wanted;
+    ColocatedReads(OwnedKeyFilter keyFilter, long readAt) {
+      this.keyFilter = keyFilter;
       this.readAt = readAt;
     }
 
@@ -322,27 +325,28 @@ final class Fragments {
       Rows rows =
           new Rows(
               decoder,
-              wanted,
+              keyFilter,
               batch -> {
                 taker.accept(batch);
                 return false;
               },
               new AtomicBoolean());
       List<KeyRange> range = List.of(new KeyRange(start, end, null));
-      WalkEnd walked = walk == null ? walk(range, readAt, rows) : walk.over.apply(range, rows);
-      shown = Math.max(shown, walked.shown());
-      return Objects.requireNonNullElse(walked.resumeKey(), end);
+      BatchScanResult scanned =
+          walk == null ? walk(range, readAt, rows) : walk.over.apply(range, rows);
+      shown = Math.max(shown, scanned.shown());
+      return Objects.requireNonNullElse(scanned.resumeKey(), end);
     }
   }
 
   private void requireBefore(long deadlineNanos) {
-    if (serving.nowNanos() - deadlineNanos > 0) {
+    if (context.nowNanos() - deadlineNanos > 0) {
       throw failed(new Failure.DeadlineExceeded("a batch of rows was not evaluated in time"));
     }
   }
 
   /// Selects the rows that the shard owns, optionally only those of some tokens.
-  private record Wanted(Ownership ownership, @Nullable TokenSet tokens) {
+  private record OwnedKeyFilter(Ownership ownership, @Nullable TokenSet tokens) {
     boolean has(byte[] key, int keyLength) {
       return ownership.owns(key, keyLength)
           && (tokens == null || tokens.contains(StoredKey.token(key, 0, keyLength)));
@@ -350,11 +354,11 @@ final class Fragments {
   }
 
   private record Rows(
-      FragmentRun run, Wanted wanted, Predicate<EntryColumns> taker, AtomicBoolean full)
+      FragmentRun run, OwnedKeyFilter keyFilter, Predicate<EntryColumns> taker, AtomicBoolean full)
       implements RowVisitor {
     @Override
     public boolean wants(byte[] key, int keyLength) {
-      return wanted.has(key, keyLength);
+      return keyFilter.has(key, keyLength);
     }
 
     @Override
@@ -363,35 +367,36 @@ final class Fragments {
     }
 
     @Override
-    public Extract extract() {
-      return new Owned(wanted, run.batch());
+    public DecodedBatch finishBatch() {
+      return new FilteredColumns(keyFilter, run.batch());
     }
 
     @Override
-    public boolean accepts(Extract extract) {
-      return extract instanceof Owned owned
-          && owned.wanted.equals(wanted)
+    public boolean accepts(DecodedBatch decoded) {
+      return decoded instanceof FilteredColumns owned
+          && owned.keyFilter.equals(keyFilter)
           && run.accepts(owned.columns);
     }
 
     @Override
-    public boolean take(Extract extract) {
-      full.set(!taker.test(((Owned) extract).columns));
+    public boolean take(DecodedBatch decoded) {
+      full.set(!taker.test(((FilteredColumns) decoded).columns));
       return !full.get();
     }
   }
 
   /// The columns of the rows that a filter has selected.
-  private record Owned(Wanted wanted, EntryColumns columns) implements Extract {
+  private record FilteredColumns(OwnedKeyFilter keyFilter, EntryColumns columns)
+      implements DecodedBatch {
     @Override
     public long bytes() {
       return columns.bytes();
     }
 
     @Override
-    public Extract with(Extract earlier) {
-      return earlier instanceof Owned owned && owned.wanted.equals(wanted)
-          ? new Owned(wanted, columns.with(owned.columns))
+    public DecodedBatch merge(DecodedBatch earlier) {
+      return earlier instanceof FilteredColumns owned && owned.keyFilter.equals(keyFilter)
+          ? new FilteredColumns(keyFilter, columns.with(owned.columns))
           : this;
     }
   }

@@ -17,7 +17,7 @@ final class InFlightEntry {
   final List<Long> proposals = new ArrayList<>(0);
 
   /// The number of those proposals that a caller waits for.
-  int awaited;
+  int awaitedCount;
 
   /// The host of the participant that made the proposals; null in plain mode.
   @Nullable ParticipantHost host;
@@ -61,7 +61,7 @@ final class InFlightEntry {
   }
 
   /// Marks the entry done and runs the waiting tasks.
-  void done() {
+  void markDone() {
     List<Runnable> woken;
     synchronized (this) {
       woken = waiters == null ? List.of() : waiters;

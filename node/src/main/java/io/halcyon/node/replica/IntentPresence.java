@@ -14,22 +14,22 @@ final class IntentPresence {
   private final AtomicLong arrivals = new AtomicLong();
 
   /// The number of arrivals whose intents are known to be gone.
-  private volatile long gone;
+  private volatile long clearedArrivals;
 
   /// Records that the store has received intents, or now serves keys that may have some.
-  void arrived() {
+  void recordArrival() {
     arrivals.incrementAndGet();
   }
 
-  boolean possible() {
-    return arrivals.get() != gone;
+  boolean mayHoldIntents() {
+    return arrivals.get() != clearedArrivals;
   }
 
   /// Clears the arrivals so far, unless the store still holds intents.
   void recheck(BooleanSupplier held) {
     long before = arrivals.get();
     if (!held.getAsBoolean()) {
-      gone = before;
+      clearedArrivals = before;
     }
   }
 }

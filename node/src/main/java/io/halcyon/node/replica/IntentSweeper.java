@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Resolves the intents that a dead router has left on keys that no request touches. They would
-/// hold back the shard's resolved timestamp and use up the node's {@link HeldKeys} limit forever.
+/// hold back the shard's resolved timestamp and use up the node's {@link LockMemoryLimiter} limit
+/// forever.
 ///
 /// It acts like a blocked reader: it pushes the transaction at its anchor, which aborts it if its
 /// coordinator is silent, and resolves the intents once the outcome is known. The push moves no
@@ -40,7 +41,7 @@ public final class IntentSweeper {
     /// Sends a request to the leader of the shard that owns `key`, and waits for the response.
     ///
     /// @throws HalcyonException if no response arrives in time
-    Response ask(Key key, Request request);
+    Response send(Key key, Request request);
   }
 
   private IntentSweeper() {}
@@ -53,7 +54,7 @@ public final class IntentSweeper {
   private static List<IntentHolder> silent(Replica replica, long nowNanos) {
     return Lists.filter(
         replica.intentHolders(),
-        holder -> nowNanos / 1_000_000 - holder.heardMillis() >= SILENCE.toMillis());
+        holder -> nowNanos / 1_000_000 - holder.heartbeatMillis() >= SILENCE.toMillis());
   }
 
   /// Resolves the intents of silent coordinators whose transactions have ended. Failures are left
@@ -77,7 +78,7 @@ public final class IntentSweeper {
   /// which must not delay the transactions of other anchors.
   private static @Nullable TxnOutcome outcome(Leaders leaders, TxnRef txn) {
     try {
-      return leaders.ask(txn.anchor(), new Request.Push(txn, 0, 0)) instanceof Response.Ended ended
+      return leaders.send(txn.anchor(), new Request.Push(txn, 0, 0)) instanceof Response.Ended ended
           ? ended.outcome()
           : null;
     } catch (HalcyonException e) {
@@ -102,7 +103,7 @@ public final class IntentSweeper {
       bytes += keys.get(to - 1).bytes().length;
       if (to == keys.size() || to - from == BATCH_KEYS || bytes >= BATCH_BYTES) {
         var _ =
-            leaders.ask(
+            leaders.send(
                 keys.get(from),
                 new Request.Resolve(holder.txn(), keys.subList(from, to), outcome, true));
         from = to;

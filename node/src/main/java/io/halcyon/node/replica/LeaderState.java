@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaderState {
   final long term;
   final PendingKeys pending;
-  final Closing closing = new Closing();
+  final ClosedTimestampPolicy closedTimestampPolicy = new ClosedTimestampPolicy();
   final Map<RequestId, PendingWrite> writesById = new ConcurrentHashMap<>();
   private final ArrayDeque<InFlightEntry> inFlight = new ArrayDeque<>();
   private volatile @Nullable InFlightEntry newest;
@@ -47,32 +47,32 @@ final class LeaderState {
       previous = null;
     }
     if (before == null) {
-      entry.done();
+      entry.markDone();
     } else {
-      before.whenDone(entry::done);
+      before.whenDone(entry::markDone);
     }
   }
 
   /// Fails a write that has no effect and is not in the log.
-  void giveUp(PendingWrite write, Failure failure) {
+  void failUnproposed(PendingWrite write, Failure failure) {
     for (int stripe : write.stripes()) {
       pending.end(stripe, 0);
     }
-    write.holds(PendingWrite.NO_STRIPES);
-    if (write.command().serves()) {
+    write.setStripes(PendingWrite.NO_STRIPES);
+    if (write.command().isClientRequest()) {
       writesById.remove(write.command().id(), write);
     }
     write.fail(failure);
   }
 
   /// Sets whether the participant evaluates (ADR-0012). Called by the shard's executor.
-  void participating(boolean now) {
+  void setParticipantActive(boolean now) {
     participating = now;
   }
 
   /// Returns whether the participant evaluates. A read that gets false after taking its timestamp
   /// needs no record in the timestamp cache: a later participant starts above that timestamp.
-  boolean participating() {
+  boolean isParticipantActive() {
     return participating;
   }
 

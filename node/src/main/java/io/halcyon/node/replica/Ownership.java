@@ -12,30 +12,30 @@ import io.halcyon.proto.v1.RingRecord;
 import org.jspecify.annotations.Nullable;
 
 /// The tokens that a shard owns according to its own replicated record (rule R1). Immutable, except
-/// for the {@link Heat} that it updates.
+/// for the {@link HotKeySampler} that it updates.
 final class Ownership {
   /// Name of the replicated record.
   static final byte[] META = "ownership".getBytes(java.nio.charset.StandardCharsets.UTF_8);
 
   private final ShardId shard;
   private final @Nullable Ring ring;
-  private final Heat heat;
+  private final HotKeySampler hotKeySampler;
 
-  private Ownership(ShardId shard, @Nullable Ring ring, Heat heat) {
+  private Ownership(ShardId shard, @Nullable Ring ring, HotKeySampler hotKeySampler) {
     this.shard = shard;
     this.ring = ring;
-    this.heat = heat;
+    this.hotKeySampler = hotKeySampler;
   }
 
   /// Returns the ownership of a shard that owns nothing yet, or of the system shard, which owns all
   /// system keys.
-  static Ownership none(ShardId shard, Heat heat) {
-    return new Ownership(shard, null, heat);
+  static Ownership none(ShardId shard, HotKeySampler hotKeySampler) {
+    return new Ownership(shard, null, hotKeySampler);
   }
 
-  static Ownership parse(ShardId shard, byte[] record, Heat heat) {
+  static Ownership parse(ShardId shard, byte[] record, HotKeySampler hotKeySampler) {
     try {
-      return new Ownership(shard, Rings.parse(RingRecord.parseFrom(record)), heat);
+      return new Ownership(shard, RingCodec.parse(RingRecord.parseFrom(record)), hotKeySampler);
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
       throw new InvariantViolation("ownership record of shard " + shard + " is unreadable: " + e);
     }
@@ -50,7 +50,7 @@ final class Ownership {
   @Nullable Failure check(byte[] buffer, int offset, int length) {
     Failure refused = refusal(buffer, offset, length);
     if (refused == null && ring != null) {
-      heat.asked(buffer, offset, length);
+      hotKeySampler.recordRequest(buffer, offset, length);
     }
     return refused;
   }

@@ -14,10 +14,10 @@ import io.halcyon.txn.lock.LockTable;
 import io.halcyon.txn.participant.Effect;
 import io.halcyon.txn.participant.Input;
 import io.halcyon.txn.participant.IntentIndex;
-import io.halcyon.txn.participant.Now;
 import io.halcyon.txn.participant.Participant;
 import io.halcyon.txn.participant.ParticipantConfig;
 import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.participant.StepTime;
 import io.halcyon.txn.participant.TermBound;
 import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Span;
@@ -45,26 +45,26 @@ final class ParticipantHost {
   private static final int CACHE_SLOTS = 1 << 16;
   private static final int CACHE_RANGES = 256;
   private static final int LARGE_CHANGES = 512;
-  private static final long FORGET_PATIENCE_NANOS = 200_000_000L;
-  private static final long RESOLVE_PATIENCE_NANOS = 5_000_000L;
+  private static final long FORGET_DELAY_NANOS = 200_000_000L;
+  private static final long RESOLVE_DELAY_NANOS = 5_000_000L;
   private static final long IDLE_NANOS = 10_000_000_000L;
   private static final long IDLE_TICK_MILLIS = 1_000;
 
-  /// If {@link #complete} lags the clock by more than this, the shard is idle and needs a run to
-  /// advance its closed timestamp.
-  static final long CLOSING_LAG_MAX = 2 * Closing.PROMPT_LAG;
+  /// If {@link #completeUpTo} lags the clock by more than this, the shard is idle and needs a run
+  /// to advance its closed timestamp.
+  static final long CLOSING_LAG_MAX = 2 * ClosedTimestampPolicy.PROMPT_LAG;
 
   private final Replica replica;
-  private final Serving serving;
+  private final ReplicaContext context;
   private final LeaderState leader;
   private final ReplicaConfig config;
-  private final ParticipantConfig participants;
+  private final ParticipantConfig participantConfig;
   private final ChangeWriter changes = new ChangeWriter(StoredKey::token);
   private final Participant participant;
   private final LockTable locks;
-  private final HostedAnswers answers;
+  private final ParticipantResponder responder;
   private final Ownership ownership;
-  private final Map<Long, HostedCall> calls = new HashMap<>();
+  private final Map<Long, ParticipantCall> calls = new HashMap<>();
   private final StoredShardState state;
   private final Set<Long> inFlight = new HashSet<>();
   // Filled by the read pool.
@@ -72,22 +72,22 @@ final class ParticipantHost {
   private final Deque<Effect.Propose> ready = new ArrayDeque<>();
   // Proposals that no caller waits for. They share an entry with other proposals, or are proposed
   // after a delay.
-  private final Deque<Effect.Propose> patient = new ArrayDeque<>();
+  private final Deque<Effect.Propose> deferrable = new ArrayDeque<>();
   // Large proposals. An entry takes only one, so that small proposals do not queue behind them all.
   private final Deque<Effect.Propose> large = new ArrayDeque<>();
-  private final Housekeeping housekeeping;
+  private final KeylessWriteQueue keylessWrites;
   private final StagedLoads loads;
-  private final Deque<Input> next = new ArrayDeque<>();
+  private final Deque<Input> pendingInputs = new ArrayDeque<>();
   private final IntentIndex intents;
   // The entry whose completion is being processed. Calls that get their response meanwhile have
   // waited for it.
-  private @Nullable InFlightEntry landing;
+  private @Nullable InFlightEntry completing;
   private long lastCall;
   private int proposalsInLog;
-  private long usedNanos;
-  private long closed;
-  private long heldBytes;
-  private long patientNanos;
+  private long lastUsedNanos;
+  private long closedTimestamp;
+  private long lockMemoryBytes;
+  private long deferrableDeadlineNanos;
   // Read by any thread.
   private volatile long closedForWatches;
   private volatile boolean locked;
@@ -97,40 +97,48 @@ final class ParticipantHost {
   /// The timestamp cache's low-water mark is taken after the leader has announced the participant
   /// to readers. A plain-mode read that missed the announcement took its timestamp earlier.
   static ParticipantHost begin(
-      Replica replica, Serving serving, ReplicaConfig config, LeaderState leader, LockTable locks) {
-    leader.participating(true);
-    return new ParticipantHost(replica, serving, config, leader, locks);
+      Replica replica,
+      ReplicaContext context,
+      ReplicaConfig config,
+      LeaderState leader,
+      LockTable locks) {
+    leader.setParticipantActive(true);
+    return new ParticipantHost(replica, context, config, leader, locks);
   }
 
   private ParticipantHost(
-      Replica replica, Serving serving, ReplicaConfig config, LeaderState leader, LockTable locks) {
+      Replica replica,
+      ReplicaContext context,
+      ReplicaConfig config,
+      LeaderState leader,
+      LockTable locks) {
     this.locks = locks;
     this.replica = replica;
-    this.serving = serving;
+    this.context = context;
     this.config = config;
     this.leader = leader;
     this.ownership = replica.ownership();
 
-    this.housekeeping = new Housekeeping(replica.tenancy(), config.entryBytesMax());
+    this.keylessWrites = new KeylessWriteQueue(replica.tokenOwnership(), config.entryBytesMax());
     this.loads = new StagedLoads(replica);
-    this.participants = participantConfig(config);
+    this.participantConfig = participantConfig(config);
     // Acknowledged writes also took their timestamps from this clock.
-    long mark = serving.clock().now();
+    long startTimestamp = context.clock().now();
     TermBound bound = TermBound.of(replica.bound(), leader.term);
-    long lowWater = Math.max(mark, replica.store().closedTs());
+    long lowWater = Math.max(startTimestamp, replica.store().closedTs());
     this.state = replica.shardState();
     this.participant =
         new Participant(
-            participants,
+            participantConfig,
             new RaisedBound(bound, lowWater),
             state,
             new TimestampCache(CACHE_SLOTS, CACHE_RANGES, lowWater),
             new RowPatcher(),
             new OwnedRows(ownership),
             locks);
-    this.answers = new HostedAnswers(replica, serving, this::retry);
+    this.responder = new ParticipantResponder(replica, context, this::retry);
     this.intents = participant.intents();
-    usedNanos = serving.nowNanos();
+    lastUsedNanos = context.nowNanos();
   }
 
   private static ParticipantConfig participantConfig(ReplicaConfig config) {
@@ -158,39 +166,39 @@ final class ParticipantHost {
   }
 
   /// Returns whether a call was checked against this host's ownership (R1).
-  boolean takes(HostedCall call) {
+  boolean accepts(ParticipantCall call) {
     return switch (call) {
-      case HostedCall.Remote remote -> remote.checked() == ownership;
-      case HostedCall.Read read -> read.checked() == ownership;
+      case ParticipantCall.Remote remote -> remote.checked() == ownership;
+      case ParticipantCall.Read read -> read.checked() == ownership;
       // A write's keys are checked in the same run.
-      case HostedCall.Write _ -> true;
+      case ParticipantCall.Write _ -> true;
     };
   }
 
   /// Submits a call to the participant. The checks of its keys stay valid, because this host ends
   /// when the ownership changes.
-  void ask(HostedCall call) {
+  void submit(ParticipantCall call) {
     if (calls.size() >= config.queuedOpsMax()) {
-      HostedAnswers.fail(
+      ParticipantResponder.fail(
           call,
           new Failure.Overloaded(
               "shard " + replica.shard() + " has too many calls waiting", Duration.ofMillis(20)));
       return;
     }
     switch (call) {
-      case HostedCall.Remote remote -> {
-        usedNanos = serving.nowNanos();
+      case ParticipantCall.Remote remote -> {
+        lastUsedNanos = context.nowNanos();
 
-        Failure full = serving.held().refusal(remote.request());
+        Failure full = context.lockMemory().check(remote.request());
         if (full == null) {
-          ask(call, remote.request(), Long.MAX_VALUE);
+          submit(call, remote.request(), Long.MAX_VALUE);
         } else {
-          HostedAnswers.fail(call, full);
+          ParticipantResponder.fail(call, full);
         }
       }
-      case HostedCall.Read read -> ask(call, read.request(), Long.MAX_VALUE);
-      case HostedCall.Write write ->
-          ask(
+      case ParticipantCall.Read read -> submit(call, read.request(), Long.MAX_VALUE);
+      case ParticipantCall.Write write ->
+          submit(
               call,
               SingleWrite.request(write.write(), idOf(write), write.attempt()),
               write.write().deadlineNanos() / 1_000_000);
@@ -199,43 +207,43 @@ final class ParticipantHost {
 
   /// Returns a write's request id. An internal write has none and is never retried, so it gets a
   /// fresh id.
-  private RequestId idOf(HostedCall.Write write) {
+  private RequestId idOf(ParticipantCall.Write write) {
     Command command = write.write().command();
-    return command.serves()
+    return command.isClientRequest()
         ? command.id()
-        : new RequestId(-leader.term, serving.clock().now(), serving.clock().physical().millis());
+        : new RequestId(-leader.term, context.clock().now(), context.clock().physical().millis());
   }
 
-  private void ask(HostedCall call, Request request, long untilMillis) {
+  private void submit(ParticipantCall call, Request request, long untilMillis) {
     lastCall++;
     calls.put(lastCall, call);
-    if (loads.asked(lastCall, call)) {
-      usedNanos = serving.nowNanos();
+    if (loads.register(lastCall, call)) {
+      lastUsedNanos = context.nowNanos();
     }
-    step(new Input.Asked(lastCall, request, untilMillis));
+    step(new Input.RequestReceived(lastCall, request, untilMillis));
   }
 
   /// Queues a write whose command is keyless.
-  void keep(PendingWrite write) {
-    housekeeping.add(write);
+  void submitKeyless(PendingWrite write) {
+    keylessWrites.add(write);
   }
 
   /// Retries a write whose attempt was aborted by another transaction.
-  private void retry(HostedCall.Write aborted) {
-    ask(new HostedCall.Write(aborted.write(), aborted.attempt() + 1, aborted.session()));
+  private void retry(ParticipantCall.Write aborted) {
+    submit(new ParticipantCall.Write(aborted.write(), aborted.attempt() + 1, aborted.session()));
   }
 
   /// Reports the outcome of an entry to the participant.
-  void landed(InFlightEntry entry, boolean applied) {
-    landing = entry;
+  void onEntryCompleted(InFlightEntry entry, boolean applied) {
+    completing = entry;
     proposalsInLog -= entry.proposals.size();
     for (long proposal : entry.proposals) {
-      land(proposal, applied);
+      completeProposal(proposal, applied);
     }
     if (applied) {
       step(new Input.BoundMoved());
     }
-    landing = null;
+    completing = null;
   }
 
   /// Returns whether a proposal is in an entry whose outcome the participant has not received yet.
@@ -243,9 +251,9 @@ final class ParticipantHost {
     return proposalsInLog > 0;
   }
 
-  private void land(long proposal, boolean applied) {
+  private void completeProposal(long proposal, boolean applied) {
     inFlight.remove(proposal);
-    step(new Input.Landed(proposal, applied));
+    step(new Input.ProposalCompleted(proposal, applied));
   }
 
   /// Makes the participant index the stored intents, even if no request arrives.
@@ -270,18 +278,19 @@ final class ParticipantHost {
   /// Steps the participant. Inputs that a step causes are queued and processed afterwards, never
   /// reentrantly.
   private void step(Input input) {
-    next.add(input);
-    if (next.size() > 1) {
+    pendingInputs.add(input);
+    if (pendingInputs.size() > 1) {
       return;
     }
-    while (!next.isEmpty()) {
-      long millis = serving.nowNanos() / 1_000_000;
-      Now now = new Now(serving.clock().now(), millis);
-      List<Effect> effects = ReadScope.cacheOnly(() -> participant.step(next.element(), now));
+    while (!pendingInputs.isEmpty()) {
+      long millis = context.nowNanos() / 1_000_000;
+      StepTime now = new StepTime(context.clock().now(), millis);
+      List<Effect> effects =
+          ReadScope.cacheOnly(() -> participant.step(pendingInputs.element(), now));
       effects.forEach(this::perform);
-      next.remove();
+      pendingInputs.remove();
     }
-    holds(participant.lockBytes() + intents.bytes());
+    updateLockMemory(participant.lockBytes() + intents.bytes());
     locked = participant.lockBytes() > 0;
   }
 
@@ -290,20 +299,20 @@ final class ParticipantHost {
     return locked;
   }
 
-  private void holds(long bytes) {
-    serving.held().changed(bytes - heldBytes);
-    heldBytes = bytes;
+  private void updateLockMemory(long bytes) {
+    context.lockMemory().adjust(bytes - lockMemoryBytes);
+    lockMemoryBytes = bytes;
   }
 
   private void perform(Effect effect) {
     switch (effect) {
       case Effect.Propose propose -> propose(propose);
       case Effect.Reply reply -> {
-        loads.answered(reply.call());
-        HostedCall call = calls.remove(reply.call());
+        loads.unregister(reply.call());
+        ParticipantCall call = calls.remove(reply.call());
         if (call != null) {
           trace(call.span(), reply);
-          answers.answer(call, reply.response(), reply.shown(), reply.lockWaitMillis());
+          responder.respond(call, reply.response(), reply.shown(), reply.lockWaitMillis());
         }
       }
       case Effect.Read(var read) ->
@@ -320,59 +329,60 @@ final class ParticipantHost {
       case Effect.RenewBound _ -> {
         replica.metrics().boundRenewal();
         // The entry completes like any other, and advances the bound.
-        var _ = replica.own().renewBound();
+        var _ = replica.internalWrites().renewBound();
       }
     }
   }
 
   private void trace(TraceSpan span, Effect.Reply reply) {
     span.set("halcyon.lock_wait_millis", reply.lockWaitMillis());
-    if (landing != null) {
-      replica.replicationSpans().record(span, landing);
+    if (completing != null) {
+      replica.replicationSpans().record(span, completing);
     }
   }
 
   private void fail(long call, Failure failure) {
-    loads.answered(call);
-    HostedCall waiting = calls.remove(call);
+    loads.unregister(call);
+    ParticipantCall waiting = calls.remove(call);
     if (waiting != null) {
-      HostedAnswers.fail(waiting, failure);
+      ParticipantResponder.fail(waiting, failure);
     }
   }
 
   private void propose(Effect.Propose propose) {
-    if (!serving.clock().merge(propose.latest())) {
-      next.add(new Input.Landed(propose.proposal(), false));
+    if (!context.clock().merge(propose.latest())) {
+      pendingInputs.add(new Input.ProposalCompleted(propose.proposal(), false));
       return;
     }
     inFlight.add(propose.proposal());
-    if (loads.hold(propose)) {
+    if (loads.tryStage(propose)) {
       return;
     }
     if (propose.changes().size() >= LARGE_CHANGES) {
       large.add(propose);
       return;
     }
-    long patience = patienceNanos(propose.changes());
-    if (patience == 0) {
+    long delayNanos = maxDelayNanos(propose.changes());
+    if (delayNanos == 0) {
       ready.add(propose);
       return;
     }
-    long until = serving.nowNanos() + patience;
-    patientNanos = patient.isEmpty() ? until : Math.min(patientNanos, until);
-    patient.add(propose);
+    long until = context.nowNanos() + delayNanos;
+    deferrableDeadlineNanos =
+        deferrable.isEmpty() ? until : Math.min(deferrableDeadlineNanos, until);
+    deferrable.add(propose);
   }
 
   /// Returns how long changes may wait to share an entry with others. Only cleanup waits, because
   /// its transaction has already had its response.
-  private static long patienceNanos(List<Change> changes) {
-    long patience = FORGET_PATIENCE_NANOS;
+  private static long maxDelayNanos(List<Change> changes) {
+    long delayNanos = FORGET_DELAY_NANOS;
     for (Change change : changes) {
-      long own =
+      long changeDelayNanos =
           switch (change) {
-            case Change.RemoveRecord _ -> FORGET_PATIENCE_NANOS;
+            case Change.RemoveRecord _ -> FORGET_DELAY_NANOS;
             case Change.RemoveIntent _, Change.RememberResolved _, Change.PutVersion _ ->
-                RESOLVE_PATIENCE_NANOS;
+                RESOLVE_DELAY_NANOS;
             case Change.PutIntent _,
                 Change.PutRecord _,
                 Change.RememberRequest _,
@@ -380,21 +390,23 @@ final class ParticipantHost {
                 Change.Load _ ->
                 0;
           };
-      patience = Math.min(patience, own);
+      delayNanos = Math.min(delayNanos, changeDelayNanos);
     }
-    return patience;
+    return delayNanos;
   }
 
   boolean hasProposals() {
-    return ready() > 0 || !housekeeping.isEmpty() || (!patient.isEmpty() && patienceIsOver());
+    return readyCount() > 0
+        || !keylessWrites.isEmpty()
+        || (!deferrable.isEmpty() && isDeferrableDue());
   }
 
-  private boolean patienceIsOver() {
-    return serving.nowNanos() - patientNanos >= 0 || participant.awaitsLanding();
+  private boolean isDeferrableDue() {
+    return context.nowNanos() - deferrableDeadlineNanos >= 0 || participant.awaitsProposal();
   }
 
   /// Returns the number of proposals that a caller waits for.
-  int ready() {
+  int readyCount() {
     return ready.size() + large.size() + loads.readyCount();
   }
 
@@ -404,23 +416,23 @@ final class ParticipantHost {
   }
 
   /// Moves ready proposals into an entry until it is full.
-  void fill(EntryWriter writer, InFlightEntry entry) {
+  void fillEntry(EntryWriter writer, InFlightEntry entry) {
     long latest = 0;
     Effect.Propose load = loads.begin(writer, large::add);
     if (load != null) {
-      entry.awaited++;
+      entry.awaitedCount++;
       latest = write(load, writer, entry);
     }
-    housekeeping.fill(writer, entry, ready() > 0 || !patient.isEmpty());
+    keylessWrites.fill(writer, entry, readyCount() > 0 || !deferrable.isEmpty());
     if (!large.isEmpty()
         && !Lists.any(ready, propose -> propose.changes().size() >= LARGE_CHANGES)) {
       ready.add(large.remove());
     }
-    while (!(ready.isEmpty() && patient.isEmpty())
+    while (!(ready.isEmpty() && deferrable.isEmpty())
         && (writer.count() == 0 || writer.bytes() < config.entryBytesMax())) {
       boolean awaited = !ready.isEmpty();
-      Effect.Propose propose = awaited ? ready.remove() : patient.remove();
-      entry.awaited += awaited ? 1 : 0;
+      Effect.Propose propose = awaited ? ready.remove() : deferrable.remove();
+      entry.awaitedCount += awaited ? 1 : 0;
       latest = Math.max(latest, write(propose, writer, entry));
     }
     if (!entry.proposals.isEmpty() && replica.store().forgottenBeforeMillis() == 0) {
@@ -429,7 +441,7 @@ final class ParticipantHost {
       writer.forgetBefore(1);
     }
     if (latest > 0) {
-      serving.floor().assigned(replica.shard(), latest);
+      context.floor().onTimestampAssigned(replica.shard(), latest);
     }
   }
 
@@ -443,23 +455,23 @@ final class ParticipantHost {
 
   /// Advances the closed timestamp, at or below which nothing more is written, and returns it. It
   /// lags behind the clock, because closing pushes the transactions in progress.
-  long close() {
-    boolean prompt = leader.closing.prompt(serving.nowNanos());
-    long lag = prompt ? Closing.PROMPT_LAG : leader.closing.lag();
-    long wanted = Math.min(serving.clock().tick() - lag, serving.floor().floor());
-    long closable = participant.closable(wanted);
-    if (closable > closed) {
-      participant.closed(closable);
-      closed = closable;
+  long advanceClosedTimestamp() {
+    boolean prompt = leader.closedTimestampPolicy.isPrompt(context.nowNanos());
+    long lag = prompt ? ClosedTimestampPolicy.PROMPT_LAG : leader.closedTimestampPolicy.lag();
+    long wanted = Math.min(context.clock().tick() - lag, context.floor().floor());
+    long closable = participant.maxClosableTimestamp(wanted);
+    if (closable > closedTimestamp) {
+      participant.closeTimestamp(closable);
+      closedTimestamp = closable;
     }
-    closedForWatches = prompt ? closed : 0;
-    return closed;
+    closedForWatches = prompt ? closedTimestamp : 0;
+    return closedTimestamp;
   }
 
   /// Returns, for watches, a timestamp up to which all writes in the spans are applied and no more
-  /// can occur. Returns 0 until a run has seen a request for prompt closing ({@link Closing#want}).
-  /// Callable from any thread.
-  long complete(List<Span> spans) {
+  /// can occur. Returns 0 until a run has seen a request for prompt closing ({@link
+  /// ClosedTimestampPolicy#requestPrompt}). Callable from any thread.
+  long completeUpTo(List<Span> spans) {
     // Read in this order: every intent at or below the closed timestamp has been indexed.
     long promised = closedForWatches;
     return Math.min(promised, intents.earliest(spans) - 1);
@@ -471,12 +483,12 @@ final class ParticipantHost {
   }
 
   /// Returns the time until the participant needs its next tick, if no request arrives.
-  long quietMillis() {
+  long nextTickMillis() {
     if (participant.hasWaiters()) {
-      return participants.tickMillis();
+      return participantConfig.tickMillis();
     }
-    long left = (patientNanos - serving.nowNanos()) / 1_000_000;
-    return patient.isEmpty() ? IDLE_TICK_MILLIS : Math.clamp(left, 1, IDLE_TICK_MILLIS);
+    long left = (deferrableDeadlineNanos - context.nowNanos()) / 1_000_000;
+    return deferrable.isEmpty() ? IDLE_TICK_MILLIS : Math.clamp(left, 1, IDLE_TICK_MILLIS);
   }
 
   LockTable locks() {
@@ -484,22 +496,22 @@ final class ParticipantHost {
   }
 
   /// Returns whether this host belongs to the leader's term.
-  boolean belongsTo(@Nullable LeaderState now) {
-    return now == leader;
+  boolean belongsTo(@Nullable LeaderState current) {
+    return current == leader;
   }
 
   /// Returns whether this host belongs to the leader's term and the shard's current ownership.
-  boolean serves(@Nullable LeaderState now) {
-    return now == leader && ownership == replica.ownership();
+  boolean isCurrent(@Nullable LeaderState current) {
+    return current == leader && ownership == replica.ownership();
   }
 
   /// Returns whether the shard has no transactional state, and has had no transactional request for
   /// a while.
-  boolean idle() {
-    return serving.nowNanos() - usedNanos > IDLE_NANOS
+  boolean isIdle() {
+    return context.nowNanos() - lastUsedNanos > IDLE_NANOS
         && calls.isEmpty()
         && inFlight.isEmpty()
-        && housekeeping.isEmpty()
+        && keylessWrites.isEmpty()
         && intents.isEmpty()
         && !participant.hasSequenceValues()
         && participant.lockHolders().isEmpty();
@@ -507,21 +519,21 @@ final class ParticipantHost {
 
   /// Stops the host and fails all pending calls. Proposals that are in the log may still take
   /// effect.
-  void end(Failure failure) {
-    List<HostedCall> left = List.copyOf(calls.values());
+  void stop(Failure failure) {
+    List<ParticipantCall> left = List.copyOf(calls.values());
     calls.clear();
-    boolean withoutEffect = serves(replica.leader()) && !awaitsLog();
-    left.forEach(
-        call -> HostedAnswers.fail(call, withoutEffect ? failure : uncertain(call, failure)));
-    housekeeping.failAll(failure);
+    boolean withoutEffect = isCurrent(replica.leader()) && !awaitsLog();
+    left.forEach(call ->
+        ParticipantResponder.fail(call, withoutEffect ? failure : ambiguousIfWrite(call, failure)));
+    keylessWrites.failAll(failure);
     ready.clear();
     large.clear();
-    patient.clear();
-    holds(0);
+    deferrable.clear();
+    updateLockMemory(0);
   }
 
-  private static Failure uncertain(HostedCall call, Failure failure) {
-    return call instanceof HostedCall.Write
+  private static Failure ambiguousIfWrite(ParticipantCall call, Failure failure) {
+    return call instanceof ParticipantCall.Write
         ? new Failure.Ambiguous("the shard's leader changed while the write was in flight")
         : failure;
   }

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
 /// timestamp of the last write. In exchange, nothing is allocated per write.
 ///
 /// A writer calls {@link #begin} *before* it takes its timestamp, and a reader takes its timestamp
-/// *before* it calls {@link #inFlight}. So a read at r sees every write at or below r as pending or
-/// applied (rule C1).
+/// *before* it calls {@link #isInFlight}. So a read at r sees every write at or below r as pending
+/// or applied (rule C1).
 ///
 /// Thread-safe.
 final class PendingKeys {
@@ -29,7 +29,7 @@ final class PendingKeys {
 
   /// Records that writes up to a timestamp were applied without this object tracking them. None of
   /// them is still in flight.
-  void appliedUnseen(long upTo) {
+  void recordUntrackedWrites(long upTo) {
     appliedBefore = upTo;
   }
 
@@ -55,14 +55,14 @@ final class PendingKeys {
     counts.decrementAndGet(stripe);
   }
 
-  boolean inFlight(int stripe) {
+  boolean isInFlight(int stripe) {
     return counts.get(stripe) > 0;
   }
 
   /// Returns whether a write above `readAt` may have been applied, or be about to be. If called
   /// after a store read, false means that the read saw no such write.
   boolean writtenAfter(int stripe, long readAt) {
-    return inFlight(stripe) || lastApplied(stripe) > readAt;
+    return isInFlight(stripe) || lastApplied(stripe) > readAt;
   }
 
   /// Returns a timestamp at or above every applied write of the stripe, deletions included.

@@ -1,7 +1,7 @@
 package io.halcyon.node.replica;
 
 import io.halcyon.core.failure.Failure;
-import io.halcyon.core.id.RequestBinding;
+import io.halcyon.core.id.RequestFingerprint;
 import io.halcyon.rpc.trace.TraceSpan;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,13 +14,13 @@ final class PendingWrite {
   static final int[] NO_STRIPES = {};
 
   private final Command command;
-  private final @Nullable RequestBinding binding;
+  private final @Nullable RequestFingerprint fingerprint;
   private final int bytes;
   private final Reply reply;
   private final long deadlineNanos;
-  // Guarded by this object's lock, with `answered`.
+  // Guarded by this object's lock, with `responded`.
   private @Nullable List<Reply> duplicates;
-  private boolean answered;
+  private boolean responded;
   private int[] stripes = NO_STRIPES;
   private byte[] result = new byte[0];
   private @Nullable Failure refusal;
@@ -32,16 +32,16 @@ final class PendingWrite {
     this(command, null, bytes, reply, deadlineNanos);
   }
 
-  /// @param binding the fingerprint that is stored with its request id; null if the router sent
+  /// @param fingerprint the fingerprint that is stored with its request id; null if the router sent
   ///   none
   /// @param bytes its size for the limits of queues and entries
   PendingWrite(
       Command command,
-      @Nullable RequestBinding binding,
+      @Nullable RequestFingerprint fingerprint,
       int bytes,
       Reply reply,
       long deadlineNanos) {
-    this.binding = binding;
+    this.fingerprint = fingerprint;
     this.command = command;
     this.bytes = bytes;
     this.reply = reply;
@@ -49,11 +49,11 @@ final class PendingWrite {
   }
 
   /// Restricts the write to the term in which its preconditions were checked; 0 for any term.
-  void onlyIn(long term) {
+  void restrictToTerm(long term) {
     requiredTerm = term;
   }
 
-  boolean allowedIn(long term) {
+  boolean isAllowedIn(long term) {
     return requiredTerm == 0 || requiredTerm == term;
   }
 
@@ -65,22 +65,22 @@ final class PendingWrite {
     return command;
   }
 
-  @Nullable RequestBinding binding() {
-    return binding;
+  @Nullable RequestFingerprint fingerprint() {
+    return fingerprint;
   }
 
   /// Returns why a write with the same request id is not a retry of this one; null if it is.
-  @Nullable Failure refusalOf(PendingWrite other) {
-    if (binding != null && other.binding != null) {
-      return binding.refusal(other.binding);
+  @Nullable Failure checkRetry(PendingWrite other) {
+    if (fingerprint != null && other.fingerprint != null) {
+      return fingerprint.refusal(other.fingerprint);
     }
     boolean alike =
         command.getClass() == other.command.getClass()
             && Arrays.equals(command.anchor(), other.command.anchor());
-    return alike ? null : RequestBinding.usedForAnotherRequest();
+    return alike ? null : RequestFingerprint.usedForAnotherRequest();
   }
 
-  boolean expired(long nowNanos) {
+  boolean isExpired(long nowNanos) {
     return nowNanos - deadlineNanos > 0;
   }
 
@@ -94,7 +94,7 @@ final class PendingWrite {
   }
 
   /// Records the stripes that this write has marked as pending.
-  void holds(int[] held) {
+  void setStripes(int[] held) {
     stripes = held;
   }
 
@@ -102,7 +102,7 @@ final class PendingWrite {
     return stripes;
   }
 
-  void evaluated(long timestamp, Evaluator.Result evaluated) {
+  void setResult(long timestamp, Evaluator.Result evaluated) {
     commitTimestamp = timestamp;
     result = evaluated.body();
     refusal = evaluated.failure();
@@ -117,8 +117,8 @@ final class PendingWrite {
   /// response.
   ///
   /// @return false if this attempt has already had its response
-  synchronized boolean share(PendingWrite retry) {
-    if (answered) {
+  synchronized boolean attachRetry(PendingWrite retry) {
+    if (responded) {
       return false;
     }
     if (duplicates == null) {
@@ -129,7 +129,7 @@ final class PendingWrite {
   }
 
   /// Responds with the result of the evaluation.
-  void answer() {
+  void respond() {
     if (refusal == null) {
       succeed(result);
     } else {
@@ -148,7 +148,7 @@ final class PendingWrite {
   }
 
   private synchronized List<Reply> takeDuplicates() {
-    answered = true;
+    responded = true;
     List<Reply> taken = duplicates == null ? List.of() : duplicates;
     duplicates = null;
     return taken;

@@ -18,65 +18,72 @@ import org.slf4j.LoggerFactory;
 
 /// Implements group commit at the leader: evaluates queued writes in order into log entries, and
 /// proposes them. Writes accumulate while entries are in flight, so a busy shard fills its entries
-/// and a lone write is proposed at once. Only {@link Gathering} adds a delay.
+/// and a lone write is proposed at once. Only {@link GroupCommitDelay} adds a delay.
 ///
-/// The leader has two modes (ADR-0012). In plain mode, {@link PlainBatch} evaluates the writes.
+/// The leader has two modes (ADR-0012). In plain mode, {@link PlainModeBatch} evaluates the writes.
 /// While transactions use the shard, the participant in {@link ParticipantHost} evaluates them.
 ///
-/// Evaluation runs on the shard's executor ({@link Turns}), one thread at a time. {@link #submit}
-/// and {@link #kick} may be called by any thread and never block.
+/// Evaluation runs on the shard's executor ({@link ShardExecutor}), one thread at a time. {@link
+/// #submit} and {@link #schedule} may be called by any thread and never block.
 final class Proposer {
   private static final Logger log = LoggerFactory.getLogger(Proposer.class);
 
   /// With more queued writes than this, evaluation runs on the pool instead of the caller's thread.
-  private static final int TURN_OPS_ON_CALLER = 256;
+  private static final int INLINE_OPS_MAX = 256;
 
   private final Replica replica;
-  private final Serving serving;
+  private final ReplicaContext context;
   private final ReplicaConfig config;
-  private final Evaluation evaluation;
-  private final Admittance admittance;
+  private final EvaluationExecutors executors;
+  private final WritePreconditions preconditions;
   private final ConcurrentLinkedQueue<PendingWrite> queue = new ConcurrentLinkedQueue<>();
   private final Backlog backlog;
-  private final Turns turns;
+  private final ShardExecutor executor;
   // Owned by the shard's executor.
   private final EntryWriter writer = new EntryWriter();
   private final ArrayDeque<PendingWrite> deferred = new ArrayDeque<>();
-  private boolean loadWaits;
-  private final Gathering gathering;
+  private boolean loadPending;
+  private final GroupCommitDelay groupCommitDelay;
   private final WritePrefetches prefetches;
-  private final AtomicBoolean alarmed = new AtomicBoolean();
-  private final ConcurrentLinkedQueue<HostedCall> asked = new ConcurrentLinkedQueue<>();
-  private final ConcurrentLinkedQueue<InFlightEntry> landed = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean delayScheduled = new AtomicBoolean();
+  private final ConcurrentLinkedQueue<ParticipantCall> participantCalls =
+      new ConcurrentLinkedQueue<>();
+  private final ConcurrentLinkedQueue<InFlightEntry> completedEntries =
+      new ConcurrentLinkedQueue<>();
   // The time of the participant's next tick. Owned by the shard's executor.
   private long tickNanos = Long.MAX_VALUE;
-  private final AtomicBoolean ticks = new AtomicBoolean();
-  private final Rulings rulings;
-  private final Rulings suspendedRulings;
-  private final Handovers handovers;
+  private final AtomicBoolean tickDue = new AtomicBoolean();
+  private final OwnershipChanges ownershipChanges;
+  private final OwnershipChanges suspendedOwnershipChanges;
+  private final LockHandoverDriver handovers;
   // Null in plain mode. Owned by the shard's executor, except for the host's thread-safe methods.
-  private volatile @Nullable ParticipantHost host;
+  private volatile @Nullable ParticipantHost participantHost;
 
-  Proposer(Replica replica, Serving serving, ReplicaConfig config, Evaluation evaluation) {
+  Proposer(
+      Replica replica,
+      ReplicaContext context,
+      ReplicaConfig config,
+      EvaluationExecutors executors) {
     this.replica = replica;
-    this.serving = serving;
+    this.context = context;
     this.config = config;
-    this.evaluation = evaluation;
-    this.turns = new Turns(evaluation, serving::nowNanos, this::step);
+    this.executors = executors;
+    this.executor = new ShardExecutor(executors, context::nowNanos, this::step);
     this.backlog = new Backlog(replica.shard(), config);
-    this.admittance = replica.admittance();
-    this.prefetches = new WritePrefetches(replica, evaluation.reads());
-    this.rulings = new Rulings(replica, serving, admittance);
-    this.suspendedRulings = new Rulings(replica, serving, admittance);
-    this.handovers = new Handovers(replica, serving, evaluation, new HandoverSteps());
-    this.gathering = new Gathering(config.gatheringMax().toNanos(), config.entryOpsMax());
+    this.preconditions = replica.preconditions();
+    this.prefetches = new WritePrefetches(replica, executors.reads());
+    this.ownershipChanges = new OwnershipChanges(replica, context, preconditions);
+    this.suspendedOwnershipChanges = new OwnershipChanges(replica, context, preconditions);
+    this.handovers = new LockHandoverDriver(replica, context, executors, new HandoverSteps());
+    this.groupCommitDelay =
+        new GroupCommitDelay(config.gatheringMax().toNanos(), config.entryOpsMax());
   }
 
-  /// Queues a write. It is evaluated after the next {@link #kick}.
+  /// Queues a write. It is evaluated after the next {@link #schedule}.
   void submit(PendingWrite write) {
     if (write.command() instanceof Command.Confirm) {
       // New terms and reads depend on these no-ops, and there are only ever a few.
-      backlog.admitAnyway(write.bytes());
+      backlog.admitUnconditionally(write.bytes());
       queue.add(write);
       return;
     }
@@ -86,8 +93,8 @@ final class Proposer {
         backlog.admit(
             write.bytes(),
             () ->
-                write.command().serves()
-                    ? write.deadlineNanos() - serving.nowNanos()
+                write.command().isClientRequest()
+                    ? write.deadlineNanos() - context.nowNanos()
                     : Long.MAX_VALUE);
     if (refused != null) {
       replica.metrics().shed();
@@ -98,56 +105,57 @@ final class Proposer {
   }
 
   /// Queues an ownership change. It is evaluated when no entry is in flight.
-  void rule(PendingWrite write) {
-    boolean locksSaved = write.command() instanceof Command.Rule rule && rule.locksSaved();
-    (locksSaved ? suspendedRulings : rulings).add(write);
+  void submitOwnershipChange(PendingWrite write) {
+    boolean locksSaved =
+        write.command() instanceof Command.ChangeOwnership rule && rule.locksSaved();
+    (locksSaved ? suspendedOwnershipChanges : ownershipChanges).add(write);
   }
 
   /// Queues a call for the participant. The next run starts the participant if necessary.
-  void ask(HostedCall call) {
-    asked.add(call);
+  void submitCall(ParticipantCall call) {
+    participantCalls.add(call);
   }
 
-  Handovers handovers() {
+  LockHandoverDriver handovers() {
     return handovers;
   }
 
   /// Returns the participant's host; null in plain mode.
-  @Nullable ParticipantHost host() {
-    return host;
+  @Nullable ParticipantHost participantHost() {
+    return participantHost;
   }
 
   /// Queues a completed entry for the participant that proposed it. The caller then calls {@link
-  /// #kick}.
-  void landed(InFlightEntry entry) {
-    landed.add(entry);
+  /// #schedule}.
+  void onEntryCompleted(InFlightEntry entry) {
+    completedEntries.add(entry);
   }
 
   /// Schedules a run after this call, on another thread.
-  void kick() {
-    turns.kick();
+  void schedule() {
+    executor.schedule();
   }
 
-  /// Like {@link #kick}, but runs on the calling thread if few writes are queued. The caller must
-  /// hold no lock.
-  void kickHere() {
-    if (backlog.ops() <= TURN_OPS_ON_CALLER) {
-      turns.kickHere();
+  /// Like {@link #schedule}, but runs on the calling thread if few writes are queued. The caller
+  /// must hold no lock.
+  void runInline() {
+    if (backlog.ops() <= INLINE_OPS_MAX) {
+      executor.runInline();
     } else {
-      turns.kick();
+      executor.schedule();
     }
   }
 
   /// Records that the shard is serving reads.
-  void read() {
-    gathering.read();
+  void onRead() {
+    groupCommitDelay.onRead();
   }
 
   Executor readPool() {
-    return evaluation.reads();
+    return executors.reads();
   }
 
-  int queued() {
+  int queuedWrites() {
     return backlog.ops();
   }
 
@@ -156,98 +164,99 @@ final class Proposer {
     try {
       return evaluateSome();
     } catch (HalcyonException e) {
-      unusable(e.failure());
+      onStoreFailure(e.failure());
     } catch (InvariantViolation e) {
-      replica.storeFailed(new Failure.Internal("invariant violated: " + e.getMessage()));
+      replica.onStoreFailure(new Failure.Internal("invariant violated: " + e.getMessage()));
     } catch (RuntimeException e) {
       // The run's outermost handler: a bug stops the replica instead of leaving its queue stuck.
       log.atError().setCause(e).addKeyValue("shard", replica.shard()).log("evaluation failed");
-      replica.storeFailed(new Failure.Internal("evaluation failed: " + e));
+      replica.onStoreFailure(new Failure.Internal("evaluation failed: " + e));
     }
     return false;
   }
 
   /// Handles a store failure. A store that is being closed or replaced is not a fault; the term has
   /// ended then.
-  private void unusable(Failure failure) {
+  private void onStoreFailure(Failure failure) {
     if (failure instanceof Failure.Unavailable) {
-      refuseAll(replica.leader(), failure);
+      failAll(replica.leader(), failure);
     } else {
-      replica.storeFailed(failure);
+      replica.onStoreFailure(failure);
     }
   }
 
   private boolean evaluateSome() {
     LeaderState leader = replica.leader();
-    endHostUnlessOf(leader);
-    handovers.follow(leader);
+    stopParticipantOfOtherTerm(leader);
+    handovers.switchTerm(leader);
     if (leader == null) {
-      refuseAll(null, replica.notLeader());
+      failAll(null, replica.notLeader());
       return false;
     }
     // Read first: only an entry in flight can make the term ready or change the ownership.
-    boolean quiet = leader.inFlightCount() == 0;
-    if (handovers.pending()) {
-      if (!quiet || !hostSettled(leader)) {
+    boolean noneInFlight = leader.inFlightCount() == 0;
+    if (handovers.isPending()) {
+      if (!noneInFlight || !drainParticipant(leader)) {
         return false;
       }
-      if (!replica.bound().ready()) {
-        return plain(leader);
+      if (!replica.bound().isReady()) {
+        return runPlainMode(leader);
       }
-      return !turns.mayTakeLong() || handovers.step(leader);
+      return !executor.ensureOnPool() || handovers.step(leader);
     }
-    if (rulings.comeFirst(leader, writer, this::propose)) {
+    if (ownershipChanges.proposeNext(leader, writer, this::propose)) {
       return false;
     }
-    if (handovers.pending()) {
+    if (handovers.isPending()) {
       return true; // an ownership change has just been applied
     }
-    ParticipantHost participant = host;
-    return participant == null ? plain(leader) : participate(leader, participant);
+    ParticipantHost participant = participantHost;
+    return participant == null ? runPlainMode(leader) : runParticipant(leader, participant);
   }
 
   /// Evaluates in plain mode, or switches to the participant. Returns whether there may be more
   /// work.
-  private boolean plain(LeaderState leader) {
+  private boolean runPlainMode(LeaderState leader) {
     int inFlight = leader.inFlightCount();
-    boolean wanted = loadWaits || !asked.isEmpty() || replica.mayHoldIntents();
-    if (wanted && replica.bound().ready() && !replica.isSystem()) {
+    boolean needsParticipant =
+        loadPending || !participantCalls.isEmpty() || replica.mayHoldIntents();
+    if (needsParticipant && replica.bound().isReady() && !replica.isSystem()) {
       if (inFlight > 0) {
         return false;
       }
-      beginHost(leader, LockTable.seeded(Randomness.identity()));
+      startParticipant(leader, LockTable.seeded(Randomness.identity()));
       return true;
     }
     int queued = backlog.ops() + deferred.size();
     if (inFlight == 0) {
-      gathering.landed(queued, serving.nowNanos());
+      groupCommitDelay.onNoEntryInFlight(queued, context.nowNanos());
     }
     if (queue.isEmpty() && deferred.isEmpty()) {
       return false;
     }
-    if (inFlight >= config.entriesInFlightMax() || (inFlight == 0 && gathers(queued))) {
+    if (inFlight >= config.entriesInFlightMax() || (inFlight == 0 && delayForGroupCommit(queued))) {
       return false;
     }
-    return fill(leader) || (loadWaits && replica.bound().ready());
+    return proposePlainEntry(leader) || (loadPending && replica.bound().isReady());
   }
 
-  private final class HandoverSteps implements Handovers.Evaluating {
+  private final class HandoverSteps implements LockHandoverDriver.ProposerCallbacks {
     @Override
     public LockTable end() {
-      ParticipantHost ending = host;
-      endHost(replica.notLeader());
+      ParticipantHost ending = participantHost;
+      stopParticipant(replica.notLeader());
       return ending == null ? LockTable.seeded(Randomness.identity()) : ending.locks();
     }
 
     @Override
-    public void suspended(LeaderState leader) {
-      var _ = suspendedRulings.comeFirst(leader, writer, Proposer.this::propose);
+    public void onSuspended(LeaderState leader) {
+      var _ = suspendedOwnershipChanges.proposeNext(leader, writer, Proposer.this::propose);
     }
 
     @Override
     public void begin(LeaderState leader, LockTable locks) {
-      if (locks.size() > 0 || leader.participating()) {
-        beginHost(leader, locks);
+      if (locks.size() > 0 || leader.isParticipantActive()) {
+        startParticipant(leader, locks);
       }
     }
 
@@ -260,11 +269,11 @@ final class Proposer {
     }
   }
 
-  private void beginHost(LeaderState leader, LockTable locks) {
-    prefetches.keepOnlyOf(null);
-    loadWaits = false;
-    host = ParticipantHost.begin(replica, serving, config, leader, locks);
-    host.start();
+  private void startParticipant(LeaderState leader, LockTable locks) {
+    prefetches.retainOnly(null);
+    loadPending = false;
+    participantHost = ParticipantHost.begin(replica, context, config, leader, locks);
+    participantHost.start();
     log.atDebug()
         .addKeyValue("shard", replica.shard())
         .addKeyValue("term", leader.term)
@@ -273,88 +282,88 @@ final class Proposer {
 
   /// Lets the participant evaluate until the time slice ends. Returns whether there may be more
   /// work.
-  private boolean participate(LeaderState leader, ParticipantHost participant) {
-    deliverLanded(participant);
-    if (ticks.compareAndSet(true, false)) {
+  private boolean runParticipant(LeaderState leader, ParticipantHost participant) {
+    deliverCompletedEntries(participant);
+    if (tickDue.compareAndSet(true, false)) {
       tickNanos = Long.MAX_VALUE;
       participant.tick();
     }
     boolean readsLeft;
     do {
       readsLeft = participant.completeRead();
-    } while (readsLeft && !turns.sliceIsOver());
-    hostAsked(participant);
+    } while (readsLeft && !executor.isSliceOver());
+    deliverCalls(participant);
     PendingWrite write;
-    while ((write = next()) != null) {
-      host(leader, participant, write);
-      if (turns.sliceIsOver()) {
+    while ((write = pollWrite()) != null) {
+      submitToParticipant(leader, participant, write);
+      if (executor.isSliceOver()) {
         break;
       }
     }
-    participant.close();
+    participant.advanceClosedTimestamp();
     if (leader.inFlightCount() == 0) {
-      gathering.landed(participant.ready(), serving.nowNanos());
+      groupCommitDelay.onNoEntryInFlight(participant.readyCount(), context.nowNanos());
     }
     while (participant.hasProposals() && mayPropose(leader, participant)) {
       if (leader.inFlightCount() == 0
           && !participant.hasLargeProposal()
-          && gathers(participant.ready())) {
+          && delayForGroupCommit(participant.readyCount())) {
         break;
       }
-      fill(leader, participant);
+      proposeParticipantEntry(leader, participant);
     }
-    alarm(participant.quietMillis() * 1_000_000);
-    if (asked.isEmpty() && participant.idle()) {
-      leader.pending.appliedUnseen(serving.clock().now());
-      endHost(replica.notLeader());
+    scheduleTick(participant.nextTickMillis() * 1_000_000);
+    if (participantCalls.isEmpty() && participant.isIdle()) {
+      leader.pending.recordUntrackedWrites(context.clock().now());
+      stopParticipant(replica.notLeader());
       // The participant's index is empty, and it covers all intents except those of a later leader.
       replica
           .intents()
           .recheck(() ->
               replica.store().appliedTerm() != leader.term
-                  || !participant.serves(replica.leader()));
-      leader.participating(false);
+                  || !participant.isCurrent(replica.leader()));
+      leader.setParticipantActive(false);
     }
     return readsLeft
         || !deferred.isEmpty()
         || !queue.isEmpty()
-        || !asked.isEmpty()
-        || !landed.isEmpty();
+        || !participantCalls.isEmpty()
+        || !completedEntries.isEmpty();
   }
 
-  private void deliverLanded(ParticipantHost participant) {
+  private void deliverCompletedEntries(ParticipantHost participant) {
     InFlightEntry entry;
-    while ((entry = landed.poll()) != null) {
+    while ((entry = completedEntries.poll()) != null) {
       if (entry.host == participant) {
-        participant.landed(entry, entry.outcome instanceof Outcome.Applied);
+        participant.onEntryCompleted(entry, entry.outcome instanceof Outcome.Applied);
       }
     }
   }
 
   /// Lets the participant respond to its applied writes before a handover stops it, so that no
   /// write becomes ambiguous. Returns false while the outcome of an entry is pending.
-  private boolean hostSettled(LeaderState leader) {
-    ParticipantHost participant = host;
-    if (participant == null || !participant.serves(leader)) {
+  private boolean drainParticipant(LeaderState leader) {
+    ParticipantHost participant = participantHost;
+    if (participant == null || !participant.isCurrent(leader)) {
       return true;
     }
-    deliverLanded(participant);
+    deliverCompletedEntries(participant);
     return !participant.awaitsLog();
   }
 
   /// Passes queued calls to the participant until the time slice ends.
-  private void hostAsked(ParticipantHost participant) {
+  private void deliverCalls(ParticipantHost participant) {
     do {
-      HostedCall call = asked.poll();
+      ParticipantCall call = participantCalls.poll();
       if (call == null) {
         return;
       }
-      if (participant.takes(call)) {
-        participant.ask(call);
+      if (participant.accepts(call)) {
+        participant.submit(call);
       } else {
-        HostedAnswers.fail(call, replica.notLeader());
+        ParticipantResponder.fail(call, replica.notLeader());
       }
-    } while (!turns.sliceIsOver());
+    } while (!executor.isSliceOver());
   }
 
   /// Returns whether another entry may be proposed. One extra entry is allowed if the newest has no
@@ -362,93 +371,95 @@ final class Proposer {
   private boolean mayPropose(LeaderState leader, ParticipantHost participant) {
     int inFlight = leader.inFlightCount();
     InFlightEntry newest = leader.newest();
-    boolean unawaited = newest != null && newest.awaited == 0 && newest.writes.isEmpty();
-    int max = config.entriesInFlightMax() + (unawaited && participant.ready() > 0 ? 1 : 0);
+    boolean unawaited = newest != null && newest.awaitedCount == 0 && newest.writes.isEmpty();
+    int max = config.entriesInFlightMax() + (unawaited && participant.readyCount() > 0 ? 1 : 0);
     return inFlight < max;
   }
 
-  private @Nullable PendingWrite next() {
+  private @Nullable PendingWrite pollWrite() {
     PendingWrite write = deferred.poll();
     if (write == null) {
       write = queue.poll();
       if (write != null) {
-        backlog.taken(write.bytes());
+        backlog.release(write.bytes());
       }
     }
     return write;
   }
 
-  private void host(LeaderState leader, ParticipantHost participant, PendingWrite write) {
-    Failure refused = admittance.refusal(write, leader.term);
+  private void submitToParticipant(
+      LeaderState leader, ParticipantHost participant, PendingWrite write) {
+    Failure refused = preconditions.checkQueued(write, leader.term);
     if (refused == null) {
-      refused = admittance.denial(write.command(), replica.store().forgottenBeforeMillis());
+      refused =
+          preconditions.checkCommand(write.command(), replica.store().forgottenBeforeMillis());
     }
     if (refused != null) {
-      leader.giveUp(write, refused);
+      leader.failUnproposed(write, refused);
     } else if (write.command() instanceof Command.Keyless) {
-      participant.keep(write);
+      participant.submitKeyless(write);
     } else {
-      if (write.command().serves()) {
+      if (write.command().isClientRequest()) {
         leader.writesById.remove(write.command().id(), write);
       }
-      participant.ask(new HostedCall.Write(write, 0, serving.lease().session()));
+      participant.submit(new ParticipantCall.Write(write, 0, context.lease().session()));
     }
   }
 
-  private void fill(LeaderState leader, ParticipantHost participant) {
-    InFlightEntry entry = new InFlightEntry(serving.lease().session(), serving.clock().peek());
+  private void proposeParticipantEntry(LeaderState leader, ParticipantHost participant) {
+    InFlightEntry entry = new InFlightEntry(context.lease().session(), context.clock().peek());
     entry.host = participant;
     leader.begin(entry);
     writer.begin(leader.term);
-    participant.fill(writer, entry);
+    participant.fillEntry(writer, entry);
     propose(leader, entry);
   }
 
   /// Schedules a tick of the participant, unless an earlier one is scheduled.
-  private void alarm(long nanos) {
-    long at = serving.nowNanos() + nanos;
+  private void scheduleTick(long nanos) {
+    long at = context.nowNanos() + nanos;
     if (tickNanos == Long.MAX_VALUE || at - tickNanos < 0) {
       tickNanos = at;
-      evaluation
-          .later()
-          .run(
+      executors
+          .scheduler()
+          .schedule(
               () -> {
-                ticks.set(true);
-                kickHere();
+                tickDue.set(true);
+                runInline();
               },
               nanos);
     }
   }
 
-  private void endHostUnlessOf(@Nullable LeaderState leader) {
-    ParticipantHost ending = host;
+  private void stopParticipantOfOtherTerm(@Nullable LeaderState leader) {
+    ParticipantHost ending = participantHost;
     if (ending != null && !ending.belongsTo(leader)) {
-      endHost(replica.notLeader());
+      stopParticipant(replica.notLeader());
     }
   }
 
-  private void endHost(Failure failure) {
-    ParticipantHost ending = host;
+  private void stopParticipant(Failure failure) {
+    ParticipantHost ending = participantHost;
     if (ending != null) {
-      host = null;
+      participantHost = null;
       tickNanos = Long.MAX_VALUE;
-      ending.end(failure);
+      ending.stop(failure);
     }
   }
 
   /// Returns whether to wait for more writes, and schedules a run for the end of the wait.
-  private boolean gathers(int queued) {
+  private boolean delayForGroupCommit(int queued) {
     if (backlog.bytes() >= config.entryBytesMax()) {
       return false;
     }
-    long wait = gathering.waitNanos(queued, serving.nowNanos());
-    if (wait > 0 && alarmed.compareAndSet(false, true)) {
-      evaluation
-          .later()
-          .run(
+    long wait = groupCommitDelay.waitNanos(queued, context.nowNanos());
+    if (wait > 0 && delayScheduled.compareAndSet(false, true)) {
+      executors
+          .scheduler()
+          .schedule(
               () -> {
-                alarmed.set(false);
-                kickHere();
+                delayScheduled.set(false);
+                runInline();
               },
               wait);
     }
@@ -456,18 +467,18 @@ final class Proposer {
   }
 
   /// @param seen the leader state at the time of the failure
-  private void refuseAll(@Nullable LeaderState seen, Failure failure) {
-    endHost(failure);
-    landed.clear();
-    prefetches.keepOnlyOf(null);
-    rulings.refuseAll(failure);
-    suspendedRulings.refuseAll(failure);
-    HostedCall call;
-    while ((call = asked.poll()) != null) {
-      HostedAnswers.fail(call, failure);
+  private void failAll(@Nullable LeaderState seen, Failure failure) {
+    stopParticipant(failure);
+    completedEntries.clear();
+    prefetches.retainOnly(null);
+    ownershipChanges.failAll(failure);
+    suspendedOwnershipChanges.failAll(failure);
+    ParticipantCall call;
+    while ((call = participantCalls.poll()) != null) {
+      ParticipantResponder.fail(call, failure);
     }
     PendingWrite write;
-    while ((write = next()) != null) {
+    while ((write = pollWrite()) != null) {
       if (replica.leader() != seen) {
         // This may be the first write of a term that has just begun; a run for it follows.
         deferred.addFirst(write);
@@ -478,8 +489,8 @@ final class Proposer {
   }
 
   /// Evaluates and proposes one entry in plain mode. Returns whether there was any progress.
-  private boolean fill(LeaderState leader) {
-    InFlightEntry entry = new InFlightEntry(serving.lease().session(), serving.clock().peek());
+  private boolean proposePlainEntry(LeaderState leader) {
+    InFlightEntry entry = new InFlightEntry(context.lease().session(), context.clock().peek());
     leader.begin(entry);
     boolean evaluated = false;
     try {
@@ -493,7 +504,7 @@ final class Proposer {
       return true;
     } finally {
       if (!evaluated) {
-        entry.writes.forEach(write -> leader.giveUp(write, replica.notLeader()));
+        entry.writes.forEach(write -> leader.failUnproposed(write, replica.notLeader()));
         leader.abandon(entry);
       }
     }
@@ -503,65 +514,66 @@ final class Proposer {
   /// writes that were settled without the entry.
   private int evaluate(LeaderState leader, InFlightEntry entry) {
     writer.begin(leader.term);
-    prefetches.keepOnlyOf(leader);
-    PlainBatch batch = new PlainBatch(replica, serving, prefetches, writer, leader, entry);
-    int unseen = deferred.size();
+    prefetches.retainOnly(leader);
+    PlainModeBatch batch = new PlainModeBatch(replica, context, prefetches, writer, leader, entry);
+    int unexamined = deferred.size();
     int settled = 0;
     for (int taken = 0; taken < config.entryOpsMax(); taken++) {
-      PendingWrite write = unseen > 0 ? deferred.peek() : queue.peek();
-      if (write == null || full(entry, write)) {
+      PendingWrite write = unexamined > 0 ? deferred.peek() : queue.peek();
+      if (write == null || isFull(entry, write)) {
         break;
       }
-      if (unseen > 0) {
-        unseen--;
+      if (unexamined > 0) {
+        unexamined--;
         deferred.remove();
       } else {
         queue.remove();
-        backlog.taken(write.bytes());
+        backlog.release(write.bytes());
       }
-      switch (step(batch, leader, write)) {
+      switch (processPlainWrite(batch, leader, write)) {
         case SETTLED -> settled++;
         case IN_ENTRY -> {}
         case DEFERRED -> deferred.add(write);
       }
     }
     // Restore the order: the writes just deferred are older than those that were not examined.
-    for (; unseen > 0; unseen--) {
+    for (; unexamined > 0; unexamined--) {
       deferred.add(deferred.remove());
     }
     return settled;
   }
 
-  private boolean full(InFlightEntry entry, PendingWrite next) {
+  private boolean isFull(InFlightEntry entry, PendingWrite next) {
     return !entry.writes.isEmpty() && writer.bytes() + next.bytes() > config.entryBytesMax();
   }
 
-  private PlainBatch.Step step(PlainBatch batch, LeaderState leader, PendingWrite write) {
-    if (StagedLoads.applyTo(write.command(), replica)) {
+  private PlainModeBatch.Step processPlainWrite(
+      PlainModeBatch batch, LeaderState leader, PendingWrite write) {
+    if (StagedLoads.appliesTo(write.command(), replica)) {
       // Only the participant lets other writes overtake a load that is being staged.
-      loadWaits = true;
-      return PlainBatch.Step.DEFERRED;
+      loadPending = true;
+      return PlainModeBatch.Step.DEFERRED;
     }
-    PlainBatch.Step step = null;
+    PlainModeBatch.Step step = null;
     try {
-      step = batch.step(write);
+      step = batch.process(write);
       return step;
     } finally {
       if (step == null) {
-        leader.giveUp(write, replica.notLeader());
+        leader.failUnproposed(write, replica.notLeader());
       }
     }
   }
 
   private void propose(LeaderState leader, InFlightEntry entry) {
-    long latest = serving.clock().peek();
-    long bound = replica.bound().next(latest, serving.clock().physical().millis());
-    byte[] bytes = writer.finish(bound, closable(leader, entry, latest));
+    long latest = context.clock().peek();
+    long bound = replica.bound().next(latest, context.clock().physical().millis());
+    byte[] bytes = writer.finish(bound, closedTimestampFor(leader, entry, latest));
     replica.metrics().proposed(entry.writes.size() + entry.proposals.size(), bytes.length);
-    long proposedNanos = serving.nowNanos();
-    gathering.proposed(entry.writes.size() + entry.awaited, proposedNanos);
+    long proposedNanos = context.nowNanos();
+    groupCommitDelay.onProposed(entry.writes.size() + entry.awaitedCount, proposedNanos);
     if (entry.lastTimestamp > 0) {
-      serving.floor().assigned(replica.shard(), entry.lastTimestamp);
+      context.floor().onTimestampAssigned(replica.shard(), entry.lastTimestamp);
     }
     var _ =
         replica
@@ -572,28 +584,28 @@ final class Proposer {
                   error == null ? outcome : new Outcome.Unknown("proposal failed: " + error);
               if (known instanceof Outcome.Unknown) {
                 // Before any other thread can see the entry as done.
-                replica.distrust(leader);
+                replica.abandonTerm(leader);
               }
               entry.proposedNanos = proposedNanos;
-              entry.replicationNanos = serving.nowNanos() - proposedNanos;
-              backlog.replicated(entry.replicationNanos);
+              entry.replicationNanos = context.nowNanos() - proposedNanos;
+              backlog.recordLatency(entry.replicationNanos);
               entry.outcome = known;
-              replica.completed(leader);
+              replica.processCompleted(leader);
             });
   }
 
   /// Returns the closed timestamp for this entry. This leader writes nothing more at or below it.
-  private long closable(LeaderState leader, InFlightEntry entry, long latest) {
-    ParticipantHost participant = host;
+  private long closedTimestampFor(LeaderState leader, InFlightEntry entry, long latest) {
+    ParticipantHost participant = participantHost;
     long closed;
     if (participant == null) {
       long below = entry.firstTimestamp > 0 ? entry.firstTimestamp - 1 : latest;
-      closed = Math.min(below, serving.floor().floor());
+      closed = Math.min(below, context.floor().floor());
     } else {
-      closed = participant.close();
+      closed = participant.advanceClosedTimestamp();
     }
     return replica.bound().covers(leader.term, closed)
-            && serving.mayAnswer(entry.session)
+            && context.mayRespond(entry.session)
             && replica.leader() == leader
         ? closed
         : 0;

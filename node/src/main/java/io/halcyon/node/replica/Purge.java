@@ -37,12 +37,12 @@ public final class Purge {
   }
 
   /// Returns whether the store's files still hold records of another shard.
-  public boolean unfinished() {
+  public boolean isUnfinished() {
     return !tokens.isEmpty() || compactionsDue.get() > 0;
   }
 
   /// Returns whether all records are deleted, and {@link #compact} has yet to free their space.
-  public boolean compactionDue() {
+  public boolean isCompactionDue() {
     return tokens.isEmpty() && compactionsDue.get() > 0;
   }
 
@@ -55,15 +55,15 @@ public final class Purge {
 
   /// Replicates effects that were planned for `planned`, unless some of these tokens have returned.
   public CompletableFuture<Boolean> remove(TokenSet planned, byte[] effects) {
-    return replica.own().purge(planned, effects);
+    return replica.internalWrites().purge(planned, effects);
   }
 
   /// Records that a pass over the store has purged `planned`, unless the shard's ownership has
   /// changed since `epoch`, at which the pass began.
   public CompletableFuture<Boolean> finish(TokenSet planned, long epoch) {
     return replica
-        .own()
-        .rule((_, entry) -> {
+        .internalWrites()
+        .changeOwnership((_, entry) -> {
           if (replica.ownedEpoch() == epoch) {
             exclude(planned, entry);
           }
@@ -104,7 +104,7 @@ public final class Purge {
   }
 
   /// Handles an applied metadata record. Called by the apply thread.
-  void applied(byte[] name, byte[] value) {
+  void onMetadataApplied(byte[] name, byte[] value) {
     if (Arrays.equals(name, META)) {
       compactionsDue.incrementAndGet();
       tokens = decode(value);
@@ -112,7 +112,7 @@ public final class Purge {
   }
 
   /// Reloads the set from a store that was opened or replaced.
-  void restored(ShardStore store) {
+  void onStoreRestored(ShardStore store) {
     byte[] record = store.meta(META);
     tokens = record == null ? TokenSet.EMPTY : decode(record);
   }

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.core.wire.Bodies;
+import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.internal.v1.ShardMultiGetRequest;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class Queries {
   private static final int SCAN_LIMIT_MAX = 10_000;
   private static final int SCAN_BYTES_MAX = 4 << 20;
-  private static final int ANSWER_BYTES_MAX = 8 << 20;
+  private static final int RESPONSE_BYTES_MAX = 8 << 20;
   private static final int PREFIXES_MAX = 1_000;
   private static final byte[] NO_VALUE = {};
 
@@ -57,12 +57,12 @@ final class Queries {
     }
 
     @Override
-    public boolean pending(PendingKeys keys) {
-      return keys.inFlight(stripe());
+    public boolean hasPendingWrite(PendingKeys keys) {
+      return keys.isInFlight(stripe());
     }
 
     @Override
-    public Reads.Shown read(ShardStore store, long readAt, @Nullable PendingKeys keys) {
+    public Reads.ReadResult read(ShardStore store, long readAt, @Nullable PendingKeys keys) {
       Version version;
       if (request.readAt() == 0 && keys != null) {
         version = store.newest(request.buffer(), keyOffset, keyLength);
@@ -78,15 +78,16 @@ final class Queries {
       long at = version == null ? readAt : Math.max(readAt, version.timestamp());
       if (version == null || Expiry.expired(version.expiresAtMillis(), at)) {
         long depends = version == null ? lastWrite(keys, stripe(), readAt) : version.timestamp();
-        return new Reads.Shown(Bodies.getResult(at, 0, 0, NO_VALUE), depends);
+        return new Reads.ReadResult(OpBodyCodec.getResult(at, 0, 0, NO_VALUE), depends);
       }
-      return new Reads.Shown(
-          Bodies.getResult(at, version.timestamp(), version.expiresAtMillis(), version.value()),
+      return new Reads.ReadResult(
+          OpBodyCodec.getResult(
+              at, version.timestamp(), version.expiresAtMillis(), version.value()),
           version.timestamp());
     }
 
     @Override
-    public @Nullable Failure refusal(Ownership ownership) {
+    public @Nullable Failure checkOwnership(Ownership ownership) {
       return ownership.check(request.buffer(), keyOffset, keyLength);
     }
 
@@ -101,22 +102,22 @@ final class Queries {
     }
 
     @Override
-    public Request.Read asked(long readAt) {
+    public Request.Read toParticipantRead(long readAt) {
       return points(readAt, List.of(request.key()));
     }
 
     @Override
-    public byte[] answer(Response.Rows rows) {
+    public byte[] encodeResponse(Response.Rows rows) {
       var version = rows.rows().getFirst().version();
       Value value = version.value();
       return value == null
-          ? Bodies.getResult(rows.readAt(), 0, 0, NO_VALUE)
-          : Bodies.getResult(
+          ? OpBodyCodec.getResult(rows.readAt(), 0, 0, NO_VALUE)
+          : OpBodyCodec.getResult(
               rows.readAt(), version.timestamp(), value.expiresAtMillis(), value.bytes());
     }
 
     @Override
-    public boolean intents(StoredShardState state, long readAt) {
+    public boolean hasIntents(StoredShardState state, long readAt) {
       return onPoint(state, request.key(), readAt);
     }
   }
@@ -160,31 +161,31 @@ final class Queries {
   private record MultiGet(List<byte[]> keys, long readAt, long maxStalenessMillis)
       implements Reads.Query {
     @Override
-    public boolean pending(PendingKeys pending) {
-      return keys.stream().anyMatch(key -> pending.inFlight(PendingKeys.stripe(key)));
+    public boolean hasPendingWrite(PendingKeys pending) {
+      return keys.stream().anyMatch(key -> pending.isInFlight(PendingKeys.stripe(key)));
     }
 
     @Override
-    public Reads.Shown read(ShardStore store, long at, @Nullable PendingKeys pending) {
+    public Reads.ReadResult read(ShardStore store, long at, @Nullable PendingKeys pending) {
       MultiGetResponse.Builder response = MultiGetResponse.newBuilder().setReadTimestamp(at);
       int bytes = 0;
       for (byte[] key : keys) {
         Version version = store.read(key, at);
         bytes += version == null ? 0 : key.length + version.value().length;
-        checkAnswer(bytes);
+        requireResponseSize(bytes);
         GetResponse.Builder one = GetResponse.newBuilder().setReadTimestamp(at);
         if (version != null && !Expiry.expired(version.expiresAtMillis(), at)) {
           one.setFound(pair(key, version));
         }
         response.addResults(one);
       }
-      return new Reads.Shown(
+      return new Reads.ReadResult(
           CallResult.newBuilder().setMultiGet(response).build().toByteArray(),
           Math.min(at, store.maxTimestamp()));
     }
 
     @Override
-    public @Nullable Failure refusal(Ownership ownership) {
+    public @Nullable Failure checkOwnership(Ownership ownership) {
       for (byte[] key : keys) {
         Failure refused = ownership.check(key);
         if (refused != null) {
@@ -195,12 +196,12 @@ final class Queries {
     }
 
     @Override
-    public Request.Read asked(long readAt) {
+    public Request.Read toParticipantRead(long readAt) {
       return points(readAt, keys);
     }
 
     @Override
-    public byte[] answer(Response.Rows rows) {
+    public byte[] encodeResponse(Response.Rows rows) {
       MultiGetResponse.Builder response =
           MultiGetResponse.newBuilder().setReadTimestamp(rows.readAt());
       int bytes = 0;
@@ -210,14 +211,14 @@ final class Queries {
           one.setFound(pair(row));
           bytes += one.getFound().getSerializedSize();
         }
-        checkAnswer(bytes);
+        requireResponseSize(bytes);
         response.addResults(one);
       }
       return CallResult.newBuilder().setMultiGet(response).build().toByteArray();
     }
 
     @Override
-    public boolean intents(StoredShardState state, long readAt) {
+    public boolean hasIntents(StoredShardState state, long readAt) {
       return keys.stream().anyMatch(key -> onPoint(state, key, readAt));
     }
   }
@@ -239,22 +240,22 @@ final class Queries {
       }
       bytes += replica.store().bytesOf(start, end);
     }
-    long owned = Math.round(bytes * replica.tenancy().purge().ownedFraction());
+    long owned = Math.round(bytes * replica.tokenOwnership().purge().ownedFraction());
     return CallResult.newBuilder().setShardSize(owned).build().toByteArray();
   }
 
-  private static void checkAnswer(int bytes) {
-    Failure tooMany = beyondAnswer(bytes);
+  private static void requireResponseSize(int bytes) {
+    Failure tooMany = checkResponseSize(bytes);
     if (tooMany != null) {
       throw new HalcyonException(tooMany);
     }
   }
 
   /// Returns a failure if a response with this many bytes of rows is too large; otherwise null.
-  static @Nullable Failure beyondAnswer(long bytes) {
-    return bytes > ANSWER_BYTES_MAX
+  static @Nullable Failure checkResponseSize(long bytes) {
+    return bytes > RESPONSE_BYTES_MAX
         ? new Failure.Invalid(
-            "the answer exceeds " + ANSWER_BYTES_MAX + " bytes; ask for fewer keys")
+            "the answer exceeds " + RESPONSE_BYTES_MAX + " bytes; ask for fewer keys")
         : null;
   }
 
@@ -274,13 +275,13 @@ final class Queries {
       ShardScanRequest request, byte[] start, byte @Nullable [] end, long epoch, Replica replica)
       implements Reads.Query {
     @Override
-    public boolean pending(PendingKeys pending) {
+    public boolean hasPendingWrite(PendingKeys pending) {
       // Any write in flight may fall into the range; waiting for the newest entry covers them all.
       return true;
     }
 
     @Override
-    public Reads.Shown read(ShardStore store, long at, @Nullable PendingKeys pending) {
+    public Reads.ReadResult read(ShardStore store, long at, @Nullable PendingKeys pending) {
       Ownership ownership = replica.ownership();
       ScanPage page =
           store.scan(
@@ -300,12 +301,12 @@ final class Queries {
                   pair(
                       item.key(),
                       new Version(item.timestamp(), item.expiresAtMillis(), item.value()))));
-      return new Reads.Shown(
+      return new Reads.ReadResult(
           scanned(response, page.resumeKey()), Math.min(at, store.maxTimestamp()));
     }
 
     @Override
-    public @Nullable Failure refusal(Ownership ownership) {
+    public @Nullable Failure checkOwnership(Ownership ownership) {
       return ownership.checkRange(epoch);
     }
 
@@ -334,13 +335,13 @@ final class Queries {
     }
 
     @Override
-    public Request.Read asked(long readAt) {
+    public Request.Read toParticipantRead(long readAt) {
       return new Request.Read(
           null, readAt, List.of(span()), limit(), request.getReverse(), List.of());
     }
 
     @Override
-    public byte[] answer(Response.Rows rows) {
+    public byte[] encodeResponse(Response.Rows rows) {
       ShardScanResponse.Builder response =
           ShardScanResponse.newBuilder().setReadTimestamp(rows.readAt());
       int bytes = 0;
@@ -376,7 +377,7 @@ final class Queries {
     }
 
     @Override
-    public boolean intents(StoredShardState state, long readAt) {
+    public boolean hasIntents(StoredShardState state, long readAt) {
       return state.intents(span(), false).anyMatch(intent -> intent.preparedAt() <= readAt);
     }
   }

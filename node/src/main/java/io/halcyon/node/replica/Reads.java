@@ -48,13 +48,13 @@ final class Reads {
   /// A read that can be executed once its timestamp is chosen.
   interface Query {
     /// Returns whether a write on these keys is pending.
-    boolean pending(PendingKeys keys);
+    boolean hasPendingWrite(PendingKeys keys);
 
     /// Reads at `readAt`, or a little later if that is the newest state and nothing forbids it.
-    Shown read(ShardStore store, long readAt, @Nullable PendingKeys keys);
+    ReadResult read(ShardStore store, long readAt, @Nullable PendingKeys keys);
 
     /// Returns why the shard must not serve this read, or null.
-    @Nullable Failure refusal(Ownership ownership);
+    @Nullable Failure checkOwnership(Ownership ownership);
 
     /// Returns the requested timestamp; 0 for now.
     long readAt();
@@ -62,34 +62,34 @@ final class Reads {
     long maxStalenessMillis();
 
     /// Returns this read as a request to the participant.
-    Request.Read asked(long readAt);
+    Request.Read toParticipantRead(long readAt);
 
     /// Encodes the participant's rows as the response body.
-    byte[] answer(Response.Rows rows);
+    byte[] encodeResponse(Response.Rows rows);
 
     /// Returns whether the keys have an intent at or below `readAt`. Only the leader can then serve
     /// the read.
-    boolean intents(StoredShardState state, long readAt);
+    boolean hasIntents(StoredShardState state, long readAt);
   }
 
   /// A response and the greatest timestamp that it depends on.
-  record Shown(byte[] body, long timestamp) {}
+  record ReadResult(byte[] body, long timestamp) {}
 
   private final Replica replica;
-  private final Serving serving;
-  private final Evaluation evaluation;
+  private final ReplicaContext context;
+  private final EvaluationExecutors executors;
   private final Semaphore diskQueue;
   private final Exports exports;
   private final Fragments fragments;
 
   /// @param queuedMax the maximum number of reads that wait for the disk
-  Reads(Replica replica, Serving serving, Evaluation evaluation, int queuedMax) {
+  Reads(Replica replica, ReplicaContext context, EvaluationExecutors executors, int queuedMax) {
     this.replica = replica;
-    this.serving = serving;
-    this.evaluation = evaluation;
+    this.context = context;
+    this.executors = executors;
     this.diskQueue = new Semaphore(queuedMax);
-    this.exports = new Exports(replica, serving);
-    this.fragments = new Fragments(replica, serving);
+    this.exports = new Exports(replica, context);
+    this.fragments = new Fragments(replica, context);
   }
 
   void read(OpRequest request, Reply reply, long deadlineNanos) {
@@ -175,23 +175,23 @@ final class Reads {
     public void run() {
       try {
         LeaderState leader = replica.leader();
-        Failure unleased =
-            leader == null && serving.lease().validForFollower()
+        Failure leaseFailure =
+            leader == null && context.lease().validForFollower()
                 ? null
-                : replica.admittance().unleased();
-        if (unleased != null) {
-          reply.fail(unleased);
+                : replica.preconditions().checkLease();
+        if (leaseFailure != null) {
+          reply.fail(leaseFailure);
           return;
         }
-        session = serving.lease().session();
+        session = context.lease().session();
         Ownership ownership = replica.ownership();
         checked = ownership;
-        Failure refused = query.refusal(ownership);
+        Failure refused = query.checkOwnership(ownership);
         if (refused != null) {
           reply.fail(refused);
         } else if (query.readAt() < 0) {
           reply.fail(tooFar(query.readAt()));
-        } else if (leader != null && replica.bound().ready()) {
+        } else if (leader != null && replica.bound().isReady()) {
           begin(leader);
         } else {
           readAsFollower();
@@ -203,10 +203,10 @@ final class Reads {
 
     private void readAsFollower() {
       ShardStore store = replica.store();
-      long closed = replica.closedTs();
+      long closed = replica.closedTimestamp();
       long wanted = query.readAt();
       if (wanted == 0 && query.maxStalenessMillis() > 0) {
-        long oldest = serving.clock().physical().millis() - query.maxStalenessMillis();
+        long oldest = context.clock().physical().millis() - query.maxStalenessMillis();
         wanted = closed >= HlcTimestamp.packMillis(oldest) ? closed : 0;
       }
       if (wanted == 0 || wanted > closed) {
@@ -216,29 +216,29 @@ final class Reads {
       readAt = wanted;
       fromStore(
           () -> readClosed(store),
-          shown -> {
+          result -> {
             replica.metrics().followerRead();
-            if (stillOwned() && reply.reserve(shown.body().length)) {
-              answer(shown.body());
+            if (recheckOwnership() && reply.reserve(result.body().length)) {
+              respond(result.body());
             }
           });
     }
 
-    private Shown readClosed(ShardStore store) {
+    private ReadResult readClosed(ShardStore store) {
       // Check intents first: an intent that is resolved in between has left its version.
-      if (replica.mayHoldIntents() && query.intents(replica.shardState(), readAt)) {
+      if (replica.mayHoldIntents() && query.hasIntents(replica.shardState(), readAt)) {
         throw new HalcyonException(replica.notLeader());
       }
       return query.read(store, readAt, null);
     }
 
-    private void fromStore(Supplier<Shown> read, Consumer<Shown> then) {
-      Shown shown;
+    private void fromStore(Supplier<ReadResult> read, Consumer<ReadResult> then) {
+      ReadResult result;
       try {
-        shown = ReadScope.cacheOnly(read);
+        result = ReadScope.cacheOnly(read);
       } catch (WouldBlockException _) {
         if (diskQueue.tryAcquire()) {
-          evaluation.reads().execute(() -> fromDisk(read, then));
+          executors.reads().execute(() -> fromDisk(read, then));
         } else {
           reply.fail(
               new Failure.Overloaded(
@@ -247,12 +247,12 @@ final class Reads {
         }
         return;
       }
-      then.accept(shown);
+      then.accept(result);
     }
 
-    private void fromDisk(Supplier<Shown> read, Consumer<Shown> then) {
+    private void fromDisk(Supplier<ReadResult> read, Consumer<ReadResult> then) {
       try {
-        if (serving.nowNanos() - deadlineNanos > 0) {
+        if (context.nowNanos() - deadlineNanos > 0) {
           reply.fail(new Failure.DeadlineExceeded("the read timed out waiting for the disk"));
         } else {
           then.accept(read.get());
@@ -268,9 +268,9 @@ final class Reads {
     }
 
     /// Fails the read if its keys have moved while it waited (rule R1).
-    private boolean stillOwned() {
+    private boolean recheckOwnership() {
       Ownership now = replica.ownership();
-      Failure refused = now == checked ? null : query.refusal(now);
+      Failure refused = now == checked ? null : query.checkOwnership(now);
       if (refused != null) {
         reply.fail(refused);
       }
@@ -280,38 +280,38 @@ final class Reads {
     private void begin(LeaderState leader) {
       if (query.maxStalenessMillis() > 0) {
         // Close timestamps promptly, so that followers can serve the next such reads.
-        leader.closing.want(serving.nowNanos());
+        leader.closedTimestampPolicy.requestPrompt(context.nowNanos());
       }
       long wanted = query.readAt();
       if (wanted == 0) {
-        readAt = serving.clock().tick();
+        readAt = context.clock().tick();
       } else {
-        if (!serving.clock().merge(wanted)) {
+        if (!context.clock().merge(wanted)) {
           reply.fail(tooFar(wanted));
           return;
         }
         readAt = wanted;
       }
       // After the timestamp was taken: see LeaderState.participating.
-      if (forParticipant(leader)) {
-        askParticipant(query.asked(readAt), List.of());
+      if (needsParticipant(leader)) {
+        readThroughParticipant(query.toParticipantRead(readAt), List.of());
       } else {
-        covered(leader);
+        awaitBoundAndWrites(leader);
       }
     }
 
     /// Returns whether the participant must serve the read. Intents can exist before the
     /// participant has started: at the start of a term, and after an ownership change.
-    private boolean forParticipant(LeaderState leader) {
-      return replica.mayHoldIntents() || leader.participating();
+    private boolean needsParticipant(LeaderState leader) {
+      return replica.mayHoldIntents() || leader.isParticipantActive();
     }
 
     /// Reads through the participant, in several requests if the result is large.
-    private void askParticipant(Request.Read read, List<Row> before) {
-      replica.ask(
-          new HostedCall.Read(
+    private void readThroughParticipant(Request.Read read, List<Row> before) {
+      replica.submitCall(
+          new ParticipantCall.Read(
               read,
-              new HostedCall.RowsReply() {
+              new ParticipantCall.RowsReply() {
                 @Override
                 public void rows(Response.Rows found) {
                   List<Row> all = new ArrayList<>(before);
@@ -321,16 +321,16 @@ final class Reads {
                     Request.Read rest =
                         new Request.Read(
                             null, found.readAt(), found.rest(), 0, read.reverse(), read.known());
-                    askParticipant(rest, all);
+                    readThroughParticipant(rest, all);
                     return;
                   }
-                  show(new Response.Rows(found.readAt(), all, found.rest()));
+                  serve(new Response.Rows(found.readAt(), all, found.rest()));
                 }
 
                 @Override
                 public boolean reserve(long bytes) {
                   rowBytes += bytes;
-                  Failure tooMany = Queries.beyondAnswer(rowBytes);
+                  Failure tooMany = Queries.checkResponseSize(rowBytes);
                   if (tooMany != null) {
                     reply.fail(tooMany);
                   }
@@ -347,9 +347,9 @@ final class Reads {
       replica.flush();
     }
 
-    private void show(Response.Rows rows) {
+    private void serve(Response.Rows rows) {
       try {
-        reply.ok(query.answer(rows));
+        reply.ok(query.encodeResponse(rows));
       } catch (HalcyonException e) {
         reply.fail(e.failure());
       }
@@ -362,29 +362,29 @@ final class Reads {
               + " is too far in the future to be read at");
     }
 
-    private void covered(LeaderState leader) {
+    private void awaitBoundAndWrites(LeaderState leader) {
       if (replica.bound().covers(leader.term, readAt)) {
         // Pending writes are looked up after the timestamp was taken: see PendingKeys.
-        InFlightEntry newest = query.pending(leader.pending) ? leader.newest() : null;
+        InFlightEntry newest = query.hasPendingWrite(leader.pending) ? leader.newest() : null;
         if (newest == null) {
-          show(leader);
+          serve(leader);
         } else {
-          newest.whenDone(() -> later(leader, this::show));
+          newest.whenDone(() -> continueOnPool(leader, this::serve));
         }
         return;
       }
-      if (serving.nowNanos() - deadlineNanos > 0) {
+      if (context.nowNanos() - deadlineNanos > 0) {
         reply.fail(new Failure.DeadlineExceeded("the read waited past its deadline"));
         return;
       }
       replica.metrics().boundRenewal();
       var _ =
           replica
-              .own()
+              .internalWrites()
               .renewBound()
               .thenAccept(renewed -> {
                 if (renewed) {
-                  later(leader, this::covered);
+                  continueOnPool(leader, this::awaitBoundAndWrites);
                 } else {
                   reply.fail(replica.notLeader());
                 }
@@ -392,8 +392,8 @@ final class Reads {
     }
 
     /// Continues on the pool, because the current thread belongs to the log.
-    private void later(LeaderState leader, Consumer<LeaderState> step) {
-      evaluation
+    private void continueOnPool(LeaderState leader, Consumer<LeaderState> step) {
+      executors
           .pool()
           .execute(() -> {
             try {
@@ -409,35 +409,36 @@ final class Reads {
           });
     }
 
-    private void show(LeaderState leader) {
+    private void serve(LeaderState leader) {
       fromStore(
-          () -> query.read(replica.store(), readAt, leader.pending), shown -> show(leader, shown));
+          () -> query.read(replica.store(), readAt, leader.pending),
+          result -> serve(leader, result));
     }
 
-    private void show(LeaderState leader, Shown shown) {
+    private void serve(LeaderState leader, ReadResult result) {
       if (replica.leader() != leader) {
         reply.fail(replica.notLeader());
         return;
       }
 
-      if (forParticipant(leader)) {
+      if (needsParticipant(leader)) {
         // The read may have seen the participant's writes, which the pending keys do not track.
-        askParticipant(query.asked(readAt), List.of());
+        readThroughParticipant(query.toParticipantRead(readAt), List.of());
         return;
       }
-      if (!stillOwned() || !reply.reserve(shown.body().length)) {
+      if (!recheckOwnership() || !reply.reserve(result.body().length)) {
         return;
       }
-      if (serving.floor().passed(shown.timestamp())) {
-        answer(shown.body());
+      if (context.floor().passed(result.timestamp())) {
+        respond(result.body());
       } else {
         replica.metrics().floorWait();
-        serving.floor().whenPassed(shown.timestamp(), () -> answer(shown.body()));
+        context.floor().whenPassed(result.timestamp(), () -> respond(result.body()));
       }
     }
 
-    private void answer(byte[] body) {
-      if (replica.isSystem() || serving.mayAnswer(session)) {
+    private void respond(byte[] body) {
+      if (replica.isSystem() || context.mayRespond(session)) {
         reply.ok(body);
       } else {
         reply.fail(new Failure.Unavailable("the node lost its liveness lease during the read"));
@@ -446,7 +447,7 @@ final class Reads {
 
     private void failed(HalcyonException e) {
       if (e.failure() instanceof Failure.Corrupted) {
-        replica.storeFailed(e.failure());
+        replica.onStoreFailure(e.failure());
         // Redirect the caller to a replica whose data is undamaged.
         reply.fail(new Failure.NotLeader(replica.shard(), null));
       } else {

@@ -13,7 +13,7 @@ import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.log.LogListener;
 import io.halcyon.raftstorage.log.LogStatus;
-import io.halcyon.raftstorage.log.Removals;
+import io.halcyon.raftstorage.log.RemovalFailures;
 import io.halcyon.raftstorage.log.ReplicatedLog;
 import io.halcyon.raftstorage.transaction.StoredShardState;
 import io.halcyon.txn.bound.LogBound;
@@ -68,17 +68,17 @@ public final class Replica {
   }
 
   private final ShardId shard;
-  private final Serving serving;
-  private final Heat heat;
+  private final ReplicaContext context;
+  private final HotKeySampler hotKeySampler;
   private final ReplicaMetrics metrics;
   private final Listener listener;
   private final Proposer proposer;
   private final Reads reads;
   private final ReplicationSpans replicationSpans;
   private final FollowerReads followerReads;
-  private final OwnWrites own;
+  private final InternalWrites internalWrites;
   private final EntryOutcomes outcomes;
-  private final Tenancy tenancy;
+  private final TokenOwnership tokenOwnership;
   private final ReplicaHashes hashes;
   private final LogBound bound;
   private volatile @Nullable ReplicatedLog replicatedLog;
@@ -86,39 +86,39 @@ public final class Replica {
   private volatile Ownership ownership;
   private volatile @Nullable ShardStore restored;
   private final IntentPresence intents = new IntentPresence();
-  private final Admittance admittance;
+  private final WritePreconditions preconditions;
   private final CompletableFuture<Void> started = new CompletableFuture<>();
   private volatile @Nullable NodeId leaderHint;
   private volatile @Nullable Failure problem;
 
   public Replica(
       ShardId shard,
-      Serving serving,
+      ReplicaContext context,
       ReplicaConfig config,
-      Evaluation evaluation,
+      EvaluationExecutors executors,
       ReplicaMetrics metrics,
       Listener listener) {
     this.shard = shard;
-    this.serving = serving;
+    this.context = context;
     this.metrics = metrics;
     this.listener = listener;
-    this.bound = new LogBound(serving.clock().config().boundLead().toMillis());
-    this.heat = new Heat(serving.clock().physical());
-    this.ownership = Ownership.none(shard, heat);
-    this.tenancy = new Tenancy(this, serving);
-    this.hashes = new ReplicaHashes(this, serving, config.retryWindow());
-    this.admittance = new Admittance(this, serving, config.retryWindow());
-    this.proposer = new Proposer(this, serving, config, evaluation);
-    this.reads = new Reads(this, serving, evaluation, config.queuedOpsMax());
-    this.followerReads = new FollowerReads(this, serving, evaluation, config.queuedOpsMax());
-    this.replicationSpans = new ReplicationSpans(serving::nowNanos);
-    this.own = new OwnWrites(this, serving);
-    this.outcomes = new EntryOutcomes(this, serving);
+    this.bound = new LogBound(context.clock().config().boundLead().toMillis());
+    this.hotKeySampler = new HotKeySampler(context.clock().physical());
+    this.ownership = Ownership.none(shard, hotKeySampler);
+    this.tokenOwnership = new TokenOwnership(this, context);
+    this.hashes = new ReplicaHashes(this, context, config.retryWindow());
+    this.preconditions = new WritePreconditions(this, context, config.retryWindow());
+    this.proposer = new Proposer(this, context, config, executors);
+    this.reads = new Reads(this, context, executors, config.queuedOpsMax());
+    this.followerReads = new FollowerReads(this, context, executors, config.queuedOpsMax());
+    this.replicationSpans = new ReplicationSpans(context::nowNanos);
+    this.internalWrites = new InternalWrites(this, context);
+    this.outcomes = new EntryOutcomes(this, context);
   }
 
   /// Connects the replica to its log. `open` receives the listener that the log must call.
   public void start(java.util.function.Function<LogListener, ReplicatedLog> open) {
-    replicatedLog = open.apply(new ReplicaEvents(this, serving, listener, started));
+    replicatedLog = open.apply(new ReplicaEvents(this, context, listener, started));
     started.complete(null);
   }
 
@@ -136,7 +136,7 @@ public final class Replica {
     submit(
         new PendingWrite(
             command,
-            request.binding(),
+            request.fingerprint(),
             request.bodyLength() + 64,
             reply,
             deadline(request.deadlineMillis())));
@@ -158,15 +158,15 @@ public final class Replica {
       Request parsed =
           TxnCodec.decodeRequest(request.buffer(), request.bodyOffset(), request.bodyLength());
       Ownership checked = ownership;
-      Failure refused = HostedRequests.refusal(this, checked, parsed, request.epoch());
-      if (refused == null && !serving.clock().merge(parsed.latest())) {
+      Failure refused = ParticipantPreconditions.check(this, checked, parsed, request.epoch());
+      if (refused == null && !context.clock().merge(parsed.latest())) {
         refused = new Failure.ClockSkew("the request names a time too far in the future");
       }
       if (refused != null) {
         reply.fail(refused);
         return;
       }
-      ask(new HostedCall.Remote(parsed, reply, serving.lease().session(), checked));
+      submitCall(new ParticipantCall.Remote(parsed, reply, context.lease().session(), checked));
     } catch (HalcyonException e) {
       reply.fail(e.failure());
     }
@@ -178,40 +178,40 @@ public final class Replica {
   }
 
   /// Queues a call for the participant.
-  void ask(HostedCall call) {
+  void submitCall(ParticipantCall call) {
     if (problem == null) {
-      proposer.ask(call);
+      proposer.submitCall(call);
     } else {
-      HostedAnswers.fail(call, notLeader());
+      ParticipantResponder.fail(call, notLeader());
     }
   }
 
   /// Starts evaluating the queued requests. Called at the end of each frame, by a thread that holds
   /// no lock.
   public void flush() {
-    proposer.kickHere();
+    proposer.runInline();
   }
 
   /// Serves a GET or READ_CALL. Range reads block on the store, so a READ_CALL must run on a pool.
   public void read(OpRequest request, Reply reply) {
-    proposer.read();
+    proposer.onRead();
     reads.read(request, reply, deadline(request.deadlineMillis()));
   }
 
-  /// Queues a write. The caller then calls {@link Proposer#kick} or {@link #flush}.
+  /// Queues a write. The caller then calls {@link Proposer#schedule} or {@link #flush}.
   void submit(PendingWrite write) {
     if (problem != null) {
       write.fail(notLeader());
-    } else if (write.command() instanceof Command.Rule) {
-      proposer.rule(write);
+    } else if (write.command() instanceof Command.ChangeOwnership) {
+      proposer.submitOwnershipChange(write);
     } else {
       proposer.submit(write);
     }
   }
 
   /// Returns the shard's side of token moves and splits.
-  public Tenancy tenancy() {
-    return tenancy;
+  public TokenOwnership tokenOwnership() {
+    return tokenOwnership;
   }
 
   /// Returns this replica's part in the comparison of replicas.
@@ -220,37 +220,37 @@ public final class Replica {
   }
 
   /// Returns the writer for the node's internal writes to the shard.
-  public OwnWrites own() {
-    return own;
+  public InternalWrites internalWrites() {
+    return internalWrites;
   }
 
   private long deadline(int millis) {
-    return serving.nowNanos() + Math.max(0, millis) * 1_000_000L;
+    return context.nowNanos() + Math.max(0, millis) * 1_000_000L;
   }
 
   /// Processes the completed entries, in log order.
-  void completed(LeaderState state) {
-    outcomes.completed(state);
+  void processCompleted(LeaderState state) {
+    outcomes.processCompleted(state);
   }
 
-  /// See {@link EntryOutcomes#answerWhenPassed}.
-  void answerWhenPassed(long timestamp, long session, List<PendingWrite> writes) {
-    outcomes.answerWhenPassed(timestamp, session, writes);
+  /// See {@link EntryOutcomes#respondAfterFloor}.
+  void respondAfterFloor(long timestamp, long session, List<PendingWrite> writes) {
+    outcomes.respondAfterFloor(timestamp, session, writes);
   }
 
   /// Stops serving in a term whose log has become uncertain. The next term starts clean.
-  void distrust(LeaderState state) {
+  void abandonTerm(LeaderState state) {
     if (leader != state) {
       return;
     }
     leader = null;
     log.atWarn().addKeyValue("shard", shard).addKeyValue("term", state.term).log("term distrusted");
-    handOver();
-    proposer.kick();
+    transferToBestFollower();
+    proposer.schedule();
   }
 
   /// Transfers leadership to another replica. After a failure, the node's periodic tasks retry.
-  private void handOver() {
+  private void transferToBestFollower() {
     ReplicatedLog current = replicatedLog;
     if (current != null) {
       // The most advanced follower responded last, so it is unlikely to be the dead one.
@@ -262,17 +262,17 @@ public final class Replica {
     }
   }
 
-  void storeFailed(Failure failure) {
+  void onStoreFailure(Failure failure) {
     if (problem == null) {
       problem = failure;
       leader = null;
-      (Removals.mayExplain(shard, failure) ? log.atWarn() : log.atError())
+      (RemovalFailures.mayBeRemoval(shard, failure) ? log.atWarn() : log.atError())
           .addKeyValue("shard", shard)
           .addKeyValue("failure", failure.message())
           .log("replica stopped");
       listener.failed(shard, failure);
-      handOver();
-      proposer.kick();
+      transferToBestFollower();
+      proposer.schedule();
     }
   }
 
@@ -300,13 +300,13 @@ public final class Replica {
     return log().store();
   }
 
-  Heat heat() {
-    return heat;
+  HotKeySampler hotKeySampler() {
+    return hotKeySampler;
   }
 
   /// Returns this replica's recent request rate, in total and by virtual node and hot key.
   public ReplicaLoad load(Ring ring) {
-    return heat.load(ring);
+    return hotKeySampler.load(ring);
   }
 
   public LogStatus status() {
@@ -320,7 +320,7 @@ public final class Replica {
   }
 
   /// See `ReplicatedLog.behind`.
-  public boolean behind() {
+  public boolean isBehind() {
     return log().behind();
   }
 
@@ -338,8 +338,8 @@ public final class Replica {
   ///
   /// @return a future that completes when closing the replica loses no lock that can be saved
   public CompletableFuture<Void> retire() {
-    Handovers handovers = proposer.handovers();
-    return handovers.enabled() ? handovers.suspend() : CompletableFuture.completedFuture(null);
+    LockHandoverDriver handovers = proposer.handovers();
+    return handovers.isEnabled() ? handovers.suspend() : CompletableFuture.completedFuture(null);
   }
 
   ClusterState cluster() {
@@ -349,12 +349,12 @@ public final class Replica {
   /// Returns the creation time from which request outcomes must be retained, however old they are.
   public long protectedRequestsFrom() {
     return ProtectedRequests.from(
-        cluster(), serving.lease().validForFollower(), serving.clock().physical().millis());
+        cluster(), context.lease().validForFollower(), context.clock().physical().millis());
   }
 
   /// See `ReplicatedLog.resign`.
-  public CompletableFuture<Void> resign(NodeId heir) {
-    return log().resign(heir);
+  public CompletableFuture<Void> resign(NodeId successor) {
+    return log().resign(successor);
   }
 
   /// Changes the membership of the shard's Raft group; see `ReplicatedLog.changeMembers`.
@@ -368,7 +368,7 @@ public final class Replica {
 
   /// Returns whether this replica is the Raft leader but does not serve: an entry's outcome is
   /// uncertain, the term could not be started, or the replica has stopped itself.
-  public boolean distrusted() {
+  public boolean hasAbandonedTerm() {
     return leader == null && log().ready();
   }
 
@@ -379,11 +379,11 @@ public final class Replica {
   }
 
   /// Returns whether this replica leads and serves.
-  public boolean leading() {
-    return leader != null && bound.ready();
+  public boolean isLeading() {
+    return leader != null && bound.isReady();
   }
 
-  void led(@Nullable LeaderState state) {
+  void setLeaderState(@Nullable LeaderState state) {
     leader = state;
   }
 
@@ -394,7 +394,7 @@ public final class Replica {
 
   /// Returns the applied closed timestamp. Returns 0 after a snapshot has replaced the store, until
   /// this replica has reloaded its state from it.
-  long closedTs() {
+  long closedTimestamp() {
     ShardStore store = store();
     return store == restored ? store.closedTs() : 0;
   }
@@ -404,7 +404,7 @@ public final class Replica {
   }
 
   /// Returns why a range must not be read, or null; see {@link Ownership#checkRange}.
-  public @Nullable Failure rangeRefusal(long epoch) {
+  public @Nullable Failure checkRange(long epoch) {
     return ownership.checkRange(epoch);
   }
 
@@ -413,7 +413,7 @@ public final class Replica {
     return ownership.owns(storedKey);
   }
 
-  void hint(@Nullable NodeId node) {
+  void setLeaderHint(@Nullable NodeId node) {
     leaderHint = node;
   }
 
@@ -422,7 +422,7 @@ public final class Replica {
   }
 
   boolean mayHoldIntents() {
-    return intents.possible();
+    return intents.mayHoldIntents();
   }
 
   /// Returns the store as transactions see it.
@@ -430,8 +430,8 @@ public final class Replica {
     return new StoredShardState(store(), StoredKey::token, ownership::owns);
   }
 
-  Admittance admittance() {
-    return admittance;
+  WritePreconditions preconditions() {
+    return preconditions;
   }
 
   LogBound bound() {
@@ -461,33 +461,33 @@ public final class Replica {
 
   /// Returns whether the participant currently evaluates; false in plain mode (ADR-0012).
   public boolean hostsTransactions() {
-    return proposer.host() != null;
+    return proposer.participantHost() != null;
   }
 
   /// Returns whether a transfer of leadership would now cost a transaction its locks.
   public boolean wouldLoseLocks() {
-    ParticipantHost host = proposer.host();
-    return host != null && host.hasLocks() && !proposer.handovers().enabled();
+    ParticipantHost host = proposer.participantHost();
+    return host != null && host.hasLocks() && !proposer.handovers().isEnabled();
   }
 
   /// Returns the transactions that have intents here; none unless this replica leads.
   List<IntentHolder> intentHolders() {
-    ParticipantHost host = proposer.host();
+    ParticipantHost host = proposer.participantHost();
     return host == null ? List.of() : host.intents().holders();
   }
 
   /// Returns the index of intents; null unless the participant runs in this leader's term.
   @Nullable IntentIndex intentIndex() {
-    ParticipantHost host = proposer.host();
-    return host != null && host.serves(leader) ? host.intents() : null;
+    ParticipantHost host = proposer.participantHost();
+    return host != null && host.isCurrent(leader) ? host.intents() : null;
   }
 
   public IntentStats intentStats() {
-    return IntentStats.of(intentHolders(), serving.clock().physical().millis());
+    return IntentStats.of(intentHolders(), context.clock().physical().millis());
   }
 
   public int queuedWrites() {
-    return proposer.queued();
+    return proposer.queuedWrites();
   }
 
   /// Returns the ring epoch of the shard's ownership record; 0 if it owns nothing yet.
@@ -498,36 +498,36 @@ public final class Replica {
   /// Returns the resolved timestamp: everything at or below it is applied and visible, and no
   /// leader will write there any more. Negative if this replica is not the leader; 0 if the
   /// timestamp is not known yet.
-  public long resolved() {
-    return resolved(List.of(new Span(new Key(new byte[0]), null)));
+  public long resolvedTimestamp() {
+    return resolvedTimestamp(List.of(new Span(new Key(new byte[0]), null)));
   }
 
   /// Returns the resolved timestamp of some spans, which a bulk transaction on other keys does not
   /// hold back. It may be lower than an earlier result, which stays valid.
-  public long resolved(List<Span> spans) {
+  public long resolvedTimestamp(List<Span> spans) {
     LeaderState state = leader;
     if (state == null) {
       return -1;
     }
-    state.closing.want(serving.nowNanos());
+    state.closedTimestampPolicy.requestPrompt(context.nowNanos());
     // A successor is only guaranteed to write above the bound that this term has in the log (C1).
     long covered = bound.covered(state.term);
     // A write that takes its timestamp after this reading is above it.
-    long latest = serving.clock().peek();
-    ParticipantHost host = proposer.host();
+    long latest = context.clock().peek();
+    ParticipantHost host = proposer.participantHost();
     if (host == null && mayHoldIntents() && !isSystem()) {
       // The participant, which indexes the intents, is about to start.
-      proposer.kick();
+      proposer.schedule();
       return 0;
     }
-    long applied = host == null ? state.allAppliedUpTo(latest) : host.complete(spans);
+    long applied = host == null ? state.allAppliedUpTo(latest) : host.completeUpTo(spans);
     if (host != null && latest - applied > ParticipantHost.CLOSING_LAG_MAX) {
       // A run advances the closed timestamp, and callers poll repeatedly.
-      proposer.kick();
+      proposer.schedule();
     }
-    long shown = Math.min(applied, serving.floor().floor());
+    long shown = Math.min(applied, context.floor().floor());
     if (covered > 0 && covered < shown) {
-      var _ = own.renewBound();
+      var _ = internalWrites.renewBound();
     }
     return leader == state ? Math.min(shown, covered) : -1;
   }
@@ -535,17 +535,17 @@ public final class Replica {
   /// Returns a timestamp at or below which no transaction will write any more, as far as the
   /// participant knows.
   public long completeUpTo(List<Span> spans) {
-    ParticipantHost host = proposer.host();
+    ParticipantHost host = proposer.participantHost();
     if (host == null) {
       return mayHoldIntents() ? 0 : Long.MAX_VALUE;
     }
-    return host.complete(spans);
+    return host.completeUpTo(spans);
   }
 
   /// Returns the term in which this replica leads and serves, 0 if it does not.
   public long servingTerm() {
     LeaderState state = leader;
-    return state == null || !bound.ready() ? 0 : state.term;
+    return state == null || !bound.isReady() ? 0 : state.term;
   }
 
   Ownership ownership() {
@@ -555,7 +555,7 @@ public final class Replica {
   public void close() {
     ReplicatedLog current = replicatedLog;
     leader = null;
-    proposer.kick();
+    proposer.schedule();
     if (current != null) {
       current.close();
     }

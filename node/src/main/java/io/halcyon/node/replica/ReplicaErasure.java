@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
-import io.halcyon.core.id.BoundAnswer;
+import io.halcyon.core.id.StoredResponse;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.proto.internal.v1.EraseRecordsRequest;
 import io.halcyon.proto.internal.v1.EraseRecordsResponse;
@@ -32,11 +32,11 @@ public final class ReplicaErasure {
 
   private static final int COMMIT_SECONDS_MAX = 15;
   private static final byte[] ERASED_RESPONSE =
-      new RememberedOutcome(
+      new StoredWriteOutcome(
               0,
               new Evaluator.Result(
                   new byte[0], new Failure.RetryWindowPassed("the response was erased")))
-          .answer();
+          .encodeResponse();
 
   private final Replica replica;
 
@@ -65,13 +65,13 @@ public final class ReplicaErasure {
   ///   deduplication horizon is raised that far too
   public EraseRecordsResponse step(EraseRecordsRequest request, long retryWindowStart) {
     // Proves that the store has everything that was committed before the call.
-    commit(replica.own().confirm());
+    commit(replica.internalWrites().confirmLeadership());
     ShardStore store = replica.store();
     var page = new ErasurePage(store, request.getHorizon());
     long millis = HlcTimestamp.millisOf(request.getHorizon());
     var response = EraseRecordsResponse.newBuilder();
     byte[] cursor = request.getCursor().toByteArray();
-    if (!replica.tenancy().purge().tokens().isEmpty()) {
+    if (!replica.tokenOwnership().purge().tokens().isEmpty()) {
       return response.setObstacle("the other half of a split is being purged").build();
     }
     switch (request.getStep()) {
@@ -106,8 +106,8 @@ public final class ReplicaErasure {
   private void refuseRequestsBefore(long millis) {
     commit(
         replica
-            .own()
-            .rule((_, entry) -> {
+            .internalWrites()
+            .changeOwnership((_, entry) -> {
               entry.forgetBefore(millis);
               return null;
             }));
@@ -118,7 +118,7 @@ public final class ReplicaErasure {
     byte[] next =
         page.sweep(
             cursor,
-            stored -> BoundAnswer.encode(BoundAnswer.binding(stored), ERASED_RESPONSE),
+            stored -> StoredResponse.encode(StoredResponse.fingerprint(stored), ERASED_RESPONSE),
             removals);
     if (next.length == 0) {
       removals.meta(SWEPT, new byte[] {1});
@@ -126,7 +126,7 @@ public final class ReplicaErasure {
     // Old reads are rejected before anything is removed. The page lacks the versions that this
     // replica has already collected, so the other replicas must collect as far.
     EntryWriter refusal = new EntryWriter().begin(0);
-    Tenancy.refuseReadsBelow(Math.max(horizon, store.gcHorizon()), refusal);
+    TokenOwnership.raiseGcHorizon(Math.max(horizon, store.gcHorizon()), refusal);
     replicate(refusal);
     replicate(removals);
     return next;
@@ -134,7 +134,7 @@ public final class ReplicaErasure {
 
   private void replicate(EntryWriter effects) {
     if (effects.count() > 0) {
-      commit(replica.own().purge(TokenSet.EMPTY, effects.finish(0, 0)));
+      commit(replica.internalWrites().purge(TokenSet.EMPTY, effects.finish(0, 0)));
     }
   }
 
@@ -147,11 +147,11 @@ public final class ReplicaErasure {
   /// Proposes a generation if this replica leads, without waiting. Repeating it gives sealed logs
   /// the entry that starts their next segment.
   public void announce(long generation) {
-    if (replica.leading()) {
+    if (replica.isLeading()) {
       long newest = Math.max(generation, generation(replica.store()));
       var _ =
           replica
-              .own()
+              .internalWrites()
               .putMeta(GENERATION, ByteBuffer.allocate(Long.BYTES).putLong(newest).array());
     }
   }

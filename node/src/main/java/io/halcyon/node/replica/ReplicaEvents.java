@@ -23,7 +23,7 @@ final class ReplicaEvents implements LogListener {
   private static final byte[] FIRST_KEY = {0};
 
   private final Replica replica;
-  private final Serving serving;
+  private final ReplicaContext context;
   private final Replica.Listener listener;
   private final CompletableFuture<Void> started;
   // Set by the log before any entry is applied.
@@ -33,11 +33,11 @@ final class ReplicaEvents implements LogListener {
   /// @param started completes when the replica may propose
   ReplicaEvents(
       Replica replica,
-      Serving serving,
+      ReplicaContext context,
       Replica.Listener listener,
       CompletableFuture<Void> started) {
     this.replica = replica;
-    this.serving = serving;
+    this.context = context;
     this.listener = listener;
     this.started = started;
   }
@@ -47,15 +47,17 @@ final class ReplicaEvents implements LogListener {
     replica.bound().applied(entry.evaluatedTerm(), entry.bound());
     while (entry.next()) {
       if (entry.kind() == EffectKind.META && Arrays.equals(entry.key(), Ownership.META)) {
-        owns(Ownership.parse(replica.shard(), value(entry), replica.heat()));
+        installOwnership(Ownership.parse(replica.shard(), value(entry), replica.hotKeySampler()));
       } else if (entry.kind() == EffectKind.META) {
-        replica.proposer().handovers().applied(entry.key(), entry.valueLength());
-        replica.tenancy().applied(entry.key(), value(entry), Objects.requireNonNull(store));
+        replica.proposer().handovers().onMetadataApplied(entry.key(), entry.valueLength());
+        replica
+            .tokenOwnership()
+            .onMetadataApplied(entry.key(), value(entry), Objects.requireNonNull(store));
         replica.hashes().applied(index, entry.key(), value(entry), Objects.requireNonNull(store));
       } else if (entry.kind() == EffectKind.SPLIT) {
         listener.storeReached(replica.shard(), Objects.requireNonNull(store), replica.ownedEpoch());
       } else if (entry.kind() == EffectKind.INTENT_PUT) {
-        replica.intents().arrived();
+        replica.intents().recordArrival();
       }
     }
     entry.rewind();
@@ -64,13 +66,13 @@ final class ReplicaEvents implements LogListener {
 
   /// Installs a new ownership. New tokens bring versions and intents whose writes this replica has
   /// not tracked.
-  private void owns(Ownership owned) {
+  private void installOwnership(Ownership owned) {
     LeaderState leader = replica.leader();
     if (leader != null) {
-      leader.pending.appliedUnseen(serving.clock().now());
+      leader.pending.recordUntrackedWrites(context.clock().now());
     }
     if (holdsIntents(Objects.requireNonNull(store))) {
-      replica.intents().arrived();
+      replica.intents().recordArrival();
     }
     replica.owns(owned);
   }
@@ -83,15 +85,15 @@ final class ReplicaEvents implements LogListener {
   public void restored(ShardStore opened) {
     store = opened;
     replica.bound().restored(opened.bound());
-    replica.tenancy().restored(opened);
-    replica.proposer().handovers().restored(opened);
+    replica.tokenOwnership().onStoreRestored(opened);
+    replica.proposer().handovers().onStoreRestored(opened);
     replica.hashes().restored(opened);
     byte[] record = opened.meta(Ownership.META);
     replica.owns(
         record == null
-            ? Ownership.none(replica.shard(), replica.heat())
-            : Ownership.parse(replica.shard(), record, replica.heat()));
-    replica.intents().arrived();
+            ? Ownership.none(replica.shard(), replica.hotKeySampler())
+            : Ownership.parse(replica.shard(), record, replica.hotKeySampler()));
+    replica.intents().recordArrival();
     replica.intents().recheck(() -> holdsIntents(opened));
     replica.restored(opened);
     listener.storeReached(replica.shard(), opened, replica.ownedEpoch());
@@ -108,50 +110,50 @@ final class ReplicaEvents implements LogListener {
     replica.bound().elected(term);
     // Writes from before this term may not have been exposed yet. This timestamp bounds them.
     LeaderState state = new LeaderState(term, Objects.requireNonNull(store).maxTimestamp());
-    replica.led(state);
+    replica.setLeaderState(state);
     log.atInfo()
         .addKeyValue("shard", replica.shard())
         .addKeyValue("term", term)
         .log("leader elected");
     // A single-replica group may elect its leader before the replica has received its log.
-    var _ = started.thenRun(() -> open(state));
+    var _ = started.thenRun(() -> startTerm(state));
   }
 
   /// Commits the term's first entry, after which the low-water mark is known.
-  private void open(LeaderState state) {
+  private void startTerm(LeaderState state) {
     var _ =
         replica
-            .own()
-            .confirm()
+            .internalWrites()
+            .confirmLeadership()
             .thenAccept(committed -> {
-              if (committed && replica.leader() == state && replica.bound().ready()) {
-                opened(state);
+              if (committed && replica.leader() == state && replica.bound().isReady()) {
+                onTermStarted(state);
               } else if (replica.leader() == state) {
-                replica.distrust(state);
+                replica.abandonTerm(state);
               }
             });
   }
 
-  private void opened(LeaderState state) {
-    if (!serving.clock().merge(replica.bound().lowWater(state.term))) {
+  private void onTermStarted(LeaderState state) {
+    if (!context.clock().merge(replica.bound().lowWater(state.term))) {
       log.atError()
           .addKeyValue("shard", replica.shard())
           .addKeyValue("term", state.term)
           .log(
               "this node's physical clock is too far behind its predecessor's: giving up the term");
-      replica.distrust(state);
+      replica.abandonTerm(state);
       return;
     }
     listener.leading(replica.shard(), state.term);
-    replica.proposer().kick();
+    replica.proposer().schedule();
   }
 
   @Override
   public void leadershipLost() {
     boolean led = replica.leader() != null;
-    replica.led(null);
+    replica.setLeaderState(null);
     replica.bound().lostLeadership();
-    replica.proposer().kick();
+    replica.proposer().schedule();
     if (led) {
       log.atInfo().addKeyValue("shard", replica.shard()).log("leadership lost");
       listener.notLeading(replica.shard());
@@ -160,7 +162,7 @@ final class ReplicaEvents implements LogListener {
 
   @Override
   public void leaderChanged(@Nullable NodeId newLeader, long term) {
-    replica.hint(newLeader);
+    replica.setLeaderHint(newLeader);
     if (newLeader != null) {
       listener.ledBy(replica.shard(), newLeader);
     }
@@ -174,7 +176,7 @@ final class ReplicaEvents implements LogListener {
 
   @Override
   public void failed(Failure failure) {
-    replica.storeFailed(failure);
+    replica.onStoreFailure(failure);
   }
 
   private byte[] value(EntryReader entry) {

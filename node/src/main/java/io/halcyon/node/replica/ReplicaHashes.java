@@ -49,14 +49,14 @@ public final class ReplicaHashes {
   }
 
   private final Replica replica;
-  private final Serving serving;
+  private final ReplicaContext context;
   private final Duration retryWindow;
   private final AtomicReference<@Nullable Job> latest = new AtomicReference<>();
   private volatile String divergence = "";
 
-  ReplicaHashes(Replica replica, Serving serving, Duration retryWindow) {
+  ReplicaHashes(Replica replica, ReplicaContext context, Duration retryWindow) {
     this.replica = replica;
-    this.serving = serving;
+    this.context = context;
     this.retryWindow = retryWindow;
   }
 
@@ -65,8 +65,8 @@ public final class ReplicaHashes {
   void applied(long index, byte[] name, byte[] value, ShardStore store) {
     if (Arrays.equals(name, REQUEST)) {
       StoreHasher hasher =
-          store.hasher(() -> serving.clock().physical().millis() - retryWindow.toMillis());
-      Job replaced = latest.getAndSet(new Job(index, hasher, serving.nowNanos()));
+          store.hasher(() -> context.clock().physical().millis() - retryWindow.toMillis());
+      Job replaced = latest.getAndSet(new Job(index, hasher, context.nowNanos()));
       if (replaced != null) {
         // Closing waits for a step in progress.
         Thread.startVirtualThread(replaced.hasher::close);
@@ -112,7 +112,7 @@ public final class ReplicaHashes {
 
   private void commit(byte[] name, byte[] value) {
     if (!replica
-        .own()
+        .internalWrites()
         .putMeta(name, value)
         .completeOnTimeout(false, COMMIT_SECONDS_MAX, TimeUnit.SECONDS)
         .join()) {
@@ -130,10 +130,10 @@ public final class ReplicaHashes {
     if (job == null || job.index != index) {
       return state(applied ? HashReplicaResponse.State.MISSED : HashReplicaResponse.State.BEHIND);
     }
-    long now = serving.nowNanos();
+    long now = context.nowNanos();
     long end = now + CALL_NANOS;
     job.usedAtNanos = now;
-    for (; job.hasher.result().isEmpty() && now - end < 0; now = serving.nowNanos()) {
+    for (; job.hasher.result().isEmpty() && now - end < 0; now = context.nowNanos()) {
       if (job.dueNanos - now > 0) {
         LockSupport.parkNanos(Math.min(job.dueNanos - now, end - now));
       } else {
@@ -150,7 +150,7 @@ public final class ReplicaHashes {
   public void releaseIdle() {
     Job job = latest.get();
     if (job != null
-        && serving.nowNanos() - job.usedAtNanos > IDLE_NANOS_MAX
+        && context.nowNanos() - job.usedAtNanos > IDLE_NANOS_MAX
         && latest.compareAndSet(job, null)) {
       job.hasher.close();
     }

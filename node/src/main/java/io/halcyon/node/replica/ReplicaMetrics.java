@@ -110,7 +110,7 @@ public final class ReplicaMetrics {
   }
 
   /// Returns metrics that are not exported, for a standalone replica.
-  public static ReplicaMetrics unread(ShardId shard) {
+  public static ReplicaMetrics unexported(ShardId shard) {
     return new ReplicaMetrics(new SimpleMeterRegistry(), shard);
   }
 
@@ -191,7 +191,7 @@ public final class ReplicaMetrics {
     if (current.getAndSet(replica) != null) {
       return;
     }
-    gauge("halcyon.replica.leader", "1 when this replica leads", r -> r.leading() ? 1 : 0);
+    gauge("halcyon.replica.leader", "1 when this replica leads", r -> r.isLeading() ? 1 : 0);
     gauge(
         "halcyon.replica.diverged",
         "1 when the shard's replicas differed at their last comparison",

@@ -19,13 +19,13 @@ final class RowPatcher implements Patcher {
   }
 
   @Override
-  public @Nullable Value answer(Value row, Value patch) {
-    byte[] answer = RowPatch.answer(row.bytes(), patch.bytes());
+  public @Nullable Value response(Value row, Value patch) {
+    byte[] answer = RowPatch.returnedValues(row.bytes(), patch.bytes());
     return answer == null ? null : new Value(answer, 0);
   }
 
   @Override
-  public boolean goesAlone(Value row) {
-    return RowPatch.isWhole(row.bytes());
+  public boolean allowsBlindDelete(Value row) {
+    return RowPatch.isFullyInline(row.bytes());
   }
 }

@@ -4,10 +4,10 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.InvariantViolation;
-import io.halcyon.core.id.BoundAnswer;
-import io.halcyon.core.id.RequestBinding;
+import io.halcyon.core.id.RequestFingerprint;
 import io.halcyon.core.id.RequestId;
-import io.halcyon.core.wire.Bodies;
+import io.halcyon.core.id.StoredResponse;
+import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.raftstorage.engine.Version;
 import io.halcyon.rpc.ProgramResults;
@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// waits for locks and intents and commits above earlier reads of its keys.
 ///
 /// Immutable. The keys are locked during the evaluation, so it sees the store's newest versions.
-record SingleWrite(Command command, @Nullable RequestBinding binding) implements Request.Operation {
+record SingleWrite(Command command, @Nullable RequestFingerprint fingerprint)
+    implements Request.Operation {
   /// The coordinator id in the transaction ids of single writes. It is the same on all nodes,
   /// because whichever replica leads decides their outcomes.
   private static final long COORDINATOR = 0;
@@ -40,7 +41,9 @@ record SingleWrite(Command command, @Nullable RequestBinding binding) implements
     List<Key> keys = command.keys().stream().map(Key::new).distinct().toList();
     TxnId id = new TxnId(request, COORDINATOR, attempt);
     return new Request.Apply(
-        new TxnRef(id, new Key(command.anchor())), keys, new SingleWrite(command, write.binding()));
+        new TxnRef(id, new Key(command.anchor())),
+        keys,
+        new SingleWrite(command, write.fingerprint()));
   }
 
   @Override
@@ -50,7 +53,9 @@ record SingleWrite(Command command, @Nullable RequestBinding binding) implements
         new Evaluator(sink, new Overlay(key -> newest(state, key))).evaluate(command, at);
     return new Request.Evaluated(
         new ArrayList<>(sink.writes.values()),
-        new Value(BoundAnswer.encode(binding, new RememberedOutcome(at, result).answer()), 0),
+        new Value(
+            StoredResponse.encode(fingerprint, new StoredWriteOutcome(at, result).encodeResponse()),
+            0),
         sink.load);
   }
 
@@ -67,30 +72,32 @@ record SingleWrite(Command command, @Nullable RequestBinding binding) implements
   ///
   /// @param at the commit timestamp
   static Evaluator.Result result(PendingWrite write, Value stored, long at) {
-    Failure mismatch = BoundAnswer.refusal(stored.bytes(), write.binding());
+    Failure mismatch = StoredResponse.refusal(stored.bytes(), write.fingerprint());
     if (mismatch != null) {
       return new Evaluator.Result(new byte[0], mismatch);
     }
     Command command = write.command();
     try {
-      Evaluator.Result result = RememberedOutcome.result(BoundAnswer.answer(stored.bytes()));
+      Evaluator.Result result =
+          StoredWriteOutcome.decodeResponse(StoredResponse.response(stored.bytes()));
       if (result.failure() != null) {
-        return canEndIn(command, result.failure()) ? result : usedBefore();
+        return canFailWith(command, result.failure()) ? result : requestIdReused();
       }
-      Evaluator.Result own = asOfShard(command, result, at);
-      return fits(command, own.body(), at) ? own : usedBefore();
+      Evaluator.Result shardResult = fromProgramResult(command, result, at);
+      return matchesKind(command, shardResult.body(), at) ? shardResult : requestIdReused();
     } catch (InvariantViolation | HalcyonException | InvalidProtocolBufferException _) {
-      return usedBefore();
+      return requestIdReused();
     }
   }
 
   /// Converts the result of a first attempt that ran as a program, because its keys were on several
   /// shards.
-  private static Evaluator.Result asOfShard(Command command, Evaluator.Result result, long at) {
+  private static Evaluator.Result fromProgramResult(
+      Command command, Evaluator.Result result, long at) {
     if (command instanceof Command.Conditional conditional) {
       return ProgramResults.in(result.body())
           .map(ran -> ProgramResults.conditional(ran, conditional.compares().isEmpty(), at))
-          .map(told -> new Evaluator.Result(told.toByteArray(), null))
+          .map(converted -> new Evaluator.Result(converted.toByteArray(), null))
           .orElse(result);
     }
     boolean ranAtRouter =
@@ -100,13 +107,13 @@ record SingleWrite(Command command, @Nullable RequestBinding binding) implements
 
   /// Returns whether a result matches the command's kind. Nothing more can be checked of an outcome
   /// without a fingerprint.
-  private static boolean fits(Command command, byte[] body, long at)
+  private static boolean matchesKind(Command command, byte[] body, long at)
       throws InvalidProtocolBufferException {
     return switch (command) {
-      case Command.Put _ -> Arrays.equals(body, Bodies.putResult(at));
+      case Command.Put _ -> Arrays.equals(body, OpBodyCodec.putResult(at));
       case Command.Delete _ ->
-          Arrays.equals(body, Bodies.deleteResult(at, true))
-              || Arrays.equals(body, Bodies.deleteResult(at, false));
+          Arrays.equals(body, OpBodyCodec.deleteResult(at, true))
+              || Arrays.equals(body, OpBodyCodec.deleteResult(at, false));
       case Command.Increment _ -> CallResult.parseFrom(body).hasIncrement();
       case Command.Batch _, Command.Load _ -> CallResult.parseFrom(body).hasBatch();
       case Command.Conditional _ -> CallResult.parseFrom(body).hasConditional();
@@ -117,14 +124,14 @@ record SingleWrite(Command command, @Nullable RequestBinding binding) implements
   /// Returns whether a command can fail in this way. A transaction's stored response is bytes from
   /// its client. They must not pass for a failure that routers act on, such as a conflict or a
   /// leader change.
-  private static boolean canEndIn(Command command, Failure failure) {
+  private static boolean canFailWith(Command command, Failure failure) {
     return failure instanceof Failure.Invalid
         || failure instanceof Failure.WrongValue
         || (failure instanceof Failure.DeadlineExceeded && command instanceof Command.Load);
   }
 
-  private static Evaluator.Result usedBefore() {
-    return new Evaluator.Result(new byte[0], RequestBinding.usedForAnotherRequest());
+  private static Evaluator.Result requestIdReused() {
+    return new Evaluator.Result(new byte[0], RequestFingerprint.usedForAnotherRequest());
   }
 
   /// Collects the effects as participant writes. The last write of each key wins.

@@ -4,7 +4,7 @@ import io.halcyon.core.id.RequestId;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.raftstorage.entry.Ingestion;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.participant.Effect;
 import io.halcyon.txn.record.Change;
 import java.util.HashMap;
@@ -44,32 +44,32 @@ final class StagedLoads {
   }
 
   /// Returns whether a command is a load to be staged.
-  static boolean applyTo(Command command, Replica replica) {
+  static boolean appliesTo(Command command, Replica replica) {
     return command instanceof Command.Load load
         && load.ingest()
         && !replica.isSystem()
-        && Levels.of(replica.cluster()) >= Levels.SPLITS;
+        && ClusterVersions.of(replica.cluster()) >= ClusterVersions.SPLITS;
   }
 
   /// Registers a call to the participant, and returns whether it is a load to be staged.
-  boolean asked(long number, HostedCall call) {
-    if (call instanceof HostedCall.Write hosted
+  boolean register(long number, ParticipantCall call) {
+    if (call instanceof ParticipantCall.Write hosted
         && hosted.write().command() instanceof Command.Load load
-        && applyTo(load, replica)) {
+        && appliesTo(load, replica)) {
       byCall.put(number, load);
       return true;
     }
     return false;
   }
 
-  void answered(long number) {
+  void unregister(long number) {
     if (!byCall.isEmpty()) {
       byCall.remove(number);
     }
   }
 
   /// Starts staging a proposal's data. Returns false if the proposal is not a load to be staged.
-  boolean hold(Effect.Propose proposal) {
+  boolean tryStage(Effect.Propose proposal) {
     List<Change> changes = proposal.changes();
     if (byCall.isEmpty()
         || !Lists.any(changes, StagedLoads::isData)
@@ -93,7 +93,7 @@ final class StagedLoads {
             })
             .thenAccept(staged -> {
               ready.add(staged);
-              replica.proposer().kick();
+              replica.proposer().schedule();
             });
     return true;
   }

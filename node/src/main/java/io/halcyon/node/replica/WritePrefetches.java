@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// Owned by the shard's executor.
 final class WritePrefetches {
   /// Values beyond this total size are not retained, but read again when the write is evaluated.
-  private static final int KEPT_BYTES_MAX = 16 << 20;
+  private static final int RETAINED_BYTES_MAX = 16 << 20;
 
   private final Replica replica;
   private final Executor reads;
@@ -42,10 +42,10 @@ final class WritePrefetches {
 
   /// Discards the prefetches of another term or ownership.
   ///
-  /// @param now the current leader state; null if plain mode has ended
-  void keepOnlyOf(@Nullable LeaderState now) {
-    if (now != leader || ownership != replica.ownership()) {
-      leader = now;
+  /// @param current the current leader state; null if plain mode has ended
+  void retainOnly(@Nullable LeaderState current) {
+    if (current != leader || ownership != replica.ownership()) {
+      leader = current;
       ownership = replica.ownership();
       outcomes.clear();
       versions.clear();
@@ -113,7 +113,7 @@ final class WritePrefetches {
     for (byte[] key : keys) {
       var version = replica.store().newest(key);
       bytes += version == null ? 0 : version.value().length;
-      if (version == null || bytes <= KEPT_BYTES_MAX) {
+      if (version == null || bytes <= RETAINED_BYTES_MAX) {
         found.put(new Key(key), new Overlay.Slot(version));
       }
     }

@@ -77,7 +77,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
 
   @Override
   public void getCluster(GetClusterRequest request, StreamObserver<GetClusterResponse> responses) {
-    Unary.answer(
+    UnaryResponses.respond(
         responses,
         () ->
             request.getOmitState()
@@ -87,7 +87,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
 
   @Override
   public void drainNode(DrainNodeRequest request, StreamObserver<DrainNodeResponse> responses) {
-    Unary.answer(
+    UnaryResponses.respond(
         responses,
         () ->
             DrainNodeResponse.newBuilder().setLeadersMoved(host.drain(request.getNode())).build());
@@ -96,7 +96,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
   @Override
   public void undrainNode(
       UndrainNodeRequest request, StreamObserver<UndrainNodeResponse> responses) {
-    Unary.answer(
+    UnaryResponses.respond(
         responses,
         () -> {
           host.undrain(request.getNode());
@@ -107,7 +107,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
   @Override
   public void decommissionNode(
       DecommissionNodeRequest request, StreamObserver<DecommissionNodeResponse> responses) {
-    Unary.answer(
+    UnaryResponses.respond(
         responses,
         () ->
             DecommissionNodeResponse.newBuilder()
@@ -118,7 +118,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
   @Override
   public void recommissionNode(
       RecommissionNodeRequest request, StreamObserver<RecommissionNodeResponse> responses) {
-    Unary.answer(
+    UnaryResponses.respond(
         responses,
         () -> {
           host.recommission(request.getNode());
@@ -129,7 +129,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
   @Override
   public void setRebalance(
       SetRebalanceRequest request, StreamObserver<SetRebalanceResponse> responses) {
-    Unary.answer(
+    UnaryResponses.respond(
         responses,
         () -> {
           host.rebalance(request);
@@ -139,19 +139,19 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
 
   @Override
   public void changeRing(ChangeRingRequest request, StreamObserver<ChangeRingResponse> responses) {
-    Unary.answer(responses, () -> host.changeRing(request));
+    UnaryResponses.respond(responses, () -> host.changeRing(request));
   }
 
   @Override
   public void changePlacement(
       ChangePlacementRequest request, StreamObserver<ChangePlacementResponse> responses) {
-    Unary.answer(responses, () -> host.changePlacement(request));
+    UnaryResponses.respond(responses, () -> host.changePlacement(request));
   }
 
   @Override
   public void setSystemSetting(
       SetSystemSettingRequest request, StreamObserver<SetSystemSettingResponse> responses) {
-    Unary.answer(
+    UnaryResponses.respond(
         responses,
         () ->
             SetSystemSettingResponse.newBuilder()
@@ -162,7 +162,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
   @Override
   public void finalizeUpgrade(
       FinalizeUpgradeRequest request, StreamObserver<FinalizeUpgradeResponse> responses) {
-    Unary.answer(
+    UnaryResponses.respond(
         responses,
         () -> FinalizeUpgradeResponse.newBuilder().setLevel(host.finalizeUpgrade()).build());
   }
@@ -170,7 +170,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
   @Override
   public void holdHistory(
       HoldHistoryRequest request, StreamObserver<HoldHistoryResponse> responses) {
-    Unary.answer(
+    UnaryResponses.respond(
         responses,
         () -> {
           host.holdHistory(request);
@@ -181,7 +181,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
   @Override
   public void transferLeader(
       TransferLeaderRequest request, StreamObserver<TransferLeaderResponse> responses) {
-    Unary.answer(
+    UnaryResponses.respond(
         responses,
         () -> {
           host.transferLeader(request.getShard(), request.getTargetNode());
@@ -192,6 +192,6 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
   @Override
   public void compareReplicas(
       CompareReplicasRequest request, StreamObserver<CompareReplicasResponse> responses) {
-    Unary.answer(responses, () -> host.compareReplicas(request.getShard()));
+    UnaryResponses.respond(responses, () -> host.compareReplicas(request.getShard()));
   }
 }

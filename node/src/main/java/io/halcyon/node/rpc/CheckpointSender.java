@@ -8,7 +8,7 @@ import io.halcyon.proto.internal.v1.CheckpointChunk;
 import io.halcyon.proto.internal.v1.HeldTable;
 import io.halcyon.raftstorage.engine.Checkpoint;
 import io.halcyon.raftstorage.engine.ReadErrors;
-import io.halcyon.raftstorage.log.StoreHome;
+import io.halcyon.raftstorage.log.StoreDirectory;
 import io.halcyon.rpc.Failures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -71,7 +71,7 @@ final class CheckpointSender {
       try {
         send(directory, source.checkpoint(directory));
       } finally {
-        StoreHome.deleteTree(directory);
+        StoreDirectory.deleteTree(directory);
       }
     } catch (HalcyonException e) {
       stream.onError(Failures.exception(e.failure()));
@@ -98,8 +98,7 @@ final class CheckpointSender {
     for (Path file : checkpoint.files()) {
       HeldTable table = held.get(file.toString());
       Path path = directory.resolve(file);
-      if (table != null
-          && table.equals(ReadErrors.reading(path, () -> HeldTables.describe(path)))) {
+      if (table != null && table.equals(ReadErrors.reading(path, () -> SstFingerprints.of(path)))) {
         next.addKept(table.getFile());
       } else {
         missing.add(file);

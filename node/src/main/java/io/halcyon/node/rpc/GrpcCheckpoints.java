@@ -8,13 +8,13 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.node.membership.ClusterView;
-import io.halcyon.node.placement.Bandwidth;
+import io.halcyon.node.placement.CheckpointThrottle;
 import io.halcyon.proto.internal.v1.CheckpointChunk;
 import io.halcyon.proto.internal.v1.FetchCheckpointRequest;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaCopy;
 import io.halcyon.raftstorage.log.CheckpointSource;
-import io.halcyon.raftstorage.log.StoreHome;
+import io.halcyon.raftstorage.log.StoreDirectory;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
@@ -37,30 +37,30 @@ import java.util.zip.CRC32C;
 public final class GrpcCheckpoints implements CheckpointSource {
   /// How often a waiting fetch is reclassified: its shard may have lost a replica, which makes the
   /// fetch urgent.
-  private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+  private static final Duration PERMIT_TIMEOUT = Duration.ofSeconds(1);
 
   /// Syncing a whole file at once would delay the logs on the same disk.
   private static final int UNFORCED_BYTES_MAX = 1 << 20;
 
   private final GrpcPeers peers;
   private final ClusterView view;
-  private final Bandwidth bandwidth;
+  private final CheckpointThrottle throttle;
   private final PhysicalClock clock;
   private final Map<ShardId, ReplicaCopy> copies = new ConcurrentHashMap<>();
 
   public GrpcCheckpoints(
-      GrpcPeers peers, ClusterView view, Bandwidth bandwidth, PhysicalClock clock) {
+      GrpcPeers peers, ClusterView view, CheckpointThrottle throttle, PhysicalClock clock) {
     this.clock = clock;
     this.peers = peers;
     this.view = view;
-    this.bandwidth = bandwidth;
+    this.throttle = throttle;
   }
 
   @Override
   public void fetch(ShardId shard, NodeId from, long minIndex, Path into) throws IOException {
     copies.put(shard, ReplicaCopy.getDefaultInstance());
     // The sender retains the checkpoint's files until the call ends.
-    try (var _ = turn(shard);
+    try (var _ = acquirePermit(shard);
         Context.CancellableContext call = Context.ROOT.withCancellation()) {
       Context before = call.attach();
       try {
@@ -78,13 +78,13 @@ public final class GrpcCheckpoints implements CheckpointSource {
     return Optional.ofNullable(copies.get(shard));
   }
 
-  private Bandwidth.Turn turn(ShardId shard) throws InterruptedIOException {
+  private CheckpointThrottle.Permit acquirePermit(ShardId shard) throws InterruptedIOException {
     try {
-      Optional<Bandwidth.Turn> turn;
+      Optional<CheckpointThrottle.Permit> permit;
       do {
-        turn = bandwidth.turn(view.current(), shard, LOOK_AGAIN);
-      } while (turn.isEmpty());
-      return turn.get();
+        permit = throttle.acquire(view.current(), shard, PERMIT_TIMEOUT);
+      } while (permit.isEmpty());
+      return permit.get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while other replicas were fetched");
@@ -104,7 +104,7 @@ public final class GrpcCheckpoints implements CheckpointSource {
               FetchCheckpointRequest.newBuilder()
                   .setShard(shard.value())
                   .setMinIndex(minIndex)
-                  .addAllHeld(HeldTables.in(into))
+                  .addAllHeld(SstFingerprints.ofDirectory(into))
                   .build());
       receive(shard, chunks, into.toAbsolutePath().normalize());
     } catch (StatusRuntimeException e) {
@@ -135,7 +135,7 @@ public final class GrpcCheckpoints implements CheckpointSource {
     try (var files = Files.newDirectoryStream(directory)) {
       for (Path file : files) {
         if (!kept.contains(file.getFileName().toString())) {
-          StoreHome.deleteTree(file);
+          StoreDirectory.deleteTree(file);
         }
       }
     }
@@ -143,7 +143,7 @@ public final class GrpcCheckpoints implements CheckpointSource {
 
   private void arrived(ShardId shard, int bytes, long ofBytes, long beganNanos) {
     // The stream's flow control propagates the pause to the sender.
-    LockSupport.parkNanos(bandwidth.pause(view.current(), shard, bytes).toNanos());
+    LockSupport.parkNanos(throttle.delayFor(view.current(), shard, bytes).toNanos());
     long elapsed = Duration.ofNanos(clock.monotonicNanos() - beganNanos).toMillis();
     copies.computeIfPresent(
         shard,

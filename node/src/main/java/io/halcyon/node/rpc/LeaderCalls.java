@@ -7,7 +7,7 @@ import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.node.replica.IntentSweeper;
-import io.halcyon.node.replica.Rings;
+import io.halcyon.node.replica.RingCodec;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaRecord;
@@ -15,8 +15,8 @@ import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.FrameConfig;
 import io.halcyon.rpc.FrameConnection;
-import io.halcyon.rpc.FrameHop;
 import io.halcyon.rpc.HlcExchange;
+import io.halcyon.rpc.PipelineService;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
@@ -50,13 +50,13 @@ public final class LeaderCalls implements IntentSweeper.Leaders, AutoCloseable {
   /// @param state must have a ring
   public LeaderCalls(ClusterState state, EventLoops loops, HlcClock clock) {
     this.state = state;
-    this.ring = Rings.parse(state.getRing());
+    this.ring = RingCodec.parse(state.getRing());
     this.loops = loops;
     this.hlc = HlcExchange.of(clock);
   }
 
   @Override
-  public Response ask(Key key, Request request) {
+  public Response send(Key key, Request request) {
     int shard = ring.ownerOf(StoredKey.token(key.bytes())).value();
     byte[] body = TxnCodec.encode(request);
     Deque<String> addresses = replicas.computeIfAbsent(shard, this::addresses);
@@ -91,7 +91,8 @@ public final class LeaderCalls implements IntentSweeper.Leaders, AutoCloseable {
     FrameConnection connection =
         connections.computeIfAbsent(
             address,
-            to -> FrameConnection.open(to, FrameHop.SHARDS, FrameConfig.DEFAULT, loops, hlc));
+            to ->
+                FrameConnection.open(to, PipelineService.SHARDS, FrameConfig.DEFAULT, loops, hlc));
     connection.send(
         OpKind.TXN_CALL,
         shard,

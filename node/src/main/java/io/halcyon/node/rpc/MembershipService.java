@@ -50,7 +50,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
 
   @Override
   public void hello(HelloRequest request, StreamObserver<HelloResponse> responses) {
-    Unary.answer(responses, port::hello);
+    UnaryResponses.respond(responses, port::hello);
   }
 
   @Override
@@ -64,32 +64,32 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
           }
           return CreateSystemReplicaResponse.getDefaultInstance();
         };
-    Unary.answer(responses, invite);
+    UnaryResponses.respond(responses, invite);
   }
 
   @Override
   public void register(RegisterRequest request, StreamObserver<RegisterResponse> responses) {
-    Unary.answer(responses, () -> port.register(request));
+    UnaryResponses.respond(responses, () -> port.register(request));
   }
 
   @Override
   public void introduce(IntroduceRequest request, StreamObserver<IntroduceResponse> responses) {
-    Unary.answer(responses, () -> port.introduce(request));
+    UnaryResponses.respond(responses, () -> port.introduce(request));
   }
 
   @Override
   public void activate(ActivateRequest request, StreamObserver<ActivateResponse> responses) {
-    Unary.answer(responses, () -> port.activate(request));
+    UnaryResponses.respond(responses, () -> port.activate(request));
   }
 
   @Override
   public void renewLease(RenewLeaseRequest request, StreamObserver<RenewLeaseResponse> responses) {
-    Unary.answer(responses, () -> port.renewLease(request));
+    UnaryResponses.respond(responses, () -> port.renewLease(request));
   }
 
   @Override
   public void leave(LeaveRequest request, StreamObserver<LeaveResponse> responses) {
-    Unary.answer(responses, () -> port.leave(request));
+    UnaryResponses.respond(responses, () -> port.leave(request));
   }
 
   @Override

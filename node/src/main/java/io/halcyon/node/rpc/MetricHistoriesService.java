@@ -17,6 +17,6 @@ final class MetricHistoriesService extends MetricHistoriesGrpc.MetricHistoriesIm
   @Override
   public void getMetricHistory(
       GetMetricHistoryRequest request, StreamObserver<MetricHistory> responses) {
-    Unary.answer(responses, sampler::history);
+    UnaryResponses.respond(responses, sampler::history);
   }
 }

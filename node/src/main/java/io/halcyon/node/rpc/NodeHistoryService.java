@@ -28,17 +28,17 @@ public final class NodeHistoryService extends NodeHistoryGrpc.NodeHistoryImplBas
 
   @Override
   public void changeHistory(HistoryChange change, StreamObserver<ClusterState> responses) {
-    Unary.answer(responses, () -> host.change(change));
+    UnaryResponses.respond(responses, () -> host.change(change));
   }
 
   @Override
   public void eraseRecords(
       EraseRecordsRequest request, StreamObserver<EraseRecordsResponse> responses) {
-    Unary.answer(responses, () -> host.eraseRecords(request));
+    UnaryResponses.respond(responses, () -> host.eraseRecords(request));
   }
 
   @Override
   public void purgeFiles(PurgeFilesRequest request, StreamObserver<PurgeFilesResponse> responses) {
-    Unary.answer(responses, () -> host.purgeFiles(request));
+    UnaryResponses.respond(responses, () -> host.purgeFiles(request));
   }
 }

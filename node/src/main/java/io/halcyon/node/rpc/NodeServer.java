@@ -7,13 +7,13 @@ import io.halcyon.node.replica.ReplicaSet;
 import io.halcyon.proto.internal.v1.ShardsGrpc;
 import io.halcyon.rpc.ClientAddress;
 import io.halcyon.rpc.EventLoops;
-import io.halcyon.rpc.FrameHop;
 import io.halcyon.rpc.FrameServer;
 import io.halcyon.rpc.FrameServerConfig;
+import io.halcyon.rpc.PipelineService;
 import io.halcyon.rpc.RpcServer;
 import io.halcyon.rpc.RpcServerConfig;
+import io.halcyon.rpc.memory.MemoryPool;
 import io.halcyon.rpc.monitor.MetricSampler;
-import io.halcyon.rpc.room.Room;
 import io.halcyon.rpc.trace.Tracing;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -47,19 +47,19 @@ public final class NodeServer implements AutoCloseable {
       Executor scans)
       throws IOException {
     OpenStreams streams = new OpenStreams();
-    FrameServer frames = new FrameServer(FrameServerConfig.DEFAULT, services.answers(), loops);
+    FrameServer frames = new FrameServer(FrameServerConfig.DEFAULT, services.responsePool(), loops);
     MembershipService membership = new MembershipService(services.membership(), streams);
     RpcServer server =
         RpcServer.builder(RpcServerConfig.at(address), loops)
             .blocking(
                 frames.bind(
                     new ShardsService(services.shards(), streams).bindService(),
-                    FrameHop.SHARDS,
+                    PipelineService.SHARDS,
                     () ->
                         new ShardFrames(
                             replicas,
                             clock,
-                            services.reading(),
+                            services.clockReading(),
                             scans,
                             services.metrics(),
                             services.tracing())))
@@ -70,8 +70,8 @@ public final class NodeServer implements AutoCloseable {
             .blocking(new NodeHistoryService(services.history()).bindService())
             .frames(frames)
             .bounded(
-                services.changes(),
-                Room.ofTransport(clock.physical(), loops.next()),
+                services.watchPool(),
+                MemoryPool.ofTransport(clock.physical(), loops.next()),
                 ShardsGrpc.getWatchShardMethod().getFullMethodName()::equals)
             .start();
     return new NodeServer(server, streams);
@@ -79,9 +79,9 @@ public final class NodeServer implements AutoCloseable {
 
   /// The dependencies of the services.
   ///
-  /// @param reading supplies the clock reading that is sent to routers
-  /// @param answers the memory pool for large responses to routers
-  /// @param changes the memory pool for watch events
+  /// @param clockReading supplies the clock reading that is sent to routers
+  /// @param responsePool the memory pool for large responses to routers
+  /// @param watchPool the memory pool for watch events
   public record Services(
       ShardsService.Host shards,
       MembershipPort membership,
@@ -90,9 +90,9 @@ public final class NodeServer implements AutoCloseable {
       OperationMetrics metrics,
       MetricSampler sampler,
       Tracing tracing,
-      LongSupplier reading,
-      Room answers,
-      Room changes) {}
+      LongSupplier clockReading,
+      MemoryPool responsePool,
+      MemoryPool watchPool) {}
 
   public int port() {
     return server.port();

@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe; blocks.
 final class RoutersService extends RoutersGrpc.RoutersImplBase {
   /// Shorter than a router's timeout for the node, so that it learns which peer did not respond.
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final OpenStreams streams;
   private final Supplier<List<String>> watchersWithoutDeltas;
-  private final Map<Long, Attendant> attendants = new ConcurrentHashMap<>();
+  private final Map<Long, RouterStream> routerStreams = new ConcurrentHashMap<>();
   private final AtomicLong numbers = new AtomicLong();
 
   RoutersService(OpenStreams streams, Supplier<List<String>> watchersWithoutDeltas) {
@@ -40,31 +40,31 @@ final class RoutersService extends RoutersGrpc.RoutersImplBase {
   @Override
   public StreamObserver<RelayedAnswer> attend(StreamObserver<RelayedQuestion> questions) {
     var stream = (ServerCallStreamObserver<RelayedQuestion>) questions;
-    Attendant attendant = new Attendant(streams.open(stream));
-    stream.setOnCloseHandler(attendant::gone);
-    stream.setOnCancelHandler(attendant::gone);
-    return attendant;
+    RouterStream routerStream = new RouterStream(streams.open(stream));
+    stream.setOnCloseHandler(routerStream::onClosed);
+    stream.setOnCancelHandler(routerStream::onClosed);
+    return routerStream;
   }
 
   @Override
-  public void ask(RelayedQuestion asked, StreamObserver<RelayedAnswer> responses) {
+  public void ask(RelayedQuestion request, StreamObserver<RelayedAnswer> responses) {
     // A caller cancels once it has enough responses. With a handler set, later sends do not throw.
     ((ServerCallStreamObserver<RelayedAnswer>) responses).setOnCancelHandler(() -> {});
-    RelayedQuestion question = asked.toBuilder().setNumber(numbers.incrementAndGet()).build();
-    List<Attendant> others =
-        attendants.entrySet().stream()
-            .filter(each -> each.getKey() != asked.getAsker().getId())
+    RelayedQuestion question = request.toBuilder().setNumber(numbers.incrementAndGet()).build();
+    List<RouterStream> others =
+        routerStreams.entrySet().stream()
+            .filter(each -> each.getKey() != request.getAsker().getId())
             .map(Map.Entry::getValue)
             .toList();
     BlockingQueue<RelayedAnswer> answers = new LinkedBlockingQueue<>();
-    for (Attendant other : others) {
-      var _ = other.ask(question).thenAccept(answers::add);
+    for (RouterStream other : others) {
+      var _ = other.send(question).thenAccept(answers::add);
     }
     try {
       for (int left = others.size(); left > 0; left--) {
         responses.onNext(answers.take());
       }
-      if (asked.getListRouters()) {
+      if (request.getListRouters()) {
         for (String host : watchersWithoutDeltas.get()) {
           responses.onNext(
               RelayedAnswer.newBuilder()
@@ -80,17 +80,17 @@ final class RoutersService extends RoutersGrpc.RoutersImplBase {
   }
 
   /// The relay stream of one router.
-  private final class Attendant implements StreamObserver<RelayedAnswer> {
+  private final class RouterStream implements StreamObserver<RelayedAnswer> {
     private final OpenStreams.Outgoing<RelayedQuestion> questions;
     private final Map<Long, CompletableFuture<RelayedAnswer>> awaited = new ConcurrentHashMap<>();
     private volatile @Nullable RouterName name;
 
-    Attendant(OpenStreams.Outgoing<RelayedQuestion> questions) {
+    RouterStream(OpenStreams.Outgoing<RelayedQuestion> questions) {
       this.questions = questions;
     }
 
     /// Sends a request. The future completes with the response, or with an empty one on timeout.
-    CompletableFuture<RelayedAnswer> ask(RelayedQuestion question) {
+    CompletableFuture<RelayedAnswer> send(RelayedQuestion question) {
       RelayedAnswer silence = RelayedAnswer.newBuilder().setRouter(name).build();
       boolean nameSuffices =
           question.getListRouters() && !silence.getRouter().getRelease().isEmpty();
@@ -102,7 +102,7 @@ final class RoutersService extends RoutersGrpc.RoutersImplBase {
       awaited.put(question.getNumber(), answer);
       questions.send(question);
       return answer
-          .completeOnTimeout(silence, ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS)
+          .completeOnTimeout(silence, RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
           .whenComplete((_, _) -> awaited.remove(question.getNumber()));
     }
 
@@ -110,7 +110,7 @@ final class RoutersService extends RoutersGrpc.RoutersImplBase {
     public void onNext(RelayedAnswer message) {
       if (name == null) {
         name = message.getRouter();
-        attendants.put(message.getRouter().getId(), this);
+        routerStreams.put(message.getRouter().getId(), this);
         return;
       }
       CompletableFuture<RelayedAnswer> answer = awaited.get(message.getNumber());
@@ -121,7 +121,7 @@ final class RoutersService extends RoutersGrpc.RoutersImplBase {
 
     @Override
     public void onError(Throwable broken) {
-      gone();
+      onClosed();
     }
 
     @Override
@@ -129,8 +129,8 @@ final class RoutersService extends RoutersGrpc.RoutersImplBase {
       questions.fail(new Failure.Invalid("a router attends until it cancels the call"));
     }
 
-    void gone() {
-      attendants.values().remove(this);
+    void onClosed() {
+      routerStreams.values().remove(this);
       streams.ended(questions);
     }
   }

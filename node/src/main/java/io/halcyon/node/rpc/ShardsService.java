@@ -60,7 +60,7 @@ public final class ShardsService extends ShardsGrpc.ShardsImplBase {
     Path checkpointDirectory(ShardId shard) throws IOException;
   }
 
-  private static final int FED_PREFIXES_MAX = 1_000;
+  private static final int CHANGEFEED_PREFIXES_MAX = 1_000;
 
   private final Host host;
   private final OpenStreams streams;
@@ -100,9 +100,9 @@ public final class ShardsService extends ShardsGrpc.ShardsImplBase {
   }
 
   private static WatchedKeys watched(WatchShardRequest request) {
-    if (request.getFedPrefixesCount() > FED_PREFIXES_MAX) {
+    if (request.getFedPrefixesCount() > CHANGEFEED_PREFIXES_MAX) {
       throw new HalcyonException(
-          new Failure.Invalid("a feed of more than " + FED_PREFIXES_MAX + " ranges"));
+          new Failure.Invalid("a feed of more than " + CHANGEFEED_PREFIXES_MAX + " ranges"));
     }
     if (request.getFedPrefixesCount() > 0) {
       List<byte[]> prefixes =
@@ -180,7 +180,7 @@ public final class ShardsService extends ShardsGrpc.ShardsImplBase {
   @Override
   public void replaceReplica(
       ReplaceReplicaRequest request, StreamObserver<ReplaceReplicaResponse> responses) {
-    Unary.answer(
+    UnaryResponses.respond(
         responses,
         () -> {
           if (request.getNode() <= 0) {
@@ -198,12 +198,12 @@ public final class ShardsService extends ShardsGrpc.ShardsImplBase {
 
   @Override
   public void moveTokens(MoveTokensRequest request, StreamObserver<MoveTokensResponse> responses) {
-    Unary.answer(responses, () -> host.moveTokens(request));
+    UnaryResponses.respond(responses, () -> host.moveTokens(request));
   }
 
   @Override
   public void hashReplica(
       HashReplicaRequest request, StreamObserver<HashReplicaResponse> responses) {
-    Unary.answer(responses, () -> host.hashReplica(request));
+    UnaryResponses.respond(responses, () -> host.hashReplica(request));
   }
 }

@@ -4,12 +4,12 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.ShardId;
-import io.halcyon.node.movement.TokenMover;
+import io.halcyon.node.rebalance.TokenMover;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ShardingDecision;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -81,7 +81,7 @@ public final class AutoSharder {
   /// Polls if that is due, and starts at most one split or merge.
   public void round() {
     ClusterState state = host.current();
-    if (Levels.of(state) < Levels.SPLITS || state.hasSplit()) {
+    if (ClusterVersions.of(state) < ClusterVersions.SPLITS || state.hasSplit()) {
       return;
     }
     if (!ShardingRecords.maintained(state).equals(state)) {

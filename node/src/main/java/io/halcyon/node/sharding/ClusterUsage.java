@@ -3,7 +3,7 @@ package io.halcyon.node.sharding;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.node.replica.Rings;
+import io.halcyon.node.replica.RingCodec;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.KeyLoad;
@@ -41,7 +41,7 @@ record ClusterUsage(List<ShardUsage> shards, Map<Long, MachineLoad> machines) {
             .flatMap(report -> report.getReplicasList().stream())
             .filter(replica -> replica.getProblem().isEmpty())
             .collect(Collectors.groupingBy(ReplicaStatus::getShard));
-    Ring ring = Rings.parse(state.getRing());
+    Ring ring = RingCodec.parse(state.getRing());
     Map<Integer, Double> shares = shares(ring);
     List<ShardUsage> shards = new ArrayList<>();
     for (ShardRecord shard : state.getShardsList()) {

@@ -2,8 +2,8 @@ package io.halcyon.node.sharding;
 
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.PlacementGroups;
-import io.halcyon.node.movement.RingRefusal;
-import io.halcyon.node.movement.ShardSplits;
+import io.halcyon.node.rebalance.RingChangeRejection;
+import io.halcyon.node.rebalance.ShardSplits;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.ShardingDecision;
 import io.halcyon.proto.v1.ShardingDecision.Cause;
@@ -138,7 +138,8 @@ final class ShardingPolicy {
     private Optional<String> splitRefusal(ShardingDecision split) {
       return state.getShardsCount() > SHARDS_MAX
           ? Optional.of("the cluster has the maximum of " + SHARDS_MAX + " shards")
-          : ShardSplits.refusal(state, new ShardId(split.getShard())).map(RingRefusal::cause);
+          : ShardSplits.rejection(state, new ShardId(split.getShard()))
+              .map(RingChangeRejection::cause);
     }
 
     private void holdBack(ShardingDecision change, String obstacle) {

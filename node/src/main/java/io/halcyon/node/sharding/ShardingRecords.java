@@ -3,16 +3,16 @@ package io.halcyon.node.sharding;
 import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.PlacementGroups;
-import io.halcyon.node.movement.RingPlans;
-import io.halcyon.node.movement.ShardSplits;
 import io.halcyon.node.placement.SplitPlacement;
+import io.halcyon.node.rebalance.RingPlans;
+import io.halcyon.node.rebalance.ShardSplits;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ShardingDecision;
 import io.halcyon.proto.v1.ShardingState;
-import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.state.Placements;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,7 +35,7 @@ public final class ShardingRecords {
   /// Returns the state in which the current shard count is an operator's choice. Merges do not go
   /// below it, and only additional nodes cause splits for the node count.
   public static ClusterState chosen(ClusterState state) {
-    if (Levels.of(state) < Levels.SPLITS) {
+    if (ClusterVersions.of(state) < ClusterVersions.SPLITS) {
       return state;
     }
     return state.toBuilder()

@@ -33,18 +33,19 @@ final class PeerSurvey {
   }
 
   /// Returns the reports of the nodes that respond.
-  Map<NodeId, PeerReport> ask(Set<NodeId> nodes) {
+  Map<NodeId, PeerReport> query(Set<NodeId> nodes) {
     Map<NodeId, CompletableFuture<Optional<PeerReport>>> calls = new HashMap<>();
     for (NodeId node : nodes) {
       calls.put(
-          node, CompletableFuture.supplyAsync(() -> view.node(node).flatMap(this::ask), executor));
+          node,
+          CompletableFuture.supplyAsync(() -> view.node(node).flatMap(this::query), executor));
     }
     Map<NodeId, PeerReport> reports = new HashMap<>();
     calls.forEach((node, call) -> call.join().ifPresent(report -> reports.put(node, report)));
     return reports;
   }
 
-  private Optional<PeerReport> ask(NodeRecord node) {
+  private Optional<PeerReport> query(NodeRecord node) {
     try {
       // The phase is read first. In the other order, the replicas could be those of a process that
       // has stopped since, and the phase that of its successor.

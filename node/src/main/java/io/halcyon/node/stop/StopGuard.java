@@ -63,7 +63,7 @@ public final class StopGuard {
       ClusterView view,
       Executor executor,
       PhysicalClock clock) {
-    this(shards, new PeerSurvey(peers, view, executor)::ask, clock);
+    this(shards, new PeerSurvey(peers, view, executor)::query, clock);
   }
 
   StopGuard(

@@ -83,7 +83,7 @@ public final class HistoryRecords {
                           : "was erased")));
     }
     HistoryState others = release(history, name);
-    requireRoom(others, wanted);
+    requireBelowLimit(others, wanted);
     return others.toBuilder()
         .addProtections(wanted.toBuilder().setName(name).setExpiresMillis(expires))
         .build();
@@ -99,7 +99,7 @@ public final class HistoryRecords {
         .build();
   }
 
-  private static void requireRoom(HistoryState others, HistoryProtection wanted) {
+  private static void requireBelowLimit(HistoryState others, HistoryProtection wanted) {
     List<HistoryProtection> alike =
         Lists.filter(
             others.getProtectionsList(), each -> each.hasFeedRole() == wanted.hasFeedRole());

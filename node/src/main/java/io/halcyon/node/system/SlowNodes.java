@@ -32,13 +32,13 @@ final class SlowNodes {
   private static final long MEASUREMENT_NANOS = Duration.ofSeconds(30).toNanos();
 
   private final long afterNanos;
-  private final Map<Long, Course> courses = new HashMap<>();
+  private final Map<Long, NodeLatency> latencies = new HashMap<>();
 
   /// A node's reported latencies, and the time since which it has been slow or healthy.
-  private static final class Course {
+  private static final class NodeLatency {
     final Measurement sync = new Measurement();
     final Measurement peer = new Measurement();
-    long heardNanos;
+    long reportedNanos;
     long sinceNanos;
     @Nullable String slowness;
   }
@@ -48,10 +48,10 @@ final class SlowNodes {
     long micros;
     long takenNanos;
 
-    /// @param toldMicros 0 if the node has measured nothing since its last report
-    void update(long toldMicros, long nowNanos) {
-      if (toldMicros != 0 || nowNanos - takenNanos > MEASUREMENT_NANOS) {
-        micros = toldMicros;
+    /// @param reportedMicros 0 if the node has measured nothing since its last report
+    void update(long reportedMicros, long nowNanos) {
+      if (reportedMicros != 0 || nowNanos - takenNanos > MEASUREMENT_NANOS) {
+        micros = reportedMicros;
         takenNanos = nowNanos;
       }
     }
@@ -64,21 +64,21 @@ final class SlowNodes {
 
   /// Discards all measurements, which date from an earlier term.
   synchronized void clear() {
-    courses.clear();
+    latencies.clear();
   }
 
-  synchronized void told(RenewLeaseRequest by, long nowNanos) {
-    Course course =
-        courses.computeIfAbsent(
-            by.getNodeId(),
+  synchronized void recordReport(RenewLeaseRequest report, long nowNanos) {
+    NodeLatency latency =
+        latencies.computeIfAbsent(
+            report.getNodeId(),
             _ -> {
-              Course first = new Course();
+              NodeLatency first = new NodeLatency();
               first.sinceNanos = nowNanos;
               return first;
             });
-    course.sync.update(by.getLogSyncMicros(), nowNanos);
-    course.peer.update(by.getPeerMicros(), nowNanos);
-    course.heardNanos = nowNanos;
+    latency.sync.update(report.getLogSyncMicros(), nowNanos);
+    latency.peer.update(report.getPeerMicros(), nowNanos);
+    latency.reportedNanos = nowNanos;
   }
 
   /// Returns the state with slow nodes marked and recovered nodes unmarked; the same state if
@@ -92,18 +92,18 @@ final class SlowNodes {
     int slow = (int) active.stream().filter(node -> !node.getSlow().isEmpty()).count();
     for (int i = 0; i < state.getNodesCount(); i++) {
       NodeRecord node = state.getNodes(i);
-      Course course = courses.get(node.getId());
-      if (course == null
+      NodeLatency latency = latencies.get(node.getId());
+      if (latency == null
           || node.getLiveness() != NodeRecord.Liveness.ACTIVE
-          || stale(course, nowNanos)) {
+          || stale(latency, nowNanos)) {
         continue;
       }
       // While the detection is off, an earlier mark is cleared like that of a recovered node.
       if (afterNanos > 0) {
-        observe(course, others(active, node, nowNanos), nowNanos);
+        observe(latency, others(active, node, nowNanos), nowNanos);
       }
-      long lasts = nowNanos - course.sinceNanos;
-      String slowness = course.slowness;
+      long lasts = nowNanos - latency.sinceNanos;
+      String slowness = latency.slowness;
       if (slowness != null
           && node.getSlow().isEmpty()
           && lasts >= afterNanos
@@ -118,38 +118,41 @@ final class SlowNodes {
     return after;
   }
 
-  private static boolean stale(Course course, long nowNanos) {
-    return nowNanos - course.heardNanos > FRESH_NANOS;
+  private static boolean stale(NodeLatency latency, long nowNanos) {
+    return nowNanos - latency.reportedNanos > FRESH_NANOS;
   }
 
-  private List<Course> others(List<NodeRecord> active, NodeRecord node, long nowNanos) {
+  private List<NodeLatency> others(List<NodeRecord> active, NodeRecord node, long nowNanos) {
     return active.stream()
         .filter(other -> other.getId() != node.getId())
-        .map(other -> courses.get(other.getId()))
-        .filter(course -> course != null && !stale(course, nowNanos))
+        .map(other -> latencies.get(other.getId()))
+        .filter(latency -> latency != null && !stale(latency, nowNanos))
         .toList();
   }
 
-  private static void observe(Course course, List<Course> others, long nowNanos) {
-    String disk = slowness("forcing its log to disk takes", course, others, c -> c.sync.micros);
+  private static void observe(NodeLatency latency, List<NodeLatency> others, long nowNanos) {
+    String disk = slowness("forcing its log to disk takes", latency, others, c -> c.sync.micros);
     String slowness =
         disk == null
-            ? slowness("a message and its answer take", course, others, c -> c.peer.micros)
+            ? slowness("a message and its answer take", latency, others, c -> c.peer.micros)
             : disk;
-    if ((slowness == null) != (course.slowness == null)) {
-      course.sinceNanos = nowNanos;
+    if ((slowness == null) != (latency.slowness == null)) {
+      latency.sinceNanos = nowNanos;
     }
-    course.slowness = slowness;
+    latency.slowness = slowness;
   }
 
   private static @Nullable String slowness(
-      String what, Course course, List<Course> others, ToLongFunction<Course> measure) {
+      String what,
+      NodeLatency latency,
+      List<NodeLatency> others,
+      ToLongFunction<NodeLatency> measure) {
     List<Long> theirs =
         others.stream().map(measure::applyAsLong).filter(micros -> micros > 0).sorted().toList();
     if (theirs.isEmpty()) {
       return null;
     }
-    long own = measure.applyAsLong(course);
+    long own = measure.applyAsLong(latency);
     long median = theirs.get((theirs.size() - 1) / 2);
     return own < SLOW_MICROS_MIN || own < FACTOR * median
         ? null

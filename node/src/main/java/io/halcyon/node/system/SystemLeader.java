@@ -18,12 +18,12 @@ import io.halcyon.proto.internal.v1.RenewLeaseRequest;
 import io.halcyon.proto.internal.v1.RenewLeaseResponse;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
-import io.halcyon.rpc.release.Build;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.Build;
+import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.floor.GrantorChange;
 import io.halcyon.txn.floor.Grantors;
 import io.halcyon.txn.liveness.LeaseAuthority;
-import io.halcyon.txn.liveness.Vitality;
+import io.halcyon.txn.liveness.MemberHealth;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -58,23 +58,23 @@ public final class SystemLeader {
   }
 
   /// Called when this node has become the system shard's leader.
-  public void gained() {
+  public void onLeadershipGained() {
     long now = clock.physical().monotonicNanos();
     slowNodes.clear();
     authority.leadershipGained(shard.lastArrivalNanos().orElse(now), now);
   }
 
-  public void lost() {
+  public void onLeadershipLost() {
     authority.leadershipLost();
   }
 
   /// Returns whether {@link #declareDown} should be called at once; never blocks.
-  public boolean overdue() {
+  public boolean isLeaseOverdue() {
     return authority.overdue(clock.physical().monotonicNanos());
   }
 
   /// Declares down every node whose liveness lease has certainly expired. Called periodically.
-  public void declareDown(Function<Incarnation, Vitality> vitality) {
+  public void declareDown(Function<Incarnation, MemberHealth> vitality) {
     Optional<ClusterState> state = shard.applied();
     if (state.isEmpty()) {
       return;
@@ -94,7 +94,7 @@ public final class SystemLeader {
 
   /// Marks the nodes that are much slower than the others, and unmarks those that have recovered.
   /// Called periodically.
-  public void judgePace() {
+  public void markSlowNodes() {
     long now = clock.physical().monotonicNanos();
     ClusterState state = shard.applied().orElse(null);
     if (state != null && !state.equals(slowNodes.judged(state, now))) {
@@ -190,9 +190,9 @@ public final class SystemLeader {
                   + before.getClusterId()));
     }
     Build build = build(request);
-    Levels levels = build.levels();
-    levels
-        .refusal("halcyon " + build.label(), Levels.of(before))
+    ClusterVersions versions = build.versions();
+    versions
+        .refusal("halcyon " + build.label(), ClusterVersions.of(before))
         .ifPresent(why -> {
           throw new HalcyonException(new Failure.Invalid(why));
         });
@@ -232,7 +232,7 @@ public final class SystemLeader {
     // Below cluster version 12, all responses wait for a member's clock from its registration on
     // (C2). A node can send its clock only once it has an id.
     boolean onlyId = request.getNodeId() == 0 && request.getIncarnation() == 0;
-    if (Levels.of(before) >= Levels.PLACEMENT) {
+    if (ClusterVersions.of(before) >= ClusterVersions.PLACEMENT) {
       LabelChanges.check(before, id, request.getLabelsMap());
       known = known.toBuilder().clearLabels().build();
     }
@@ -246,8 +246,8 @@ public final class SystemLeader {
             .setHttpAddress(request.getHttpAddress())
             .setIp(request.getIp())
             .setRelease(request.getRelease())
-            .setOldestLevel(levels.oldest())
-            .setNewestLevel(levels.newest())
+            .setOldestLevel(versions.oldest())
+            .setNewestLevel(versions.newest())
             .putAllLabels(request.getLabelsMap());
     return at < 0
         ? before.toBuilder().addNodes(node).build()
@@ -318,8 +318,8 @@ public final class SystemLeader {
       }
     }
     boolean counted = authority.renewed(member, clock.physical().monotonicNanos());
-    slowNodes.told(request, clock.physical().monotonicNanos());
-    shard.confirmTogether();
+    slowNodes.recordReport(request, clock.physical().monotonicNanos());
+    shard.confirmBatched();
     boolean granted =
         counted && shard.applied().map(state -> members(state).contains(member)).orElse(false);
     return RenewLeaseResponse.newBuilder()

@@ -5,7 +5,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.SetSystemSettingRequest;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.ClusterVersions;
 
 /// The settings of `ALTER SYSTEM` in the cluster state. Routers validate their meaning; this bounds
 /// their size. Stateless.
@@ -17,7 +17,7 @@ public final class SystemSettingRecords {
 
   /// @throws HalcyonException with `Unsupported` below cluster version 15, or `Invalid`
   public static ClusterState changed(ClusterState before, SetSystemSettingRequest request) {
-    if (Levels.of(before) < Levels.PLACEMENT) {
+    if (ClusterVersions.of(before) < ClusterVersions.PLACEMENT) {
       throw new HalcyonException(
           new Failure.Unsupported(
               "ALTER SYSTEM needs cluster version 15: finalize the upgrade first"));

@@ -43,7 +43,7 @@ public final class SystemShard {
   private static final byte[] HEAD = StateRecords.HEAD.toByteArray();
   private static final int TRIES = 20;
   private static final int TIMEOUT_SECONDS = 5;
-  private static final int TOGETHER_MILLIS = 5;
+  private static final int BATCH_MILLIS = 5;
 
   /// @param timestamp the timestamp of the head record
   private record Stored(long timestamp, StateRecords records) {}
@@ -128,7 +128,7 @@ public final class SystemShard {
   public ClusterState updateIn(long term, UnaryOperator<ClusterState> change) {
     for (int i = 0; i < TRIES; i++) {
       Stored stored = stored().orElse(null);
-      if (stored == null || !replica.leading()) {
+      if (stored == null || !replica.isLeading()) {
         throw notLeader();
       }
       ClusterState before = stored.records().state();
@@ -150,13 +150,13 @@ public final class SystemShard {
   ///
   /// @throws HalcyonException with `NotLeader` otherwise
   public void confirm() {
-    await(replica.own().confirm());
+    await(replica.internalWrites().confirmLeadership());
   }
 
   /// Like {@link #confirm}, but waits a few milliseconds and shares one entry among all callers in
   /// that time. Nodes renew their leases simultaneously, and an entry costs the same for one caller
   /// as for all.
-  void confirmTogether() {
+  void confirmBatched() {
     CompletableFuture<Boolean> shared;
     boolean first;
     synchronized (sharing) {
@@ -167,7 +167,7 @@ public final class SystemShard {
     }
     if (first) {
       try {
-        var _ = new CountDownLatch(1).await(TOGETHER_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = new CountDownLatch(1).await(BATCH_MILLIS, TimeUnit.MILLISECONDS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
@@ -177,8 +177,8 @@ public final class SystemShard {
       }
       var _ =
           replica
-              .own()
-              .confirm()
+              .internalWrites()
+              .confirmLeadership()
               .whenComplete((yes, failed) -> shared.complete(failed == null && yes));
     }
     await(shared);
@@ -221,7 +221,7 @@ public final class SystemShard {
                         .setKey(key)
                         .setPut(Write.Put.newBuilder().setValue(value)))));
     Call call = Call.newBuilder().setConditional(request).build();
-    CallResult result = replica.own().callAndWait(call, TIMEOUT_SECONDS * 1000, term);
+    CallResult result = replica.internalWrites().callAndWait(call, TIMEOUT_SECONDS * 1000, term);
     return result.getConditional().getSucceeded();
   }
 

@@ -26,7 +26,7 @@ final class LiveChange {
 
   final Change change;
   final Total total;
-  private final AtomicInteger keepers = new AtomicInteger();
+  private final AtomicInteger references = new AtomicInteger();
 
   /// @param entry positioned at a put or a deletion
   LiveChange(EntryReader entry, Total total) {
@@ -46,14 +46,14 @@ final class LiveChange {
     return change.key().length + change.value().length + 64;
   }
 
-  void kept() {
-    if (keepers.getAndIncrement() == 0) {
+  void retain() {
+    if (references.getAndIncrement() == 0) {
       total.bytes.addAndGet(size(change));
     }
   }
 
-  void dropped() {
-    if (keepers.decrementAndGet() == 0) {
+  void release() {
+    if (references.decrementAndGet() == 0) {
       total.bytes.addAndGet(-size(change));
     }
   }

@@ -2,7 +2,7 @@ package io.halcyon.node.watch;
 
 import io.halcyon.raftstorage.engine.Change;
 import io.halcyon.raftstorage.engine.ChangePage;
-import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.memory.MemoryPool;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -47,11 +47,11 @@ final class LiveChanges {
     int size = LiveChange.size(live.change);
     if (queue.size() >= COUNT_MAX
         || bytes > BYTES_MAX
-        || (bytes + size > Room.SMALL_BYTES && live.total.isExceeded())) {
+        || (bytes + size > MemoryPool.SMALL_BYTES && live.total.isExceeded())) {
       forgetUpTo(timestamp);
     } else if (timestamp > from) {
       queue.add(live);
-      live.kept();
+      live.retain();
       bytes += size;
     }
   }
@@ -65,7 +65,7 @@ final class LiveChanges {
     from = Math.max(from, timestamp);
     for (LiveChange dropped : queue) {
       from = Math.max(from, dropped.change.timestamp());
-      dropped.dropped();
+      dropped.release();
     }
     queue.clear();
     bytes = 0;
@@ -85,7 +85,7 @@ final class LiveChanges {
     long through = upTo;
     while (!queue.isEmpty() && queue.element().change.timestamp() <= through) {
       LiveChange live = queue.remove();
-      live.dropped();
+      live.release();
       int size = LiveChange.size(live.change);
       bytes -= size;
       if (live.change.timestamp() > after) {

@@ -5,7 +5,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.Replica;
-import io.halcyon.node.replica.Serving;
+import io.halcyon.node.replica.ReplicaContext;
 import io.halcyon.proto.v1.WatchEvent;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.raftstorage.engine.Change;
@@ -34,20 +34,20 @@ public final class ShardWatch {
   private static final int MESSAGE_BYTES = 1 << 20;
 
   private final Replica replica;
-  private final Serving.Lease lease;
+  private final ReplicaContext.Lease lease;
   private final FloorKeeper floor;
   private final WatchedKeys watched;
   private final List<Span> spans;
   private final WatchSink sink;
   private final Executor background;
-  private final AtomicInteger drives = new AtomicInteger();
+  private final AtomicInteger wakeups = new AtomicInteger();
   private final LiveChanges live = new LiveChanges();
-  private final PageRoom room;
+  private final WatchPageReservation reservation;
   // The greatest timestamp of the entry that is being applied; owned by the apply thread.
   private long lastApplied;
   // The page being sent, and the number of its changes sent so far. Owned by the send loop.
   private @Nullable ChangePage page;
-  private int told;
+  private int sentChanges;
   private @Nullable LargeCommit large;
   // Everything at or below this timestamp was sent. Owned by the send loop.
   private long sent;
@@ -60,13 +60,13 @@ public final class ShardWatch {
 
   ShardWatch(
       Replica replica,
-      Serving.Lease lease,
+      ReplicaContext.Lease lease,
       FloorKeeper floor,
       WatchedKeys watched,
       WatchSink sink,
-      PageRoom room,
+      WatchPageReservation reservation,
       Executor background) {
-    this.room = room;
+    this.reservation = reservation;
     this.replica = replica;
     this.lease = lease;
     this.floor = floor;
@@ -80,7 +80,7 @@ public final class ShardWatch {
   void begin(long afterTimestamp) {
     try {
       term = replica.servingTerm();
-      long resolved = replica.resolved(spans);
+      long resolved = replica.resolvedTimestamp(spans);
       if (resolved < 0) {
         fail(new Failure.NotLeader(replica.shard(), replica.leaderHint()));
         return;
@@ -91,7 +91,7 @@ public final class ShardWatch {
       fromNow = afterTimestamp == 0;
       sent = fromNow ? Math.max(resolved, stored) : afterTimestamp;
       begun = true;
-      drive();
+      scheduleSend();
     } catch (HalcyonException e) {
       fail(e.failure());
     }
@@ -100,7 +100,7 @@ public final class ShardWatch {
   void end() {
     ended = true;
     live.close();
-    room.close();
+    reservation.close();
   }
 
   boolean wants(byte[] key) {
@@ -123,21 +123,22 @@ public final class ShardWatch {
   /// Called after all changes of an entry were passed to {@link #applied}.
   void entryApplied() {
     if (lastApplied > 0) {
-      floor.whenPassed(lastApplied, this::drive);
+      floor.whenPassed(lastApplied, this::scheduleSend);
       lastApplied = 0;
     }
   }
 
-  /// Like {@link #drive}, but only if a change is unsent or the start timestamp is undecided.
-  void driveIfWaiting() {
+  /// Like {@link #scheduleSend}, but only if a change is unsent or the start timestamp is
+  /// undecided.
+  void scheduleSendIfPending() {
     if (fromNow || live.bytes() > 0) {
-      drive();
+      scheduleSend();
     }
   }
 
   /// Schedules the send loop on a background thread.
-  void drive() {
-    if (begun && !ended && drives.getAndIncrement() == 0) {
+  void scheduleSend() {
+    if (begun && !ended && wakeups.getAndIncrement() == 0) {
       background.execute(this::run);
     }
   }
@@ -145,23 +146,23 @@ public final class ShardWatch {
   private void run() {
     int seen;
     do {
-      seen = drives.get();
+      seen = wakeups.get();
       try {
         advance();
         if (page == null) {
-          room.idle();
+          reservation.onIdle();
         } else {
-          room.stalled(this::evict);
+          reservation.onStalled(this::evict);
         }
       } catch (HalcyonException e) {
         fail(e.failure());
       }
-    } while (!drives.compareAndSet(seen, 0));
+    } while (!wakeups.compareAndSet(seen, 0));
   }
 
   private void advance() {
     long session = lease.session();
-    long resolved = replica.resolved(spans);
+    long resolved = replica.resolvedTimestamp(spans);
     // In another term, the queue may lack changes that arrived in a checkpoint meanwhile.
     if (resolved < 0 || replica.servingTerm() != term) {
       fail(new Failure.NotLeader(replica.shard(), replica.leaderHint()));
@@ -177,11 +178,11 @@ public final class ShardWatch {
     }
     while (!ended && sink.ready() && (page != null || sent < resolved)) {
       if (page == null) {
-        if (!room.take(nextPageBytes(), this::drive)) {
+        if (!reservation.reserve(nextPageBytes(), this::scheduleSend)) {
           return;
         }
         page = read(resolved);
-        room.read(page);
+        reservation.adjustTo(page);
       }
       ChangePage current = page;
       if (current == null) {
@@ -190,7 +191,7 @@ public final class ShardWatch {
       WatchResponse message = message(current);
       // Checked after all reads: if the ownership is unchanged now, it was at the resolved
       // timestamp too.
-      Failure moved = replica.rangeRefusal(watched.epoch());
+      Failure moved = replica.checkRange(watched.epoch());
       if (moved != null) {
         fail(moved);
         return;
@@ -200,11 +201,11 @@ public final class ShardWatch {
         return;
       }
       sink.send(message);
-      room.sent();
+      reservation.onSent();
       sent = message.getResolvedTimestamp();
-      if (told == current.changes().size()) {
+      if (sentChanges == current.changes().size()) {
         page = null;
-        told = 0;
+        sentChanges = 0;
       }
     }
   }
@@ -244,17 +245,17 @@ public final class ShardWatch {
     List<Change> changes = current.changes();
     WatchResponse.Builder message = WatchResponse.newBuilder();
     int bytes = 0;
-    while (told < changes.size() && bytes < MESSAGE_BYTES) {
-      WatchEvent event = event(changes.get(told++));
+    while (sentChanges < changes.size() && bytes < MESSAGE_BYTES) {
+      WatchEvent event = event(changes.get(sentChanges++));
       if (event != null) {
         message.addEvents(event);
         bytes += event.getSerializedSize();
       }
     }
     long through = current.completeThrough();
-    if (told < changes.size()) {
-      long last = changes.get(told - 1).timestamp();
-      through = changes.get(told).timestamp() == last ? last - 1 : last;
+    if (sentChanges < changes.size()) {
+      long last = changes.get(sentChanges - 1).timestamp();
+      through = changes.get(sentChanges).timestamp() == last ? last - 1 : last;
     }
     return message.setResolvedTimestamp(through).build();
   }

@@ -5,11 +5,11 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.wire.PairReader;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.Replica;
-import io.halcyon.node.replica.Serving;
+import io.halcyon.node.replica.ReplicaContext;
 import io.halcyon.raftstorage.entry.EffectKind;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.Ingestion;
-import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.memory.MemoryPool;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -26,21 +26,21 @@ import java.util.concurrent.TimeUnit;
 public final class Watches {
   private static final int WATCHES_PER_SHARD_MAX = 1_000;
   private static final long TICK_MILLIS = 100;
-  private static final long HURRY_MILLIS = 20;
+  private static final long FAST_POLL_MILLIS = 20;
 
   private final Executor background;
-  private final Room room;
+  private final MemoryPool pool;
   private final PhysicalClock clock;
   private final LiveChange.Total live;
   private final Map<ShardId, List<ShardWatch>> byShard = new ConcurrentHashMap<>();
 
-  /// @param room the memory pool for pages that are being sent; buffered changes may use half its
+  /// @param pool the memory pool for pages that are being sent; buffered changes may use half its
   ///   size in addition
-  public Watches(Executor background, Room room, PhysicalClock clock) {
+  public Watches(Executor background, MemoryPool pool, PhysicalClock clock) {
     this.background = background;
-    this.room = room;
+    this.pool = pool;
     this.clock = clock;
-    this.live = new LiveChange.Total(room.bytesMax() / 2);
+    this.live = new LiveChange.Total(pool.bytesMax() / 2);
   }
 
   /// Starts a watch at the shard's leader.
@@ -49,7 +49,7 @@ public final class Watches {
   /// @return a task that cancels the watch
   public Runnable watch(
       Replica replica,
-      Serving.Lease lease,
+      ReplicaContext.Lease lease,
       FloorKeeper floor,
       WatchedKeys watched,
       long afterTimestamp,
@@ -64,8 +64,15 @@ public final class Watches {
       return () -> {};
     }
     ShardWatch watch =
-        new ShardWatch(replica, lease, floor, watched, sink, new PageRoom(room, clock), background);
-    sink.whenReady(watch::drive);
+        new ShardWatch(
+            replica,
+            lease,
+            floor,
+            watched,
+            sink,
+            new WatchPageReservation(pool, clock),
+            background);
+    sink.whenReady(watch::scheduleSend);
     watches.add(watch);
     watch.begin(afterTimestamp);
     return () -> {
@@ -125,25 +132,25 @@ public final class Watches {
   }
 
   /// Polls the watches until the timer shuts down. Without watches, it polls less often.
-  public void driveBy(ScheduledExecutorService timer) {
-    driveBy(timer, 0);
+  public void pollOn(ScheduledExecutorService timer) {
+    pollOn(timer, 0);
   }
 
   /// Polls once and schedules the next poll. No event signals that a shard's resolved timestamp has
   /// passed a watch's buffered changes, so such watches are also polled between ticks.
-  private void driveBy(ScheduledExecutorService timer, long sinceTickMillis) {
-    long wait = byShard.values().stream().allMatch(List::isEmpty) ? TICK_MILLIS : HURRY_MILLIS;
+  private void pollOn(ScheduledExecutorService timer, long sinceTickMillis) {
+    long wait = byShard.values().stream().allMatch(List::isEmpty) ? TICK_MILLIS : FAST_POLL_MILLIS;
     long since = sinceTickMillis + wait >= TICK_MILLIS ? 0 : sinceTickMillis + wait;
-    var _ = timer.schedule(() -> driveBy(timer, since), wait, TimeUnit.MILLISECONDS);
+    var _ = timer.schedule(() -> pollOn(timer, since), wait, TimeUnit.MILLISECONDS);
     if (sinceTickMillis == 0) {
       tick();
     } else {
-      byShard.values().forEach(watches -> watches.forEach(ShardWatch::driveIfWaiting));
+      byShard.values().forEach(watches -> watches.forEach(ShardWatch::scheduleSendIfPending));
     }
   }
 
   /// Schedules every watch, so that it reports progress even without changes.
   void tick() {
-    byShard.values().forEach(watches -> watches.forEach(ShardWatch::drive));
+    byShard.values().forEach(watches -> watches.forEach(ShardWatch::scheduleSend));
   }
 }

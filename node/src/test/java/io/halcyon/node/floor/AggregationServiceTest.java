@@ -13,7 +13,7 @@ import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.raftstorage.transport.PeerIdentity;
 import io.halcyon.raftstorage.transport.PeerTransport;
 import io.halcyon.raftstorage.transport.PeerTransportConfig;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.floor.Floor;
 import io.halcyon.txn.floor.Grantors;
 import java.io.IOException;
@@ -68,7 +68,7 @@ class AggregationServiceTest {
 
     leader.floor().whenPassed(written, acknowledged::countDown);
     while (!acknowledged.await(100, TimeUnit.MICROSECONDS)) {
-      leader.floor().assigned(new ShardId(1), leader.clock().now());
+      leader.floor().onTimestampAssigned(new ShardId(1), leader.clock().now());
     }
 
     assertThat(leader.floor().aggregated()).isTrue();
@@ -96,11 +96,14 @@ class AggregationServiceTest {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             peer -> addresses.containsKey(peer) ? List.of(addresses.get(peer)) : List.of(),
             clock::tick,
-            (from, hlc) -> floor.heard(from.node(), hlc),
+            (from, hlc) -> floor.onClockReading(from.node(), hlc),
             time);
     addresses.put(id, peers.localAddress());
     AggregationService.start(
-        peers, floor, () -> ClusterState.newBuilder().setLevel(Levels.SPLITS).build(), timer);
+        peers,
+        floor,
+        () -> ClusterState.newBuilder().setLevel(ClusterVersions.SPLITS).build(),
+        timer);
     return new Member(clock, floor, peers);
   }
 }

@@ -50,7 +50,7 @@ class ClockRelayTest {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             peer -> addresses.containsKey(peer) ? List.of(addresses.get(peer)) : List.of(),
             clock::tick,
-            (from, hlc) -> floor.heard(from.node(), hlc),
+            (from, hlc) -> floor.onClockReading(from.node(), hlc),
             SystemClock.INSTANCE);
     addresses.put(self.node(), peers.localAddress());
     for (int other = 1; other <= 3; other++) {
@@ -73,7 +73,7 @@ class ClockRelayTest {
       var answered = new CountDownLatch(1);
       near.floor().whenPassed(written, answered::countDown);
       while (!answered.await(20, TimeUnit.MILLISECONDS)) {
-        near.relay().askAround();
+        near.relay().requestSilentClocks();
       }
       assertThat(far.clock().peek()).isGreaterThanOrEqualTo(written);
     }

@@ -170,7 +170,8 @@ class FloorAggregationTest {
     return (clockFrames + aggregationMessages) / (double) latencies.getCount();
   }
 
-  private final class Member implements PhysicalClock, FloorKeeper.News, FloorAggregator.Host {
+  private final class Member
+      implements PhysicalClock, FloorKeeper.ClockRequester, FloorAggregator.Host {
     private final NodeId id;
     private final long offsetMillis = 1_000_000L + random.nextInt(20);
     private final HlcClock clock;
@@ -193,7 +194,7 @@ class FloorAggregationTest {
     private void write() {
       long began = now;
       long timestamp = clock.now();
-      floor.assigned(new ShardId(1), timestamp);
+      floor.onTimestampAssigned(new ShardId(1), timestamp);
       // Raft's messages, which are not counted.
       followers().forEach(to -> frame(to, follower -> follower.frame(id, _ -> {})));
       schedule(
@@ -209,7 +210,7 @@ class FloorAggregationTest {
     }
 
     void remind() {
-      floor.remind();
+      floor.retryClockRequests();
       schedule(100 * MILLI, this::remind);
     }
 
@@ -228,7 +229,7 @@ class FloorAggregationTest {
             () -> {
               other.clock.merge(hlc);
               other.floor.quorum().reported(id, hlc, holders);
-              other.floor.heard(id, hlc);
+              other.floor.onClockReading(id, hlc);
               then.accept(other);
             });
       }
@@ -246,12 +247,12 @@ class FloorAggregationTest {
     }
 
     @Override
-    public boolean comesWithEntries(ShardId shard, NodeId node) {
+    public boolean replicationReturnsClock(ShardId shard, NodeId node) {
       return followers().contains(node);
     }
 
     @Override
-    public void askClocks(Set<NodeId> nodes, long timestamp) {
+    public void requestClocks(Set<NodeId> nodes, long timestamp) {
       ask(nodes, timestamp);
     }
 

@@ -48,13 +48,13 @@ class FloorKeeperTest {
     long ts = clock.now();
     keeper.whenPassed(ts, () -> answers.add("a"));
     assertThat(asked).containsExactly(Set.of(SECOND.node(), THIRD.node()));
-    assertThat(keeper.heard(SECOND.node(), ts)).isTrue();
-    assertThat(keeper.heard(THIRD.node(), ts - 1)).isTrue();
+    assertThat(keeper.onClockReading(SECOND.node(), ts)).isTrue();
+    assertThat(keeper.onClockReading(THIRD.node(), ts - 1)).isTrue();
     assertThat(answers).isEmpty();
-    assertThat(keeper.waiting()).isEqualTo(1);
-    assertThat(keeper.heard(THIRD.node(), ts)).isTrue();
+    assertThat(keeper.waiterCount()).isEqualTo(1);
+    assertThat(keeper.onClockReading(THIRD.node(), ts)).isTrue();
     assertThat(answers).containsExactly("a");
-    assertThat(keeper.waiting()).isZero();
+    assertThat(keeper.waiterCount()).isZero();
   }
 
   @Test
@@ -66,9 +66,9 @@ class FloorKeeperTest {
     keeper.whenPassed(third, () -> answers.add("third"));
     keeper.whenPassed(first, () -> answers.add("first"));
     keeper.whenPassed(second, () -> answers.add("second"));
-    keeper.heard(SECOND.node(), second);
+    keeper.onClockReading(SECOND.node(), second);
     assertThat(answers).containsExactly("first", "second");
-    keeper.heard(SECOND.node(), third);
+    keeper.onClockReading(SECOND.node(), third);
     assertThat(answers).containsExactly("first", "second", "third");
   }
 
@@ -79,7 +79,7 @@ class FloorKeeperTest {
     keeper.whenPassed(ahead + 10, () -> answers.add("b"));
     assertThat(answers).isEmpty();
     join(SECOND);
-    keeper.heard(SECOND.node(), ahead);
+    keeper.onClockReading(SECOND.node(), ahead);
     assertThat(answers).containsExactly("a");
     floor.leave(SECOND);
     keeper.membersChanged();
@@ -94,7 +94,7 @@ class FloorKeeperTest {
     join(SECOND, THIRD);
     long ts = clock.now();
     keeper.whenPassed(ts, () -> answers.add("a"));
-    keeper.heard(SECOND.node(), ts);
+    keeper.onClockReading(SECOND.node(), ts);
     floor.leave(THIRD);
     keeper.membersChanged();
     assertThat(answers).containsExactly("a");
@@ -104,7 +104,7 @@ class FloorKeeperTest {
   void aNewcomerHoldsBackFromItsJoiningOn() {
     join(SECOND);
     long ts = clock.now();
-    keeper.heard(SECOND.node(), ts);
+    keeper.onClockReading(SECOND.node(), ts);
     assertThat(keeper.passed(ts)).isTrue();
     join(THIRD);
     assertThat(keeper.passed(ts)).isFalse();
@@ -120,9 +120,9 @@ class FloorKeeperTest {
     Floor next = new Floor(new Incarnation(SELF.node(), 2));
     next.join(THIRD, 0);
     keeper.begin(next);
-    keeper.heard(SECOND.node(), ts);
+    keeper.onClockReading(SECOND.node(), ts);
     assertThat(answers).isEmpty();
-    keeper.heard(THIRD.node(), ts);
+    keeper.onClockReading(THIRD.node(), ts);
     assertThat(answers).containsExactly("a");
     assertThat(keeper.members()).contains(THIRD).doesNotContain(SECOND);
   }
@@ -133,7 +133,7 @@ class FloorKeeperTest {
     long ts = clock.now();
     keeper.whenPassed(ts, () -> answers.add("a"));
     long far = HlcTimestamp.packMillis(FakeClock.START_MILLIS + 60_000);
-    assertThat(keeper.heard(SECOND.node(), far)).isFalse();
+    assertThat(keeper.onClockReading(SECOND.node(), far)).isFalse();
     assertThat(answers).isEmpty();
     assertThat(clock.peek()).isEqualTo(ts);
   }
@@ -141,17 +141,17 @@ class FloorKeeperTest {
   @Test
   void aReminderAsksThoseThatAreStillMissing() {
     join(SECOND, THIRD);
-    keeper.remind();
+    keeper.retryClockRequests();
     assertThat(asked).isEmpty();
     long ts = clock.now();
     keeper.whenPassed(ts, () -> answers.add("a"));
-    keeper.heard(SECOND.node(), ts);
+    keeper.onClockReading(SECOND.node(), ts);
     asked.clear();
-    keeper.remind();
+    keeper.retryClockRequests();
     assertThat(asked).containsExactly(Set.of(THIRD.node()));
-    keeper.heard(THIRD.node(), ts);
+    keeper.onClockReading(THIRD.node(), ts);
     asked.clear();
-    keeper.remind();
+    keeper.retryClockRequests();
     assertThat(asked).isEmpty();
   }
 
@@ -161,16 +161,16 @@ class FloorKeeperTest {
     long first = clock.now();
     long second = clock.now();
     keeper.whenPassed(first, () -> keeper.whenPassed(second, () -> answers.add("nested")));
-    keeper.heard(SECOND.node(), first);
+    keeper.onClockReading(SECOND.node(), first);
     assertThat(answers).isEmpty();
-    keeper.heard(SECOND.node(), second);
+    keeper.onClockReading(SECOND.node(), second);
     assertThat(answers).containsExactly("nested");
   }
 
   @Test
   void newsFromUnknownNodesOnlyMovesTheClock() {
     long ahead = HlcTimestamp.packMillis(FakeClock.START_MILLIS + 100);
-    assertThat(keeper.heard(new NodeId(9), ahead)).isTrue();
+    assertThat(keeper.onClockReading(new NodeId(9), ahead)).isTrue();
     assertThat(clock.peek()).isEqualTo(ahead);
   }
 
@@ -181,20 +181,20 @@ class FloorKeeperTest {
         new FloorKeeper(
             floor,
             clock,
-            new FloorKeeper.News() {
+            new FloorKeeper.ClockRequester() {
               @Override
               public void ask(Set<NodeId> members, long timestamp) {
                 asked.add(members);
               }
 
               @Override
-              public boolean comesWithEntries(ShardId shard, NodeId node) {
+              public boolean replicationReturnsClock(ShardId shard, NodeId node) {
                 return node.equals(SECOND.node());
               }
             });
     long ts = clock.now();
-    thrifty.assigned(new ShardId(1), ts);
-    thrifty.heard(THIRD.node(), ts);
+    thrifty.onTimestampAssigned(new ShardId(1), ts);
+    thrifty.onClockReading(THIRD.node(), ts);
     thrifty.whenPassed(ts, () -> answers.add("a"));
     assertThat(asked).containsExactly(Set.of(THIRD.node()), Set.of(SECOND.node()));
     assertThat(answers).isEmpty();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.ShardRecord;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.floor.GrantorChange;
 import io.halcyon.txn.floor.Grantors;
 import java.util.Arrays;
@@ -17,7 +17,8 @@ class GrantorRecordsTest {
 
   @Test
   void thereAreNoGrantorsBelowTheirClusterVersion() {
-    ClusterState old = state(1, 2, 3).toBuilder().setLevel(Levels.FAULT_ISOLATION - 1).build();
+    ClusterState old =
+        state(1, 2, 3).toBuilder().setLevel(ClusterVersions.FAULT_ISOLATION - 1).build();
     assertThat(GrantorRecords.reset(old).hasGrantors()).isFalse();
     assertThat(advance(old, 1, 2, 3)).isEqualTo(old);
   }
@@ -67,7 +68,7 @@ class GrantorRecordsTest {
     }
     return ClusterState.newBuilder()
         .setVersion(1)
-        .setLevel(Levels.FAULT_ISOLATION)
+        .setLevel(ClusterVersions.FAULT_ISOLATION)
         .addShards(system)
         .build();
   }

@@ -47,7 +47,7 @@ class BootstrapTest {
   void aNodeThatIsNotNamedAmongTheFirstFoundsNoCluster() throws Exception {
     try (NodeDirectory data = NodeDirectory.open(directory)) {
       // It sorts first, and with it three would answer.
-      Bootstrap.Found found = new Bootstrap(THREE, data, peers(), hello("a:1", "")).find();
+      Bootstrap.Discovery found = new Bootstrap(THREE, data, peers(), hello("a:1", "")).find();
 
       assertThat(found.identity()).isNull();
       assertThat(data.identity()).isEmpty();

@@ -9,7 +9,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.core.testing.SeededTest;
-import io.halcyon.node.movement.RingPlans;
+import io.halcyon.node.rebalance.RingPlans;
 import io.halcyon.proto.v1.ChangePlacementRequest;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
@@ -17,8 +17,8 @@ import io.halcyon.proto.v1.NodeRecord.Liveness;
 import io.halcyon.proto.v1.PlacementRule;
 import io.halcyon.proto.v1.ReplicaMove;
 import io.halcyon.proto.v1.ShardRecord;
-import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.state.Placements;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class PlacementRulesPropertyTest {
   private ClusterState state =
       ClusterState.newBuilder()
-          .setLevel(Levels.PLACEMENT)
+          .setLevel(ClusterVersions.PLACEMENT)
           .putSettings(ClusterSettings.REPLICATION, "3")
           .build();
 
@@ -242,7 +242,7 @@ class PlacementRulesPropertyTest {
   @Test
   void nothingChangesBeforeTheUpgradeIsFinalized() {
     start();
-    edit(after -> after.setLevel(Levels.PLACEMENT - 1));
+    edit(after -> after.setLevel(ClusterVersions.PLACEMENT - 1));
 
     assertThatThrownBy(() -> replicate(5)).hasMessageContaining("finalize the upgrade");
     assertThatThrownBy(() -> define("a", Map.of(), ""))

@@ -78,10 +78,10 @@ class PlacementTest {
     ShardRecord moved = state.getShards(0).toBuilder().setMove(move(4, 3)).build();
     ShardRecord grown = moved.toBuilder().setMove(move(4, 0)).build();
 
-    assertThat(Placement.patience(state.build(), moved)).hasMinutes(3);
-    assertThat(Placement.patience(state.build(), grown)).hasSeconds(20);
+    assertThat(Placement.targetDownTimeout(state.build(), moved)).hasMinutes(3);
+    assertThat(Placement.targetDownTimeout(state.build(), grown)).hasSeconds(20);
     state.getNodesBuilder(0).setLiveness(Liveness.DOWN);
-    assertThat(Placement.patience(state.build(), moved)).hasSeconds(20);
+    assertThat(Placement.targetDownTimeout(state.build(), moved)).hasSeconds(20);
   }
 
   @Test

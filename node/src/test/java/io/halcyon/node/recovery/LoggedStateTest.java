@@ -9,7 +9,7 @@ import io.halcyon.node.testing.TestStates;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.EntryWriter;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.random.RandomGenerator;
 class LoggedStateTest {
   @SeededTest(runs = 10)
   void theNewestHeadFindsItsSnapshotInAnyOrder(RandomGenerator random) {
-    ClusterState first = TestStates.withShards(3, Levels.SPLITS);
+    ClusterState first = TestStates.withShards(3, ClusterVersions.SPLITS);
     var records = new StateRecords(first, first);
     ClusterState neverCommitted = TestStates.grown(first, 10_000);
     ClusterState second = TestStates.grown(first, 1);

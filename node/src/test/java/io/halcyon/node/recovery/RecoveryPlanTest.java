@@ -25,28 +25,30 @@ class RecoveryPlanTest {
   }
 
   /// Five nodes; the system shard's voters are the first three, the data shard's are as given.
-  private static Survivor survivor(long id, long term, long index, List<NodeId> voters) {
+  private static SurvivorReport survivor(long id, long term, long index, List<NodeId> voters) {
     ClusterState.Builder state = ClusterState.newBuilder().setClusterId("c").setVersion(id);
     IntStream.rangeClosed(1, 5).forEach(each -> state.addNodesBuilder().setId(each));
     state.addShardsBuilder().setId(0);
     state.addShardsBuilder().setId(1);
     NodeId node = new NodeId(id);
-    return new Survivor(
+    return new SurvivorReport(
         node,
         1,
         state.build(),
         List.of(
-            new Survivor.Held(ShardId.SYSTEM, node, 1, 1, nodes(1, 2, 3)),
-            new Survivor.Held(DATA, node, term, index, voters)));
+            new SurvivorReport.ReplicaReport(ShardId.SYSTEM, node, 1, 1, nodes(1, 2, 3)),
+            new SurvivorReport.ReplicaReport(DATA, node, term, index, voters)));
   }
 
   @Test
   void theLaterTermCountsMoreThanTheLongerLogInWhateverOrderReportsCome() {
     List<NodeId> all = nodes(1, 2, 3, 4, 5);
-    List<Survivor> reports = List.of(survivor(1, 2, 90, all), survivor(2, 3, 50, all));
+    List<SurvivorReport> reports = List.of(survivor(1, 2, 90, all), survivor(2, 3, 50, all));
     RecoveryPlan plan = RecoveryPlan.of(reports);
     assertThat(plan.lost()).isEqualTo(nodes(3, 4, 5));
-    assertThat(plan.shards()).extracting(RecoveryPlan.Fate::majority).containsExactly(true, false);
+    assertThat(plan.shards())
+        .extracting(RecoveryPlan.ShardPlan::majority)
+        .containsExactly(true, false);
     assertThat(plan.state().getShards(1).getReplicasList())
         .extracting(ReplicaRecord::getNode)
         .containsExactly(2L);
@@ -64,36 +66,39 @@ class RecoveryPlanTest {
 
   @Test
   void whatIsNotNeededOrCannotHelpIsRefused() {
-    Survivor first = survivor(1, 1, 1, nodes(1, 2, 3));
+    SurvivorReport first = survivor(1, 1, 1, nodes(1, 2, 3));
     assertThatThrownBy(() -> RecoveryPlan.of(List.of(first, survivor(2, 1, 1, nodes(1, 2, 3)))))
         .hasMessageContaining("every shard has its majority");
     assertThatThrownBy(() -> RecoveryPlan.of(List.of(first, first)))
         .hasMessageContaining("the same node");
-    Survivor partly = new Survivor(first.node(), 1, first.state(), first.replicas().subList(0, 1));
+    SurvivorReport partly =
+        new SurvivorReport(first.node(), 1, first.state(), first.replicas().subList(0, 1));
     assertThatThrownBy(() -> RecoveryPlan.of(List.of(partly)))
         .hasMessageContainingAll("s1", "restore a backup");
   }
 
   @Test
   void aReportIsReadWholeOrNotAtAll(@TempDir Path directory) throws IOException {
-    Survivor report = survivor(1, 2, 3, List.of());
+    SurvivorReport report = survivor(1, 2, 3, List.of());
     Path file = directory.resolve("n1.report");
-    assertThat(Survivor.read(Files.writeString(file, report.text() + "\r\n"))).isEqualTo(report);
+    assertThat(SurvivorReport.read(Files.writeString(file, report.text() + "\r\n")))
+        .isEqualTo(report);
     for (int length = 0; length < report.text().length(); length++) {
       Files.writeString(file, report.text().substring(0, length));
-      assertThatThrownBy(() -> Survivor.read(file)).hasMessageContaining("not a whole report");
+      assertThatThrownBy(() -> SurvivorReport.read(file))
+          .hasMessageContaining("not a whole report");
     }
   }
 
   @Test
   void theUnopenedChildOfASplitFollowsItsParent() {
-    Survivor left = survivor(2, 1, 1, nodes(1, 2, 3));
+    SurvivorReport left = survivor(2, 1, 1, nodes(1, 2, 3));
     ClusterState.Builder state = left.state().toBuilder();
     state.addShardsBuilder().setId(2).setSplitFrom(1).setFounded(true);
     state.getSplitBuilder().setParent(1).setChild(2);
 
     ShardRecord child =
-        RecoveryPlan.of(List.of(new Survivor(left.node(), 1, state.build(), left.replicas())))
+        RecoveryPlan.of(List.of(new SurvivorReport(left.node(), 1, state.build(), left.replicas())))
             .state()
             .getShards(2);
 

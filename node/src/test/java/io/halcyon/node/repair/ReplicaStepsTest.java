@@ -53,6 +53,6 @@ class ReplicaStepsTest {
                 Peers.class.getClassLoader(),
                 new Class<?>[] {Peers.class},
                 (_, _, _) -> answer.get());
-    return new ReplicaSteps(view, peers).behind(SHARD, NODE);
+    return new ReplicaSteps(view, peers).isBehind(SHARD, NODE);
   }
 }

@@ -26,7 +26,7 @@ class AnswerC2C3Test {
   /// Member 3 says nothing, until its clock is heard.
   private static void news(TestShard shard) {
     shard.node(3).clock().merge(shard.node(1).clock().peek());
-    shard.node(1).floor().heard(shard.node(3).id(), shard.node(3).clock().tick());
+    shard.node(1).floor().onClockReading(shard.node(3).id(), shard.node(3).clock().tick());
   }
 
   @Test

@@ -14,7 +14,7 @@ class BacklogTest {
 
   @BeforeEach
   void entriesTakeAThousandNanoseconds() {
-    IntStream.range(0, 50).forEach(_ -> backlog.replicated(1_000));
+    IntStream.range(0, 50).forEach(_ -> backlog.recordLatency(1_000));
   }
 
   @Test

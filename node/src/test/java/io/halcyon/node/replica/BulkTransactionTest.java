@@ -10,14 +10,14 @@ import io.halcyon.node.testing.Requests;
 import io.halcyon.node.testing.TestShard;
 import io.halcyon.node.testing.Transactions;
 import io.halcyon.node.testing.TxnAnswer;
-import io.halcyon.raftstorage.engine.Extract;
+import io.halcyon.raftstorage.engine.DecodedBatch;
 import io.halcyon.raftstorage.engine.RowVisitor;
 import io.halcyon.txn.participant.IntentIndex;
 import io.halcyon.txn.participant.PageLimits;
+import io.halcyon.txn.participant.PushResult;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Request.Check;
 import io.halcyon.txn.participant.Response;
-import io.halcyon.txn.participant.Verdict;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.TxnOutcome;
@@ -90,7 +90,7 @@ class BulkTransactionTest {
     }
   }
 
-  private TxnAnswer firstRow(long readAt, Verdict... known) {
+  private TxnAnswer firstRow(long readAt, PushResult... known) {
     return shard.transact(
         1, new Request.Read(null, readAt, List.of(TABLE), 1, false, List.of(known)));
   }
@@ -133,8 +133,8 @@ class BulkTransactionTest {
 
     for (byte[] start = TABLE.start().bytes(); start != null; ) {
       assertThat(index.isResolving(TABLE)).isTrue();
-      MergedWalk walk =
-          new MergedWalk(shard.replica(1), index, new Span(new Key(start), TABLE.end()), at);
+      IntentMergingScan walk =
+          new IntentMergingScan(shard.replica(1), index, new Span(new Key(start), TABLE.end()), at);
       shard.finishDiskRead();
       shard.settle();
       start = walk.walk(seen).resumeKey();
@@ -144,7 +144,7 @@ class BulkTransactionTest {
   }
 
   /// Takes batches of 100 rows, and ends a walk after every 3,000.
-  private record KeyCollector(List<Key> keys) implements RowVisitor, Extract {
+  private record KeyCollector(List<Key> keys) implements RowVisitor, DecodedBatch {
     @Override
     public boolean wants(byte[] key, int keyLength) {
       return true;
@@ -157,17 +157,17 @@ class BulkTransactionTest {
     }
 
     @Override
-    public Extract extract() {
+    public DecodedBatch finishBatch() {
       return this;
     }
 
     @Override
-    public boolean accepts(Extract extract) {
+    public boolean accepts(DecodedBatch decoded) {
       return false;
     }
 
     @Override
-    public boolean take(Extract extract) {
+    public boolean take(DecodedBatch decoded) {
       return keys.size() % 3000 != 0;
     }
 
@@ -177,7 +177,7 @@ class BulkTransactionTest {
     }
 
     @Override
-    public Extract with(Extract earlier) {
+    public DecodedBatch merge(DecodedBatch earlier) {
       return this;
     }
   }
@@ -185,7 +185,7 @@ class BulkTransactionTest {
   @Test
   void aPushCountsForAllReadsUpToItsTimestamp() {
     assertThat(firstRow(at).response()).isInstanceOf(Response.Blocked.class);
-    firstRow(at, new Verdict.Above(bulk.id(), at));
+    firstRow(at, new PushResult.Above(bulk.id(), at));
 
     assertThat(firstRow(at).as(Response.Rows.class).rows()).isEmpty();
     assertThat(firstRow(at + 1).response()).isInstanceOf(Response.Blocked.class);
@@ -196,7 +196,8 @@ class BulkTransactionTest {
     resolveOneKey(1);
     prepareAll(null);
 
-    Response.Rows page = firstRow(at, new Verdict.Committed(bulk.id(), at)).as(Response.Rows.class);
+    Response.Rows page =
+        firstRow(at, new PushResult.Committed(bulk.id(), at)).as(Response.Rows.class);
 
     assertThat(page.rows()).isEmpty();
     assertThat(page.rest().getFirst().start()).isBetween(key(row(1000)), key(row(ROWS / 2)));

@@ -17,7 +17,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.testing.SeededTest;
-import io.halcyon.core.wire.Bodies;
+import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.testing.Requests;
@@ -48,11 +48,11 @@ class CommandTest {
   @Test
   void valuesUpToTheLimitAreAccepted() {
     byte[] largest = new byte[StoredKey.VALUE_BYTES_MAX];
-    Command put = Command.parse(request(OpKind.PUT, Bodies.put(key("a"), largest, 0, id())));
+    Command put = Command.parse(request(OpKind.PUT, OpBodyCodec.put(key("a"), largest, 0, id())));
     assertThat(put.keys()).containsExactly(key("a"));
     assertThat(put.reads()).isFalse();
     byte[] larger = new byte[StoredKey.VALUE_BYTES_MAX + 1];
-    refused(request(OpKind.PUT, Bodies.put(key("a"), larger, 0, id())), "exceeds the limit");
+    refused(request(OpKind.PUT, OpBodyCodec.put(key("a"), larger, 0, id())), "exceeds the limit");
     Write write =
         Write.newBuilder()
             .setKey(Requests.stored("a"))

@@ -27,7 +27,7 @@ import io.halcyon.node.testing.Requests;
 import io.halcyon.node.testing.TestShard;
 import io.halcyon.proto.v1.Compare;
 import io.halcyon.proto.v1.ConditionalResponse;
-import io.halcyon.raftstorage.engine.Expired;
+import io.halcyon.raftstorage.engine.ExpiredKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -219,17 +219,17 @@ class EvaluatorTest {
     shard.write(1, put("a", "1", 1_000, id()));
     shard.write(1, put("b", "1", 1_000, id()));
     shard.pass(5_000);
-    List<Expired> expired =
+    List<ExpiredKey> expired =
         shard.node(1).store().expired(shard.node(1).time().millis(), 10, _ -> true);
     assertThat(expired).hasSize(2);
     shard.write(1, put("b", "2"));
     var done =
         shard
             .replica(1)
-            .own()
+            .internalWrites()
             .expire(
-                expired.stream().map(Expired::key).toList(),
-                expired.stream().map(Expired::timestamp).toList());
+                expired.stream().map(ExpiredKey::key).toList(),
+                expired.stream().map(ExpiredKey::timestamp).toList());
     shard.settle();
     assertThat(done).isCompletedWithValue(true);
     assertThat(shard.node(1).store().newest(key("a"))).isNull();
@@ -251,12 +251,13 @@ class EvaluatorTest {
 
   @Test
   void rememberedOutcomesSurviveTheirEncoding() {
-    var success = new RememberedOutcome(9, new Evaluator.Result(bytes("result"), null));
-    Evaluator.Result decoded = RememberedOutcome.result(success.answer());
+    var success = new StoredWriteOutcome(9, new Evaluator.Result(bytes("result"), null));
+    Evaluator.Result decoded = StoredWriteOutcome.decodeResponse(success.encodeResponse());
     assertThat(decoded.body()).isEqualTo(bytes("result"));
     assertThat(decoded.failure()).isNull();
     Failure failure = new Failure.WrongValue("no");
-    var refusal = new RememberedOutcome(9, new Evaluator.Result(new byte[0], failure));
-    assertThat(RememberedOutcome.result(refusal.answer()).failure()).isEqualTo(failure);
+    var refusal = new StoredWriteOutcome(9, new Evaluator.Result(new byte[0], failure));
+    assertThat(StoredWriteOutcome.decodeResponse(refusal.encodeResponse()).failure())
+        .isEqualTo(failure);
   }
 }

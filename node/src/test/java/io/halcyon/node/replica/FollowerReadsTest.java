@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.hlc.HlcTimestamp;
-import io.halcyon.core.wire.Bodies;
+import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.node.testing.Answer;
 import io.halcyon.node.testing.Requests;
@@ -31,7 +31,8 @@ class FollowerReadsTest {
     shard
         .replica(node)
         .followerRead(
-            Requests.request(OpKind.FOLLOWER_READ, Bodies.followerRead(AGE_MILLIS, call)), answer);
+            Requests.request(OpKind.FOLLOWER_READ, OpBodyCodec.followerRead(AGE_MILLIS, call)),
+            answer);
     shard.replica(node).flush();
     shard.settle();
     return answer;

@@ -9,21 +9,21 @@ class IntentPresenceTest {
 
   @Test
   void intentsCountUntilTheStoreIsFoundWithout() {
-    assertThat(intents.possible()).isFalse();
-    intents.arrived();
+    assertThat(intents.mayHoldIntents()).isFalse();
+    intents.recordArrival();
     intents.recheck(() -> true);
-    assertThat(intents.possible()).isTrue();
+    assertThat(intents.mayHoldIntents()).isTrue();
     intents.recheck(() -> false);
-    assertThat(intents.possible()).isFalse();
+    assertThat(intents.mayHoldIntents()).isFalse();
   }
 
   @Test
   void whatArrivesAfterTheStoreWasLookedAtIsNotForgotten() {
-    intents.arrived();
+    intents.recordArrival();
     intents.recheck(() -> {
-      intents.arrived();
+      intents.recordArrival();
       return false;
     });
-    assertThat(intents.possible()).isTrue();
+    assertThat(intents.mayHoldIntents()).isTrue();
   }
 }

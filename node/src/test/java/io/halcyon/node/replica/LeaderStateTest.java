@@ -19,7 +19,7 @@ class LeaderStateTest {
 
   private void complete(InFlightEntry entry) {
     entry.outcome = new Outcome.Applied(3, 1);
-    state.takeCompleted().forEach(InFlightEntry::done);
+    state.takeCompleted().forEach(InFlightEntry::markDone);
   }
 
   @Test

@@ -10,7 +10,7 @@ import io.halcyon.node.testing.Requests;
 import io.halcyon.node.testing.TestShard;
 import io.halcyon.raftstorage.entry.EffectKind;
 import io.halcyon.raftstorage.entry.EntryWriter;
-import io.halcyon.txn.movement.Session;
+import io.halcyon.txn.movement.MoveSession;
 import io.halcyon.txn.participant.Response;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Records that move to a shard in which transactions take part meanwhile.
 class MovedRecordsTest {
-  private static final Session FIRST = new Session(1, 1);
+  private static final MoveSession FIRST = new MoveSession(1, 1);
   private static final byte NEWEST = 1;
   private static final int VERSION_HEADER_BYTES = 16;
 
@@ -38,7 +38,7 @@ class MovedRecordsTest {
   @BeforeEach
   void admitASessionAndOccupyTheLog() throws IOException {
     shard = TestShard.led(directory, 3);
-    assertThat(shard.call(() -> shard.replica(1).tenancy().admit(FIRST, TOKENS))).isFalse();
+    assertThat(shard.call(() -> shard.replica(1).tokenOwnership().admit(FIRST, TOKENS))).isFalse();
     for (int i = 0; i < TestShard.REPLICA.entriesInFlightMax(); i++) {
       shard.ask(1, commitOnePhase(txn("a" + i), set("a" + i, "1")));
       shard.evaluate();
@@ -60,8 +60,9 @@ class MovedRecordsTest {
     CompletableFuture<Boolean> admitted =
         shard
             .replica(1)
-            .own()
-            .rule((tenancy, entry) -> tenancy.admitting(new Session(1, 2), entry));
+            .internalWrites()
+            .changeOwnership((tokenOwnership, entry) ->
+                tokenOwnership.writeAdmission(new MoveSession(1, 2), entry));
     shard.settle();
 
     assertThat(admitted).isCompletedWithValue(true);
@@ -98,6 +99,6 @@ class MovedRecordsTest {
     byte[] key = Requests.key(name);
     EntryWriter effects = new EntryWriter().begin(0);
     effects.putRecord(NEWEST, key, key.length, new byte[VERSION_HEADER_BYTES + bytes]);
-    return shard.replica(1).own().records(FIRST, TOKENS, effects.finish(0, 0));
+    return shard.replica(1).internalWrites().writeRecords(FIRST, TOKENS, effects.finish(0, 0));
   }
 }

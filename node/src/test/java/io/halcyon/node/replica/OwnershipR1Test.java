@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Rule R1: a shard serves only what its own replicated record says it owns.
 class OwnershipR1Test {
   private static final ShardId OTHER = new ShardId(2);
-  private static final Heat HEAT = new Heat(new FakeClock());
+  private static final HotKeySampler HEAT = new HotKeySampler(new FakeClock());
   private static final RingRecord SHARED =
       TestShard.ring(TestShard.SHARD, OTHER).toBuilder().setEpoch(2).build();
 
@@ -40,7 +40,7 @@ class OwnershipR1Test {
   private static String keyOf(ShardId shard) {
     return IntStream.range(0, 1_000)
         .mapToObj(i -> "key" + i)
-        .filter(name -> Rings.parse(SHARED).ownerOf(StoredKey.token(key(name))).equals(shard))
+        .filter(name -> RingCodec.parse(SHARED).ownerOf(StoredKey.token(key(name))).equals(shard))
         .findFirst()
         .orElseThrow();
   }
@@ -106,7 +106,7 @@ class OwnershipR1Test {
       shard.submit(1, put(moved, "1"));
       shard.evaluate();
       Answer read = shard.begin(1, get(moved));
-      var installed = shard.replica(1).own().putOwnership(SHARED);
+      var installed = shard.replica(1).internalWrites().putOwnership(SHARED);
       shard.settle();
       assertThat(installed).isCompletedWithValue(true);
       assertThat(read.value()).isEqualTo("1");
@@ -120,7 +120,7 @@ class OwnershipR1Test {
       String moved = keyOf(OTHER);
       Answer before = shard.submit(1, put(moved, "1"));
       shard.evaluate();
-      var installed = shard.replica(1).own().putOwnership(SHARED);
+      var installed = shard.replica(1).internalWrites().putOwnership(SHARED);
       Answer after = shard.submit(1, put(moved, "2"));
       shard.settle();
       assertThat(before.timestamp()).isPositive();
@@ -133,7 +133,7 @@ class OwnershipR1Test {
   void anOlderRecordDoesNotReplaceANewerOne() throws IOException {
     try (TestShard shard = TestShard.led(directory, 1)) {
       shard.own(1, SHARED);
-      var late = shard.replica(1).own().putOwnership(TestShard.ring(TestShard.SHARD));
+      var late = shard.replica(1).internalWrites().putOwnership(TestShard.ring(TestShard.SHARD));
       shard.settle();
       assertThat(late).isCompletedWithValue(false);
       assertThat(shard.replica(1).ownedEpoch()).isEqualTo(2);

@@ -221,7 +221,7 @@ class ParticipantHostTest {
       shard.write(1, put("a", "0"));
       shard.transact(1, prepare(txn("elsewhere"), set("a", "1"))).as(Response.Prepared.class);
       shard.log().elect(shard.node(2).id());
-      while (!shard.replica(2).leading()) {
+      while (!shard.replica(2).isLeading()) {
         shard.evaluate();
         shard.log().step();
       }
@@ -256,14 +256,14 @@ class ParticipantHostTest {
     try (TestShard shard = TestShard.led(directory, 3)) {
       TxnRef txn = txn("elsewhere");
       long at = shard.transact(1, prepare(txn, set("a", "1"))).as(Response.Prepared.class).at();
-      var _ = shard.replica(1).resolved();
+      var _ = shard.replica(1).resolvedTimestamp();
       shard.elapse(1_000);
       shard.write(1, put("b", "1"));
       shard.elapse(1_000);
-      assertThat(shard.replica(1).resolved()).isPositive().isLessThan(at);
+      assertThat(shard.replica(1).resolvedTimestamp()).isPositive().isLessThan(at);
       shard.transact(1, resolve(txn, new TxnOutcome.Committed(at), "a"));
       shard.elapse(1_000);
-      assertThat(shard.replica(1).resolved()).isGreaterThan(at);
+      assertThat(shard.replica(1).resolvedTimestamp()).isGreaterThan(at);
     }
   }
 

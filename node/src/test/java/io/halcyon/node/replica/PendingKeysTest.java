@@ -19,10 +19,10 @@ class PendingKeysTest {
     keys.begin(3);
     keys.begin(3);
     keys.end(3, 10);
-    assertThat(keys.inFlight(3)).isTrue();
-    assertThat(keys.inFlight(4)).isFalse();
+    assertThat(keys.isInFlight(3)).isTrue();
+    assertThat(keys.isInFlight(4)).isFalse();
     keys.end(3, 0);
-    assertThat(keys.inFlight(3)).isFalse();
+    assertThat(keys.isInFlight(3)).isFalse();
     assertThat(keys.lastApplied(3)).isEqualTo(10);
     assertThat(keys.lastApplied(4)).isEqualTo(5);
   }
@@ -62,7 +62,7 @@ class PendingKeysTest {
       Long at = begun.get(stripe);
       if (random.nextInt(3) == 0) {
         long read = clock.tick();
-        boolean pending = keys.inFlight(stripe);
+        boolean pending = keys.isInFlight(stripe);
         boolean below = at != null && at > 0 && at <= read;
         assertThat(pending || !below).isTrue();
       } else if (at == null) {

@@ -204,7 +204,7 @@ class ProposerTest {
 
       shard.settle();
 
-      assertThat(shard.replica(2).leading()).isTrue();
+      assertThat(shard.replica(2).isLeading()).isTrue();
       assertThat(next.succeeded()).isTrue();
     }
   }
@@ -218,7 +218,7 @@ class ProposerTest {
       shard.log().settle();
       shard.settle();
 
-      assertThat(shard.replica(2).leading()).isTrue();
+      assertThat(shard.replica(2).isLeading()).isTrue();
     }
   }
 
@@ -327,7 +327,7 @@ class ProposerTest {
     try (TestShard shard = new TestShard(directory, 3)) {
       shard.node(1).lease().lose();
       shard.lead(1);
-      var confirmed = shard.replica(1).own().confirm();
+      var confirmed = shard.replica(1).internalWrites().confirmLeadership();
       shard.settle();
       assertThat(confirmed).isCompletedWithValue(true);
       OpRequest request = put("a", "1");

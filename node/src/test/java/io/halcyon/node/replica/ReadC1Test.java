@@ -137,7 +137,7 @@ class ReadC1Test {
       assertThat(shard.log().elect(shard.node(2).id())).isTrue();
       shard.settle();
       assertThat(shard.replica(2).leader()).isNull();
-      assertThat(shard.replica(2).distrusted()).isFalse();
+      assertThat(shard.replica(2).hasAbandonedTerm()).isFalse();
       assertThat(write.answered()).isFalse();
     }
   }
@@ -220,11 +220,12 @@ class ReadC1Test {
       Answer deleted = shard.write(1, delete("a"));
       assertThat(deleted.timestamp()).isGreaterThan(readAt);
       PendingKeys pending = Objects.requireNonNull(shard.replica(1).leader()).pending;
-      Reads.Shown shown = new Queries.Get(get("a")).read(shard.node(1).store(), readAt, pending);
+      Reads.ReadResult result =
+          new Queries.Get(get("a")).read(shard.node(1).store(), readAt, pending);
       Answer answer = new Answer();
-      answer.ok(shown.body());
+      answer.ok(result.body());
       assertThat(answer.value()).isEqualTo("1");
-      assertThat(shown.timestamp()).isLessThanOrEqualTo(readAt);
+      assertThat(result.timestamp()).isLessThanOrEqualTo(readAt);
     }
   }
 

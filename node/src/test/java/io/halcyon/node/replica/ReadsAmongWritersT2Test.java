@@ -105,7 +105,8 @@ class ReadsAmongWritersT2Test {
       } else if (choice < 197) {
         shard.tick(IDLE_MILLIS);
       } else if (choice < 198) {
-        var _ = shard.replica(leader).own().putOwnership(TestShard.ring(TestShard.SHARD));
+        var _ =
+            shard.replica(leader).internalWrites().putOwnership(TestShard.ring(TestShard.SHARD));
       } else {
         int candidate = 1 + random.nextInt(NODES);
         leader = shard.log().elect(shard.node(candidate).id()) ? candidate : leader;

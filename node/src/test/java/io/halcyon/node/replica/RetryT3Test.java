@@ -8,10 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
-import io.halcyon.core.id.RequestBinding;
+import io.halcyon.core.id.RequestFingerprint;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.testing.FakeClock;
-import io.halcyon.core.wire.Bodies;
+import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.testing.Answer;
@@ -51,11 +51,12 @@ class RetryT3Test {
   }
 
   private static OpRequest bound(String role, OpRequest write) {
-    RequestBinding binding =
-        RequestBinding.of(RequestBinding.role(role), RequestBinding.Kind.CALL, write.body());
+    RequestFingerprint fingerprint =
+        RequestFingerprint.of(
+            RequestFingerprint.role(role), RequestFingerprint.Kind.CALL, write.body());
     return Requests.request(
         OpKind.BOUND_WRITE,
-        Bodies.bound(binding, write.kind(), write.body(), 0, write.bodyLength()));
+        OpBodyCodec.bound(fingerprint, write.kind(), write.body(), 0, write.bodyLength()));
   }
 
   @Test
@@ -103,7 +104,7 @@ class RetryT3Test {
               List.of(
                   inFlight, shard.write(1, put("n", "7", 0, id)), shard.write(1, delete("n", id))))
           .extracting(Answer::failure)
-          .containsOnly(RequestBinding.usedForAnotherRequest());
+          .containsOnly(RequestFingerprint.usedForAnotherRequest());
       assertThat(shard.read(1, get("n")).value()).isEqualTo("5");
     }
   }
@@ -231,14 +232,14 @@ class RetryT3Test {
       shard.evaluate();
       assertThat(first.failure()).isInstanceOf(Failure.Ambiguous.class);
       assertThat(shard.replica(1).leader()).isNull();
-      assertThat(shard.replica(1).distrusted()).isTrue();
+      assertThat(shard.replica(1).hasAbandonedTerm()).isTrue();
       // A turn that began before the failure still has the old term.
-      shard.replica(1).led(term);
+      shard.replica(1).setLeaderState(term);
       Answer retry = shard.submit(1, request);
       shard.evaluate();
       assertThat(retry.failure()).isInstanceOf(Failure.NotLeader.class);
 
-      shard.replica(1).led(null);
+      shard.replica(1).setLeaderState(null);
       shard.node(1).loseOutcomes(false);
       shard.settle();
       shard.lead(1);

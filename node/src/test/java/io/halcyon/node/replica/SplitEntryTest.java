@@ -15,8 +15,8 @@ import io.halcyon.node.testing.TestShard;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.entry.EntryWriter;
-import io.halcyon.rpc.release.Levels;
-import io.halcyon.txn.movement.Session;
+import io.halcyon.rpc.version.ClusterVersions;
+import io.halcyon.txn.movement.MoveSession;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txnwire.TxnCodec;
@@ -35,7 +35,7 @@ class SplitEntryTest {
   private static final ShardId CHILD = new ShardId(2);
   private static final RingRecord HALVED =
       TestShard.ring(TestShard.SHARD, CHILD).toBuilder().setEpoch(2).build();
-  private static final TokenSet GIVEN = Rings.parse(HALVED).tokensOf(CHILD);
+  private static final TokenSet GIVEN = RingCodec.parse(HALVED).tokensOf(CHILD);
   private static final byte[] NO_EFFECTS = new EntryWriter().begin(0).finish(0, 0);
 
   private TestShard shard;
@@ -43,7 +43,7 @@ class SplitEntryTest {
   @BeforeEach
   void start(@TempDir Path directory) throws IOException {
     shard = TestShard.led(directory, 3);
-    shard.cluster(state -> state.setLevel(Levels.SPLITS));
+    shard.cluster(state -> state.setLevel(ClusterVersions.SPLITS));
   }
 
   @AfterEach
@@ -54,7 +54,7 @@ class SplitEntryTest {
   private void split(int leader) {
     var _ =
         shard.call(() -> {
-          shard.replica(leader).tenancy().split(HALVED, CHILD);
+          shard.replica(leader).tokenOwnership().split(HALVED, CHILD);
           return true;
         });
     shard.settle();
@@ -100,30 +100,30 @@ class SplitEntryTest {
   void tokensThatReturnAreNoLongerPurged() throws IOException {
     split(1);
     TokenSet returning = TokenSet.of(new long[] {GIVEN.first(0)}, new long[] {GIVEN.last(0)});
-    Tenancy tenancy = shard.replica(1).tenancy();
+    TokenOwnership tokenOwnership = shard.replica(1).tokenOwnership();
 
-    assertThat(shard.call(() -> tenancy.admit(new Session(1, 1), returning))).isFalse();
+    assertThat(shard.call(() -> tokenOwnership.admit(new MoveSession(1, 1), returning))).isFalse();
 
-    assertThat(shard.call(() -> tenancy.purge().remove(GIVEN, NO_EFFECTS).join())).isFalse();
+    assertThat(shard.call(() -> tokenOwnership.purge().remove(GIVEN, NO_EFFECTS).join())).isFalse();
     TokenSet rest = GIVEN.minus(returning);
-    assertThat(shard.call(() -> tenancy.purge().remove(rest, NO_EFFECTS).join())).isTrue();
+    assertThat(shard.call(() -> tokenOwnership.purge().remove(rest, NO_EFFECTS).join())).isTrue();
     shard.settle();
     shard.node(3).store().flush();
     shard.node(3).close();
     shard.node(3).open();
-    assertThat(shard.replica(3).tenancy().purge().tokens()).isEqualTo(rest);
+    assertThat(shard.replica(3).tokenOwnership().purge().tokens()).isEqualTo(rest);
   }
 
   @Test
   void sizesCountOnlyTheOwnedHalfUntilThePurgeEnds() {
     split(1);
-    Purge purge = shard.replica(1).tenancy().purge();
+    Purge purge = shard.replica(1).tokenOwnership().purge();
     assertThat(purge.ownedFraction()).isBetween(0.499, 0.501);
 
     assertThat(shard.call(() -> purge.finish(GIVEN, 2).join())).isTrue();
 
     assertThat(purge.ownedFraction()).isEqualTo(1);
-    assertThat(purge.compactionDue()).isTrue();
+    assertThat(purge.isCompactionDue()).isTrue();
   }
 
   @Test
@@ -135,7 +135,7 @@ class SplitEntryTest {
     var taken = new Answer();
 
     shard.replica(1).transact(stale, fenced);
-    shard.cluster(state -> state.setLevel(Levels.SPLITS - 1));
+    shard.cluster(state -> state.setLevel(ClusterVersions.SPLITS - 1));
     shard.replica(1).transact(stale, taken);
     shard.replica(1).flush();
     shard.elapse(20);

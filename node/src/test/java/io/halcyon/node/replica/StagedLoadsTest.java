@@ -13,7 +13,7 @@ import io.halcyon.node.testing.Answer;
 import io.halcyon.node.testing.Requests;
 import io.halcyon.node.testing.TestShard;
 import io.halcyon.raftstorage.entry.Ingestion;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,7 +36,7 @@ class StagedLoadsTest {
   @BeforeEach
   void start() throws IOException {
     shard = TestShard.led(directory, 3);
-    shard.cluster(state -> state.setLevel(Levels.SPLITS));
+    shard.cluster(state -> state.setLevel(ClusterVersions.SPLITS));
     shard
         .node(3)
         .onApplied(entry -> {
@@ -70,7 +70,7 @@ class StagedLoadsTest {
 
   @Test
   void anEarlierClusterVersionUsesTheLog() {
-    shard.cluster(state -> state.setLevel(Levels.SPLITS - 1));
+    shard.cluster(state -> state.setLevel(ClusterVersions.SPLITS - 1));
     assertThat(shard.write(1, ingest(false, VALUE, "a")).succeeded()).isTrue();
     assertThat(ingestions).isZero();
     assertThat(loggedBytes).isGreaterThan(VALUE.length());
@@ -99,7 +99,7 @@ class StagedLoadsTest {
     long resolved = 0;
     for (int i = 0; i < 10; i++) {
       shard.elapse(200);
-      resolved = shard.replica(1).resolved();
+      resolved = shard.replica(1).resolvedTimestamp();
     }
     majority.complete(null);
     shard.settle();

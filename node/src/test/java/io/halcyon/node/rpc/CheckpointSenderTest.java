@@ -12,7 +12,7 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.testing.BadSectors;
 import io.halcyon.node.membership.ClusterView;
-import io.halcyon.node.placement.Bandwidth;
+import io.halcyon.node.placement.CheckpointThrottle;
 import io.halcyon.node.placement.PlacementConfig;
 import io.halcyon.proto.internal.v1.CheckpointChunk;
 import io.halcyon.proto.internal.v1.FetchCheckpointRequest;
@@ -82,7 +82,7 @@ class CheckpointSenderTest {
         new GrpcCheckpoints(
             peers,
             view,
-            new Bandwidth(PlacementConfig.DEFAULT, SystemClock.INSTANCE),
+            new CheckpointThrottle(PlacementConfig.DEFAULT, SystemClock.INSTANCE),
             SystemClock.INSTANCE);
   }
 
@@ -185,7 +185,10 @@ class CheckpointSenderTest {
     var crawling = new PlacementConfig(Duration.ZERO, 1, true, Duration.ZERO, 1_000, 1_000);
     var slow =
         new GrpcCheckpoints(
-            peers, view, new Bandwidth(crawling, SystemClock.INSTANCE), SystemClock.INSTANCE);
+            peers,
+            view,
+            new CheckpointThrottle(crawling, SystemClock.INSTANCE),
+            SystemClock.INSTANCE);
     var fetch =
         new FutureTask<>(() -> {
           slow.fetch(SHARD, new NodeId(1), 7, into);

@@ -15,7 +15,7 @@ import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.ShardingDecision;
 import io.halcyon.proto.v1.SplitShard;
 import io.halcyon.proto.v1.UndoRingChange;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -139,13 +139,13 @@ class AutoSharderTest {
 
   @Test
   void anUpgradedClusterDoesNothingBeforeFinalizationAndThenKeepsItsCount() {
-    three.edit(state -> state.clearSharding().setLevel(Levels.SPLITS - 1));
+    three.edit(state -> state.clearSharding().setLevel(ClusterVersions.SPLITS - 1));
     three.command(ChangeRingRequest.newBuilder().setAddShard(AddShard.getDefaultInstance()));
     three.bytes = 20 * GIB;
     settlesAt(three, 4);
     assertThat(three.state.hasSharding()).isFalse();
 
-    three.edit(state -> state.setLevel(Levels.SPLITS));
+    three.edit(state -> state.setLevel(ClusterVersions.SPLITS));
     settlesAt(three, 8);
     three.bytes = 0;
     settlesAt(three, 4, "an operator chose 4 shards");

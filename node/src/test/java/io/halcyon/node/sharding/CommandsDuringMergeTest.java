@@ -7,7 +7,7 @@ import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
-import io.halcyon.node.movement.RingPlans;
+import io.halcyon.node.rebalance.RingPlans;
 import io.halcyon.node.testing.TestShard;
 import io.halcyon.proto.v1.AddShard;
 import io.halcyon.proto.v1.ChangeRingRequest;

@@ -8,9 +8,9 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.testing.FakeClock;
-import io.halcyon.node.movement.RingPlans;
 import io.halcyon.node.placement.Placement;
-import io.halcyon.node.replica.Rings;
+import io.halcyon.node.rebalance.RingPlans;
+import io.halcyon.node.replica.RingCodec;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
@@ -21,7 +21,7 @@ import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.proto.v1.ShardSplit;
 import io.halcyon.proto.v1.ShardingDecision;
 import io.halcyon.proto.v1.ShardingState;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.ClusterVersions;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,7 +74,7 @@ final class ModelCluster implements AutoSharder.Host {
     sharder = new AutoSharder(this, config, true, clock, new ShardingMetrics(meters));
     ClusterState.Builder first =
         ClusterState.newBuilder()
-            .setLevel(Levels.SPLITS)
+            .setLevel(ClusterVersions.SPLITS)
             .putSettings(ClusterSettings.REPLICATION, "3")
             .setSharding(ShardingState.newBuilder().setShardsMin(1));
     TreeMap<ShardId, Integer> vnodes = new TreeMap<>();
@@ -86,7 +86,7 @@ final class ModelCluster implements AutoSharder.Host {
       vnodes.put(new ShardId(id), 16);
     }
     vnodes.remove(ShardId.SYSTEM);
-    state = first.setRing(Rings.record(Ring.initial(vnodes))).build();
+    state = first.setRing(RingCodec.toRecord(Ring.initial(vnodes))).build();
     addNodes(3);
   }
 
@@ -183,7 +183,7 @@ final class ModelCluster implements AutoSharder.Host {
   }
 
   private void measure() {
-    Ring ring = Rings.parse(state.getRing());
+    Ring ring = RingCodec.parse(state.getRing());
     Map<Integer, Double> shares = ClusterUsage.shares(ring);
     purges.values().removeIf(purge -> purge.untilMillis() <= clock.millis());
     statuses = new TreeMap<>();

@@ -7,8 +7,8 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.node.movement.RingPlans;
-import io.halcyon.node.replica.Rings;
+import io.halcyon.node.rebalance.RingPlans;
+import io.halcyon.node.replica.RingCodec;
 import io.halcyon.proto.v1.AddShard;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.EvenShares;
@@ -16,8 +16,8 @@ import io.halcyon.proto.v1.MoveVnode;
 import io.halcyon.proto.v1.PlacementRule;
 import io.halcyon.proto.v1.RemoveShard;
 import io.halcyon.proto.v1.ShardRecord;
-import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.state.Placements;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,7 @@ class PinnedShardingTest {
   void pinAShardToThreeOfSixNodes() {
     cluster.edit(state -> {
       state
-          .setLevel(Levels.PLACEMENT)
+          .setLevel(ClusterVersions.PLACEMENT)
           .getNodesBuilderList()
           .forEach(node -> node.putLabels("region", "eu"));
       state
@@ -49,7 +49,7 @@ class PinnedShardingTest {
   }
 
   private void assertShards(int unpinned, int pinned) {
-    Ring ring = Rings.parse(cluster.state.getRing());
+    Ring ring = RingCodec.parse(cluster.state.getRing());
     List<ShardRecord> records = Placements.shards(cluster.state, GROUP);
     assertThat(ring.ofGroup(0).shards())
         .hasSize(unpinned)

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.testing.SeededTest;
-import io.halcyon.node.replica.Rings;
+import io.halcyon.node.replica.RingCodec;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ShardingDecision;
 import io.halcyon.proto.v1.ShardingDecision.Cause;
@@ -77,7 +77,7 @@ class ShardingPolicyPropertyTest {
         .allMatch(shard -> cluster.keyBytes > shard.getStoreBytes() / 2, "is mostly one key");
     int nodes = ShardingRecords.members(cluster.state).size();
     if (nodes > 3) {
-      assertThat(ClusterUsage.shares(Rings.parse(cluster.state.getRing())).values())
+      assertThat(ClusterUsage.shares(RingCodec.parse(cluster.state.getRing())).values())
           .allMatch(share -> share * nodes <= 1.4);
     } else if (cluster.bytes + cluster.keyBytes == 0 && cluster.rate + cluster.keyRate == 0) {
       assertThat(cluster.shards()).isEqualTo(minimum);

@@ -28,7 +28,7 @@ class SlowNodesTest {
   private void pass(Duration time, List<Integer> syncMicros, List<Integer> peerMicros) {
     for (long end = now + time.toNanos(); now < end; now += STEP) {
       for (int i = 0; i < syncMicros.size(); i++) {
-        nodes.told(
+        nodes.recordReport(
             RenewLeaseRequest.newBuilder()
                 .setNodeId(i + 1)
                 .setLogSyncMicros(syncMicros.get(i))

@@ -18,7 +18,7 @@ import io.halcyon.proto.internal.v1.RenewLeaseRequest;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.NodeRecord.Liveness;
-import io.halcyon.txn.liveness.Vitality;
+import io.halcyon.txn.liveness.MemberHealth;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -68,7 +68,7 @@ class SystemLeaderTest {
 
   private SystemLeader leaderAt(int node, SystemShard at) {
     SystemLeader gained = new SystemLeader(at, shard.node(node).clock(), CONFIG);
-    gained.gained();
+    gained.onLeadershipGained();
     return gained;
   }
 
@@ -119,7 +119,7 @@ class SystemLeaderTest {
 
   private void declareDown() {
     shard.call(() -> {
-      leader.declareDown(_ -> Vitality.SILENT);
+      leader.declareDown(_ -> MemberHealth.SILENT);
       return true;
     });
   }
@@ -261,7 +261,7 @@ class SystemLeaderTest {
         .isInstanceOfSatisfying(
             HalcyonException.class,
             e -> assertThat(e.failure()).isInstanceOf(Failure.NotLeader.class));
-    elected.gained();
+    elected.onLeadershipGained();
     assertThat(shard.call(() -> elected.renew(request)).getGranted()).isTrue();
   }
 

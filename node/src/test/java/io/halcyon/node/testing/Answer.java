@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.halcyon.core.failure.Failure;
-import io.halcyon.core.wire.Bodies;
+import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.node.replica.Reply;
 import io.halcyon.proto.internal.v1.CallResult;
 import java.nio.charset.StandardCharsets;
@@ -61,21 +61,21 @@ public final class Answer implements Reply {
 
   /// Returns the commit timestamp of a PUT or DELETE.
   public long timestamp() {
-    return Bodies.longAt(body(), 0);
+    return OpBodyCodec.longAt(body(), 0);
   }
 
   /// Returns the timestamp a GET was read at.
   public long readAt() {
-    return Bodies.longAt(body(), 0);
+    return OpBodyCodec.longAt(body(), 0);
   }
 
   /// Returns the value of a GET, null when absent.
   public @Nullable String value() {
     byte[] found = body();
-    return Bodies.longAt(found, 8) == 0
+    return OpBodyCodec.longAt(found, 8) == 0
         ? null
         : new String(
-            Arrays.copyOfRange(found, Bodies.GET_RESULT_HEADER, found.length),
+            Arrays.copyOfRange(found, OpBodyCodec.GET_RESULT_HEADER, found.length),
             StandardCharsets.UTF_8);
   }
 

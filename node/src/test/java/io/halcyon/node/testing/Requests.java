@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.testing.FakeClock;
-import io.halcyon.core.wire.Bodies;
+import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.core.wire.PairWriter;
@@ -57,7 +57,7 @@ public final class Requests {
   }
 
   public static OpRequest put(String key, String value, long ttlMillis, RequestId id) {
-    return request(OpKind.PUT, Bodies.put(key(key), bytes(value), ttlMillis, id));
+    return request(OpKind.PUT, OpBodyCodec.put(key(key), bytes(value), ttlMillis, id));
   }
 
   public static OpRequest delete(String key) {
@@ -65,7 +65,7 @@ public final class Requests {
   }
 
   public static OpRequest delete(String key, RequestId id) {
-    return request(OpKind.DELETE, Bodies.delete(key(key), id));
+    return request(OpKind.DELETE, OpBodyCodec.delete(key(key), id));
   }
 
   public static OpRequest get(String key) {
@@ -73,11 +73,11 @@ public final class Requests {
   }
 
   public static OpRequest getAt(String key, long readAt) {
-    return request(OpKind.GET, Bodies.get(key(key), readAt, 0));
+    return request(OpKind.GET, OpBodyCodec.get(key(key), readAt, 0));
   }
 
   public static OpRequest getStale(String key, int maxStalenessMillis) {
-    return request(OpKind.GET, Bodies.get(key(key), 0, maxStalenessMillis));
+    return request(OpKind.GET, OpBodyCodec.get(key(key), 0, maxStalenessMillis));
   }
 
   public static OpRequest writeCall(Call call) {

@@ -7,16 +7,16 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.testing.FakeClock;
 import io.halcyon.node.floor.FloorKeeper;
-import io.halcyon.node.replica.Evaluation;
-import io.halcyon.node.replica.HeldKeys;
+import io.halcyon.node.replica.EvaluationExecutors;
+import io.halcyon.node.replica.LockMemoryLimiter;
 import io.halcyon.node.replica.Replica;
+import io.halcyon.node.replica.ReplicaContext;
 import io.halcyon.node.replica.ReplicaMetrics;
-import io.halcyon.node.replica.Serving;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.log.InMemoryLog;
-import io.halcyon.raftstorage.log.StoreHome;
+import io.halcyon.raftstorage.log.StoreDirectory;
 import io.halcyon.txn.floor.Floor;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -71,9 +71,10 @@ public final class TestNode implements AutoCloseable {
     Replica opened =
         new Replica(
             shard.shard,
-            new Serving(clock, floor, lease, new HeldKeys(HELD_BYTES_MAX)),
+            new ReplicaContext(clock, floor, lease, new LockMemoryLimiter(HELD_BYTES_MAX)),
             shard.config,
-            new Evaluation(shard.tasks::add, shard.tasks::add, shard::readFromDisk, this::later),
+            new EvaluationExecutors(
+                shard.tasks::add, shard.tasks::add, shard::readFromDisk, this::later),
             new ReplicaMetrics(new SimpleMeterRegistry(), shard.shard),
             new Events());
     replica = opened;
@@ -118,7 +119,7 @@ public final class TestNode implements AutoCloseable {
 
   void listenTo(TestNode other) {
     if (other != this && !other.mute) {
-      floor.heard(other.id, other.clock.tick());
+      floor.onClockReading(other.id, other.clock.tick());
     }
   }
 
@@ -126,7 +127,7 @@ public final class TestNode implements AutoCloseable {
     for (NodeId member : members) {
       TestNode other = shard.node(member);
       if (!other.mute && other.clock.merge(clock.peek())) {
-        floor.heard(other.id, other.clock.tick());
+        floor.onClockReading(other.id, other.clock.tick());
       }
     }
   }
@@ -139,7 +140,7 @@ public final class TestNode implements AutoCloseable {
         Files.copy(file, into.resolve(file.getFileName().toString()));
       }
     }
-    StoreHome.deleteTree(scratch);
+    StoreDirectory.deleteTree(scratch);
   }
 
   /// A silent member tells nobody its clock.

@@ -14,13 +14,13 @@ import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaConfig;
-import io.halcyon.node.replica.Rings;
+import io.halcyon.node.replica.RingCodec;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.raftstorage.engine.StorageConfig;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
 import io.halcyon.raftstorage.log.InMemoryShard;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txnwire.TxnCodec;
 import java.io.IOException;
@@ -61,7 +61,7 @@ public final class TestShard implements AutoCloseable {
   final StorageEnvironment environment = StorageEnvironment.open(STORAGE);
   final InMemoryShard log;
   volatile ClusterState cluster =
-      ClusterState.newBuilder().setLevel(Levels.FAULT_ISOLATION).build();
+      ClusterState.newBuilder().setLevel(ClusterVersions.FAULT_ISOLATION).build();
   final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final List<TestNode> nodes = new ArrayList<>();
   private final Queue<Runnable> heldReads = new ConcurrentLinkedQueue<>();
@@ -115,7 +115,7 @@ public final class TestShard implements AutoCloseable {
     for (ShardId each : shards) {
       vnodes.put(each, 8);
     }
-    return Rings.record(Ring.initial(vnodes));
+    return RingCodec.toRecord(Ring.initial(vnodes));
   }
 
   /// Changes the cluster's state at all nodes.
@@ -141,7 +141,7 @@ public final class TestShard implements AutoCloseable {
   public void lead(int number) {
     assertThat(log.elect(node(number).id())).isTrue();
     settle();
-    assertThat(replica(number).leading()).isTrue();
+    assertThat(replica(number).isLeading()).isTrue();
     // Away from the low-water mark, so that bounds have their lead again.
     pass(10);
     gossip();
@@ -154,7 +154,7 @@ public final class TestShard implements AutoCloseable {
 
   /// Installs the ownership record.
   public void own(int leader, RingRecord ring) {
-    var done = replica(leader).own().putOwnership(ring);
+    var done = replica(leader).internalWrites().putOwnership(ring);
     settle();
     assertThat(done).isCompletedWithValue(true);
   }

@@ -2,7 +2,7 @@ package io.halcyon.node.testing;
 
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
-import io.halcyon.node.replica.Rings;
+import io.halcyon.node.replica.RingCodec;
 import io.halcyon.proto.v1.ClusterState;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,7 +19,7 @@ public final class TestStates {
       vnodes.put(new ShardId(id), 13);
       state.addShardsBuilder().setId(id).addReplicasBuilder().setNode(1);
     }
-    return state.setRing(Rings.record(Ring.initial(vnodes))).build();
+    return state.setRing(RingCodec.toRecord(Ring.initial(vnodes))).build();
   }
 
   /// Returns the next version, which adds a setting of so many bytes.

@@ -2,8 +2,8 @@ package io.halcyon.node.testing;
 
 import io.halcyon.core.id.RequestId;
 import io.halcyon.txn.lock.LockMode;
+import io.halcyon.txn.participant.PushResult;
 import io.halcyon.txn.participant.Request;
-import io.halcyon.txn.participant.Verdict;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.TxnId;
@@ -62,7 +62,7 @@ public final class Transactions {
         0);
   }
 
-  public static Request read(TxnRef txn, long readAt, String key, Verdict... known) {
+  public static Request read(TxnRef txn, long readAt, String key, PushResult... known) {
     return new Request.Read(
         txn.id(), readAt, List.of(Span.point(key(key))), 0, false, Arrays.asList(known));
   }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.node.testing.TestShard;
 import io.halcyon.node.testing.Transactions;
-import io.halcyon.rpc.room.Share;
+import io.halcyon.rpc.memory.MemoryReservation;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
@@ -32,8 +32,8 @@ class LargeChangesTest extends WatchFixture {
       List<Received> watchers = Stream.generate(() -> watch(shard, 0)).limit(3).toList();
       drive(shard);
       List<String> written;
-      try (Share others = room.share()) {
-        others.add(room.bytesMax());
+      try (MemoryReservation others = pool.newReservation()) {
+        others.forceReserve(pool.bytesMax());
         // More than the node keeps: the first ones come from the store.
         written = write(shard, 10);
         tick(shard);
@@ -46,7 +46,7 @@ class LargeChangesTest extends WatchFixture {
       }
 
       assertThat(watchers).allMatch(each -> each.events.equals(written));
-      assertThat(room.bytes()).isZero();
+      assertThat(pool.bytes()).isZero();
     }
   }
 
@@ -95,7 +95,7 @@ class LargeChangesTest extends WatchFixture {
         shard.elapse(500);
         tick(shard);
       }
-      assertThat(room.bytes()).isLessThan(4 << 20);
+      assertThat(pool.bytes()).isLessThan(4 << 20);
       received.messagesMax = Integer.MAX_VALUE;
       tick(shard);
 

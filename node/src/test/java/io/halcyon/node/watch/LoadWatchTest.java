@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.node.testing.Answer;
 import io.halcyon.node.testing.TestShard;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.io.IOException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LoadWatchTest extends WatchFixture {
   @ParameterizedTest
-  @ValueSource(ints = {Levels.SPLITS - 1, Levels.SPLITS})
+  @ValueSource(ints = {ClusterVersions.SPLITS - 1, ClusterVersions.SPLITS})
   void loadedKeysAreToldOnceAndInOrder(int level) throws IOException {
     try (TestShard shard = start(3)) {
       shard.cluster(state -> state.setLevel(level));

@@ -132,7 +132,7 @@ class ShardWatchTest extends WatchFixture {
       tick(shard);
       assertThat(received.events).isEmpty();
       shard.node(3).clock().merge(shard.node(1).clock().peek());
-      shard.node(1).floor().heard(shard.node(3).id(), shard.node(3).clock().tick());
+      shard.node(1).floor().onClockReading(shard.node(3).id(), shard.node(3).clock().tick());
       drive(shard);
       assertThat(received.events).containsExactly(event(write, "a=1"));
     }
@@ -171,7 +171,7 @@ class ShardWatchTest extends WatchFixture {
       shard.node(1).clock().tick();
       shard.gossip();
       tick(shard);
-      assertThat(shard.replica(1).leading()).isTrue();
+      assertThat(shard.replica(1).isLeading()).isTrue();
       assertThat(write.timestamp()).isGreaterThan(received.resolved);
       shard.heal();
       tick(shard);

@@ -28,7 +28,7 @@ final class BatchBuffer {
   private static final int COUNT_AT = 8;
   private static final int VARINT_BYTES_MAX = 5;
   private static final int INITIAL_BYTES = 16 * 1024;
-  private static final int KEPT_BYTES_MAX = 8 * 1024 * 1024;
+  private static final int RETAINED_BYTES_MAX = 8 * 1024 * 1024;
 
   private final Map<ColumnFamily, Integer> familyIds;
   private final ColumnFamily[] families;
@@ -61,7 +61,7 @@ final class BatchBuffer {
   }
 
   void reset() {
-    if (buffer.length > KEPT_BYTES_MAX) {
+    if (buffer.length > RETAINED_BYTES_MAX) {
       buffer = new byte[INITIAL_BYTES];
     }
     length = HEADER;

@@ -37,9 +37,9 @@ final class BoundedIterator implements AutoCloseable {
 
   /// Whether reads fill the block cache.
   enum Caching {
-    KEEP,
+    FILL,
     /// Bypasses the cache. A scan of a whole store would evict the blocks that clients read.
-    PASS
+    BYPASS
   }
 
   /// Opens an iterator that fills the block cache.
@@ -49,7 +49,7 @@ final class BoundedIterator implements AutoCloseable {
       @Nullable Snapshot snapshot,
       byte[] lower,
       byte @Nullable [] upper) {
-    this(database, family, snapshot, lower, upper, Caching.KEEP);
+    this(database, family, snapshot, lower, upper, Caching.FILL);
   }
 
   /// @param snapshot the snapshot to read; null for the current state. The snapshot of the thread's
@@ -66,7 +66,7 @@ final class BoundedIterator implements AutoCloseable {
     this.database = database;
     scope.charge(OPEN_STEPS);
     ReadOptions options = own(new ReadOptions().setVerifyChecksums(true));
-    if (caching == Caching.PASS) {
+    if (caching == Caching.BYPASS) {
       options.setFillCache(false).setReadaheadSize(READ_AHEAD_BYTES);
     }
     if (scope.isCacheOnly()) {

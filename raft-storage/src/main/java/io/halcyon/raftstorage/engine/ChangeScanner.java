@@ -15,7 +15,7 @@ import org.rocksdb.Snapshot;
 ///
 /// The cost is a scan of the whole range in `newest`. That is small for a key or a prefix, and is
 /// the price of not writing a third index (ADR-0003). The scan is skipped if nothing was written to
-/// the range ({@link PrefixMarks}).
+/// the range ({@link PrefixTimestamps}).
 ///
 /// Thread-safe.
 final class ChangeScanner {

@@ -48,7 +48,7 @@ final class Database implements AutoCloseable {
   private final RocksDB rocks;
   private final List<ColumnFamilyHandle> handles;
   private final Map<ColumnFamily, ColumnFamilyHandle> byFamily = new EnumMap<>(ColumnFamily.class);
-  private final ServiceGate gate = new ServiceGate();
+  private final StoreGate gate = new StoreGate();
 
   /// The set's monitor serializes snapshot releases with closing the database.
   private final Set<Snapshot> longSnapshots = new HashSet<>();
@@ -167,7 +167,7 @@ final class Database implements AutoCloseable {
     return fileDrops;
   }
 
-  ServiceGate gate() {
+  StoreGate gate() {
     return gate;
   }
 

@@ -21,10 +21,10 @@ final class EntryApplier {
   private final BatchBuffer batch;
   private final PendingKeys pending = new PendingKeys();
   private final NewestRows rows;
-  private final PrefixMarks prefixes;
+  private final PrefixTimestamps prefixes;
   private final OldVersions oldVersions;
-  private final OutcomeMarks outcomes;
-  private final AttemptMarks attempts;
+  private final OutcomeFilter outcomes;
+  private final AttemptFilter attempts;
   private final OutOfOrderWrite outOfOrder;
   private final PurgeRanges purges;
   private final VersionSlice old = new VersionSlice();
@@ -43,9 +43,9 @@ final class EntryApplier {
   EntryApplier(
       Database database,
       NewestRows rows,
-      OutcomeMarks outcomes,
-      AttemptMarks attempts,
-      PrefixMarks prefixes,
+      OutcomeFilter outcomes,
+      AttemptFilter attempts,
+      PrefixTimestamps prefixes,
       BatchBuffer batch,
       EntryReader anyEntry) {
     this.rows = rows;
@@ -81,11 +81,11 @@ final class EntryApplier {
         case INTENT_PUT -> record(ColumnFamily.INTENTS);
         case INTENT_REMOVE -> remove(ColumnFamily.INTENTS);
         case TXN_PUT -> {
-          attempts.deciding(buffer, entry.keyOffset(), entry.keyLength(), true);
+          attempts.noteTxnWrite(buffer, entry.keyOffset(), entry.keyLength(), true);
           record(ColumnFamily.TXNS);
         }
         case TXN_REMOVE -> {
-          attempts.deciding(buffer, entry.keyOffset(), entry.keyLength(), false);
+          attempts.noteTxnWrite(buffer, entry.keyOffset(), entry.keyLength(), false);
           remove(ColumnFamily.TXNS);
         }
         case REMEMBER -> remember();
@@ -122,9 +122,9 @@ final class EntryApplier {
     batch.putNewest(buffer, keyOffset, keyLength, next);
     if (at == PendingKeys.ABSENT && oldVersions.wasSequential()) {
       // Bulk writes bypass the row cache, because they would evict hot rows.
-      rows.forget(buffer, keyOffset, keyLength);
+      rows.invalidate(buffer, keyOffset, keyLength);
     } else {
-      rows.written(buffer, keyOffset, keyLength, next);
+      rows.put(buffer, keyOffset, keyLength, next);
     }
     if (next.expiresAtMillis() != 0) {
       batch.putExpiry(next.expiresAtMillis(), buffer, keyOffset, keyLength, ts);
@@ -146,7 +146,7 @@ final class EntryApplier {
       next.set(entry.timestamp(), 0, buffer, pairs.valueOffset(), pairs.valueLength());
       batch.putNewest(buffer, pairs.keyOffset(), pairs.keyLength(), next);
       // A retried load has a different timestamp.
-      rows.forget(buffer, pairs.keyOffset(), pairs.keyLength());
+      rows.invalidate(buffer, pairs.keyOffset(), pairs.keyLength());
     }
   }
 
@@ -154,7 +154,7 @@ final class EntryApplier {
     byte[] end =
         Arrays.copyOfRange(buffer, entry.valueOffset(), entry.valueOffset() + entry.valueLength());
     batch.deleteRange(ColumnFamily.NEWEST, entry.key(), end);
-    rows.forgetAll();
+    rows.invalidateAll();
   }
 
   private void delete() {
@@ -176,7 +176,7 @@ final class EntryApplier {
         batch.deleteExpiry(old.expiresAtMillis(), buffer, keyOffset, keyLength);
       }
       batch.delete(ColumnFamily.NEWEST, buffer, keyOffset, keyLength);
-      rows.forget(buffer, keyOffset, keyLength);
+      rows.invalidate(buffer, keyOffset, keyLength);
     }
     int position = at == PendingKeys.ABSENT ? pending.add(keyOffset, keyLength) : at;
     pending.setDeleted(position, ts);
@@ -217,7 +217,7 @@ final class EntryApplier {
 
   private void outcome() {
     byte[] key = Layout.outcomeKey(entry.requestId());
-    outcomes.storing(key, 0);
+    outcomes.add(key, 0);
     batch.putOutcome(key, buffer, entry.valueOffset(), entry.valueLength());
   }
 
@@ -225,7 +225,7 @@ final class EntryApplier {
     long created = entry.createdMillis();
     int keyOffset = entry.keyOffset();
     int keyLength = entry.keyLength();
-    attempts.remembering(created, buffer, keyOffset, keyLength);
+    attempts.noteRemembered(created, buffer, keyOffset, keyLength);
     batch.putRemembered(
         created, buffer, keyOffset, keyLength, entry.valueOffset(), entry.valueLength());
   }
@@ -260,10 +260,10 @@ final class EntryApplier {
     int keyLength = entry.keyLength() - 1;
     boolean removed = entry.kind() == EffectKind.RECORD_REMOVE;
     switch (family) {
-      case NEWEST -> rows.forget(buffer, keyOffset, keyLength);
-      case OUTCOMES -> outcomes.storing(buffer, keyOffset);
-      case TXNS -> attempts.deciding(buffer, keyOffset, keyLength, !removed);
-      case REMEMBERED -> attempts.rememberingMoved(buffer, keyOffset, keyLength);
+      case NEWEST -> rows.invalidate(buffer, keyOffset, keyLength);
+      case OUTCOMES -> outcomes.add(buffer, keyOffset);
+      case TXNS -> attempts.noteTxnWrite(buffer, keyOffset, keyLength, !removed);
+      case REMEMBERED -> attempts.noteMovedRemembered(buffer, keyOffset, keyLength);
       case META, HISTORY, INTENTS, EXPIRY -> {}
     }
     if (removed) {
@@ -279,9 +279,9 @@ final class EntryApplier {
         entry,
         key -> {
           if (family == ColumnFamily.NEWEST) {
-            rows.forget(key, 0, key.length);
+            rows.invalidate(key, 0, key.length);
           } else if (family == ColumnFamily.TXNS) {
-            attempts.deciding(key, 0, key.length, false);
+            attempts.noteTxnWrite(key, 0, key.length, false);
           }
           batch.delete(family, key, 0, key.length);
         });

@@ -56,7 +56,7 @@ public final class ErasableRecords {
     database.gate().enter();
     try (var records =
         new BoundedIterator(
-            database, family.stored, null, start, end, BoundedIterator.Caching.PASS)) {
+            database, family.stored, null, start, end, BoundedIterator.Caching.BYPASS)) {
       long bytes = 0;
       for (boolean valid = records.seekToFirst(); valid; valid = records.next()) {
         if (bytes >= bytesMax) {

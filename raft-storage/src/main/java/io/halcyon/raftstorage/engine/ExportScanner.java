@@ -38,7 +38,7 @@ final class ExportScanner {
                 snapshot,
                 range.start(),
                 range.end(),
-                BoundedIterator.Caching.PASS),
+                BoundedIterator.Caching.BYPASS),
             false)) {
       newest.start();
       for (int bucket : HistoryBuckets.from(database, snapshot, Layout.bucket(oldest))) {

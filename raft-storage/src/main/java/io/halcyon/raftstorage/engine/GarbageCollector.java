@@ -60,15 +60,15 @@ final class GarbageCollector {
   /// Returns, for each family, the first bucket from which nothing has been dropped. Any thread may
   /// call this.
   ///
-  /// @param markMillis the replicated deduplication horizon
+  /// @param dedupHorizonMillis the replicated deduplication horizon
   /// @param outcomesFromMillis older outcomes may have been dropped without a record of that, by an
   ///   earlier release or just before a crash
-  Map<String, Integer> firstCompleteBuckets(long markMillis, long outcomesFromMillis) {
-    int outcomes = Layout.bucketOfMillis(Math.max(markMillis, outcomesFromMillis));
+  Map<String, Integer> firstCompleteBuckets(long dedupHorizonMillis, long outcomesFromMillis) {
+    int outcomes = Layout.bucketOfMillis(Math.max(dedupHorizonMillis, outcomesFromMillis));
     return Map.of(
         ColumnFamily.HISTORY.familyName(), Layout.bucket(horizon.get()),
         ColumnFamily.OUTCOMES.familyName(), Math.max(outcomes, outcomesDroppedBefore()),
-        ColumnFamily.REMEMBERED.familyName(), Layout.bucketOfMillis(markMillis));
+        ColumnFamily.REMEMBERED.familyName(), Layout.bucketOfMillis(dedupHorizonMillis));
   }
 
   private int outcomesDroppedBefore() {
@@ -79,8 +79,8 @@ final class GarbageCollector {
   /// Drops the buckets of `remembered` that are entirely before the replicated deduplication
   /// horizon; reads already hide them. A crash can restore an older horizon, but the replica
   /// applies the newer one again before it can serve as leader.
-  void dropRemembered(long markMillis) {
-    int end = Layout.bucketOfMillis(markMillis);
+  void dropRemembered(long dedupHorizonMillis) {
+    int end = Layout.bucketOfMillis(dedupHorizonMillis);
     if (hasBelow(ColumnFamily.REMEMBERED, end)) {
       drop(ColumnFamily.REMEMBERED, end);
     }

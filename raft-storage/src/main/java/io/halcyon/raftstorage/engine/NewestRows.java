@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.rocksdb.RocksDB;
 
 /// Reads single records of a store's `newest` through the {@link RowCache}. Keeps that cache and
-/// the store's {@link Stretches} consistent with writes.
+/// the store's {@link CachedRuns} consistent with writes.
 ///
 /// Invariant: {@link #get} returns the record that RocksDB had at some moment during the call. The
 /// cache is therefore invisible to readers that also read history or intents.
@@ -25,7 +25,7 @@ final class NewestRows {
 
   private final Database database;
   private final RowCache cache;
-  private final Stretches stretches;
+  private final CachedRuns cachedRuns;
 
   /// Odd while a batch is being built and written.
   private final AtomicLong sequence = new AtomicLong();
@@ -33,11 +33,11 @@ final class NewestRows {
   /// The cache owner id of each group of tables, so that a load invalidates only its own group.
   private final AtomicIntegerArray owners = new AtomicIntegerArray(GROUPS);
 
-  NewestRows(Database database, RowCache cache, Stretches stretches) {
-    this.stretches = stretches;
+  NewestRows(Database database, RowCache cache, CachedRuns cachedRuns) {
+    this.cachedRuns = cachedRuns;
     this.database = database;
     this.cache = cache;
-    forgetRows();
+    invalidateRows();
   }
 
   /// Copies as much of a key's record as fits. Returns the record's full length, or {@link
@@ -48,10 +48,10 @@ final class NewestRows {
     if ((before & 1) != 0 || (view != null && view.sequence() != before)) {
       return database.get(ColumnFamily.NEWEST, key, offset, length, target);
     }
-    RowRing.Name name = name(key, offset, length);
-    int found = cache.get(name, target);
-    if (found != RowRing.MISSING && sequence.get() == before) {
-      return asOfRocks(found);
+    RowCacheStripe.CacheKey cacheKey = cacheKey(key, offset, length);
+    int found = cache.get(cacheKey, target);
+    if (found != RowCacheStripe.MISSING && sequence.get() == before) {
+      return toRocksLength(found);
     }
     found = database.get(ColumnFamily.NEWEST, key, offset, length, target);
     if (found <= target.length) {
@@ -59,7 +59,7 @@ final class NewestRows {
       // entry is applied.
       VersionSlice row =
           found == RocksDB.NOT_FOUND ? null : new VersionSlice().setNewest(target, found);
-      cache.put(name, row, () -> sequence.get() == before);
+      cache.put(cacheKey, row, () -> sequence.get() == before);
     }
     return found;
   }
@@ -70,23 +70,23 @@ final class NewestRows {
     return sequence.get();
   }
 
-  private static int asOfRocks(int cachedLength) {
-    return cachedLength == RowRing.ABSENT ? RocksDB.NOT_FOUND : cachedLength;
+  private static int toRocksLength(int cachedLength) {
+    return cachedLength == RowCacheStripe.ABSENT ? RocksDB.NOT_FOUND : cachedLength;
   }
 
   /// Returns a watch that sees every change in a range that is missing from a snapshot taken
   /// afterwards.
-  Stretches.Watch watch(byte[] start, byte[] end) {
-    Stretches.Watch watch = stretches.watch(start, end);
+  CachedRuns.Watch watch(byte[] start, byte[] end) {
+    CachedRuns.Watch watch = cachedRuns.watch(start, end);
     if ((sequence.get() & 1) != 0) {
       // The batch in progress has already reported some of its keys.
-      watch.spoil();
+      watch.invalidate();
     }
     return watch;
   }
 
-  Stretches stretches() {
-    return stretches;
+  CachedRuns cachedRuns() {
+    return cachedRuns;
   }
 
   /// Begins a batch. {@link #endWrite} must follow once RocksDB has written or rejected it.
@@ -96,43 +96,43 @@ final class NewestRows {
 
   /// As {@link #get}, for a key that the batch has not written yet. The writer may delegate this
   /// call to other threads while it waits for them.
-  int beforeWrite(byte[] key, int offset, int length, byte[] target) {
-    int found = cache.get(name(key, offset, length), target);
-    return found == RowRing.MISSING
+  int getForWriter(byte[] key, int offset, int length, byte[] target) {
+    int found = cache.get(cacheKey(key, offset, length), target);
+    return found == RowCacheStripe.MISSING
         ? database.get(ColumnFamily.NEWEST, key, offset, length, target)
-        : asOfRocks(found);
+        : toRocksLength(found);
   }
 
   /// Caches the record that the batch writes for the key.
-  void written(byte[] key, int offset, int length, VersionSlice row) {
-    cache.put(name(key, offset, length), row, () -> true);
-    stretches.changing(key, offset, length);
+  void put(byte[] key, int offset, int length, VersionSlice row) {
+    cache.put(cacheKey(key, offset, length), row, () -> true);
+    cachedRuns.changing(key, offset, length);
   }
 
   /// Invalidates a key that the batch changes or removes.
-  void forget(byte[] key, int offset, int length) {
-    cache.remove(name(key, offset, length));
-    stretches.changing(key, offset, length);
+  void invalidate(byte[] key, int offset, int length) {
+    cache.remove(cacheKey(key, offset, length));
+    cachedRuns.changing(key, offset, length);
   }
 
   /// Invalidates all keys, because the batch may change any record or has failed.
-  void forgetAll() {
-    forgetRows();
-    stretches.forgetAll();
+  void invalidateAll() {
+    invalidateRows();
+    cachedRuns.invalidateAll();
   }
 
   /// Invalidates the keys from `first` to `last`.
-  void forgetRange(byte[] first, byte[] last) {
+  void invalidateRange(byte[] first, byte[] last) {
     int shared = Arrays.mismatch(first, last);
     if (shared >= (first[0] == StoredKey.SQL ? TABLE_PREFIX_BYTES : 1)) {
       owners.set(group(first, 0, first.length), cache.newOwner());
     } else {
-      forgetRows();
+      invalidateRows();
     }
-    stretches.changing(first, last);
+    cachedRuns.changing(first, last);
   }
 
-  private void forgetRows() {
+  private void invalidateRows() {
     int owner = cache.newOwner();
     for (int group = 0; group < GROUPS; group++) {
       owners.set(group, owner);
@@ -149,7 +149,7 @@ final class NewestRows {
     sequence.incrementAndGet();
   }
 
-  private RowRing.Name name(byte[] key, int offset, int length) {
-    return new RowRing.Name(owners.get(group(key, offset, length)), key, offset, length);
+  private RowCacheStripe.CacheKey cacheKey(byte[] key, int offset, int length) {
+    return new RowCacheStripe.CacheKey(owners.get(group(key, offset, length)), key, offset, length);
   }
 }

@@ -72,7 +72,7 @@ final class OldVersions {
     entry.rewind();
   }
 
-  /// As {@link NewestRows#beforeWrite}. Keys must be read in the entry's order.
+  /// As {@link NewestRows#getForWriter}. Keys must be read in the entry's order.
   int read(int keyOffset, byte[] target) {
     int index = Arrays.binarySearch(offsets, 0, count, keyOffset);
     if (index >= runEnd && index >= first + prefetched.length) {
@@ -147,7 +147,7 @@ final class OldVersions {
   }
 
   private int stored(int index, byte[] target) {
-    return rows.beforeWrite(buffer, offsets[index], lengths[index], target);
+    return rows.getForWriter(buffer, offsets[index], lengths[index], target);
   }
 
   /// Each thread takes consecutive keys, which often share a block.

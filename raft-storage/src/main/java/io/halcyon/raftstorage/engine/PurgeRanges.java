@@ -24,7 +24,7 @@ final class PurgeRanges {
 
   /// Returns the next page, which has at most one effect.
   RecordPage plan(TokenSet tokens, byte[] cursor, int readBytesMax) {
-    List<ColumnFamily> families = TokenRecords.WALK;
+    List<ColumnFamily> families = TokenRecords.SCAN_ORDER;
     ColumnFamily family = cursor.length == 0 ? families.getFirst() : MovedRecord.family(cursor[0]);
     byte[] from = cursor.length == 0 ? NONE : Arrays.copyOfRange(cursor, 1, cursor.length);
     int following = families.indexOf(family) + 1;
@@ -71,7 +71,7 @@ final class PurgeRanges {
   }
 
   private BoundedIterator open(ColumnFamily family, byte[] from, byte @Nullable [] end) {
-    return new BoundedIterator(database, family, null, from, end, BoundedIterator.Caching.PASS);
+    return new BoundedIterator(database, family, null, from, end, BoundedIterator.Caching.BYPASS);
   }
 
   private static long token(ColumnFamily family, BoundedIterator record) {

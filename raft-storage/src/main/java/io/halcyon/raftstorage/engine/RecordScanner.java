@@ -48,9 +48,9 @@ final class RecordScanner {
   }
 
   /// Returns keys whose newest version expired at or before `nowMillis`, in order of expiry.
-  List<Expired> expired(long nowMillis, int limit, Predicate<byte[]> owns) {
+  List<ExpiredKey> expired(long nowMillis, int limit, Predicate<byte[]> owns) {
     checkLimit(limit);
-    List<Expired> expired = new ArrayList<>();
+    List<ExpiredKey> expired = new ArrayList<>();
     try (BoundedIterator iterator =
         new BoundedIterator(
             database, ColumnFamily.EXPIRY, null, new byte[0], Layout.millisKey(nowMillis + 1))) {
@@ -66,12 +66,12 @@ final class RecordScanner {
   /// The index is written in the same batch as the newest version, but the iterator's view may be
   /// slightly older.
   private void addIfNewest(
-      List<Expired> expired, byte[] indexKey, byte[] value, Predicate<byte[]> owns) {
+      List<ExpiredKey> expired, byte[] indexKey, byte[] value, Predicate<byte[]> owns) {
     long expiresAt = (long) Layout.LONG.get(indexKey, 0);
     byte[] key = Arrays.copyOfRange(indexKey, Layout.TIMESTAMP_BYTES, indexKey.length);
     long timestamp = (long) Layout.LONG.get(value, 0);
     if (owns.test(key) && points.newestTimestamp(key) == timestamp) {
-      expired.add(new Expired(key, timestamp, expiresAt));
+      expired.add(new ExpiredKey(key, timestamp, expiresAt));
     }
   }
 

@@ -18,7 +18,7 @@ final class RowCache {
   private static final int RING_BYTES_MIN = 1 << 20;
   private static final int RINGS_MAX = 64;
 
-  private final RowRing[] rings;
+  private final RowCacheStripe[] rings;
   private final AtomicInteger owners = new AtomicInteger();
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
@@ -26,8 +26,8 @@ final class RowCache {
   /// @param bytes memory limit for rows, a power of two; 0 disables the cache. The hash table takes
   ///   an eighth more
   RowCache(long bytes) {
-    rings = new RowRing[bytes == 0 ? 0 : Math.clamp(bytes / RING_BYTES_MIN, 1, RINGS_MAX)];
-    Arrays.setAll(rings, _ -> new RowRing(Math.toIntExact(bytes / rings.length)));
+    rings = new RowCacheStripe[bytes == 0 ? 0 : Math.clamp(bytes / RING_BYTES_MIN, 1, RINGS_MAX)];
+    Arrays.setAll(rings, _ -> new RowCacheStripe(Math.toIntExact(bytes / rings.length)));
   }
 
   /// Returns a new owner id, which has no rows.
@@ -36,16 +36,16 @@ final class RowCache {
   }
 
   /// Copies as much of a row's record as fits. Returns the record's full length, or {@link
-  /// RowRing#MISSING}.
-  int get(RowRing.Name name, byte[] target) {
-    int length = RowRing.MISSING;
+  /// RowCacheStripe#MISSING}.
+  int get(RowCacheStripe.CacheKey cacheKey, byte[] target) {
+    int length = RowCacheStripe.MISSING;
     if (rings.length > 0) {
-      RowRing ring = rings[name.ring(rings.length)];
+      RowCacheStripe ring = rings[cacheKey.ring(rings.length)];
       synchronized (ring) {
-        length = ring.get(name, target);
+        length = ring.get(cacheKey, target);
       }
     }
-    (length == RowRing.MISSING ? misses : hits).increment();
+    (length == RowCacheStripe.MISSING ? misses : hits).increment();
     return length;
   }
 
@@ -53,22 +53,22 @@ final class RowCache {
   /// row.
   ///
   /// @param row null if the key is absent
-  void put(RowRing.Name name, @Nullable VersionSlice row, BooleanSupplier current) {
+  void put(RowCacheStripe.CacheKey cacheKey, @Nullable VersionSlice row, BooleanSupplier current) {
     if (rings.length > 0) {
-      RowRing ring = rings[name.ring(rings.length)];
+      RowCacheStripe ring = rings[cacheKey.ring(rings.length)];
       synchronized (ring) {
         if (current.getAsBoolean()) {
-          ring.put(name, row);
+          ring.put(cacheKey, row);
         }
       }
     }
   }
 
-  void remove(RowRing.Name name) {
+  void remove(RowCacheStripe.CacheKey cacheKey) {
     if (rings.length > 0) {
-      RowRing ring = rings[name.ring(rings.length)];
+      RowCacheStripe ring = rings[cacheKey.ring(rings.length)];
       synchronized (ring) {
-        ring.remove(name);
+        ring.remove(cacheKey);
       }
     }
   }

@@ -1,8 +1,8 @@
 package io.halcyon.raftstorage.engine;
 
 /// Consumes the rows of a batched scan in two steps. First the visitor decodes each batch into an
-/// {@link Extract}. Then it receives that batch, or one that the store has cached from an earlier
-/// scan.
+/// {@link DecodedBatch}. Then it receives that batch, or one that the store has cached from an
+/// earlier scan.
 public interface RowVisitor {
   /// Returns whether to include a key; other keys are skipped. Called for every key, so it must be
   /// cheap.
@@ -14,14 +14,14 @@ public interface RowVisitor {
   boolean add(byte[] key, int keyLength, byte[] value, int valueOffset, int valueLength);
 
   /// Finishes the batch, which has at least one row.
-  Extract extract();
+  DecodedBatch finishBatch();
 
   /// Returns whether this visitor can use a cached batch, which another visitor may have decoded,
   /// instead of the rows.
-  boolean accepts(Extract extract);
+  boolean accepts(DecodedBatch decoded);
 
   /// Consumes the next batch.
   ///
   /// @return whether to continue; false ends the page after this batch
-  boolean take(Extract extract);
+  boolean take(DecodedBatch decoded);
 }

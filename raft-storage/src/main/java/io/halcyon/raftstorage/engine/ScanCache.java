@@ -8,14 +8,14 @@ import java.util.SequencedMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/// The memory budget and eviction policy that the {@link Stretches} of all stores of a process
+/// The memory budget and eviction policy that the {@link CachedRuns} of all stores of a process
 /// share.
 ///
 /// Recently used runs are never evicted. For a table larger than the cache, the first part
 /// therefore stays cached, whereas plain LRU would evict each part before its next use. This also
 /// creates little old-generation garbage for the JVM. Time is taken from the read timestamps.
 ///
-/// Thread-safe. Its monitor also guards all changes of {@link Stretches}.
+/// Thread-safe. Its monitor also guards all changes of {@link CachedRuns}.
 final class ScanCache {
   static final long IDLE_MILLIS = 10_000;
 
@@ -25,7 +25,7 @@ final class ScanCache {
 
   /// The last use of each run, least recent first.
   @GuardedBy("this")
-  private final SequencedMap<Stretch, Long> used = new LinkedHashMap<>();
+  private final SequencedMap<CachedRun, Long> used = new LinkedHashMap<>();
 
   @GuardedBy("this")
   private long bytes;
@@ -41,14 +41,14 @@ final class ScanCache {
   /// Caches a run if it fits, after evicting idle runs if necessary.
   ///
   /// @param earlier the run to replace; it stays if the new one is not cached
-  synchronized void offer(Stretch stretch, @Nullable Stretch earlier, long readAt) {
+  synchronized void offer(CachedRun run, @Nullable CachedRun earlier, long readAt) {
     if (earlier != null) {
       use(earlier, readAt);
     }
     nowMillis = Math.max(nowMillis, HlcTimestamp.millisOf(readAt));
-    long needed = stretch.bytes() - (earlier == null ? 0 : earlier.bytes());
+    long needed = run.bytes() - (earlier == null ? 0 : earlier.bytes());
     while (bytes + needed > bytesMax) {
-      Map.Entry<Stretch, Long> idlest = used.firstEntry();
+      Map.Entry<CachedRun, Long> idlest = used.firstEntry();
       if (idlest == null || nowMillis - idlest.getValue() < IDLE_MILLIS) {
         return;
       }
@@ -57,22 +57,22 @@ final class ScanCache {
     if (earlier != null) {
       remove(earlier);
     }
-    used.put(stretch, nowMillis);
-    bytes += stretch.bytes();
-    stretch.enter();
+    used.put(run, nowMillis);
+    bytes += run.bytes();
+    run.addToIndex();
   }
 
   /// Records a cache hit on a run.
-  synchronized void hit(Stretch stretch, long readAt) {
-    hits.add(stretch.rows().keys());
-    use(stretch, readAt);
+  synchronized void hit(CachedRun run, long readAt) {
+    hits.add(run.rows().keys());
+    use(run, readAt);
   }
 
   @GuardedBy("this")
-  private void use(Stretch stretch, long readAt) {
+  private void use(CachedRun run, long readAt) {
     nowMillis = Math.max(nowMillis, HlcTimestamp.millisOf(readAt));
-    if (used.containsKey(stretch)) {
-      used.putLast(stretch, nowMillis);
+    if (used.containsKey(run)) {
+      used.putLast(run, nowMillis);
     }
   }
 
@@ -81,10 +81,10 @@ final class ScanCache {
   }
 
   /// Evicts a run. Idempotent.
-  synchronized void remove(Stretch stretch) {
-    if (used.remove(stretch) != null) {
-      bytes -= stretch.bytes();
-      stretch.leave();
+  synchronized void remove(CachedRun run) {
+    if (used.remove(run) != null) {
+      bytes -= run.bytes();
+      run.removeFromIndex();
     }
   }
 

@@ -40,15 +40,15 @@ public final class ShardStore implements AutoCloseable {
   private final ShardId shard;
   private final StorageEnvironment environment;
   private final Database database;
-  private final ServiceGate gate;
+  private final StoreGate gate;
   private final GcHorizon horizon;
   private final NewestRows rows;
   private final StoreWriter writer;
-  private final OutcomeMarks outcomes;
-  private final AttemptMarks attempts;
+  private final OutcomeFilter outcomes;
+  private final AttemptFilter attempts;
   private final PointReader points;
   private final RangeScanner ranges;
-  private final RangeWalker walker;
+  private final BatchScanner batchScanner;
   private final ChangeScanner changes;
   private final ExportScanner exports;
   private final RecordScanner records;
@@ -66,14 +66,14 @@ public final class ShardStore implements AutoCloseable {
     this.gate = database.gate();
     byte[] stored = database.get(ColumnFamily.META, MetaKeys.HORIZON);
     this.horizon = new GcHorizon(stored == null ? 0 : (long) Layout.LONG.get(stored, 0));
-    this.rows = new NewestRows(database, environment.rows(), new Stretches(environment.scans()));
-    this.outcomes = new OutcomeMarks(database);
-    this.attempts = new AttemptMarks(database);
+    this.rows = new NewestRows(database, environment.rows(), new CachedRuns(environment.scans()));
+    this.outcomes = new OutcomeFilter(database);
+    this.attempts = new AttemptFilter(database);
     this.writer = new StoreWriter(database, rows, outcomes, attempts, environment.recentWrites());
     this.points =
         new PointReader(database, rows, horizon, writer::maxTimestamp, writer::maxDeletion);
     this.ranges = new RangeScanner(database, horizon, writer);
-    this.walker = new RangeWalker(database, rows, horizon, writer);
+    this.batchScanner = new BatchScanner(database, rows, horizon, writer);
     this.changes = new ChangeScanner(database, horizon, writer);
     this.exports = new ExportScanner(database, horizon);
     this.records = new RecordScanner(database, points);
@@ -283,8 +283,9 @@ public final class ShardStore implements AutoCloseable {
   ///
   /// @param examinedMax the page ends after about this many keys, including skipped ones
   /// @throws HalcyonException with `OutOfRange` if `readAt` is below the GC horizon
-  public WalkEnd walk(byte[] start, byte[] end, long readAt, int examinedMax, RowVisitor visitor) {
-    return guarded(() -> walker.walk(start, end, readAt, examinedMax, visitor));
+  public BatchScanResult scanBatches(
+      byte[] start, byte[] end, long readAt, int examinedMax, RowVisitor visitor) {
+    return guarded(() -> batchScanner.scan(start, end, readAt, examinedMax, visitor));
   }
 
   /// Returns every version and deletion of a range in `(afterTs, upToTs]`.
@@ -350,7 +351,7 @@ public final class ShardStore implements AutoCloseable {
   public byte @Nullable [] outcome(RequestId id) {
     byte[] key = Layout.outcomeKey(id);
     byte[] record =
-        guarded(() -> outcomes.mayHold(key) ? database.get(ColumnFamily.OUTCOMES, key) : null);
+        guarded(() -> outcomes.mayContain(key) ? database.get(ColumnFamily.OUTCOMES, key) : null);
     return record == null ? null : Arrays.copyOfRange(record, Long.BYTES, record.length);
   }
 
@@ -371,7 +372,7 @@ public final class ShardStore implements AutoCloseable {
   }
 
   public byte @Nullable [] txn(byte[] key) {
-    return guarded(() -> attempts.mayHoldTxn(key) ? database.get(ColumnFamily.TXNS, key) : null);
+    return guarded(() -> attempts.mayContainTxn(key) ? database.get(ColumnFamily.TXNS, key) : null);
   }
 
   /// Returns the first transaction records of a range in key order. A null `end` means no upper
@@ -384,7 +385,7 @@ public final class ShardStore implements AutoCloseable {
   /// null. Also returns records before the deduplication horizon that have not been dropped yet.
   public byte @Nullable [] remembered(long createdMillis, byte[] key) {
     return guarded(() ->
-        attempts.mayRemember(createdMillis, key)
+        attempts.mayContainRemembered(createdMillis, key)
             ? database.get(ColumnFamily.REMEMBERED, Layout.rememberedKey(createdMillis, key))
             : null);
   }
@@ -398,23 +399,23 @@ public final class ShardStore implements AutoCloseable {
   /// Returns keys whose newest version expired at or before `nowMillis`, in order of expiry.
   ///
   /// @param owns whether the shard serves a key; other keys are skipped
-  public List<Expired> expired(long nowMillis, int limit, Predicate<byte[]> owns) {
+  public List<ExpiredKey> expired(long nowMillis, int limit, Predicate<byte[]> owns) {
     return guarded(() -> records.expired(nowMillis, limit, owns));
   }
 
-  /// Starts tracking every write to some tokens, and replaces any previous tracker. {@link #walk}
-  /// finds the records that were written earlier.
-  public TouchedRecords follow(TokenSet tokens) {
-    TouchedRecords touched = new TouchedRecords(tokens);
-    writer.follow(touched);
+  /// Starts tracking every write to some tokens, and replaces any previous tracker. {@link
+  /// #scanBatches} finds the records that were written earlier.
+  public TokenWriteTracker startTracking(TokenSet tokens) {
+    TokenWriteTracker tracker = new TokenWriteTracker(tokens);
+    writer.startTracking(tracker);
     // Take the bounds after tracking has started, so that every record outside them is tracked.
-    touched.before(guarded(() -> WalkBounds.of(database, writer.maxTimestamp())));
-    return touched;
+    tracker.initialBounds(guarded(() -> CopyBounds.of(database, writer.maxTimestamp())));
+    return tracker;
   }
 
-  /// Stops the tracking that {@link #follow} started.
-  public void unfollow(TouchedRecords touched) {
-    writer.unfollow(touched);
+  /// Stops the tracking that {@link #startTracking} started.
+  public void stopTracking(TokenWriteTracker tracker) {
+    writer.stopTracking(tracker);
   }
 
   /// Returns a page of the raw records of some tokens, as effects that write them to another store
@@ -423,19 +424,19 @@ public final class ShardStore implements AutoCloseable {
   /// @param cursor where the previous page ended; empty for the first
   /// @param removing whether the effects remove the records
   public RecordPage records(TokenSet tokens, byte[] cursor, int limitBytes, boolean removing) {
-    return guarded(() -> byToken.page(tokens, WalkBounds.NONE, cursor, limitBytes, removing));
+    return guarded(() -> byToken.page(tokens, CopyBounds.NONE, cursor, limitBytes, removing));
   }
 
   /// Returns a page of the raw records of the tracked tokens. Omits most records written since
   /// tracking started.
-  public RecordPage walk(TouchedRecords touched, byte[] cursor, int limitBytes) {
+  public RecordPage copyPage(TokenWriteTracker tracker, byte[] cursor, int limitBytes) {
     return guarded(
-        () -> byToken.page(touched.tokens(), touched.before(), cursor, limitBytes, false));
+        () -> byToken.page(tracker.tokens(), tracker.initialBounds(), cursor, limitBytes, false));
   }
 
   /// Dequeues records from the tracker, and returns their current values.
-  public RecordPage records(TouchedRecords touched, int limitBytes) {
-    return guarded(() -> byToken.touched(touched, limitBytes));
+  public RecordPage records(TokenWriteTracker tracker, int limitBytes) {
+    return guarded(() -> byToken.touched(tracker, limitBytes));
   }
 
   /// Raises the GC horizon, below which reads are refused. The next flush makes it durable.
@@ -474,9 +475,9 @@ public final class ShardStore implements AutoCloseable {
           writer.flush();
           garbage.dropHistory(horizon.get());
         }
-        long mark = writer.forgottenBeforeMillis();
-        garbage.dropOutcomes(mark > 0 ? mark : outcomesBeforeMillis);
-        garbage.dropRemembered(mark);
+        long dedupHorizon = writer.forgottenBeforeMillis();
+        garbage.dropOutcomes(dedupHorizon > 0 ? dedupHorizon : outcomesBeforeMillis);
+        garbage.dropRemembered(dedupHorizon);
       } finally {
         gate.leave();
       }
@@ -498,8 +499,8 @@ public final class ShardStore implements AutoCloseable {
   /// Verifies the checksum of every block on disk, at the throttle's rate. Blocks for a long time.
   ///
   /// @return false if the throttle stopped the scrub early
-  public boolean scrub(ScrubPace pace) {
-    return TableScrub.run(database, pace);
+  public boolean scrub(ScrubThrottle throttle) {
+    return TableScrub.run(database, throttle);
   }
 
   /// Starts hashing the entries applied so far. It only takes a snapshot, so the apply thread may
@@ -508,7 +509,7 @@ public final class ShardStore implements AutoCloseable {
   /// @param outcomesFromMillis called when the hash is complete; returns the time from which
   ///   outcomes are certainly still stored
   public StoreHasher hasher(LongSupplier outcomesFromMillis) {
-    writer.hashing();
+    writer.noteHashed();
     return guarded(() ->
         new StoreHasher(
             database,
@@ -598,7 +599,7 @@ public final class ShardStore implements AutoCloseable {
   @Override
   public void close() {
     database.close();
-    rows.forgetAll();
+    rows.invalidateAll();
     writer.recent().close();
   }
 }

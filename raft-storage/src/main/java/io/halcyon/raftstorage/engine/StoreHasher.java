@@ -85,7 +85,7 @@ public final class StoreHasher implements AutoCloseable {
     long bytes = 0;
     try (var iterator =
         new BoundedIterator(
-            database, current, snapshot, nextKey, null, BoundedIterator.Caching.PASS)) {
+            database, current, snapshot, nextKey, null, BoundedIterator.Caching.BYPASS)) {
       for (boolean valid = iterator.seekToFirst(); valid; valid = iterator.next()) {
         if (bytes >= bytesMax) {
           nextKey = iterator.key();

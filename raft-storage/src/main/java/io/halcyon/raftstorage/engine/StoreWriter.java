@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class StoreWriter {
   private final Database database;
   private final NewestRows rows;
-  private final OutcomeMarks outcomes;
-  private final AttemptMarks attempts;
-  private final PrefixMarks prefixes;
+  private final OutcomeFilter outcomes;
+  private final AttemptFilter attempts;
+  private final PrefixTimestamps prefixes;
   private final RecentWrites recent;
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -54,13 +54,13 @@ final class StoreWriter {
   private volatile long hashedIndex;
 
   /// Tracks writes to moving tokens; null if no tokens are moving.
-  private volatile @Nullable TouchedRecords touched;
+  private volatile @Nullable TokenWriteTracker tracker;
 
   StoreWriter(
       Database database,
       NewestRows rows,
-      OutcomeMarks outcomes,
-      AttemptMarks attempts,
+      OutcomeFilter outcomes,
+      AttemptFilter attempts,
       RecentWrites.Budget budget) {
     this.attempts = attempts;
     this.outcomes = outcomes;
@@ -77,8 +77,8 @@ final class StoreWriter {
     durable = state.position();
     maxTimestamp = state.maxTimestamp();
     maxDeletion = state.maxTimestamp();
-    prefixes = new PrefixMarks(state.maxTimestamp());
-    forgottenBeforeMillis = storedMark(database);
+    prefixes = new PrefixTimestamps(state.maxTimestamp());
+    forgottenBeforeMillis = storedDedupHorizon(database);
     recordedIndex = state.index();
     recent = budget.open(state.maxTimestamp());
   }
@@ -124,10 +124,10 @@ final class StoreWriter {
         applied = before.skippedTo(term, index);
         return false;
       }
-      EntryExtremes extremes = EntryExtremes.of(entry);
+      EntrySummary summary = EntrySummary.of(entry);
       AppliedState after =
-          before.after(term, index, entry.bound(), entry.closedTs(), extremes.timestamp());
-      long mark = Math.max(forgottenBeforeMillis, extremes.forgetBeforeMillis());
+          before.after(term, index, entry.bound(), entry.closedTs(), summary.timestamp());
+      long dedupHorizon = Math.max(forgottenBeforeMillis, summary.forgetBeforeMillis());
       Ingestion ingestion = Ingestion.of(entry);
       if (ingestion != null && durable.index() < hashedIndex) {
         // Otherwise a replay would hash the store again, with this file in it.
@@ -140,32 +140,32 @@ final class StoreWriter {
         batch.reset();
         if (ingestion != null) {
           maxTimestamp = after.maxTimestamp();
-          prefixes.raise(entry, extremes.timestamp());
-          rows.forgetRange(ingestion.first(), ingestion.last());
+          prefixes.raise(entry, summary.timestamp());
+          rows.invalidateRange(ingestion.first(), ingestion.last());
           // A token move tracks writes through the batch, so the file must not be linked during a
           // move.
-          SstIngester.apply(database, ingestion.file(), touched == null, batch);
+          SstIngester.apply(database, ingestion.file(), tracker == null, batch);
         }
         applier(entry).build(entry, before.maxTimestamp(), maxDeletion);
-        if (mark > forgottenBeforeMillis) {
-          batch.put(ColumnFamily.META, MetaKeys.FORGOTTEN, Layout.millisKey(mark));
+        if (dedupHorizon > forgottenBeforeMillis) {
+          batch.put(ColumnFamily.META, MetaKeys.FORGOTTEN, Layout.millisKey(dedupHorizon));
         }
-        if (extremes.child() != 0) {
-          var split = new SplitPoint(database.shard(), new ShardId(extremes.child()), index);
+        if (summary.child() != 0) {
+          var split = new SplitPoint(database.shard(), new ShardId(summary.child()), index);
           batch.put(ColumnFamily.META, MetaKeys.SPLIT, split.encode());
         }
         maxTimestamp = after.maxTimestamp();
-        maxDeletion = Math.max(maxDeletion, extremes.deletion());
-        prefixes.raise(entry, extremes.timestamp());
+        maxDeletion = Math.max(maxDeletion, summary.deletion());
+        prefixes.raise(entry, summary.timestamp());
         write(after);
         written = true;
       } finally {
         if (!written) {
-          rows.forgetAll();
+          rows.invalidateAll();
         }
         rows.endWrite();
       }
-      forgottenBeforeMillis = mark;
+      forgottenBeforeMillis = dedupHorizon;
       applied = after;
       return true;
     } finally {
@@ -174,7 +174,7 @@ final class StoreWriter {
   }
 
   /// Records that the store is being hashed at the applied index.
-  void hashing() {
+  void noteHashed() {
     hashedIndex = applied.index();
   }
 
@@ -215,25 +215,25 @@ final class StoreWriter {
     }
   }
 
-  /// Reports every later write to `follower`, which replaces any previous tracker.
-  void follow(TouchedRecords follower) {
+  /// Reports every later write to `writeTracker`, which replaces any previous tracker.
+  void startTracking(TokenWriteTracker writeTracker) {
     lock.lock();
     try {
-      if (touched != null) {
-        touched.end();
+      if (tracker != null) {
+        tracker.stop();
       }
-      touched = follower;
+      tracker = writeTracker;
     } finally {
       lock.unlock();
     }
   }
 
-  void unfollow(TouchedRecords follower) {
+  void stopTracking(TokenWriteTracker writeTracker) {
     lock.lock();
     try {
-      follower.end();
-      if (touched == follower) {
-        touched = null;
+      writeTracker.stop();
+      if (tracker == writeTracker) {
+        tracker = null;
       }
     } finally {
       lock.unlock();
@@ -245,10 +245,10 @@ final class StoreWriter {
     state.encode(encoded);
     batch.put(ColumnFamily.META, MetaKeys.APPLIED, encoded);
     database.write(batch.serialize());
-    TouchedRecords follower = touched;
-    if (follower != null) {
+    TokenWriteTracker writeTracker = tracker;
+    if (writeTracker != null) {
       // Report after the write, so that a reader of the tracked keys finds the new records.
-      batch.forEach(follower);
+      batch.forEach(writeTracker);
     }
     recordedIndex = state.index();
   }
@@ -261,13 +261,13 @@ final class StoreWriter {
     return applier;
   }
 
-  private static long storedMark(Database database) {
-    byte[] mark = database.get(ColumnFamily.META, MetaKeys.FORGOTTEN);
-    if (mark != null && mark.length != Long.BYTES) {
+  private static long storedDedupHorizon(Database database) {
+    byte[] dedupHorizon = database.get(ColumnFamily.META, MetaKeys.FORGOTTEN);
+    if (dedupHorizon != null && dedupHorizon.length != Long.BYTES) {
       throw new HalcyonException(
-          new Failure.Corrupted(database.shard(), "mark of " + mark.length + " bytes"));
+          new Failure.Corrupted(database.shard(), "mark of " + dedupHorizon.length + " bytes"));
     }
-    return mark == null ? 0 : (long) Layout.LONG.get(mark, 0);
+    return dedupHorizon == null ? 0 : (long) Layout.LONG.get(dedupHorizon, 0);
   }
 
   private static void checkTerm(long term, long index, AppliedState before) {

@@ -17,10 +17,10 @@ final class TableScrub {
   ///
   /// @throws io.halcyon.core.failure.HalcyonException with `Corrupted`; the store then rejects all
   ///   calls
-  static boolean run(Database database, ScrubPace pace) {
+  static boolean run(Database database, ScrubThrottle throttle) {
     for (LiveFileMetaData table : tables(database)) {
       verify(database, table);
-      if (!pace.read(table.size())) {
+      if (!throttle.onRead(table.size())) {
         return false;
       }
     }

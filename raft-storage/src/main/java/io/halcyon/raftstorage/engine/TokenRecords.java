@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the records of some tokens from all column families, for a move to another shard.
 ///
-/// A page is not a consistent snapshot: {@link TouchedRecords} tracks concurrent writes, which are
-/// read again. Keys are not ordered by token, so a full scan reads every record of the store. Only
-/// `remembered` is ordered by token within its buckets, but it is small.
+/// A page is not a consistent snapshot: {@link TokenWriteTracker} tracks concurrent writes, which
+/// are read again. Keys are not ordered by token, so a full scan reads every record of the store.
+/// Only `remembered` is ordered by token within its buckets, but it is small.
 ///
 /// Thread-safe.
 final class TokenRecords {
   /// The families in scan order. Versions come before their expiry index.
-  static final List<ColumnFamily> WALK =
+  static final List<ColumnFamily> SCAN_ORDER =
       List.of(
           ColumnFamily.HISTORY,
           ColumnFamily.NEWEST,
@@ -28,7 +28,7 @@ final class TokenRecords {
           ColumnFamily.OUTCOMES);
 
   /// A page also ends after scanning this many bytes, which bounds its latency.
-  private static final long PASSED_BYTES_MAX = 32 << 20;
+  private static final long SCANNED_BYTES_MAX = 32 << 20;
 
   /// The cost of an iterator step, in bytes.
   static final int STEP_BYTES = 128;
@@ -42,19 +42,19 @@ final class TokenRecords {
   }
 
   RecordPage page(
-      TokenSet tokens, WalkBounds bounds, byte[] cursor, int limitBytes, boolean removing) {
+      TokenSet tokens, CopyBounds bounds, byte[] cursor, int limitBytes, boolean removing) {
     byte[] head = new byte[Long.BYTES];
     EntryWriter effects = new EntryWriter().begin(0);
-    int at = cursor.length == 0 ? 0 : WALK.indexOf(MovedRecord.family(cursor[0]));
+    int at = cursor.length == 0 ? 0 : SCAN_ORDER.indexOf(MovedRecord.family(cursor[0]));
     byte[] from = cursor.length == 0 ? cursor : Arrays.copyOfRange(cursor, 1, cursor.length);
     long passed = 0;
-    for (; at < WALK.size(); at++) {
-      ColumnFamily family = WALK.get(at);
+    for (; at < SCAN_ORDER.size(); at++) {
+      ColumnFamily family = SCAN_ORDER.get(at);
       try (BoundedIterator iterator =
           new BoundedIterator(
-              database, family, null, from, bounds.end(family), BoundedIterator.Caching.PASS)) {
+              database, family, null, from, bounds.end(family), BoundedIterator.Caching.BYPASS)) {
         for (boolean valid = iterator.seekToFirst(); valid; valid = iterator.next()) {
-          if (effects.bytes() >= limitBytes || passed >= PASSED_BYTES_MAX) {
+          if (effects.bytes() >= limitBytes || passed >= SCANNED_BYTES_MAX) {
             return page(effects, cursor(family, iterator));
           }
           passed += STEP_BYTES + iterator.keyLength() + iterator.value(head);
@@ -100,20 +100,20 @@ final class TokenRecords {
 
   /// Returns the current values of some of the tracked records. The page's `next` is null if the
   /// tracker is empty at the moment.
-  RecordPage touched(TouchedRecords touched, int limitBytes) {
+  RecordPage touched(TokenWriteTracker tracker, int limitBytes) {
     EntryWriter effects = new EntryWriter().begin(0);
     while (effects.bytes() < limitBytes) {
-      byte[] name = touched.take();
+      byte[] name = tracker.take();
       if (name == null) {
         break;
       }
       add(effects, name);
     }
-    if (touched.incomplete()) {
+    if (tracker.isIncomplete()) {
       throw new HalcyonException(
           new Failure.Unavailable("what was written to moving tokens has been lost track of"));
     }
-    return page(effects, touched.size() == 0 ? null : NONE);
+    return page(effects, tracker.size() == 0 ? null : NONE);
   }
 
   private void add(EntryWriter effects, byte[] name) {

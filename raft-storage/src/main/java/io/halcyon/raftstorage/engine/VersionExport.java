@@ -48,7 +48,7 @@ final class VersionExport implements AutoCloseable {
     this.resumeTs = resumeTs;
     this.written = written;
     // Reading ahead would be wasted on single keys.
-    var caching = written == null ? BoundedIterator.Caching.PASS : BoundedIterator.Caching.KEEP;
+    var caching = written == null ? BoundedIterator.Caching.BYPASS : BoundedIterator.Caching.FILL;
     this.newest =
         new NewestCursor(
             new BoundedIterator(

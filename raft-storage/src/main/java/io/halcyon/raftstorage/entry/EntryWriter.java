@@ -37,7 +37,7 @@ public final class EntryWriter {
   public static final int KEY_BYTES_MAX = 0xFFFF;
 
   private static final int INITIAL_BYTES = 4096;
-  private static final int KEPT_BYTES_MAX = 4 * 1024 * 1024;
+  private static final int RETAINED_BYTES_MAX = 4 * 1024 * 1024;
 
   private byte[] buffer = new byte[INITIAL_BYTES];
   private int length = HEADER;
@@ -52,7 +52,7 @@ public final class EntryWriter {
     this.evaluatedTerm = evaluatedTerm;
     length = HEADER;
     count = 0;
-    if (buffer.length > KEPT_BYTES_MAX) {
+    if (buffer.length > RETAINED_BYTES_MAX) {
       buffer = new byte[INITIAL_BYTES];
     }
     return this;

@@ -32,7 +32,7 @@ public final class InMemoryLog implements ReplicatedLog {
   private final InMemoryShard group;
   private final NodeId node;
   private final InMemoryDisk disk;
-  private final StoreHome home;
+  private final StoreDirectory storeDir;
   private final Ports ports;
   private final TreeMap<Long, CompletableFuture<Outcome>> pending = new TreeMap<>();
 
@@ -45,19 +45,20 @@ public final class InMemoryLog implements ReplicatedLog {
   private long applied;
   private @Nullable NodeId leader;
 
-  InMemoryLog(InMemoryShard group, NodeId node, InMemoryDisk disk, StoreHome home, Ports ports) {
+  InMemoryLog(
+      InMemoryShard group, NodeId node, InMemoryDisk disk, StoreDirectory storeDir, Ports ports) {
     this.group = group;
     this.node = node;
     this.disk = disk;
-    this.home = home;
+    this.storeDir = storeDir;
     this.ports = ports;
     adopt();
   }
 
   private void adopt() {
-    applied = home.store().appliedIndex();
+    applied = storeDir.store().appliedIndex();
     commit = Math.max(commit, applied);
-    ports.listener().restored(home.store());
+    ports.listener().restored(storeDir.store());
   }
 
   NodeId node() {
@@ -120,7 +121,7 @@ public final class InMemoryLog implements ReplicatedLog {
   }
 
   /// Adopts the sender as leader. Returns whether the leader or term changed.
-  boolean hear(InMemoryLog sender) {
+  boolean acceptLeader(InMemoryLog sender) {
     if (disk.term == sender.disk.term && sender.node.equals(leader)) {
       return false;
     }
@@ -144,7 +145,7 @@ public final class InMemoryLog implements ReplicatedLog {
 
   private void receive(InMemoryLog from, SstFile file) {
     try {
-      home.staged().receive(file, ByteBuffer.wrap(from.home.staged().read(file)));
+      storeDir.staged().receive(file, ByteBuffer.wrap(from.storeDir.staged().read(file)));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -163,9 +164,10 @@ public final class InMemoryLog implements ReplicatedLog {
   boolean install(InMemoryLog from) {
     try {
       AppliedPosition position =
-          home.receive(ports.checkpoints(), from.node, from.disk.baseIndex, _ -> true)
+          storeDir
+              .receive(ports.checkpoints(), from.node, from.disk.baseIndex, _ -> true)
               .orElseThrow();
-      home.install();
+      storeDir.install();
       disk.reset(position.index(), position.term());
       adopt();
       return true;
@@ -196,7 +198,7 @@ public final class InMemoryLog implements ReplicatedLog {
   private Outcome apply(long index, InMemoryDisk.Entry entry) {
     byte[] bytes = entry.bytes();
     if (bytes == null) {
-      home.store().skip(entry.term(), index);
+      storeDir.store().skip(entry.term(), index);
       if (leading() && !ready && entry.term() == disk.term) {
         ready = true;
         ports.listener().leaderReady(disk.term);
@@ -205,10 +207,10 @@ public final class InMemoryLog implements ReplicatedLog {
     }
     var reader = new EntryReader(bytes, 0, bytes.length);
     if (reader.evaluatedTerm() != entry.term()) {
-      home.store().skip(entry.term(), index);
+      storeDir.store().skip(entry.term(), index);
       return new Outcome.Rejected(new Failure.NotLeader(group.shard(), leader));
     }
-    if (home.store().apply(entry.term(), index, reader)) {
+    if (storeDir.store().apply(entry.term(), index, reader)) {
       reader.rewind();
       ports.listener().applied(entry.term(), index, reader);
     }
@@ -230,7 +232,7 @@ public final class InMemoryLog implements ReplicatedLog {
 
   /// Purges the log up to the store's durable position.
   public void purge() {
-    disk.purge(Math.min(home.store().durable().index(), applied));
+    disk.purge(Math.min(storeDir.store().durable().index(), applied));
   }
 
   // ---- ReplicatedLog
@@ -253,7 +255,7 @@ public final class InMemoryLog implements ReplicatedLog {
   @Override
   public CompletableFuture<Ingestion> stage(byte[] pairs, long timestamp) {
     try {
-      return CompletableFuture.completedFuture(home.staged().build(store(), pairs, timestamp));
+      return CompletableFuture.completedFuture(storeDir.staged().build(store(), pairs, timestamp));
     } catch (IOException | HalcyonException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -276,13 +278,13 @@ public final class InMemoryLog implements ReplicatedLog {
         disk.term,
         leader,
         ready,
-        new Progress(disk.lastIndex(), commit, applied, home.durable().index(), 0),
+        new Progress(disk.lastIndex(), commit, applied, storeDir.durable().index(), 0),
         new Membership(group.members(), group.learners(), followers));
   }
 
   @Override
   public ShardStore store() {
-    return home.store();
+    return storeDir.store();
   }
 
   @Override
@@ -319,7 +321,7 @@ public final class InMemoryLog implements ReplicatedLog {
     if (group.replica(node) == this) {
       role = Role.STOPPED;
       group.closed(node);
-      home.close();
+      storeDir.close();
       abandonPending("the replica stopped");
     }
   }

@@ -62,8 +62,9 @@ public final class InMemoryShard {
       throw new IllegalStateException(node + " is open already");
     }
     InMemoryDisk disk = disks.computeIfAbsent(node, _ -> new InMemoryDisk());
-    StoreHome home = StoreHome.open(shard, storeDirectory, environment);
-    var log = new InMemoryLog(this, node, disk, home, new InMemoryLog.Ports(listener, checkpoints));
+    StoreDirectory storeDir = StoreDirectory.open(shard, storeDirectory, environment);
+    var log =
+        new InMemoryLog(this, node, disk, storeDir, new InMemoryLog.Ports(listener, checkpoints));
     open.put(node, log);
     return log;
   }
@@ -183,18 +184,18 @@ public final class InMemoryShard {
 
   /// Brings a follower's log up to date with the leader's. Returns whether anything changed.
   private boolean deliver(InMemoryLog leader, InMemoryLog follower) {
-    boolean news = follower.hear(leader);
+    boolean changed = follower.acceptLeader(leader);
     InMemoryDisk from = leader.disk();
     long agreed = from.agreement(follower.disk());
     if (agreed < from.baseIndex) {
-      return follower.install(leader) || news;
+      return follower.install(leader) || changed;
     }
     if (agreed < from.lastIndex()) {
       follower.append(leader, agreed);
-      news = true;
+      changed = true;
     }
     leader.matched(follower.node(), from.lastIndex());
-    return follower.learnCommit(leader.commitIndex()) || news;
+    return follower.learnCommit(leader.commitIndex()) || changed;
   }
 
   /// Commits up to the last entry that a quorum has, if that entry is from the leader's term

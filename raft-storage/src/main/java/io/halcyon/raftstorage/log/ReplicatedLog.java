@@ -83,12 +83,12 @@ public interface ReplicatedLog extends AutoCloseable {
   /// leads, or exceptionally with a `HalcyonException`, after which any replica may be the leader.
   CompletableFuture<Void> transferLeadership(NodeId target);
 
-  /// Asks `heir` to start an election immediately. Used by a leader that cannot commit. Unlike
+  /// Asks `successor` to start an election immediately. Used by a leader that cannot commit. Unlike
   /// {@link #transferLeadership} it does not depend on this replica's disk: the leader need not be
-  /// ready, and its membership need not be committed. Completes once `heir` is a candidate, or
-  /// exceptionally with a `HalcyonException`, for example if `heir` lacks an entry.
-  default CompletableFuture<Void> resign(NodeId heir) {
-    return transferLeadership(heir);
+  /// ready, and its membership need not be committed. Completes once `successor` is a candidate, or
+  /// exceptionally with a `HalcyonException`, for example if `successor` lacks an entry.
+  default CompletableFuture<Void> resign(NodeId successor) {
+    return transferLeadership(successor);
   }
 
   /// Sets the voters to `members` and the learners to `learners`. Only the leader may call this.

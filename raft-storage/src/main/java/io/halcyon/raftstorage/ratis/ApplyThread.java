@@ -13,12 +13,12 @@ final class ApplyThread {
   @SuppressWarnings("unchecked")
   static void stop(RaftServer.Division division) {
     Object updater = updater(division);
-    ((AtomicReference<Long>) Internals.get(updater, "stopIndex")).set(Long.MIN_VALUE);
-    ((AwaitForSignal) Internals.get(updater, "awaitForSignal")).signal();
+    ((AtomicReference<Long>) RatisInternals.get(updater, "stopIndex")).set(Long.MIN_VALUE);
+    ((AwaitForSignal) RatisInternals.get(updater, "awaitForSignal")).signal();
   }
 
   /// Returns Ratis's `StateMachineUpdater`.
   static Object updater(RaftServer.Division division) {
-    return Internals.call(Internals.get(division, "state"), "getStateMachineUpdater");
+    return RatisInternals.call(RatisInternals.get(division, "state"), "getStateMachineUpdater");
   }
 }

@@ -52,7 +52,7 @@ final class ApplyWatchdog {
   }
 
   /// Returns whether the last checks have seen no progress.
-  synchronized boolean suspects() {
+  synchronized boolean suspectsStall() {
     return checksWithoutProgress >= SUSPECT_CHECKS;
   }
 }

@@ -15,7 +15,7 @@ import org.apache.ratis.util.AwaitForSignal;
 ///
 /// Thread-safe. Only one thread waits.
 final class CommitSignal extends AwaitForSignal {
-  private static final int LONGER = 10;
+  private static final int TIMEOUT_FACTOR = 10;
 
   private final Semaphore signals = new Semaphore(0);
 
@@ -24,8 +24,8 @@ final class CommitSignal extends AwaitForSignal {
   }
 
   /// Installs the signal in a running division. The apply thread uses it from its next wait on.
-  static void takeOver(RaftServer.Division division) {
-    Internals.set(
+  static void install(RaftServer.Division division) {
+    RatisInternals.set(
         ApplyThread.updater(division), "awaitForSignal", new CommitSignal(division.getMemberId()));
   }
 
@@ -37,7 +37,7 @@ final class CommitSignal extends AwaitForSignal {
 
   @Override
   public boolean await(long time, TimeUnit unit) throws InterruptedException {
-    boolean signalled = signals.tryAcquire(time * LONGER, unit);
+    boolean signalled = signals.tryAcquire(time * TIMEOUT_FACTOR, unit);
     return signals.drainPermits() > 0 || signalled;
   }
 

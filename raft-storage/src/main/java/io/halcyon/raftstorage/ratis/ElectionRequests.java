@@ -13,11 +13,12 @@ public final class ElectionRequests {
   private ElectionRequests() {}
 
   /// Returns a TimeoutNow request (Ongaro, "Consensus: Bridging Theory and Practice", 2014, section
-  /// 3.10). `heir` starts an election immediately if it follows `leader` and has the entry `last`.
+  /// 3.10). `successor` starts an election immediately if it follows `leader` and has the entry
+  /// `last`.
   public static StartLeaderElectionRequestProto timeoutNow(
-      RaftServer.Division replica, RaftPeerId leader, RaftPeerId heir, TermIndex last) {
+      RaftServer.Division replica, RaftPeerId leader, RaftPeerId successor, TermIndex last) {
     return StartLeaderElectionRequestProto.newBuilder()
-        .setServerRequest(header(replica, leader, heir))
+        .setServerRequest(header(replica, leader, successor))
         .setLeaderLastEntry(last.toProto())
         .build();
   }

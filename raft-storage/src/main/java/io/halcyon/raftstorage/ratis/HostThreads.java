@@ -21,13 +21,13 @@ final class HostThreads implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HostThreads.class);
   private static final long CLOSE_SECONDS = 10;
 
-  private final ExecutorService news;
+  private final ExecutorService events;
   private final ExecutorService disk;
   private final ExecutorService fetch;
   private final ScheduledExecutorService watch;
 
   HostThreads(String node) {
-    news = Executors.newSingleThreadExecutor(named(node + "-raft-news"));
+    events = Executors.newSingleThreadExecutor(named(node + "-raft-news"));
     disk =
         Executors.newFixedThreadPool(
             Machine.current().onePer(4, 1, 4), named(node + "-raft-flush"));
@@ -39,8 +39,8 @@ final class HostThreads implements AutoCloseable {
     return Thread.ofPlatform().daemon().name(name + "-", 0).factory();
   }
 
-  Executor news() {
-    return task -> execute(news, task);
+  Executor events() {
+    return task -> execute(events, task);
   }
 
   Executor disk() {
@@ -84,7 +84,7 @@ final class HostThreads implements AutoCloseable {
   public void close() {
     watch.shutdownNow();
     fetch.shutdownNow();
-    for (ExecutorService each : new ExecutorService[] {disk, news}) {
+    for (ExecutorService each : new ExecutorService[] {disk, events}) {
       each.shutdown();
       try {
         if (!each.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {

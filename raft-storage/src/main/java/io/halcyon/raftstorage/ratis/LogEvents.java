@@ -6,7 +6,7 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.log.LogListener;
-import io.halcyon.raftstorage.log.Removals;
+import io.halcyon.raftstorage.log.RemovalFailures;
 import java.util.concurrent.Executor;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +55,7 @@ final class LogEvents {
 
   /// @param leads tests whether this replica currently leads the given term
   void leaderReady(long term, LongPredicate leads) {
-    tell(() -> {
+    deliver(() -> {
       if (leads.test(term)) {
         ledTerm = term;
         log.atInfo().addKeyValue("shard", shard).addKeyValue("term", term).log("leader ready");
@@ -65,7 +65,7 @@ final class LogEvents {
   }
 
   void leadershipLost(LongPredicate leads) {
-    tell(() -> {
+    deliver(() -> {
       if (ledTerm != 0 && !leads.test(ledTerm)) {
         log.atInfo()
             .addKeyValue("shard", shard)
@@ -78,16 +78,16 @@ final class LogEvents {
   }
 
   void leaderChanged(@Nullable NodeId leader, long term) {
-    tell(() -> listener.leaderChanged(leader, term));
+    deliver(() -> listener.leaderChanged(leader, term));
   }
 
   /// Delivers the loss of leadership, if any, and then the failure. No event follows.
   void failed(Failure failure) {
-    (Removals.mayExplain(shard, failure) ? log.atWarn() : log.atError())
+    (RemovalFailures.mayBeRemoval(shard, failure) ? log.atWarn() : log.atError())
         .addKeyValue("shard", shard)
         .addKeyValue("failure", failure.message())
         .log("replica stopped itself");
-    tell(() -> {
+    deliver(() -> {
       if (ledTerm != 0) {
         ledTerm = 0;
         listener.leadershipLost();
@@ -102,13 +102,13 @@ final class LogEvents {
     closed = true;
   }
 
-  private void tell(Runnable news) {
+  private void deliver(Runnable event) {
     if (closed) {
       return;
     }
     serial.execute(() -> {
       if (!closed) {
-        news.run();
+        event.run();
       }
     });
   }

@@ -94,7 +94,7 @@ final class LogInspection {
         Math.max(log.getNextIndex() - 1, 0),
         Math.max(log.getLastCommittedIndex(), 0),
         applied,
-        machine.home().durable().index(),
+        machine.storeDir().durable().index(),
         bytes);
   }
 
@@ -123,8 +123,9 @@ final class LogInspection {
   /// or `Long.MAX_VALUE` if there is no such follower. An append references the preceding entry, so
   /// that entry is needed too.
   static long neededIndex(RaftServer.Division division) {
-    long patience = division.properties().maxRpcTimeoutMs();
-    return followers(division, follower -> follower.getLastRpcElapsedTimeMs() < patience).stream()
+    long timeoutMillis = division.properties().maxRpcTimeoutMs();
+    return followers(division, follower -> follower.getLastRpcElapsedTimeMs() < timeoutMillis)
+        .stream()
         .mapToLong(FollowerProgress::matchIndex)
         .min()
         .orElse(Long.MAX_VALUE);

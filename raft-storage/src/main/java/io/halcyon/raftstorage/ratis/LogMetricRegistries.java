@@ -39,13 +39,13 @@ public final class LogMetricRegistries extends MetricRegistries {
   /// the log is next opened.
   ///
   /// @param member Ratis's id of the replica
-  static void tellSyncs(RaftGroupMemberId member, LongConsumer listener) {
+  static void addSyncListener(RaftGroupMemberId member, LongConsumer listener) {
     if (MetricRegistries.global() instanceof LogMetricRegistries own) {
       own.onSync.put(member.toString(), listener);
     }
   }
 
-  static void forget(RaftGroupMemberId member) {
+  static void removeSyncListener(RaftGroupMemberId member) {
     if (MetricRegistries.global() instanceof LogMetricRegistries own) {
       own.onSync.remove(member.toString());
     }

@@ -5,7 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.raftstorage.engine.ReadErrors;
-import io.halcyon.raftstorage.engine.ScrubPace;
+import io.halcyon.raftstorage.engine.ScrubThrottle;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -19,15 +19,15 @@ import java.util.concurrent.TimeUnit;
 /// again. A write in progress completes or advances within seconds, whereas damage stays at the
 /// same position.
 final class LogScrub {
-  private static final int LOOKS = 3;
-  private static final long LOOK_AGAIN_MILLIS = 1_000;
+  private static final int CHECKS = 3;
+  private static final long RECHECK_MILLIS = 1_000;
 
   private LogScrub() {}
 
   /// Returns false if the throttle stopped the scrub early.
   ///
   /// @throws HalcyonException with `Corrupted` on damage or a read error
-  static boolean run(ShardId shard, Path current, ScrubPace pace)
+  static boolean run(ShardId shard, Path current, ScrubThrottle throttle)
       throws IOException, InterruptedException {
     for (Path file : LogSegments.files(current)) {
       Optional<String> damage;
@@ -39,7 +39,7 @@ final class LogScrub {
       if (damage.isPresent()) {
         throw new HalcyonException(new Failure.Corrupted(shard, damage.get()));
       }
-      if (!pace.read(StrictFiles.sizeOrZero(file))) {
+      if (!throttle.onRead(StrictFiles.sizeOrZero(file))) {
         return false;
       }
     }
@@ -48,8 +48,8 @@ final class LogScrub {
 
   private static Optional<String> damage(Path file) throws IOException, InterruptedException {
     try {
-      long wrong = LogSegments.firstWrong(file);
-      return wrong >= 0 && stays(file, wrong)
+      long wrong = LogSegments.firstBadPosition(file);
+      return wrong >= 0 && persists(file, wrong)
           ? Optional.of("log file " + file.getFileName() + " is damaged at byte " + wrong)
           : Optional.empty();
     } catch (NoSuchFileException _) {
@@ -58,10 +58,10 @@ final class LogScrub {
     }
   }
 
-  private static boolean stays(Path file, long wrong) throws IOException, InterruptedException {
-    for (int look = 1; look < LOOKS; look++) {
-      new CountDownLatch(1).await(LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
-      if (LogSegments.firstWrong(file) != wrong) {
+  private static boolean persists(Path file, long wrong) throws IOException, InterruptedException {
+    for (int look = 1; look < CHECKS; look++) {
+      new CountDownLatch(1).await(RECHECK_MILLIS, TimeUnit.MILLISECONDS);
+      if (LogSegments.firstBadPosition(file) != wrong) {
         return false;
       }
     }

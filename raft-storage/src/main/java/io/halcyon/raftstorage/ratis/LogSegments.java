@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /// Reads and repairs Ratis's log files without Ratis; {@link SegmentScan} has their format.
 ///
 /// A crash during a write leaves a torn tail: entries that were never synced, and so never
-/// acknowledged. Ratis treats those as corruption, so {@link #settle} removes them before Ratis
+/// acknowledged. Ratis treats those as corruption, so {@link #recover} removes them before Ratis
 /// opens the log. A tail is torn if it is above the {@link SyncMark} and looks partly written.
 /// Without a sync mark, only a truncated last entry counts as torn.
 final class LogSegments {
@@ -141,13 +141,13 @@ final class LogSegments {
   /// to a full disk (Rebello et al., "Can Applications Recover from fsync Failures?", ATC 2020). A
   /// damaged file is left unchanged. A complete segment whose rename was lost in a power failure is
   /// renamed again.
-  static void settle(Path current) throws IOException {
+  static void recover(Path current) throws IOException {
     List<Path> files = files(current);
     for (Path file : files) {
       if (file.getFileName().toString().startsWith(OPEN)) {
         SegmentScan scan = SegmentScan.of(file);
         if (scan.clean() || isTorn(current, file, scan)) {
-          settle(file, scan);
+          recover(file, scan);
         }
         if (scan.clean() && isFollowed(file, files)) {
           close(file);
@@ -165,7 +165,7 @@ final class LogSegments {
     return next > first && files.stream().anyMatch(file -> firstIndex(file) == next);
   }
 
-  private static void settle(Path file, SegmentScan scan) throws IOException {
+  private static void recover(Path file, SegmentScan scan) throws IOException {
     ByteBuffer good = scan.goodPart();
     try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       if (!scan.clean()) {
@@ -184,7 +184,7 @@ final class LogSegments {
   }
 
   /// Returns the position of the first bad entry, or -1 if there is none.
-  static long firstWrong(Path file) throws IOException {
+  static long firstBadPosition(Path file) throws IOException {
     SegmentScan scan = SegmentScan.of(file);
     return scan.clean() ? -1 : scan.goodBytes();
   }
@@ -201,7 +201,9 @@ final class LogSegments {
   static boolean endsBefore(Path current, long index) throws IOException {
     Path last =
         files(current).stream().max(Comparator.comparingLong(LogSegments::firstIndex)).orElse(null);
-    return last != null && firstIndex(last) + entries(last).size() <= index && firstWrong(last) < 0;
+    return last != null
+        && firstIndex(last) + entries(last).size() <= index
+        && firstBadPosition(last) < 0;
   }
 
   /// Lists the closed segments, oldest first. Safe while the log is in use.
@@ -275,7 +277,7 @@ final class LogSegments {
 
   /// Returns the files before the last gap of a log that is not open, if the files after the gap
   /// continue the store. Otherwise returns none.
-  static List<Path> beforeNeedlessGap(Path current, AppliedPosition stored) throws IOException {
+  static List<Path> obsoleteBeforeGap(Path current, AppliedPosition stored) throws IOException {
     List<Path> files = inOrder(current);
     for (int i = files.size() - 1; i > 0; i--) {
       if (nextIndex(files.get(i - 1)) < firstIndex(files.get(i))) {

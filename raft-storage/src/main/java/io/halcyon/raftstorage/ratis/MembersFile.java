@@ -43,7 +43,7 @@ final class MembersFile {
   }
 
   /// Repairs Ratis's file in a log that is not open.
-  static void settle(Path current) throws IOException {
+  static void repair(Path current) throws IOException {
     Optional<LogEntryProto> latest = read(current);
     if (latest.isPresent() && !latest.equals(entry(current.resolve(RATIS)))) {
       DurableFiles.write(current.resolve(RATIS), latest.get().toByteArray());

@@ -23,15 +23,16 @@ final class PendingLimit extends ResourceSemaphore {
   }
 
   /// Installs the wrappers for the current term, if the division is the leader.
-  static void takeOver(RaftServer.Division division) {
-    var leader = (Optional<?>) Internals.call(Internals.get(division, "role"), "getLeaderState");
+  static void install(RaftServer.Division division) {
+    var leader =
+        (Optional<?>) RatisInternals.call(RatisInternals.get(division, "role"), "getLeaderState");
     if (leader.isEmpty()) {
       return;
     }
-    Object requests = Internals.get(leader.get(), "pendingRequests");
-    Object group = Internals.get(Internals.get(requests, "pendingRequests"), "resource");
-    var limits = (List<?>) Internals.get(group, "resources");
-    Internals.set(
+    Object requests = RatisInternals.get(leader.get(), "pendingRequests");
+    Object group = RatisInternals.get(RatisInternals.get(requests, "pendingRequests"), "resource");
+    var limits = (List<?>) RatisInternals.get(group, "resources");
+    RatisInternals.set(
         group,
         "resources",
         limits.stream().map(each -> new PendingLimit((ResourceSemaphore) each)).toList());

@@ -36,7 +36,7 @@ final class Proposal implements Message {
   }
 
   /// Records that the entry may be in a log from now on.
-  void appending() {
+  void markAppended() {
     appended = true;
   }
 

@@ -8,13 +8,13 @@ import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.raftstorage.engine.ReadErrors;
-import io.halcyon.raftstorage.engine.ScrubPace;
+import io.halcyon.raftstorage.engine.ScrubThrottle;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
 import io.halcyon.raftstorage.log.CheckpointSource;
 import io.halcyon.raftstorage.log.LogListener;
 import io.halcyon.raftstorage.log.ReplicatedLog;
-import io.halcyon.raftstorage.log.StoreHome;
+import io.halcyon.raftstorage.log.StoreDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -164,23 +164,23 @@ public final class RatisHost implements AutoCloseable {
     RaftGroupId group = names.group(shard);
     Path directory = groups.resolve(group.getUuid().toString());
     boolean existed = hasLog(shard, directory);
-    StoreHome home = openStore(shard, directory, storeDirectory, environment);
+    StoreDirectory storeDir = openStore(shard, directory, storeDirectory, environment);
     try {
-      if (!existed && home.store().durable().term() != 0) {
+      if (!existed && storeDir.store().durable().term() != 0) {
         throw new HalcyonException(
             new Failure.Corrupted(shard, "the store is there, but its log is missing"));
       }
-      var events = new LogEvents(shard, listener, threads.news());
+      var events = new LogEvents(shard, listener, threads.events());
       var tasks =
           new ReplicaTasks(
               config, threads, setup.checkpoints(), () -> setup.transport().fetched(group));
       ApplyWatchdog watchdog =
           watchdogs.computeIfAbsent(shard, _ -> new ApplyWatchdog(shard, config.applyTimeout()));
-      var machine = new ShardStateMachine(shard, home, events, tasks, watchdog);
-      LogMetricRegistries.tellSyncs(member(group), events::synced);
+      var machine = new ShardStateMachine(shard, storeDir, events, tasks, watchdog);
+      LogMetricRegistries.addSyncListener(member(group), events::synced);
       return add(shard, group, members, machine);
     } catch (RuntimeException | Error e) {
-      home.close();
+      storeDir.close();
       throw e;
     }
   }
@@ -210,7 +210,7 @@ public final class RatisHost implements AutoCloseable {
     RatisLog log = logs.get(shard);
     RaftServer.Division division = division(shard);
     if (log != null && division != null) {
-      new FirstElection(division, log.machine().home().durable()).start();
+      new FirstElection(division, log.machine().storeDir().durable()).start();
     }
   }
 
@@ -218,7 +218,7 @@ public final class RatisHost implements AutoCloseable {
     return RaftGroupMemberId.valueOf(server.getId(), group);
   }
 
-  private static StoreHome openStore(
+  private static StoreDirectory openStore(
       ShardId shard, Path directory, Path storeDirectory, StorageEnvironment environment) {
     try {
       Path current = directory.resolve("current");
@@ -226,20 +226,20 @@ public final class RatisHost implements AutoCloseable {
         throw new HalcyonException(
             new Failure.Corrupted(shard, "the file of term and vote is damaged"));
       }
-      LogSegments.settle(current);
-      MembersFile.settle(current);
-      StoreHome home = StoreHome.open(shard, storeDirectory, environment);
+      LogSegments.recover(current);
+      MembersFile.repair(current);
+      StoreDirectory storeDir = StoreDirectory.open(shard, storeDirectory, environment);
       try {
-        Optional<String> damage = LogSegments.damageAtEnd(current, home.durable().index());
+        Optional<String> damage = LogSegments.damageAtEnd(current, storeDir.durable().index());
         if (damage.isPresent()) {
           throw new HalcyonException(new Failure.Corrupted(shard, damage.get()));
         }
-        CheckpointFit.dropOvertaken(current, home.durable());
+        CheckpointLogTrimmer.deleteObsoleteSegments(current, storeDir.durable());
       } catch (IOException | HalcyonException e) {
-        home.close();
+        storeDir.close();
         throw e;
       }
-      return home;
+      return storeDir;
     } catch (ReadErrors.UnreadableFileException e) {
       throw new HalcyonException(e.failure(shard), e);
     } catch (IOException e) {
@@ -265,8 +265,8 @@ public final class RatisHost implements AutoCloseable {
         throw new CompletionException(reply.getException());
       }
       RaftServer.Division division = server.getDivision(group);
-      CommitSignal.takeOver(division);
-      machine.markSyncs(division);
+      CommitSignal.install(division);
+      machine.trackSyncs(division);
       var log = new RatisLog(shard, this, machine, division);
       refuseGap(shard, log.machine());
       logs.put(shard, log);
@@ -283,7 +283,7 @@ public final class RatisHost implements AutoCloseable {
     if (division != null) {
       Optional<String> gap =
           LogSegments.gapAfterStore(
-              division.getRaftLog().getStartIndex(), machine.home().durable().index());
+              division.getRaftLog().getStartIndex(), machine.storeDir().durable().index());
       if (gap.isPresent()) {
         throw new HalcyonException(new Failure.Corrupted(shard, gap.get()));
       }
@@ -315,7 +315,8 @@ public final class RatisHost implements AutoCloseable {
       try {
         Optional<String> damage =
             LogSegments.damageOrGap(
-                storage.getStorageDir().getCurrentDir().toPath(), machine.home().durable().index());
+                storage.getStorageDir().getCurrentDir().toPath(),
+                machine.storeDir().durable().index());
         if (damage.isPresent()) {
           return new HalcyonException(new Failure.Corrupted(shard, damage.get()), e);
         }
@@ -383,13 +384,13 @@ public final class RatisHost implements AutoCloseable {
     try {
       if (deleteData) {
         if (log != null) {
-          log.machine().home().delete();
+          log.machine().storeDir().delete();
         }
-        StoreHome.deleteTree(directory);
+        StoreDirectory.deleteTree(directory);
       } else if (StrictFiles.isDirectory(directory)) {
         Path removed = removedLogs();
         Files.createDirectories(removed);
-        StoreHome.deleteTree(removed.resolve(directory.getFileName()));
+        StoreDirectory.deleteTree(removed.resolve(directory.getFileName()));
         Files.move(directory, removed.resolve(directory.getFileName()));
       }
     } catch (IOException e) {
@@ -400,7 +401,7 @@ public final class RatisHost implements AutoCloseable {
 
   /// Deletes the shard's log that {@link #remove} has set aside, if any.
   public void deleteRemovedLog(ShardId shard) throws IOException {
-    StoreHome.deleteTree(
+    StoreDirectory.deleteTree(
         setup.directory().resolve("removed").resolve(names.group(shard).getUuid().toString()));
   }
 
@@ -416,7 +417,7 @@ public final class RatisHost implements AutoCloseable {
   private void removeGroup(RaftGroupId group, boolean expected) {
     var request =
         GroupManagementRequest.newRemove(client, server.getId(), nextCall(), group, false, false);
-    LogMetricRegistries.forget(member(group));
+    LogMetricRegistries.removeSyncListener(member(group));
     try {
       server.groupManagementAsync(request).join();
     } catch (CompletionException e) {
@@ -430,10 +431,10 @@ public final class RatisHost implements AutoCloseable {
   /// failed read would. Blocks for a long time. May run concurrently with all other calls.
   ///
   /// @return whether every file of every replica was read and found intact
-  public boolean scrub(ScrubPace pace) throws InterruptedException {
+  public boolean scrub(ScrubThrottle throttle) throws InterruptedException {
     boolean passed = true;
     for (RatisLog log : logs.values()) {
-      passed &= pace.read(0) && log.machine().scrub(pace);
+      passed &= throttle.onRead(0) && log.machine().scrub(throttle);
     }
     return passed;
   }
@@ -448,7 +449,7 @@ public final class RatisHost implements AutoCloseable {
     logs.forEach((shard, log) -> {
       log.machine().watch();
       if (log.machine().stopIfStalled()) {
-        dieUnlessClosed(shard, log.machine().home());
+        dieUnlessClosed(shard, log.machine().storeDir());
       }
       log.machine().trim(log::appendNoOp);
     });
@@ -456,12 +457,12 @@ public final class RatisHost implements AutoCloseable {
 
   /// An apply thread that never returns keeps its store open, so only a new process can open or
   /// replace the replica.
-  private void dieUnlessClosed(ShardId shard, StoreHome home) {
+  private void dieUnlessClosed(ShardId shard, StoreDirectory storeDir) {
     Duration limit = config.applyTimeout().multipliedBy(STALLED_CLOSE_FACTOR);
     threads.after(
         limit,
         () -> {
-          if (!home.closed() && !closing) {
+          if (!storeDir.closed() && !closing) {
             died.complete(
                 new Failure.Internal(
                     "the replica of %s has not finished applying an entry %s after it was stopped"

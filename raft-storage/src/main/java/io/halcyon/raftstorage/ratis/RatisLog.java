@@ -122,19 +122,20 @@ final class RatisLog implements ReplicatedLog {
       var _ =
           submit
               .submitClientRequestAsync(request)
-              .whenComplete((reply, thrown) -> answered(proposal, reply, thrown));
+              .whenComplete((reply, thrown) -> onReply(proposal, reply, thrown));
     } catch (IOException | RuntimeException e) {
-      proposal.complete(Replies.outcome(shard, proposal.mayBeAppended(), e));
+      proposal.complete(RatisReplies.outcome(shard, proposal.mayBeAppended(), e));
     }
     return proposal.outcome();
   }
 
   /// Handles Ratis's reply. If the entry was applied while this replica led, the apply thread has
   /// already completed the proposal.
-  private void answered(Proposal proposal, RaftClientReply reply, Throwable thrown) {
+  private void onReply(Proposal proposal, RaftClientReply reply, Throwable thrown) {
     if (!proposal.outcome().isDone()) {
       proposal.complete(
-          Replies.outcome(shard, proposal.mayBeAppended(), Replies.problem(reply, thrown)));
+          RatisReplies.outcome(
+              shard, proposal.mayBeAppended(), RatisReplies.problem(reply, thrown)));
     }
   }
 
@@ -170,12 +171,12 @@ final class RatisLog implements ReplicatedLog {
   @Override
   public boolean behind() {
     long due = host.transport().dueIndex(division.getMemberId().getGroupId());
-    return machine.home().receiving() || Math.max(machine.appliedIndex(), 0) < due;
+    return machine.storeDir().receiving() || Math.max(machine.appliedIndex(), 0) < due;
   }
 
   @Override
   public ShardStore store() {
-    return machine.home().store();
+    return machine.storeDir().store();
   }
 
   @Override
@@ -189,28 +190,29 @@ final class RatisLog implements ReplicatedLog {
             host.nextCall(),
             GroupNames.peer(target),
             host.config().requestTimeout().toMillis());
-    return done(submitted(() -> host.server().transferLeadershipAsync(request)));
+    return toCompletion(trySubmit(() -> host.server().transferLeadershipAsync(request)));
   }
 
   @Override
-  public CompletableFuture<Void> resign(NodeId heir) {
-    return CompletableFuture.runAsync(() -> urge(heir), Thread::startVirtualThread);
+  public CompletableFuture<Void> resign(NodeId successor) {
+    return CompletableFuture.runAsync(() -> sendTimeoutNow(successor), Thread::startVirtualThread);
   }
 
-  private void urge(NodeId heir) {
+  private void sendTimeoutNow(NodeId successor) {
     try {
       var last = division.getRaftLog().getLastEntryTermIndex();
       if (last == null || !division.getInfo().isLeader()) {
         throw new HalcyonException(new Failure.NotLeader(shard, leaderHint()));
       }
       var request =
-          ElectionRequests.timeoutNow(division, division.getId(), GroupNames.peer(heir), last);
+          ElectionRequests.timeoutNow(division, division.getId(), GroupNames.peer(successor), last);
       var reply = host.server().getServerRpc().startLeaderElection(request);
       if (!reply.getServerReply().getSuccess()) {
-        throw new HalcyonException(new Failure.Unavailable(heir + " does not stand for " + shard));
+        throw new HalcyonException(
+            new Failure.Unavailable(successor + " does not stand for " + shard));
       }
     } catch (IOException | IllegalStateException e) {
-      throw new HalcyonException(Replies.failure(shard, e), e);
+      throw new HalcyonException(RatisReplies.failure(shard, e), e);
     }
   }
 
@@ -235,14 +237,14 @@ final class RatisLog implements ReplicatedLog {
             division.getMemberId().getGroupId(),
             host.nextCall(),
             arguments);
-    return done(submitted(() -> host.server().setConfigurationAsync(request)));
+    return toCompletion(trySubmit(() -> host.server().setConfigurationAsync(request)));
   }
 
   private interface Submission {
     CompletableFuture<RaftClientReply> get() throws IOException;
   }
 
-  private static CompletableFuture<RaftClientReply> submitted(Submission submission) {
+  private static CompletableFuture<RaftClientReply> trySubmit(Submission submission) {
     try {
       return submission.get();
     } catch (IOException | RuntimeException e) {
@@ -250,16 +252,16 @@ final class RatisLog implements ReplicatedLog {
     }
   }
 
-  private CompletableFuture<Void> done(CompletableFuture<RaftClientReply> reply) {
+  private CompletableFuture<Void> toCompletion(CompletableFuture<RaftClientReply> reply) {
     var result = new CompletableFuture<Void>();
     var _ =
         reply.whenComplete((value, thrown) -> {
-          var problem = Replies.problem(value, thrown);
+          var problem = RatisReplies.problem(value, thrown);
           if (problem == null) {
             result.complete(null);
           } else {
             result.completeExceptionally(
-                new HalcyonException(Replies.failure(shard, problem), problem));
+                new HalcyonException(RatisReplies.failure(shard, problem), problem));
           }
         });
     return result;

@@ -10,8 +10,8 @@ import io.halcyon.raftstorage.engine.ReadErrors;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.StagedFiles;
 import io.halcyon.raftstorage.log.CheckpointSource;
-import io.halcyon.raftstorage.log.Removals;
-import io.halcyon.raftstorage.log.StoreHome;
+import io.halcyon.raftstorage.log.RemovalFailures;
+import io.halcyon.raftstorage.log.StoreDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -85,27 +85,34 @@ final class ReplicaTasks {
   }
 
   /// Flushes the store and purges the log in the background, if either is due.
-  void trim(RaftServer.Division division, StoreHome home, MembersFile saved, Runnable appendNoOp) {
+  void trim(
+      RaftServer.Division division,
+      StoreDirectory storeDir,
+      MembersFile saved,
+      Runnable appendNoOp) {
     if (flushing.compareAndSet(false, true)) {
-      threads.disk().execute(() -> trimNow(division, home, saved, appendNoOp));
+      threads.disk().execute(() -> trimNow(division, storeDir, saved, appendNoOp));
     }
   }
 
   private void trimNow(
-      RaftServer.Division division, StoreHome home, MembersFile saved, Runnable appendNoOp) {
+      RaftServer.Division division,
+      StoreDirectory storeDir,
+      MembersFile saved,
+      Runnable appendNoOp) {
     try {
-      ShardStore store = home.store();
+      ShardStore store = storeDir.store();
       long applied = store.appliedIndex();
-      StagedFiles staged = home.staged();
+      StagedFiles staged = storeDir.staged();
       boolean hasFiles = !staged.retention().isEmpty();
       if (applied == trimmedAt && !hasFiles) {
         return;
       }
-      home.discardUnneeded();
+      storeDir.discardUnneeded();
       Path files = division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
       if (hasFiles) {
         cleanup.run(division, staged, files);
-        compactSmallFiles(home);
+        compactSmallFiles(storeDir);
       }
       List<LogRetention.Segment> closed =
           StagedFileCleanup.withFiles(LogSegments.closed(files), staged);
@@ -142,7 +149,7 @@ final class ReplicaTasks {
     } catch (HalcyonException | IOException | IllegalStateException e) {
       // The next run retries if the store was being swapped or closed. The next write reports a
       // failing disk.
-      log.atLevel(e instanceof IOException || home.failure() != null ? Level.WARN : Level.DEBUG)
+      log.atLevel(e instanceof IOException || storeDir.failure() != null ? Level.WARN : Level.DEBUG)
           .addKeyValue("why", e.toString())
           .log("log could not be purged");
     } finally {
@@ -156,20 +163,20 @@ final class ReplicaTasks {
     return durable.term() == 0 ? LogRetention.NOTHING : durable.index();
   }
 
-  private void compactSmallFiles(StoreHome home) {
+  private void compactSmallFiles(StoreDirectory storeDir) {
     if (compacting.compareAndSet(false, true)) {
-      background().execute(() -> compactNow(home));
+      background().execute(() -> compactNow(storeDir));
     }
   }
 
-  private void compactNow(StoreHome home) {
+  private void compactNow(StoreDirectory storeDir) {
     try {
       boolean more = true;
       while (more) {
-        more = home.store().compactSmallFiles();
+        more = storeDir.store().compactSmallFiles();
       }
     } catch (HalcyonException e) {
-      log.atLevel(home.closed() ? Level.DEBUG : Level.WARN)
+      log.atLevel(storeDir.closed() ? Level.DEBUG : Level.WARN)
           .addKeyValue("why", e.toString())
           .log("small files could not be compacted");
     } finally {
@@ -185,21 +192,24 @@ final class ReplicaTasks {
   /// Ratis requests no other checkpoint before it has consumed the result. It would log an
   /// exceptional result as an error.
   CompletableFuture<@Nullable TermIndex> fetch(
-      RaftServer.Division division, StoreHome home, NodeId from, long minIndex) {
+      RaftServer.Division division, StoreDirectory storeDir, NodeId from, long minIndex) {
     return CompletableFuture.<@Nullable TermIndex>supplyAsync(
-        () -> receive(division, home, from, minIndex), threads.fetch());
+        () -> receive(division, storeDir, from, minIndex), threads.fetch());
   }
 
   private @Nullable TermIndex receive(
-      RaftServer.Division division, StoreHome home, NodeId from, long minIndex) {
+      RaftServer.Division division, StoreDirectory storeDir, NodeId from, long minIndex) {
     try {
       Optional<AppliedPosition> position =
-          home.receive(
-              checkpoints, from, minIndex, whole -> CheckpointFit.makeWay(division, whole));
+          storeDir.receive(
+              checkpoints,
+              from,
+              minIndex,
+              whole -> CheckpointLogTrimmer.trimForCheckpoint(division, whole));
       fetched.run();
       return position.map(at -> TermIndex.valueOf(at.term(), at.index())).orElse(null);
     } catch (IOException | HalcyonException e) {
-      log.atLevel(home.closed() ? Level.DEBUG : Level.WARN)
+      log.atLevel(storeDir.closed() ? Level.DEBUG : Level.WARN)
           .addKeyValue("from", from)
           .addKeyValue("minIndex", minIndex)
           .setCause(e)
@@ -211,7 +221,7 @@ final class ReplicaTasks {
   /// Returns the reason why Ratis closed a replica unexpectedly.
   Failure closedByItself(ShardId shard, @Nullable RaftStorage storage, boolean member) {
     if (!member) {
-      return Removals.certain(shard);
+      return RemovalFailures.certain(shard);
     }
     if (storage != null) {
       try {
@@ -225,6 +235,6 @@ final class ReplicaTasks {
         return new Failure.Unavailable("the log of " + shard + " cannot be read: " + e);
       }
     }
-    return Removals.possible(shard);
+    return RemovalFailures.possible(shard);
   }
 }

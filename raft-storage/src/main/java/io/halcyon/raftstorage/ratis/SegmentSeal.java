@@ -14,9 +14,9 @@ final class SegmentSeal {
   static void sealOpenSegment(RaftServer.Division division) {
     RaftLogBase log = (RaftLogBase) division.getRaftLog();
     try (var _ = log.writeLock()) {
-      Object open = Internals.get(Internals.get(log, "cache"), "openSegment");
-      if (open != null && (int) Internals.call(open, "numOfEntries") > 0) {
-        Internals.set(open, "totalFileSize", Internals.get(log, "segmentMaxSize"));
+      Object open = RatisInternals.get(RatisInternals.get(log, "cache"), "openSegment");
+      if (open != null && (int) RatisInternals.call(open, "numOfEntries") > 0) {
+        RatisInternals.set(open, "totalFileSize", RatisInternals.get(log, "segmentMaxSize"));
       }
     }
   }

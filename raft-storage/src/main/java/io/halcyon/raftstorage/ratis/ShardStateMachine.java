@@ -4,15 +4,15 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.raftstorage.engine.AppliedPosition;
-import io.halcyon.raftstorage.engine.ScrubPace;
+import io.halcyon.raftstorage.engine.ScrubThrottle;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.StagedFiles;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.MalformedEntryException;
 import io.halcyon.raftstorage.log.ApplyFailures;
 import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
-import io.halcyon.raftstorage.log.StoreHome;
-import io.halcyon.raftstorage.ratis.rpc.Candidacy;
+import io.halcyon.raftstorage.log.StoreDirectory;
+import io.halcyon.raftstorage.ratis.rpc.ElectionEligibility;
 import io.halcyon.raftstorage.ratis.rpc.LogReadListener;
 import io.halcyon.raftstorage.ratis.rpc.StagedFileOwner;
 import java.io.IOException;
@@ -58,11 +58,11 @@ import org.slf4j.LoggerFactory;
 /// Threads: apply and reinitialize run on the division's apply thread, and the other callbacks on
 /// any thread.
 final class ShardStateMachine extends BaseStateMachine
-    implements LogReadListener, Candidacy, StagedFileOwner {
+    implements LogReadListener, ElectionEligibility, StagedFileOwner {
   private static final Logger log = LoggerFactory.getLogger(ShardStateMachine.class);
 
   private final ShardId shard;
-  private final StoreHome home;
+  private final StoreDirectory storeDir;
   private final LogEvents events;
   private final ReplicaTasks tasks;
   private final ApplyWatchdog watchdog;
@@ -71,12 +71,12 @@ final class ShardStateMachine extends BaseStateMachine
   private volatile boolean closing;
 
   /// The failure that made the store miss an entry or a checkpoint. No further entries are applied.
-  private volatile @Nullable Failure broken;
+  private volatile @Nullable Failure applyFailure;
 
   private volatile boolean member = true;
   private volatile RaftServer.@Nullable Division division;
   private volatile @Nullable RaftStorage storage;
-  private volatile @Nullable SegmentNames names;
+  private volatile @Nullable SegmentDirectorySync directorySync;
   private volatile @Nullable MembersFile membersFile;
   private volatile @Nullable SyncMark syncMark;
 
@@ -87,14 +87,18 @@ final class ShardStateMachine extends BaseStateMachine
   private long configurationTerm;
 
   ShardStateMachine(
-      ShardId shard, StoreHome home, LogEvents events, ReplicaTasks tasks, ApplyWatchdog watchdog) {
+      ShardId shard,
+      StoreDirectory storeDir,
+      LogEvents events,
+      ReplicaTasks tasks,
+      ApplyWatchdog watchdog) {
     this.shard = shard;
-    this.home = home;
+    this.storeDir = storeDir;
     this.events = events;
     this.tasks = tasks;
     this.watchdog = watchdog;
     watchdog.reset();
-    adopt(home.store());
+    adopt(storeDir.store());
   }
 
   private void adopt(ShardStore store) {
@@ -115,14 +119,14 @@ final class ShardStateMachine extends BaseStateMachine
     super.initialize(server, groupId, storage);
     this.storage = storage;
     Path current = storage.getStorageDir().getCurrentDir().toPath();
-    if (home.durable().term() == 0) {
+    if (storeDir.durable().term() == 0) {
       replayStart = ReplayStart.ofEmptyStore(current);
       setApplied(replayStart);
     }
-    names = new SegmentNames(current, this::division);
+    directorySync = new SegmentDirectorySync(current, this::division);
     membersFile = new MembersFile(current);
     syncMark = new SyncMark(current);
-    TermFile.takeOver(
+    TermFile.install(
         storage,
         this::lastEntryTerm,
         e -> failAndClose(new Failure.Unavailable("term and vote cannot be written: " + e)));
@@ -152,13 +156,13 @@ final class ShardStateMachine extends BaseStateMachine
     return tasks.erasure();
   }
 
-  StoreHome home() {
-    return home;
+  StoreDirectory storeDir() {
+    return storeDir;
   }
 
   @Override
   public StagedFiles staged() {
-    return home.staged();
+    return storeDir.staged();
   }
 
   @Override
@@ -177,7 +181,7 @@ final class ShardStateMachine extends BaseStateMachine
   private long lastEntryTerm() {
     RaftServer.Division own = division();
     TermIndex last = own == null ? null : own.getRaftLog().getLastEntryTermIndex();
-    return Math.max(home.durable().term(), last == null ? 0 : last.getTerm());
+    return Math.max(storeDir.durable().term(), last == null ? 0 : last.getTerm());
   }
 
   private long currentTerm() {
@@ -207,7 +211,7 @@ final class ShardStateMachine extends BaseStateMachine
       throw new StateMachineException(
           "evaluated in term " + proposal.evaluatedTerm() + ", now " + currentTerm(), false);
     }
-    proposal.appending();
+    proposal.markAppended();
     return transaction;
   }
 
@@ -215,7 +219,7 @@ final class ShardStateMachine extends BaseStateMachine
   @Override
   public CompletableFuture<Void> flush(long index) {
     try {
-      Objects.requireNonNull(names).force();
+      Objects.requireNonNull(directorySync).force();
       return CompletableFuture.completedFuture(null);
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
@@ -223,7 +227,7 @@ final class ShardStateMachine extends BaseStateMachine
   }
 
   /// Begins to record how far the log is synced; called once the division runs.
-  void markSyncs(RaftServer.Division running) {
+  void trackSyncs(RaftServer.Division running) {
     Objects.requireNonNull(syncMark).follow(running);
   }
 
@@ -241,7 +245,7 @@ final class ShardStateMachine extends BaseStateMachine
     LogEntryProto entry = transaction.getLogEntry();
     var proposal = transaction.getStateMachineContext() instanceof Proposal p ? p : null;
     try {
-      if (broken == null) {
+      if (applyFailure == null) {
         Outcome outcome = apply(entry);
         if (proposal != null) {
           proposal.complete(outcome);
@@ -249,9 +253,9 @@ final class ShardStateMachine extends BaseStateMachine
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
       }
     } catch (RuntimeException | Error e) {
-      failAndClose(breaks(e, "applying entry " + entry.getIndex()));
+      failAndClose(recordApplyFailure(e, "applying entry " + entry.getIndex()));
     }
-    Failure failure = broken;
+    Failure failure = applyFailure;
     if (failure != null && proposal != null) {
       proposal.complete(new Outcome.Unknown(failure.message()));
     }
@@ -263,10 +267,10 @@ final class ShardStateMachine extends BaseStateMachine
     long index = entry.getIndex();
     EntryReader reader = EntryBytes.reader(entry.getStateMachineLogEntry().getLogData());
     if (reader.evaluatedTerm() != term) {
-      home.store().skip(term, index);
+      storeDir.store().skip(term, index);
       return new Outcome.Rejected(new Failure.NotLeader(shard, null));
     }
-    if (home.store().apply(term, index, reader)) {
+    if (storeDir.store().apply(term, index, reader)) {
       reader.rewind();
       events.applied(term, index, reader);
     }
@@ -276,16 +280,16 @@ final class ShardStateMachine extends BaseStateMachine
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
     try {
-      if (broken == null) {
-        home.store().skip(term, index);
+      if (applyFailure == null) {
+        storeDir.store().skip(term, index);
         updateLastAppliedTermIndex(term, index);
       }
     } catch (RuntimeException | Error e) {
-      failAndClose(breaks(e, "applying entry " + index));
+      failAndClose(recordApplyFailure(e, "applying entry " + index));
     }
   }
 
-  private Failure breaks(Throwable cause, String during) {
+  private Failure recordApplyFailure(Throwable cause, String during) {
     Failure failure =
         switch (cause) {
           case HalcyonException e when e.failure() instanceof Failure.Corrupted c -> c;
@@ -297,12 +301,12 @@ final class ShardStateMachine extends BaseStateMachine
           default -> ApplyFailures.threw(during + " failed: " + cause);
         };
     log.atWarn().addKeyValue("shard", shard).setCause(cause).log("{} failed", during);
-    broken = failure;
+    applyFailure = failure;
     return failure;
   }
 
-  private Failure whyClosed() {
-    Failure known = broken;
+  private Failure closeReason() {
+    Failure known = applyFailure;
     return known == null ? tasks.closedByItself(shard, storage, member) : known;
   }
 
@@ -335,10 +339,10 @@ final class ShardStateMachine extends BaseStateMachine
       return;
     }
     if (own.getInfo().getLifeCycleState().isClosingOrClosed()) {
-      fail(whyClosed());
+      fail(closeReason());
       return;
     }
-    Failure damage = home.failure();
+    Failure damage = storeDir.failure();
     if (damage != null) {
       failAndClose(damage);
     }
@@ -349,7 +353,7 @@ final class ShardStateMachine extends BaseStateMachine
   /// @return whether this call has stopped it
   boolean stopIfStalled() {
     RaftServer.Division own = division();
-    if (own == null || closing || failed.get() || home.receiving()) {
+    if (own == null || closing || failed.get() || storeDir.receiving()) {
       watchdog.reset();
       return false;
     }
@@ -367,12 +371,12 @@ final class ShardStateMachine extends BaseStateMachine
   /// Reads all SST files and log files, and stops this replica on damage or a read error.
   ///
   /// @return whether everything was read and is intact
-  boolean scrub(ScrubPace pace) throws InterruptedException {
+  boolean scrub(ScrubThrottle throttle) throws InterruptedException {
     if (closing || failed.get()) {
       return false;
     }
     try {
-      return home.store().scrub(pace) && scrubLog(pace);
+      return storeDir.store().scrub(throttle) && scrubLog(throttle);
     } catch (HalcyonException e) {
       if (e.failure() instanceof Failure.Corrupted) {
         failAndClose(e.failure());
@@ -383,10 +387,10 @@ final class ShardStateMachine extends BaseStateMachine
     }
   }
 
-  private boolean scrubLog(ScrubPace pace) throws InterruptedException {
+  private boolean scrubLog(ScrubThrottle throttle) throws InterruptedException {
     Path current = Objects.requireNonNull(storage).getStorageDir().getCurrentDir().toPath();
     try {
-      return LogScrub.run(shard, current, pace);
+      return LogScrub.run(shard, current, throttle);
     } catch (HalcyonException e) {
       failAndClose(e.failure());
     } catch (IOException | UncheckedIOException e) {
@@ -429,7 +433,7 @@ final class ShardStateMachine extends BaseStateMachine
 
   @Override
   public boolean mayStand() {
-    return (home.durable().term() != 0 || !events.inheritsData()) && !watchdog.suspects();
+    return (storeDir.durable().term() != 0 || !events.inheritsData()) && !watchdog.suspectsStall();
   }
 
   @Override
@@ -452,7 +456,7 @@ final class ShardStateMachine extends BaseStateMachine
   public void notifyLeaderReady() {
     RaftServer.Division own = division();
     if (own != null) {
-      PendingLimit.takeOver(own);
+      PendingLimit.install(own);
     }
     events.leaderReady(configurationTerm, this::leads);
   }
@@ -476,7 +480,7 @@ final class ShardStateMachine extends BaseStateMachine
 
   @Override
   public @Nullable SnapshotInfo getLatestSnapshot() {
-    AppliedPosition flushed = home.durable();
+    AppliedPosition flushed = storeDir.durable();
     AppliedPosition durable = flushed.term() == 0 ? replayStart : flushed;
     return durable.term() == 0 ? null : DurablePoint.of(durable);
   }
@@ -485,7 +489,7 @@ final class ShardStateMachine extends BaseStateMachine
   void trim(Runnable appendNoOp) {
     RaftServer.Division own = division();
     if (own != null && !closing && !failed.get()) {
-      tasks.trim(own, home, Objects.requireNonNull(membersFile), appendNoOp);
+      tasks.trim(own, storeDir, Objects.requireNonNull(membersFile), appendNoOp);
       tasks.sync(Objects.requireNonNull(syncMark));
     }
   }
@@ -503,7 +507,7 @@ final class ShardStateMachine extends BaseStateMachine
     var leader = RaftPeerId.valueOf(role.getFollowerInfo().getLeaderInfo().getId().getId());
     long applied = getLastAppliedTermIndex().getIndex();
     long minIndex = Math.max(firstInLog.getIndex() - 1, applied);
-    return tasks.fetch(own, home, GroupNames.node(leader), Math.max(minIndex, 0));
+    return tasks.fetch(own, storeDir, GroupNames.node(leader), Math.max(minIndex, 0));
   }
 
   @Override
@@ -517,18 +521,18 @@ final class ShardStateMachine extends BaseStateMachine
   public void reinitialize() {
     try {
       getLifeCycle().compareAndTransition(LifeCycle.State.PAUSED, LifeCycle.State.STARTING);
-      if (home.install()) {
+      if (storeDir.install()) {
         log.atInfo()
             .addKeyValue("shard", shard)
-            .addKeyValue("index", home.durable().index())
+            .addKeyValue("index", storeDir.durable().index())
             .log("checkpoint installed");
       }
-      adopt(home.store());
+      adopt(storeDir.store());
       getLifeCycle().compareAndTransition(LifeCycle.State.STARTING, LifeCycle.State.RUNNING);
     } catch (IOException | RuntimeException | Error e) {
       // Ratis closes the division. The failure is reported then, so that no other thread starts to
       // close it.
-      throw new HalcyonException(breaks(e, "installing a checkpoint"), e);
+      throw new HalcyonException(recordApplyFailure(e, "installing a checkpoint"), e);
     }
   }
 
@@ -539,7 +543,7 @@ final class ShardStateMachine extends BaseStateMachine
     closing = true;
     events.close();
     RaftServer.Division own = division;
-    if (own != null && watchdog.suspects()) {
+    if (own != null && watchdog.suspectsStall()) {
       ApplyThread.stop(own);
     }
   }
@@ -547,13 +551,13 @@ final class ShardStateMachine extends BaseStateMachine
   @Override
   public void close() {
     if (!closing && !failed.get()) {
-      fail(whyClosed());
+      fail(closeReason());
     }
     SyncMark mark = syncMark;
     if (mark != null) {
       mark.close();
     }
-    home.close();
+    storeDir.close();
   }
 
   /// Returns the last applied index for status reports.

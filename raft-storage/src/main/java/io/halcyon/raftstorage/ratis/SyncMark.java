@@ -83,14 +83,14 @@ final class SyncMark implements AutoCloseable {
             write(new Position(division.getInfo().getCurrentTerm(), raftLog.getFlushIndex()));
           }
         };
-    Object writer = Internals.get(raftLog, "fileLogWorker");
-    Runnable announce = (Runnable) Internals.get(writer, "submitUpdateCommitEvent");
+    Object writer = RatisInternals.get(raftLog, "fileLogWorker");
+    Runnable announce = (Runnable) RatisInternals.get(writer, "submitUpdateCommitEvent");
     Runnable both =
         () -> {
           update.run();
           announce.run();
         };
-    Internals.set(writer, "submitUpdateCommitEvent", both);
+    RatisInternals.set(writer, "submitUpdateCommitEvent", both);
     update.run();
   }
 

@@ -48,11 +48,11 @@ final class TermFile implements RaftStorageMetadataFile {
   ///
   /// @param failed called when the file cannot be written; must not block
   @SuppressWarnings("unchecked")
-  static void takeOver(
-      RaftStorage storage, LongSupplier lastEntryTerm, Consumer<IOException> failed)
+  static void install(RaftStorage storage, LongSupplier lastEntryTerm, Consumer<IOException> failed)
       throws IOException {
     var own = new TermFile(storage, lastEntryTerm, failed);
-    ((AtomicReference<Object>) Internals.get(Internals.get(storage, "metaFile"), "ref")).set(own);
+    ((AtomicReference<Object>) RatisInternals.get(RatisInternals.get(storage, "metaFile"), "ref"))
+        .set(own);
   }
 
   /// Returns whether the file exists in a log's directory but lacks the term or the vote.

@@ -224,7 +224,7 @@ public final class StoredShardState implements ShardState {
   }
 
   @Override
-  public long forgottenBeforeMillis() {
+  public long deduplicationHorizonMillis() {
     return store.forgottenBeforeMillis();
   }
 

@@ -34,7 +34,8 @@
 /// The format byte of a request's outcome has its high bit set. This distinguishes it from the
 /// outcome of a single operation in plain mode (ADR-0012), which is `at (8) | response`, because a
 /// timestamp's high bit is zero. Such an outcome is read as that of coordinator 0. In both forms
-/// the response may begin with a request fingerprint: see {@link io.halcyon.core.id.BoundAnswer}.
+/// the response may begin with a request fingerprint: see {@link
+/// io.halcyon.core.id.StoredResponse}.
 ///
 /// **Retention.** Versions are dropped below the GC horizon. Intents and the records of committed
 /// attempts (`txns`) stay until they are removed, whatever their age. All other records stay until

@@ -66,7 +66,7 @@ final class AcceptedConnection implements FrameSink {
       return false;
     }
     lastReceivedNanos = context.clock.monotonicNanos();
-    return context.heard(channel, peer, hlc);
+    return context.onClock(channel, peer, hlc);
   }
 
   @Override
@@ -76,7 +76,7 @@ final class AcceptedConnection implements FrameSink {
       case HELLO -> peer == null && greet(body);
       case REQUEST -> peer != null && request(peer, service, id, body);
       case ONE_WAY -> peer != null && oneWay(peer, service, body);
-      case CLOCK_REPORT -> peer != null && context.listener.reported(peer, id, body);
+      case CLOCK_REPORT -> peer != null && context.listener.onClockReport(peer, id, body);
       case WELCOME, REFUSAL, REPLY, FAILURE -> false;
     };
   }
@@ -92,11 +92,11 @@ final class AcceptedConnection implements FrameSink {
     } else if (!clockAnswerScheduled) {
       clockAnswerScheduled = true;
       long before = outbox.framesSent();
-      loop.schedule(() -> answerClock(before), delay, TimeUnit.NANOSECONDS);
+      loop.schedule(() -> replyWithClock(before), delay, TimeUnit.NANOSECONDS);
     }
   }
 
-  private void answerClock(long framesBefore) {
+  private void replyWithClock(long framesBefore) {
     clockAnswerScheduled = false;
     if (outbox.framesSent() == framesBefore) {
       outbox.clock(false, Long.MAX_VALUE);
@@ -136,7 +136,7 @@ final class AcceptedConnection implements FrameSink {
       channel.close();
       return true;
     }
-    if (!context.heard(channel, peer, greetingHlc)) {
+    if (!context.onClock(channel, peer, greetingHlc)) {
       return true;
     }
     from = peer;
@@ -155,7 +155,7 @@ final class AcceptedConnection implements FrameSink {
     if (inProgressBytes.addAndGet(bytes) > context.config.inboundBytesMax()) {
       channel.config().setAutoRead(false);
     }
-    var answer = new PendingAnswer(number, id, bytes);
+    var answer = new PendingResponder(number, id, bytes);
     PeerService service = context.service(number);
     if (service == null) {
       answer.fail("service " + number + " is not served");
@@ -178,7 +178,7 @@ final class AcceptedConnection implements FrameSink {
     return true;
   }
 
-  private void answered(long bytes) {
+  private void releaseBytes(long bytes) {
     long before = inProgressBytes.getAndAdd(-bytes);
     long half = context.config.inboundBytesMax() / 2;
     if (before > half && before - bytes <= half && !loop.isShuttingDown()) {
@@ -186,13 +186,13 @@ final class AcceptedConnection implements FrameSink {
     }
   }
 
-  private final class PendingAnswer implements Answer {
+  private final class PendingResponder implements PeerResponder {
     private final int service;
     private final long id;
     private final long bytes;
     private final AtomicBoolean done = new AtomicBoolean();
 
-    PendingAnswer(int service, long id, long bytes) {
+    PendingResponder(int service, long id, long bytes) {
       this.service = service;
       this.id = id;
       this.bytes = bytes;
@@ -213,7 +213,7 @@ final class AcceptedConnection implements FrameSink {
       if (!done.compareAndSet(false, true)) {
         return;
       }
-      answered(bytes);
+      releaseBytes(bytes);
       if (channel.isOpen() && !outbox.offer(Outgoing.plain(kind, service, id, body))) {
         // Close the connection, so that the requester learns of the lost response instead of
         // waiting for it.

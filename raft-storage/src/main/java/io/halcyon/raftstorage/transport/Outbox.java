@@ -29,10 +29,10 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // closing and scheduling on the event loop
 final class Outbox {
   private static final Logger log = LoggerFactory.getLogger(Outbox.class);
-  private static final int FRAMES_PER_TURN = 8;
+  private static final int FRAMES_PER_FLUSH = 8;
   private static final int FRAME_BYTES_MIN = 128;
   private static final int CLOCK_SEND = 1;
-  private static final int CLOCK_ASK = 2;
+  private static final int CLOCK_REQUEST = 2;
 
   private final PeerContext context;
   private final SingleThreadIoEventLoop loop;
@@ -44,7 +44,7 @@ final class Outbox {
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final AtomicInteger clockRequests = new AtomicInteger();
   private volatile long clockSent = Long.MIN_VALUE;
-  private volatile long clockAsked = Long.MIN_VALUE;
+  private volatile long clockRequested = Long.MIN_VALUE;
   private @Nullable Channel channel;
   private @Nullable NodeId to;
   private boolean writing;
@@ -85,10 +85,10 @@ final class Outbox {
   ///
   /// @param ask whether to request the receiver's reading in return
   void clock(boolean ask, long atLeast) {
-    if ((ask ? clockAsked : clockSent) >= atLeast) {
+    if ((ask ? clockRequested : clockSent) >= atLeast) {
       return;
     }
-    clockRequests.accumulateAndGet(ask ? CLOCK_SEND | CLOCK_ASK : CLOCK_SEND, (a, b) -> a | b);
+    clockRequests.accumulateAndGet(ask ? CLOCK_SEND | CLOCK_REQUEST : CLOCK_SEND, (a, b) -> a | b);
     schedule();
   }
 
@@ -112,7 +112,7 @@ final class Outbox {
     writing = false;
     framesSent = 0;
     clockSent = Long.MIN_VALUE;
-    clockAsked = Long.MIN_VALUE;
+    clockRequested = Long.MIN_VALUE;
     lastSentNanos = context.clock.monotonicNanos();
     schedule();
   }
@@ -155,7 +155,7 @@ final class Outbox {
 
   private void flush() {
     scheduled.set(false);
-    for (int frames = 0; frames < FRAMES_PER_TURN; frames++) {
+    for (int frames = 0; frames < FRAMES_PER_FLUSH; frames++) {
       Channel open = channel;
       if (open == null || to == null || writing) {
         return;
@@ -164,7 +164,7 @@ final class Outbox {
       if (queue.isEmpty() && clock == 0) {
         return;
       }
-      write(open, to, (clock & CLOCK_ASK) != 0);
+      write(open, to, (clock & CLOCK_REQUEST) != 0);
     }
     schedule();
   }
@@ -179,7 +179,7 @@ final class Outbox {
     Frames.finish(frame, asks ? Frames.FLAG_ANSWER_CLOCK : 0, hlc);
     clockSent = hlc;
     if (asks) {
-      clockAsked = hlc;
+      clockRequested = hlc;
     }
     framesSent++;
     lastSentNanos = context.clock.monotonicNanos();

@@ -54,8 +54,8 @@ final class Peer {
   // The channel whose TCP connection is being established.
   private @Nullable Channel dialling;
   // The peer's known addresses at the last attempt, and a counter that selects the one to dial.
-  private List<InetSocketAddress> places = List.of();
-  private int turn;
+  private List<InetSocketAddress> knownAddresses = List.of();
+  private int addressIndex;
   private int attempts;
   private long dialledNanos;
   private long lastReceivedNanos;
@@ -88,7 +88,7 @@ final class Peer {
   }
 
   /// Any thread.
-  void askClock(long atLeast) {
+  void requestClock(long atLeast) {
     if (connected != null) {
       outbox.clock(true, atLeast);
     }
@@ -149,13 +149,13 @@ final class Peer {
       return;
     }
     List<InetSocketAddress> now = addresses.addressesOf(node);
-    turn = now.equals(places) ? turn + 1 : 0;
-    places = now;
+    addressIndex = now.equals(knownAddresses) ? addressIndex + 1 : 0;
+    knownAddresses = now;
     if (now.isEmpty()) {
       failed("address unknown");
       return;
     }
-    InetSocketAddress address = now.get(Math.floorMod(turn, now.size()));
+    InetSocketAddress address = now.get(Math.floorMod(addressIndex, now.size()));
     // A DNS lookup may block for seconds, so it does not run on the event loop.
     Thread.ofVirtual().name("halcyon-peer-resolve").start(() -> resolve(address));
   }
@@ -235,7 +235,7 @@ final class Peer {
   }
 
   /// Ends the backoff, because the peer has dialled this node and so is up. Any thread.
-  void calledIn() {
+  void onInboundConnection() {
     if (!loop.isShuttingDown()) {
       loop.execute(this::endBackoff);
     }
@@ -243,7 +243,7 @@ final class Peer {
 
   /// Redials if the peer's addresses have changed, because the old address may never respond.
   void followIfMoved() {
-    if (connected == null && !addresses.addressesOf(node).equals(places)) {
+    if (connected == null && !addresses.addressesOf(node).equals(knownAddresses)) {
       if (dialling != null) {
         dialling.close();
       }
@@ -321,11 +321,11 @@ final class Peer {
       from.close();
       return true;
     }
-    if (!context.heard(from, greeting.from(), hlc)) {
+    if (!context.onClock(from, greeting.from(), hlc)) {
       return true;
     }
     attempts = 0;
-    places = List.of();
+    knownAddresses = List.of();
     lastReceivedNanos = context.clock.monotonicNanos();
     context.counters.connects.increment();
     log.atInfo().addKeyValue("node", greeting.from()).log("peer connected");
@@ -343,7 +343,7 @@ final class Peer {
   private final class Initializer extends ChannelInitializer<Channel> {
     @Override
     protected void initChannel(Channel opened) {
-      context.read(opened, true, new Inbound(opened));
+      context.initPipeline(opened, true, new Inbound(opened));
     }
   }
 
@@ -372,7 +372,7 @@ final class Peer {
         return true;
       }
       lastReceivedNanos = context.clock.monotonicNanos();
-      return context.heard(from, peer, reading);
+      return context.onClock(from, peer, reading);
     }
 
     @Override
@@ -391,7 +391,7 @@ final class Peer {
                     id, body, new PeerFailure.Refused(new String(body, StandardCharsets.UTF_8)));
         case CLOCK_REPORT -> {
           Incarnation peer = connected;
-          yield peer != null && context.listener.reported(peer, id, body);
+          yield peer != null && context.listener.onClockReport(peer, id, body);
         }
         case HELLO, REQUEST, ONE_WAY -> false;
       };

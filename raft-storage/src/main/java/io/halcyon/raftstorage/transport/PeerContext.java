@@ -66,7 +66,7 @@ final class PeerContext {
   /// Sets up the pipeline of a new connection, with TLS if this node uses it.
   ///
   /// @param dialling whether this end has opened the connection
-  void read(Channel channel, boolean dialling, FrameSink sink) {
+  void initPipeline(Channel channel, boolean dialling, FrameSink sink) {
     PeerSecurity security = identity.security();
     if (security != null) {
       var handler = new SslHandler(security.engine(dialling));
@@ -81,8 +81,8 @@ final class PeerContext {
   }
 
   /// Passes a clock reading to the listener. A refused reading closes the connection.
-  boolean heard(Channel channel, Incarnation from, long reading) {
-    if (listener.heard(from, reading)) {
+  boolean onClock(Channel channel, Incarnation from, long reading) {
+    if (listener.onClock(from, reading)) {
       return true;
     }
     counters.clocksRefused.increment();

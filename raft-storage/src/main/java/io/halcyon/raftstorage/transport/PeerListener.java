@@ -13,7 +13,7 @@ public interface PeerListener extends ConnectionWatcher {
   /// Receives a peer's clock reading, before the rest of its frame is processed.
   ///
   /// @return false to refuse the reading, which drops the frame and closes its connection
-  boolean heard(Incarnation from, long hlc);
+  boolean onClock(Incarnation from, long hlc);
 
   /// Returns the report to attach to a frame's clock reading, or null. Called after the clock was
   /// read. Peers below cluster version 12 cannot read a report.
@@ -24,7 +24,7 @@ public interface PeerListener extends ConnectionWatcher {
   /// Receives a peer's {@link #clockReport}, with the reading that preceded it.
   ///
   /// @return false if the report is malformed, which closes the connection
-  default boolean reported(Incarnation from, long hlc, byte[] report) {
+  default boolean onClockReport(Incarnation from, long hlc, byte[] report) {
     return true;
   }
 }

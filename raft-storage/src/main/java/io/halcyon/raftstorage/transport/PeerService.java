@@ -7,7 +7,7 @@ import io.halcyon.core.id.Incarnation;
 /// Messages of one peer arrive in the order in which they were sent. The body belongs to the
 /// service.
 public interface PeerService {
-  void request(Incarnation from, byte[] body, Answer answer);
+  void request(Incarnation from, byte[] body, PeerResponder responder);
 
   default void oneWay(Incarnation from, byte[] body) {}
 }

@@ -220,10 +220,10 @@ public final class PeerTransport implements AutoCloseable {
   /// is piggybacked on other traffic, or sent in a small frame of its own.
   ///
   /// @param atLeast nothing is sent if an earlier request carried at least this reading
-  public void askClock(NodeId to, long atLeast) {
+  public void requestClock(NodeId to, long atLeast) {
     Peer known = peers.get(to);
     if (known != null) {
-      known.askClock(atLeast);
+      known.requestClock(atLeast);
     }
   }
 
@@ -292,16 +292,16 @@ public final class PeerTransport implements AutoCloseable {
       return;
     }
     var loop = (SingleThreadIoEventLoop) channel.eventLoop();
-    var connection = new AcceptedConnection(context, channel, loop, this::calledIn);
+    var connection = new AcceptedConnection(context, channel, loop, this::onInboundConnection);
     accepted.put(channel, connection);
     channel.closeFuture().addListener(_ -> accepted.remove(channel));
-    context.read(channel, false, connection);
+    context.initPipeline(channel, false, connection);
   }
 
-  private void calledIn(NodeId node) {
+  private void onInboundConnection(NodeId node) {
     Peer known = peers.get(node);
     if (known != null) {
-      known.calledIn();
+      known.onInboundConnection();
     }
   }
 

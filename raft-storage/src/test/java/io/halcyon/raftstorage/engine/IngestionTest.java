@@ -202,9 +202,10 @@ class IngestionTest {
 
   @Test
   void aTokenMoveLearnsOfIngestedKeys() throws IOException {
-    TouchedRecords touched = db.store.follow(TokenSet.of(new long[] {0}, new long[] {-1}));
+    TokenWriteTracker tracker =
+        db.store.startTracking(TokenSet.of(new long[] {0}, new long[] {-1}));
     ingest(50, "\1a", "\1b");
-    assertThat(touched.size()).isEqualTo(2);
+    assertThat(tracker.size()).isEqualTo(2);
   }
 
   @Test

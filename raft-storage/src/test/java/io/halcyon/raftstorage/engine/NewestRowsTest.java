@@ -37,10 +37,10 @@ class NewestRowsTest {
     try (StorageEnvironment environment = StorageEnvironment.open(StoreFixture.CONFIG);
         Database database = Database.open(StoreFixture.SHARD, directory, environment)) {
       NewestRows rows =
-          new NewestRows(database, environment.rows(), new Stretches(environment.scans()));
+          new NewestRows(database, environment.rows(), new CachedRuns(environment.scans()));
 
       rows.beginWrite();
-      rows.written(bytes("a"), 0, 1, new VersionSlice().set(10, 0, bytes("one"), 0, 3));
+      rows.put(bytes("a"), 0, 1, new VersionSlice().set(10, 0, bytes("one"), 0, 3));
 
       assertThat(rows.get(bytes("a"), 0, 1, new byte[64])).isEqualTo(RocksDB.NOT_FOUND);
     }

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class RowCacheTest {
-  private final byte[] record = new byte[2 * RowRing.ROW_BYTES_MAX];
+  private final byte[] record = new byte[2 * RowCacheStripe.ROW_BYTES_MAX];
 
   @Test
   void whatIsFoundIsWhatItsOwnerWroteLast() {
@@ -22,7 +22,7 @@ class RowCacheTest {
       int owner = random.nextInt(2);
       String key = "key" + random.nextInt(300);
       int found = rows.get(name(owner, key), record);
-      if (found != RowRing.MISSING) {
+      if (found != RowCacheStripe.MISSING) {
         hits++;
         assertThat(Arrays.copyOf(record, found)).isEqualTo(model.get(owner + key));
       }
@@ -30,7 +30,7 @@ class RowCacheTest {
         rows.remove(name(owner, key));
         model.remove(owner + key);
       } else {
-        int longest = random.nextInt(50) == 0 ? RowRing.ROW_BYTES_MAX + 20 : 200;
+        int longest = random.nextInt(50) == 0 ? RowCacheStripe.ROW_BYTES_MAX + 20 : 200;
         byte[] written = new byte[Layout.NEWEST_HEADER + random.nextInt(longest)];
         random.nextBytes(written);
         rows.put(
@@ -46,14 +46,14 @@ class RowCacheTest {
     RowCache rows = new RowCache(64 * 1024);
     rows.put(name(1, "a"), row(10), () -> true);
     rows.put(name(1, "a"), row(5_000), () -> true);
-    assertThat(rows.get(name(1, "a"), record)).isEqualTo(RowRing.MISSING);
+    assertThat(rows.get(name(1, "a"), record)).isEqualTo(RowCacheStripe.MISSING);
   }
 
   @Test
   void aRowThatIsNoLongerCurrentIsNotKept() {
     RowCache rows = new RowCache(64 * 1024);
     rows.put(name(1, "a"), row(10), () -> false);
-    assertThat(rows.get(name(1, "a"), record)).isEqualTo(RowRing.MISSING);
+    assertThat(rows.get(name(1, "a"), record)).isEqualTo(RowCacheStripe.MISSING);
   }
 
   @Test
@@ -69,11 +69,12 @@ class RowCacheTest {
     var random = Randomness.seeded(3);
     int keys = 25_000;
     for (int step = 0; step < 200_000; step++) {
-      RowRing.Name name = name(1, "user" + (step < keys ? step : random.nextInt(keys)));
+      RowCacheStripe.CacheKey cacheKey =
+          name(1, "user" + (step < keys ? step : random.nextInt(keys)));
       if (step >= keys) {
-        rows.get(name, record);
+        rows.get(cacheKey, record);
       }
-      rows.put(name, row(100), () -> true);
+      rows.put(cacheKey, row(100), () -> true);
     }
     // But for a few that shared their set of places with too many others.
     assertThat(rows.misses()).isLessThan(rows.hits() / 50);
@@ -83,12 +84,12 @@ class RowCacheTest {
   void ofNoSizeItKeepsNothing() {
     RowCache rows = new RowCache(0);
     rows.put(name(1, "a"), row(1), () -> true);
-    assertThat(rows.get(name(1, "a"), record)).isEqualTo(RowRing.MISSING);
+    assertThat(rows.get(name(1, "a"), record)).isEqualTo(RowCacheStripe.MISSING);
   }
 
-  private static RowRing.Name name(int owner, String key) {
+  private static RowCacheStripe.CacheKey name(int owner, String key) {
     byte[] bytes = key.getBytes(UTF_8);
-    return new RowRing.Name(owner, bytes, 0, bytes.length);
+    return new RowCacheStripe.CacheKey(owner, bytes, 0, bytes.length);
   }
 
   private static VersionSlice row(int valueBytes) {

@@ -148,17 +148,18 @@ class ScanCacheTest {
   void aWalkThatBeginsInTheMiddleOfAWriteKeepsNothing() {
     try (Database database =
         Database.open(new ShardId(4), directory.resolve("two"), db.environment)) {
-      Stretches stretches = new Stretches(db.environment.scans());
-      NewestRows rows = new NewestRows(database, db.environment.rows(), stretches);
+      CachedRuns cachedRuns = new CachedRuns(db.environment.scans());
+      NewestRows rows = new NewestRows(database, db.environment.rows(), cachedRuns);
       rows.beginWrite();
-      rows.forget(bytes("b"), 0, 1);
+      rows.invalidate(bytes("b"), 0, 1);
 
-      try (Stretches.Watch watch = rows.watch(bytes("a"), bytes("c"))) {
+      try (CachedRuns.Watch watch = rows.watch(bytes("a"), bytes("c"))) {
         rows.endWrite();
-        watch.offer(new Stretch.Rows(bytes("a"), bytes("c"), BATCH, 0, visitor.extract()), 0, 20);
+        watch.offer(
+            new CachedRun.Rows(bytes("a"), bytes("c"), BATCH, 0, visitor.finishBatch()), 0, 20);
       }
 
-      assertThat(stretches.around(bytes("b"))).isNull();
+      assertThat(cachedRuns.containing(bytes("b"))).isNull();
     }
   }
 

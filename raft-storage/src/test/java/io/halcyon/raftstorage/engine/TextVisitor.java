@@ -21,14 +21,14 @@ final class TextVisitor implements RowVisitor {
   /// Runs after each row.
   Runnable meanwhile = () -> {};
 
-  private record Text(String kinds, String rows) implements Extract {
+  private record Text(String kinds, String rows) implements DecodedBatch {
     @Override
     public long bytes() {
       return rows.length();
     }
 
     @Override
-    public Extract with(Extract earlier) {
+    public DecodedBatch merge(DecodedBatch earlier) {
       return new Text(kinds + ((Text) earlier).kinds, rows);
     }
   }
@@ -43,7 +43,7 @@ final class TextVisitor implements RowVisitor {
     read = 0;
     byte[] from = StoreFixture.bytes(start);
     while (from != null) {
-      from = store.walk(from, StoreFixture.bytes(end), ts, examinedMax, this).resumeKey();
+      from = store.scanBatches(from, StoreFixture.bytes(end), ts, examinedMax, this).resumeKey();
     }
     return taken.toString().strip();
   }
@@ -63,7 +63,7 @@ final class TextVisitor implements RowVisitor {
   }
 
   @Override
-  public Extract extract() {
+  public DecodedBatch finishBatch() {
     Text text = new Text(kind, batch.toString());
     batch.setLength(0);
     rows = 0;
@@ -71,13 +71,13 @@ final class TextVisitor implements RowVisitor {
   }
 
   @Override
-  public boolean accepts(Extract extract) {
-    return ((Text) extract).kinds.contains(kind);
+  public boolean accepts(DecodedBatch decoded) {
+    return ((Text) decoded).kinds.contains(kind);
   }
 
   @Override
-  public boolean take(Extract extract) {
-    taken.append(((Text) extract).rows);
+  public boolean take(DecodedBatch decoded) {
+    taken.append(((Text) decoded).rows);
     return !stops;
   }
 }

@@ -34,17 +34,17 @@ class TokenRecordsPropertyTest {
     try (StoreFixture source = new StoreFixture(directory.resolve("source"));
         StoreFixture target = new StoreFixture(directory.resolve("target"))) {
       writes(source, random, 300);
-      TouchedRecords touched = source.store.follow(HALF);
+      TokenWriteTracker tracker = source.store.startTracking(HALF);
       byte[] cursor = {};
       while (cursor != null) {
-        RecordPage page = source.store.walk(touched, cursor, 512);
+        RecordPage page = source.store.copyPage(tracker, cursor, 512);
         writes(source, random, random.nextInt(4));
         apply(target, page);
         cursor = page.next();
       }
-      drain(source, target, touched);
+      drain(source, target, tracker);
       writes(source, random, 20);
-      drain(source, target, touched);
+      drain(source, target, tracker);
 
       assertThat(records(target, ALL)).isNotEmpty().isEqualTo(records(source, HALF));
       assertThat(target.store.maxTimestamp()).isLessThanOrEqualTo(source.store.maxTimestamp());
@@ -63,25 +63,27 @@ class TokenRecordsPropertyTest {
     try (StoreFixture source = new StoreFixture(directory.resolve("source"));
         StoreFixture target = new StoreFixture(directory.resolve("target"))) {
       writes(source, random, 300);
-      TouchedRecords touched = source.store.follow(HALF);
+      TokenWriteTracker tracker = source.store.startTracking(HALF);
       byte[] cursor = {};
       while (cursor != null) {
         boolean walks = random.nextBoolean();
         RecordPage page =
-            walks ? source.store.walk(touched, cursor, 256) : source.store.records(touched, 256);
+            walks
+                ? source.store.copyPage(tracker, cursor, 256)
+                : source.store.records(tracker, 256);
         writes(source, random, random.nextInt(6));
         boolean fails = random.nextInt(3) == 0;
         if (!fails || random.nextBoolean()) {
           apply(target, page);
         }
         if (fails) {
-          touched.mayBeLost();
+          tracker.requeueInFlight();
         } else {
-          touched.arrived();
+          tracker.acknowledge();
           cursor = walks ? page.next() : cursor;
         }
       }
-      drain(source, target, touched);
+      drain(source, target, tracker);
 
       assertThat(records(target, ALL)).isNotEmpty().isEqualTo(records(source, HALF));
     }
@@ -91,11 +93,11 @@ class TokenRecordsPropertyTest {
   void aWalkEndsThoughTheStoreGrowsFaster(RandomGenerator random, @TempDir Path directory) {
     try (StoreFixture source = new StoreFixture(directory)) {
       writes(source, random, 100);
-      TouchedRecords touched = source.store.follow(ALL);
+      TokenWriteTracker tracker = source.store.startTracking(ALL);
       byte[] cursor = {};
       for (int pages = 0; cursor != null; pages++) {
         assertThat(pages).isLessThan(200);
-        cursor = source.store.walk(touched, cursor, 512).next();
+        cursor = source.store.copyPage(tracker, cursor, 512).next();
         writes(source, random, 50);
       }
     }
@@ -118,14 +120,14 @@ class TokenRecordsPropertyTest {
   @Test
   void aPageOfLargeValuesThatWereWrittenMeanwhileEndsAtItsLimit(@TempDir Path directory) {
     try (StoreFixture source = new StoreFixture(directory)) {
-      TouchedRecords touched = source.store.follow(ALL);
+      TokenWriteTracker tracker = source.store.startTracking(ALL);
       byte[] value = new byte[100_000];
       for (int i = 0; i < KEYS; i++) {
         byte[] key = bytes("\1k" + i);
         source.apply(entry -> entry.put(key, ++clock, 0, value, 0, value.length));
       }
-      assertThat(source.store.records(touched, 150_000).count()).isEqualTo(2);
-      assertThat(touched.size()).isEqualTo(KEYS - 2);
+      assertThat(source.store.records(tracker, 150_000).count()).isEqualTo(2);
+      assertThat(tracker.size()).isEqualTo(KEYS - 2);
     }
   }
 
@@ -152,10 +154,10 @@ class TokenRecordsPropertyTest {
     }
   }
 
-  private static void drain(StoreFixture source, StoreFixture target, TouchedRecords touched) {
+  private static void drain(StoreFixture source, StoreFixture target, TokenWriteTracker tracker) {
     RecordPage page;
     do {
-      page = source.store.records(touched, 512);
+      page = source.store.records(tracker, 512);
       apply(target, page);
     } while (page.next() != null);
   }

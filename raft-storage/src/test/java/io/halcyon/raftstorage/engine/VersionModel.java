@@ -111,7 +111,7 @@ final class VersionModel {
     return key + "@" + ts + (write.value() == null ? " deleted" : "=" + write.value());
   }
 
-  static List<String> keys(List<Expired> expired) {
+  static List<String> keys(List<ExpiredKey> expired) {
     return expired.stream().map(one -> text(one.key())).sorted().toList();
   }
 }

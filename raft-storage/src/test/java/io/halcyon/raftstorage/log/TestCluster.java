@@ -37,7 +37,7 @@ public interface TestCluster extends AutoCloseable {
 
   /// Copies a checkpoint of a store, as a node would over the network.
   static void copyCheckpoint(ShardStore from, Path scratch, Path into) throws IOException {
-    StoreHome.deleteTree(into);
+    StoreDirectory.deleteTree(into);
     Files.createDirectory(into);
     from.checkpoint(scratch);
     try (var files = Files.list(scratch)) {
@@ -45,6 +45,6 @@ public interface TestCluster extends AutoCloseable {
         Files.copy(file, into.resolve(file.getFileName().toString()));
       }
     }
-    StoreHome.deleteTree(scratch);
+    StoreDirectory.deleteTree(scratch);
   }
 }

@@ -20,7 +20,7 @@ class ApplyWatchdogTest {
   void anIdleReplicaAndASlowOneAreLeftAlone() {
     assertThat(LongStream.range(0, 100).mapToObj(_ -> watchdog.check(7, 7)))
         .allMatch(Optional::isEmpty);
-    assertThat(watchdog.suspects()).isFalse();
+    assertThat(watchdog.suspectsStall()).isFalse();
     assertThat(
             LongStream.range(0, 1_000)
                 .mapToObj(i -> watchdog.check(i / TIMEOUT_SECONDS + 8, 5_000)))
@@ -40,10 +40,10 @@ class ApplyWatchdogTest {
   @Test
   void progressEndsTheSuspicion() {
     LongStream.range(0, 3).forEach(_ -> assertThat(watchdog.check(5, 9)).isEmpty());
-    assertThat(watchdog.suspects()).isTrue();
+    assertThat(watchdog.suspectsStall()).isTrue();
 
     assertThat(watchdog.check(6, 9)).isEmpty();
-    assertThat(watchdog.suspects()).isFalse();
+    assertThat(watchdog.suspectsStall()).isFalse();
   }
 
   private Failure stallAt(long applied) {

@@ -52,7 +52,7 @@ class LogSegmentsTest {
 
   @Test
   void aWholeSegmentIsNeitherDamagedNorCut() throws IOException {
-    LogSegments.settle(current);
+    LogSegments.recover(current);
     assertThat(LogSegments.damage(current)).isEmpty();
     assertThat(Files.size(file)).isEqualTo(PREALLOCATED);
   }
@@ -62,7 +62,7 @@ class LogSegmentsTest {
     for (int cut = 4096; cut < entries.length; cut += 4096) {
       write(Arrays.copyOf(entries, cut));
       assertThat(LogSegments.damage(current)).isEmpty();
-      LogSegments.settle(current);
+      LogSegments.recover(current);
       int whole = 8 + (cut - 8) / 606 * 606;
       assertThat(Arrays.copyOf(Files.readAllBytes(file), whole))
           .isEqualTo(Arrays.copyOf(entries, whole));
@@ -76,7 +76,7 @@ class LogSegmentsTest {
       byte[] flipped = entries.clone();
       flipped[position] ^= 0x20;
       write(flipped);
-      LogSegments.settle(current);
+      LogSegments.recover(current);
       assertThat(LogSegments.damage(current)).as("flipped at %s", position).isPresent();
       assertThat(Files.size(file)).isEqualTo(PREALLOCATED);
     }
@@ -88,7 +88,7 @@ class LogSegmentsTest {
       byte[] flipped = entries.clone();
       flipped[8 + entry * 606 + 1] |= 0x78;
       write(flipped);
-      LogSegments.settle(current);
+      LogSegments.recover(current);
       assertThat(LogSegments.damage(current)).as("entry %s", entry).isPresent();
       assertThat(Files.size(file)).isEqualTo(PREALLOCATED);
     }
@@ -98,7 +98,7 @@ class LogSegmentsTest {
   void aClosedSegmentIsNeverCut() throws IOException {
     Path closed = current.resolve("log_0-39");
     Files.write(closed, Arrays.copyOf(Arrays.copyOf(entries, 8192), PREALLOCATED));
-    LogSegments.settle(current);
+    LogSegments.recover(current);
     assertThat(LogSegments.damage(current)).isPresent();
     assertThat(Files.size(closed)).isEqualTo(PREALLOCATED);
   }

@@ -43,12 +43,12 @@ class MembersFileTest {
 
     for (byte[] left : new byte[][] {{}, entry(3).toByteArray()}) {
       Files.write(ratis, left);
-      MembersFile.settle(current);
+      MembersFile.repair(current);
       assertThat(ratis).hasBinaryContent(entry(5).toByteArray());
     }
 
     Files.write(ratis, entry(7).toByteArray());
-    MembersFile.settle(current);
+    MembersFile.repair(current);
     assertThat(ratis).hasBinaryContent(entry(7).toByteArray());
   }
 }

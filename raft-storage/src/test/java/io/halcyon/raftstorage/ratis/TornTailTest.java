@@ -116,9 +116,9 @@ class TornTailTest {
     syncedUpTo(LARGE - 1);
 
     assertThat(lastIndex(NOTHING)).isEqualTo(LARGE - 1);
-    LogSegments.settle(current);
+    LogSegments.recover(current);
 
-    assertThat(LogSegments.firstWrong(file)).isNegative();
+    assertThat(LogSegments.firstBadPosition(file)).isNegative();
     assertThat(LogSegments.entries(file)).isEqualTo(entries.subList(0, LARGE));
     assertThat(LogSegments.damageAtEnd(current, 0)).isEmpty();
   }
@@ -129,7 +129,7 @@ class TornTailTest {
     byte[] damaged = write(loss);
     syncedUpTo(7);
 
-    LogSegments.settle(current);
+    LogSegments.recover(current);
     assertThat(file).hasBinaryContent(damaged);
     assertThat(LogSegments.damageAtEnd(current, 0)).isPresent();
     assertThatThrownBy(() -> lastIndex(NOTHING)).isInstanceOf(HalcyonException.class);

@@ -3,9 +3,9 @@ package io.halcyon.raftstorage.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.id.RequestId;
+import io.halcyon.txn.participant.PushResult;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
-import io.halcyon.txn.participant.Verdict;
 import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Row;
@@ -69,7 +69,7 @@ class StoredParticipantTest {
         .isEqualTo(new Response.Done());
   }
 
-  private Response read(long at, Span span, Verdict... known) {
+  private Response read(long at, Span span, PushResult... known) {
     return shard.answer(
         new Request.Read(txn(99).id(), at, List.of(span), 100, false, List.of(known)));
   }
@@ -122,10 +122,10 @@ class StoredParticipantTest {
     resolve(txn(5), new TxnOutcome.Committed(committed(txn(5), null, OTHER)), OTHER);
 
     long readAt = shard.now();
-    Verdict verdict = new Verdict.Committed(elsewhere.id(), at);
-    Row row = ((Response.Rows) read(readAt, Span.point(KEY), verdict)).rows().getFirst();
+    PushResult pushResult = new PushResult.Committed(elsewhere.id(), at);
+    Row row = ((Response.Rows) read(readAt, Span.point(KEY), pushResult)).rows().getFirst();
     assertThat(row.version().value()).isEqualTo(VALUE);
-    List<Row> range = ((Response.Rows) read(readAt, new Span(KEY, null), verdict)).rows();
+    List<Row> range = ((Response.Rows) read(readAt, new Span(KEY, null), pushResult)).rows();
     assertThat(range).extracting(Row::key).containsExactly(KEY);
   }
 
@@ -168,7 +168,8 @@ class StoredParticipantTest {
     shard.pass(2 * StoredShard.CONFIG.retryWindowMillis());
 
     StoredShardState state = shard.db().state();
-    assertThat(state.forgottenBeforeMillis()).isGreaterThan(txn.id().request().createdMillis());
+    assertThat(state.deduplicationHorizonMillis())
+        .isGreaterThan(txn.id().request().createdMillis());
     assertThat(state.record(txn)).isNull();
     assertThat(state.resolved(txn.id(), KEY)).isNull();
     assertThat(shard.answer(prepare(txn, VALUE, KEY))).isEqualTo(new Response.TooOld());

@@ -6,12 +6,12 @@ import io.halcyon.txn.cache.TimestampCache;
 import io.halcyon.txn.lock.LockTable;
 import io.halcyon.txn.participant.Effect;
 import io.halcyon.txn.participant.Input;
-import io.halcyon.txn.participant.Now;
 import io.halcyon.txn.participant.Participant;
 import io.halcyon.txn.participant.ParticipantConfig;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.participant.RowLocator;
+import io.halcyon.txn.participant.StepTime;
 import io.halcyon.txn.participant.TermBound;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -85,7 +85,7 @@ final class StoredShard implements AutoCloseable {
 
   Response answer(Request request) {
     calls++;
-    step(new Input.Asked(calls, request));
+    step(new Input.RequestReceived(calls, request));
     return Objects.requireNonNull(answers.get(calls), "no answer to " + request);
   }
 
@@ -96,13 +96,13 @@ final class StoredShard implements AutoCloseable {
 
   private void step(Input input) {
     Participant leader = Objects.requireNonNull(participant);
-    for (Effect effect : leader.step(input, new Now(now(), millis))) {
+    for (Effect effect : leader.step(input, new StepTime(now(), millis))) {
       switch (effect) {
         case Effect.Propose propose -> {
           hlc = Math.max(hlc, propose.latest());
           db.apply(propose.changes());
           bound.applied(term, bound.next(propose.latest(), millis));
-          step(new Input.Landed(propose.proposal(), true));
+          step(new Input.ProposalCompleted(propose.proposal(), true));
         }
         case Effect.Reply reply -> {
           answers.put(reply.call(), reply.response());

@@ -213,7 +213,7 @@ class StoredShardStatePropertyTest {
     checkKey(state, key(random), random);
     checkSpan(state, span(random), random);
     checkTxn(state, txn(random), key(random));
-    assertThat(state.forgottenBeforeMillis()).isEqualTo(model.mark());
+    assertThat(state.deduplicationHorizonMillis()).isEqualTo(model.mark());
   }
 
   private void checkAll(StoredShardState state, RandomGenerator random) {
@@ -228,7 +228,7 @@ class StoredShardStatePropertyTest {
     for (int i = 0; i < 20; i++) {
       checkSpan(state, span(random), random);
     }
-    assertThat(state.forgottenBeforeMillis()).isEqualTo(model.mark());
+    assertThat(state.deduplicationHorizonMillis()).isEqualTo(model.mark());
     if (horizon > 0) {
       checkBelowTheHorizon(state, random);
     }

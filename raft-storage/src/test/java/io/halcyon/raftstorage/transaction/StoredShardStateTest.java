@@ -148,7 +148,7 @@ class StoredShardStateTest {
         .as("the mark and not the caller says what goes")
         .isNotNull();
     assertThat(db.state().resolved(young.id(), KEY)).isEqualTo(new TxnOutcome.Committed(100));
-    assertThat(db.state().forgottenBeforeMillis()).isEqualTo(CREATED + 200_000);
+    assertThat(db.state().deduplicationHorizonMillis()).isEqualTo(CREATED + 200_000);
   }
 
   @Test
@@ -156,7 +156,7 @@ class StoredShardStateTest {
     db.apply(new Change.ForgetBefore(500), new Change.ForgetBefore(400));
     db.apply(new Change.ForgetBefore(300));
 
-    assertThat(db.state().forgottenBeforeMillis()).isEqualTo(500);
+    assertThat(db.state().deduplicationHorizonMillis()).isEqualTo(500);
   }
 
   @Test

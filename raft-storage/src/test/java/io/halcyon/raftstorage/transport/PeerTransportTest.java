@@ -50,7 +50,7 @@ class PeerTransportTest {
   }
 
   private static void serveEcho(PeerTransport transport) {
-    transport.serve(ECHO, (from, body, answer) -> answer.ok(PeerMessage.of(body)));
+    transport.serve(ECHO, (from, body, responder) -> responder.ok(PeerMessage.of(body)));
   }
 
   @Test
@@ -98,9 +98,9 @@ class PeerTransportTest {
     var clockAtRequest = new CompletableFuture<Long>();
     b.serve(
         ECHO,
-        (from, body, answer) -> {
+        (from, body, responder) -> {
           clockAtRequest.complete(two.heardFrom(1));
-          answer.ok(PeerMessage.of(body));
+          responder.ok(PeerMessage.of(body));
         });
     a.open(TWO);
     TestPeers.await("connected", () -> a.connected(TWO).isPresent());
@@ -119,7 +119,7 @@ class PeerTransportTest {
     one.clock.set(5_000);
     one.report = PeerMessage.of(new byte[] {1});
     two.report = PeerMessage.of(new byte[] {2});
-    a.askClock(TWO, 5_000);
+    a.requestClock(TWO, 5_000);
     TestPeers.await(
         "reports", () -> one.reports.containsKey(5_000L) && two.reports.containsKey(5_000L));
     assertThat(one.reports.get(5_000L)).containsExactly(2);
@@ -130,13 +130,13 @@ class PeerTransportTest {
   void askedReceiverSendsItsClockBeforeItsReply() throws Exception {
     PeerTransport a = peers.start(1, 1, one);
     PeerTransport b = peers.start(2, 1, two);
-    var held = new CompletableFuture<Answer>();
-    b.serve(ECHO, (from, body, answer) -> held.complete(answer));
+    var held = new CompletableFuture<PeerResponder>();
+    b.serve(ECHO, (from, body, responder) -> held.complete(responder));
     a.open(TWO);
     TestPeers.await("connected", () -> a.connected(TWO).isPresent());
     one.clock.set(7_000);
     var reply = a.request(TWO, ECHO, text("x"), SHORT);
-    a.askClock(TWO, 7_000);
+    a.requestClock(TWO, 7_000);
     TestPeers.await("clock of two", () -> one.heardFrom(2) >= 7_000);
     assertThat(reply).isNotDone();
     held.get(10, TimeUnit.SECONDS).ok(text("late"));
@@ -150,18 +150,18 @@ class PeerTransportTest {
     one.clock.set(100);
     a.request(TWO, ECHO, text("x"), SHORT).get(10, TimeUnit.SECONDS);
     one.clock.set(200);
-    a.askClock(TWO, 200);
+    a.requestClock(TWO, 200);
     TestPeers.await("answered", () -> one.heardFrom(2) == 200);
     long before = a.counters().snapshot().framesSent();
     for (int i = 0; i < 10; i++) {
-      a.askClock(TWO, 200);
+      a.requestClock(TWO, 200);
       a.eventLoop(TWO).submit(() -> {}).get();
     }
     assertThat(a.counters().snapshot().framesSent() - before)
         .as("at most a keep-alive")
         .isLessThanOrEqualTo(1);
     one.clock.set(9_000);
-    a.askClock(TWO, 9_000);
+    a.requestClock(TWO, 9_000);
     TestPeers.await("announced", () -> two.heardFrom(1) == 9_000);
     TestPeers.await("answered", () -> one.heardFrom(2) == 9_000);
   }
@@ -173,9 +173,9 @@ class PeerTransportTest {
     var served = new AtomicInteger();
     b.serve(
         ECHO,
-        (from, body, answer) -> {
+        (from, body, responder) -> {
           served.incrementAndGet();
-          answer.ok(PeerMessage.of(body));
+          responder.ok(PeerMessage.of(body));
         });
     a.request(TWO, ECHO, text("x"), SHORT).get(10, TimeUnit.SECONDS);
     two.limit.set(1_000);
@@ -229,7 +229,7 @@ class PeerTransportTest {
     PeerTransport a = peers.start(1, 1, one);
     PeerTransport b = peers.start(2, 1, two);
     var arrived = new CountDownLatch(1);
-    b.serve(ECHO, (from, body, answer) -> arrived.countDown());
+    b.serve(ECHO, (from, body, responder) -> arrived.countDown());
     var reply = a.request(TWO, ECHO, text("x"), Duration.ofMinutes(5));
     assertThat(arrived.await(10, TimeUnit.SECONDS)).isTrue();
     b.close();
@@ -245,7 +245,7 @@ class PeerTransportTest {
     PeerTransport a = peers.start(1, 1, one);
     PeerTransport b = peers.start(2, 1, two);
     var arrived = new CountDownLatch(1);
-    b.serve(ECHO, (from, body, answer) -> arrived.countDown());
+    b.serve(ECHO, (from, body, responder) -> arrived.countDown());
     var repeated = new CompletableFuture<byte[]>();
     var first = a.request(TWO, ECHO, text("x"), Duration.ofMinutes(5));
     var again =
@@ -309,7 +309,7 @@ class PeerTransportTest {
     PeerTransport b = peers.start(2, 1, two);
     b.serve(
         ECHO,
-        (from, body, answer) -> {
+        (from, body, responder) -> {
           throw new IllegalStateException("no");
         });
     for (int service : List.of(ECHO, 9)) {
@@ -352,8 +352,8 @@ class PeerTransportTest {
         ECHO,
         new PeerService() {
           @Override
-          public void request(Incarnation from, byte[] body, Answer answer) {
-            answer.fail("one way only");
+          public void request(Incarnation from, byte[] body, PeerResponder responder) {
+            responder.fail("one way only");
           }
 
           @Override

@@ -87,13 +87,13 @@ final class TestPeers implements AutoCloseable {
     }
 
     @Override
-    public boolean reported(Incarnation from, long hlc, byte[] body) {
+    public boolean onClockReport(Incarnation from, long hlc, byte[] body) {
       reports.put(hlc, body);
       return true;
     }
 
     @Override
-    public boolean heard(Incarnation from, long hlc) {
+    public boolean onClock(Incarnation from, long hlc) {
       if (hlc > limit.get()) {
         return false;
       }

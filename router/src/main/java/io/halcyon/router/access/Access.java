@@ -5,17 +5,17 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Randomness;
-import io.halcyon.rpc.tls.Counterpart;
 import io.halcyon.rpc.tls.Login;
+import io.halcyon.rpc.tls.PeerRole;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
-import io.halcyon.sql.context.Oversight;
+import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.privilege.Authority;
-import io.halcyon.sql.privilege.KeyRights;
+import io.halcyon.sql.privilege.KeyPrivileges;
+import io.halcyon.sql.privilege.PrivilegeChecker;
 import io.halcyon.sql.role.PasswordHashes;
 import io.halcyon.sql.role.ScramVerifier;
 import java.nio.ByteBuffer;
@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
 /// Authenticates and authorizes clients by the roles in the catalog. Without TLS every client is
 /// trusted, because none could prove its identity.
 ///
-/// The roles are reloaded periodically ({@link #begin}). While reloading fails, the cached roles
-/// apply, so admitted clients keep working whatever has happened to the catalog.
+/// The roles are reloaded periodically ({@link #startRefreshing}). While reloading fails, the
+/// cached roles apply, so admitted clients keep working whatever has happened to the catalog.
 ///
 /// Methods may block. Thread-safe.
 public final class Access {
@@ -48,10 +48,10 @@ public final class Access {
   /// The password is wrong, or the role has none. The client does not learn which.
   public static final String INVALID_PASSWORD = "28P01";
 
-  private static final Duration ROLES_EVERY = Duration.ofSeconds(1);
-  private static final Duration TRAIL_EVERY = Duration.ofMinutes(1);
+  private static final Duration ROLES_REFRESH_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration AUDIT_FLUSH_INTERVAL = Duration.ofMinutes(1);
 
-  private static final int KNOWN_MAX = 10_000;
+  private static final int VERIFIED_PASSWORDS_MAX = 10_000;
 
   private final Supplier<CatalogSnapshot> catalog;
   private final PhysicalClock clock;
@@ -59,28 +59,31 @@ public final class Access {
   private final @Nullable AuditTrail trail;
   private final RequestRates rates = new RequestRates();
   private final long secret = Randomness.identity();
-  private final ScramVerifier nobodys = ScramVerifier.of(Long.toHexString(Randomness.identity()));
-  private final Map<String, Known> known = new ConcurrentHashMap<>();
+  private final ScramVerifier dummyVerifier =
+      ScramVerifier.of(Long.toHexString(Randomness.identity()));
+  private final Map<String, VerifiedPassword> verifiedPasswords = new ConcurrentHashMap<>();
   private final Map<String, Integer> sessions = new ConcurrentHashMap<>();
   private final ReentrantLock reading = new ReentrantLock();
   private final AtomicBoolean refreshing = new AtomicBoolean();
-  private volatile @Nullable Seen seen;
+  private volatile @Nullable CachedRoles cached;
 
   @GuardedBy("reading")
-  private @Nullable Failed failed;
+  private @Nullable LoadFailure failed;
 
   /// A cached password that has been verified. A full verification takes milliseconds.
-  private record Known(String verifier, ByteBuffer digest) {}
+  private record VerifiedPassword(String verifier, ByteBuffer digest) {}
 
   /// The cached roles, and the key privileges of the users that have accessed keys.
-  private record Seen(CatalogSnapshot catalog, long atNanos, Map<String, KeyRights> keys) {
-    KeyRights keys(Caller caller) {
-      return keys.computeIfAbsent(caller.name(), name -> Authority.of(catalog, name).keys());
+  private record CachedRoles(
+      CatalogSnapshot catalog, long atNanos, Map<String, KeyPrivileges> keys) {
+    KeyPrivileges keys(Caller caller) {
+      return keys.computeIfAbsent(
+          caller.name(), name -> PrivilegeChecker.of(catalog, name).keyPrivileges());
     }
   }
 
   /// A failed attempt to load the roles.
-  private record Failed(Failure why, long atNanos) {}
+  private record LoadFailure(Failure why, long atNanos) {}
 
   /// @param catalog reads the current catalog
   /// @param open whether every client is trusted
@@ -101,9 +104,9 @@ public final class Access {
   /// clients. If auditing is on, also flushes the audit log once a minute.
   ///
   /// @return a task that stops both
-  public Runnable begin(ScheduledExecutorService timer) {
-    Future<?> roles = every(timer, ROLES_EVERY, this::refresh);
-    Future<?> uses = every(timer, TRAIL_EVERY, this::writeTrail);
+  public Runnable startRefreshing(ScheduledExecutorService timer) {
+    Future<?> roles = every(timer, ROLES_REFRESH_INTERVAL, this::refresh);
+    Future<?> uses = every(timer, AUDIT_FLUSH_INTERVAL, this::writeTrail);
     return () -> {
       roles.cancel(false);
       uses.cancel(false);
@@ -124,7 +127,7 @@ public final class Access {
       return; // the previous reload is still in progress
     }
     try {
-      var _ = now();
+      var _ = loadRoles();
     } catch (HalcyonException e) {
       log.atDebug().addKeyValue("why", e.failure().message()).log("roles not read");
     } finally {
@@ -133,18 +136,18 @@ public final class Access {
   }
 
   /// Returns the cached roles. They are recent enough to grant access, but not to deny it.
-  private Seen recent() {
-    Seen last = seen;
-    return last == null ? now() : last;
+  private CachedRoles cachedRoles() {
+    CachedRoles last = cached;
+    return last == null ? loadRoles() : last;
   }
 
   /// Loads the current roles. A caller that waited for another thread's load shares its result or
   /// failure, if that load began after this call.
-  private Seen now() {
+  private CachedRoles loadRoles() {
     long asked = clock.monotonicNanos();
     reading.lock();
     try {
-      Seen last = seen;
+      CachedRoles last = cached;
       if (last != null && last.atNanos() > asked) {
         return last;
       }
@@ -156,13 +159,14 @@ public final class Access {
       try {
         read = catalog.get();
       } catch (HalcyonException e) {
-        failed = new Failed(e.failure(), began);
+        failed = new LoadFailure(e.failure(), began);
         throw e;
       }
       boolean same = last != null && last.catalog() == read;
-      Seen current =
-          new Seen(read, began, same && last != null ? last.keys() : new ConcurrentHashMap<>());
-      seen = current;
+      CachedRoles current =
+          new CachedRoles(
+              read, began, same && last != null ? last.keys() : new ConcurrentHashMap<>());
+      cached = current;
       return current;
     } finally {
       reading.unlock();
@@ -173,7 +177,7 @@ public final class Access {
   /// can access all data anyway, so their certificates are accepted for the bootstrap superuser.
   public static boolean certifies(String commonName, String user) {
     return commonName.equals(user)
-        || (user.equals(RoleDescriptor.FIRST.name()) && Counterpart.isMember(commonName));
+        || (user.equals(RoleDescriptor.FIRST.name()) && PeerRole.isMember(commonName));
   }
 
   /// Admits an authenticated user.
@@ -181,10 +185,10 @@ public final class Access {
   /// @param from the client's address
   /// @throws SqlError 28000 if the role does not exist or may not log in
   public Caller admit(String user, String from) {
-    if (mayLogIn(recent().catalog().role(user))) {
+    if (mayLogIn(cachedRoles().catalog().role(user))) {
       return new Caller(user, true, from);
     }
-    RoleDescriptor role = now().catalog().role(user);
+    RoleDescriptor role = loadRoles().catalog().role(user);
     if (mayLogIn(role)) {
       return new Caller(user, true, from);
     }
@@ -214,13 +218,13 @@ public final class Access {
   /// Returns the current verifier of a user's password. If the user has no password or it has
   /// expired, returns a verifier that matches nothing, so that clients cannot enumerate users.
   public ScramVerifier verifier(String user) {
-    return verifier(user, now().catalog());
+    return verifier(user, loadRoles().catalog());
   }
 
   private ScramVerifier verifier(String user, CatalogSnapshot catalog) {
     RoleDescriptor role = catalog.role(user);
     String stored = role == null ? null : role.passwordAt(clock.millis());
-    return stored == null ? nobodys : ScramVerifier.parse(stored).orElse(nobodys);
+    return stored == null ? dummyVerifier : ScramVerifier.parse(stored).orElse(dummyVerifier);
   }
 
   /// Authenticates a user by password and admits the user.
@@ -234,8 +238,9 @@ public final class Access {
     if (PasswordHashes.isHash(login.password())) {
       throw needsNewPassword(user, "a password hash is not a password");
     }
-    if (!matches(login, recent().catalog()) && !matches(login, now().catalog())) {
-      throw verifier(user, recent().catalog()).matches(PasswordHashes.md5(user, login.password()))
+    if (!matches(login, cachedRoles().catalog()) && !matches(login, loadRoles().catalog())) {
+      throw verifier(user, cachedRoles().catalog())
+              .matches(PasswordHashes.md5(user, login.password()))
           ? needsNewPassword(user, "the password was imported as an MD5 hash")
           : wrongPassword(user);
     }
@@ -253,16 +258,16 @@ public final class Access {
 
   private boolean matches(Login login, CatalogSnapshot catalog) {
     ScramVerifier verifier = verifier(login.user(), catalog);
-    Known right = new Known(verifier.text(), digest(login.password()));
-    if (right.equals(known.get(login.user()))) {
+    VerifiedPassword right = new VerifiedPassword(verifier.text(), digest(login.password()));
+    if (right.equals(verifiedPasswords.get(login.user()))) {
       return true;
     }
     boolean matches = verifier.matches(login.password());
     if (matches) {
-      if (known.size() >= KNOWN_MAX) {
-        known.clear();
+      if (verifiedPasswords.size() >= VERIFIED_PASSWORDS_MAX) {
+        verifiedPasswords.clear();
       }
-      known.put(login.user(), right);
+      verifiedPasswords.put(login.user(), right);
     }
     return matches;
   }
@@ -281,9 +286,9 @@ public final class Access {
   ///
   /// @return a handle to close when the session ends
   /// @throws SqlError 53300 if the role has reached its limit
-  public Session enter(Caller caller) {
+  public SessionSlot acquireSessionSlot(Caller caller) {
     String user = caller.name();
-    RoleDescriptor role = caller.authenticated() ? recent().catalog().role(user) : null;
+    RoleDescriptor role = caller.authenticated() ? cachedRoles().catalog().role(user) : null;
     int most =
         role == null
                 || role.connections() == RoleDescriptor.UNLIMITED
@@ -291,43 +296,44 @@ public final class Access {
             ? Integer.MAX_VALUE
             : role.connections();
     if (sessions.merge(user, 1, Integer::sum) > most) {
-      leave(user);
+      releaseSessionSlot(user);
       throw new SqlError(
           SqlState.TOO_MANY_CONNECTIONS, "too many connections for role \"%s\"".formatted(user));
     }
-    return () -> leave(user);
+    return () -> releaseSessionSlot(user);
   }
 
   /// One session's slot in its role's connection limit.
   @FunctionalInterface
-  public interface Session extends AutoCloseable {
+  public interface SessionSlot extends AutoCloseable {
     @Override
     void close();
   }
 
-  private void leave(String user) {
+  private void releaseSessionSlot(String user) {
     sessions.computeIfPresent(user, (_, count) -> count == 1 ? null : count - 1);
   }
 
   /// Checks that a caller is authorized for a category of requests.
   ///
   /// @throws SqlError 42501 if the caller is not
-  public void require(Caller caller, Area area) {
-    if (!may(caller, area, recent()) && !may(caller, area, now())) {
+  public void require(Caller caller, RequestCategory category) {
+    if (!isAuthorized(caller, category, cachedRoles())
+        && !isAuthorized(caller, category, loadRoles())) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE,
-          area == Area.KEY_VALUE
+          category == RequestCategory.KEY_VALUE
               ? "permission denied for keys: GRANT READ ON KEYS 'prefix' TO \"%s\" allows some, GRANT halcyon_kv all"
                   .formatted(caller.name())
               : "permission denied: only superusers administer the cluster");
     }
   }
 
-  private static boolean may(Caller caller, Area area, Seen roles) {
-    return switch (area) {
+  private static boolean isAuthorized(Caller caller, RequestCategory category, CachedRoles roles) {
+    return switch (category) {
       case SQL -> true;
-      case KEY_VALUE -> !roles.keys(caller).areNone();
-      case ADMINISTRATION -> Authority.of(roles.catalog(), caller.name()).isSuperuser();
+      case KEY_VALUE -> !roles.keys(caller).allowsNone();
+      case ADMINISTRATION -> PrivilegeChecker.of(roles.catalog(), caller.name()).isSuperuser();
     };
   }
 
@@ -337,26 +343,26 @@ public final class Access {
   }
 
   /// Returns the audit and quota hook for a caller's accesses to tables and keys.
-  public Oversight oversight(Caller caller) {
+  public AuditAndQuotaHook oversight(Caller caller) {
     return oversight(caller, DatabaseDescriptor.FIRST);
   }
 
   /// Returns the audit and quota hook for a caller in a database. Objects outside the default
   /// database are logged with the database name as a prefix.
-  public Oversight oversight(Caller caller, DatabaseDescriptor database) {
+  public AuditAndQuotaHook oversight(Caller caller, DatabaseDescriptor database) {
     String place = database.id() == DatabaseDescriptor.FIRST_ID ? "" : database.name() + ".";
     if (open) {
-      return Oversight.NONE;
+      return AuditAndQuotaHook.NONE;
     }
-    return new Oversight() {
+    return new AuditAndQuotaHook() {
       @Override
-      public void used(String operation, String object, boolean allowed) {
-        Access.this.used(caller, operation, place.concat(object), allowed);
+      public void onAccess(String operation, String object, boolean allowed) {
+        Access.this.recordAccess(caller, operation, place.concat(object), allowed);
       }
 
       @Override
-      public void begins() {
-        Failure early = early(caller);
+      public void beforeStatement() {
+        Failure early = checkRateLimit(caller);
         if (early != null) {
           throw new SqlError(SqlState.CONFIGURATION_LIMIT_EXCEEDED, early.message());
         }
@@ -368,21 +374,21 @@ public final class Access {
     return trail != null;
   }
 
-  void used(Caller caller, String operation, String object, boolean allowed) {
+  void recordAccess(Caller caller, String operation, String object, boolean allowed) {
     if (trail != null) {
-      trail.used(caller, operation, object, allowed);
+      trail.recordAccess(caller, operation, object, allowed);
     }
   }
 
   /// Counts a request against the role's rate limit.
   ///
   /// @return the failure if the limit is exceeded, otherwise null
-  @Nullable Failure early(Caller caller) {
-    RoleDescriptor role = recent().catalog().role(caller.name());
+  @Nullable Failure checkRateLimit(Caller caller) {
+    RoleDescriptor role = cachedRoles().catalog().role(caller.name());
     if (role == null || role.requests() == 0 || role.is(Attribute.SUPERUSER)) {
       return null;
     }
-    long nanos = rates.early(caller.name(), role.requests(), clock.monotonicNanos());
+    long nanos = rates.acquireOrDelayNanos(caller.name(), role.requests(), clock.monotonicNanos());
     return nanos == 0
         ? null
         : new Failure.Overloaded(
@@ -399,11 +405,11 @@ public final class Access {
 
   /// Returns a caller's key privileges from the cached roles. Blocks only until the roles are first
   /// loaded, which happens before any client is admitted.
-  KeyRights keys(Caller caller) {
-    return recent().keys(caller);
+  KeyPrivileges cachedKeyPrivileges(Caller caller) {
+    return cachedRoles().keys(caller);
   }
 
-  KeyRights keysNow(Caller caller) {
-    return now().keys(caller);
+  KeyPrivileges currentKeyPrivileges(Caller caller) {
+    return loadRoles().keys(caller);
   }
 }

@@ -22,7 +22,7 @@ final class AuditTrail {
   @GuardedBy("this")
   private Map<Use, Long> uses = new HashMap<>();
 
-  void used(Caller caller, String operation, String object, boolean allowed) {
+  void recordAccess(Caller caller, String operation, String object, boolean allowed) {
     Use use = new Use(caller.name(), caller.from(), operation, object, allowed);
     synchronized (this) {
       boolean known = uses.size() < USES_MAX || uses.containsKey(use);

@@ -7,7 +7,7 @@ package io.halcyon.router.access;
 /// @param from the client's address; empty if unknown
 public record Caller(String name, boolean authenticated, String from) {
   /// The anonymous, unauthenticated caller.
-  public static final Caller ANYBODY = new Caller("", false, "");
+  public static final Caller ANONYMOUS = new Caller("", false, "");
 
   /// Returns ` by NAME from ADDRESS` for a message, without the parts that are not known.
   public String attribution() {

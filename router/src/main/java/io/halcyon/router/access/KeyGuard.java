@@ -2,9 +2,9 @@ package io.halcyon.router.access;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.id.RequestBinding;
-import io.halcyon.sql.privilege.KeyRights;
-import io.halcyon.sql.privilege.KeyUse;
+import io.halcyon.core.id.RequestFingerprint;
+import io.halcyon.sql.privilege.KeyAccess;
+import io.halcyon.sql.privilege.KeyPrivileges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -15,16 +15,16 @@ import org.jspecify.annotations.Nullable;
 /// checks again against the current privileges. Thread-safe; never blocks.
 public final class KeyGuard {
   /// Allows everything; used when authentication is off.
-  public static final KeyGuard OPEN = new KeyGuard(null, Caller.ANYBODY);
+  public static final KeyGuard OPEN = new KeyGuard(null, Caller.ANONYMOUS);
 
-  private final @Nullable Access access;
+  private final @Nullable Access accessControl;
   private final Caller caller;
   private final long role;
 
-  KeyGuard(@Nullable Access access, Caller caller) {
-    this.access = access;
+  KeyGuard(@Nullable Access accessControl, Caller caller) {
+    this.accessControl = accessControl;
     this.caller = caller;
-    this.role = RequestBinding.role(caller.name());
+    this.role = RequestFingerprint.role(caller.name());
   }
 
   /// Returns the caller's role in the form that request ids are bound to.
@@ -35,56 +35,58 @@ public final class KeyGuard {
   /// Counts a request against the role's rate limit.
   ///
   /// @return the failure if the limit is exceeded, otherwise null
-  public @Nullable Failure early() {
-    return access == null ? null : access.early(caller);
+  public @Nullable Failure checkRateLimit() {
+    return accessControl == null ? null : accessControl.checkRateLimit(caller);
   }
 
   /// Returns the accesses of a request that the cached privileges do not allow.
   ///
   /// @param uses called only if auditing is on or the caller's privileges are restricted
-  public List<KeyUse> refused(Supplier<List<KeyUse>> uses) {
-    if (access == null) {
+  public List<KeyAccess> findDenied(Supplier<List<KeyAccess>> uses) {
+    if (accessControl == null) {
       return List.of();
     }
-    KeyRights rights = access.keys(caller);
-    if (rights.areAll() && !access.isAudited()) {
+    KeyPrivileges keyPrivileges = accessControl.cachedKeyPrivileges(caller);
+    if (keyPrivileges.allowsAll() && !accessControl.isAudited()) {
       return List.of();
     }
-    List<KeyUse> refused = new ArrayList<>();
-    for (KeyUse use : uses.get()) {
-      if (rights.allow(use)) {
-        tell(use, true);
+    List<KeyAccess> refused = new ArrayList<>();
+    for (KeyAccess access : uses.get()) {
+      if (keyPrivileges.allows(access)) {
+        audit(access, true);
       } else {
-        refused.add(use);
+        refused.add(access);
       }
     }
     return refused;
   }
 
-  private void tell(KeyUse use, boolean allowed) {
-    if (access != null && access.isAudited()) {
-      access.used(caller, use.right().name(), use.area(), allowed);
+  private void audit(KeyAccess access, boolean allowed) {
+    if (accessControl != null && accessControl.isAudited()) {
+      accessControl.recordAccess(caller, access.privilege().name(), access.auditPrefix(), allowed);
     }
   }
 
-  /// Checks the accesses that {@link #refused} returned against the current privileges.
+  /// Checks the accesses that {@link #findDenied} returned against the current privileges.
   ///
-  /// @param answer called later with the failure, or with null if all are allowed; must not block
-  public void lookAgain(List<KeyUse> refused, Consumer<@Nullable Failure> answer) {
-    Thread.ofVirtual().name("halcyon-access").start(() -> answer.accept(denial(refused)));
+  /// @param callback called later with the failure, or with null if all are allowed; must not block
+  public void recheck(List<KeyAccess> refused, Consumer<@Nullable Failure> callback) {
+    Thread.ofVirtual()
+        .name("halcyon-access")
+        .start(() -> callback.accept(checkCurrentPrivileges(refused)));
   }
 
-  private @Nullable Failure denial(List<KeyUse> refused) {
-    if (access == null) {
+  private @Nullable Failure checkCurrentPrivileges(List<KeyAccess> refused) {
+    if (accessControl == null) {
       return null;
     }
     try {
-      KeyRights rights = access.keysNow(caller);
+      KeyPrivileges keyPrivileges = accessControl.currentKeyPrivileges(caller);
       Failure denied = null;
-      for (KeyUse use : refused) {
-        boolean allowed = rights.allow(use);
-        tell(use, allowed);
-        denied = allowed || denied != null ? denied : denied(use);
+      for (KeyAccess access : refused) {
+        boolean allowed = keyPrivileges.allows(access);
+        audit(access, allowed);
+        denied = allowed || denied != null ? denied : denied(access);
       }
       return denied;
     } catch (HalcyonException e) {
@@ -93,19 +95,20 @@ public final class KeyGuard {
   }
 
   /// Returns the failure for a denied access.
-  public static Failure denied(KeyUse use) {
-    return new Failure.Denied(KeyRights.denied(use).message());
+  public static Failure denied(KeyAccess access) {
+    return new Failure.Denied(KeyPrivileges.denied(access).message());
   }
 
   /// Authorizes a request and calls `allowed` or `denied`. The callback runs synchronously if the
   /// cached privileges allow the request, and otherwise on another thread.
-  public void judge(Supplier<List<KeyUse>> uses, Runnable allowed, Consumer<Failure> denied) {
-    List<KeyUse> refused = refused(uses);
+  public void authorize(
+      Supplier<List<KeyAccess>> uses, Runnable allowed, Consumer<Failure> denied) {
+    List<KeyAccess> refused = findDenied(uses);
     if (refused.isEmpty()) {
       allowed.run();
       return;
     }
-    lookAgain(
+    recheck(
         refused,
         failure -> {
           if (failure == null) {

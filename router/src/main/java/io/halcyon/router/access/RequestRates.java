@@ -17,7 +17,7 @@ final class RequestRates {
   ///
   /// @param perSecond must be positive
   /// @return the nanoseconds until the request would be allowed; 0 if it was counted
-  long early(String user, int perSecond, long nowNanos) {
+  long acquireOrDelayNanos(String user, int perSecond, long nowNanos) {
     long share = Math.max(1, SECOND / perSecond);
     AtomicLong until = usedUntil.computeIfAbsent(user, _ -> new AtomicLong(nowNanos));
     while (true) {

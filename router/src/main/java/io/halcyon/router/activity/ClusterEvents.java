@@ -7,7 +7,7 @@ import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ShardRecord;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -18,21 +18,21 @@ import java.util.stream.Collectors;
 /// Describes, as text events, how each cluster state that this router receives differs from the
 /// previous one. Changes that are reverted between two states are missed. Thread-safe.
 public final class ClusterEvents {
-  private final Recent<String> events;
+  private final RecentEvents<String> events;
 
   @GuardedBy("this")
   private ClusterState last = ClusterState.getDefaultInstance();
 
   public ClusterEvents(PhysicalClock clock) {
-    this.events = new Recent<>(clock);
+    this.events = new RecentEvents<>(clock);
   }
 
-  public Recent<String> events() {
+  public RecentEvents<String> events() {
     return events;
   }
 
   /// Records the changes in a new state. Ignores a state that is not newer than the previous one.
-  public synchronized void heard(ClusterState state) {
+  public synchronized void onClusterState(ClusterState state) {
     ClusterState before = last;
     if (state.getVersion() <= before.getVersion()) {
       return;
@@ -76,7 +76,7 @@ public final class ClusterEvents {
     if (ClusterSettings.PAUSED.equals(state.getSettingsOrDefault(ClusterSettings.REBALANCE, ""))) {
       facts.put("paused", new Fact("rebalancing is paused", "rebalancing has resumed"));
     }
-    facts.put("level", new Fact("the cluster version is " + Levels.of(state), ""));
+    facts.put("level", new Fact("the cluster version is " + ClusterVersions.of(state), ""));
     return facts;
   }
 

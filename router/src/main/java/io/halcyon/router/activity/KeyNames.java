@@ -7,7 +7,7 @@ import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.store.LeaseStore;
 import io.halcyon.sql.encoding.DecodedKey;
-import io.halcyon.sql.engine.StoredEngine;
+import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.privilege.KeyDescriber;
 import io.halcyon.txn.record.Key;
 import java.time.Duration;
@@ -24,7 +24,7 @@ public final class KeyNames {
   private static final Duration REFRESH = Duration.ofSeconds(1);
   private static final int KEY_BYTES_SHOWN = 64;
 
-  private final StoredEngine engine;
+  private final DistributedSqlEngine engine;
   private final PhysicalClock clock;
 
   @GuardedBy("this")
@@ -33,7 +33,7 @@ public final class KeyNames {
   @GuardedBy("this")
   private long dueNanos;
 
-  public KeyNames(StoredEngine engine, PhysicalClock clock) {
+  public KeyNames(DistributedSqlEngine engine, PhysicalClock clock) {
     this.engine = engine;
     this.clock = clock;
     this.dueNanos = clock.monotonicNanos();
@@ -44,12 +44,12 @@ public final class KeyNames {
     if (DecodedKey.storageOf(key) >= CatalogSnapshot.FIRST_USER_ID) {
       refresh();
     }
-    return ofOwn(key);
+    return ofCachedCatalog(key);
   }
 
   /// Renders a key that this router has used, so that its table is in the cached catalog. Does not
   /// block.
-  public String ofOwn(byte[] key) {
+  public String ofCachedCatalog(byte[] key) {
     int storage = DecodedKey.storageOf(key);
     if (storage == 0) {
       return key.length == 0
@@ -60,7 +60,7 @@ public final class KeyNames {
     if (storage >= CatalogSnapshot.FIRST_USER_ID) {
       return Objects.requireNonNullElse(keys.describe(key), "table " + storage);
     }
-    String locked = keys.relation(Math.abs(LeaseStore.gateOf(key)));
+    String locked = keys.relation(Math.abs(LeaseStore.metadataLockOf(key)));
     return locked == null ? "system catalog" : "table lock of " + locked;
   }
 

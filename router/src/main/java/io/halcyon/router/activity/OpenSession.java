@@ -3,7 +3,7 @@ package io.halcyon.router.activity;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.proto.internal.v1.SessionInfo;
 import io.halcyon.rpc.HostPort;
-import io.halcyon.rpc.room.Share;
+import io.halcyon.rpc.memory.MemoryReservation;
 import io.halcyon.rpc.trace.CurrentSpan;
 import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.sql.ast.Statement;
@@ -42,7 +42,7 @@ public final class OpenSession implements AutoCloseable {
   private static final long GRACE_MILLIS = 2_000;
 
   /// The reason why a session is terminated.
-  public enum Ending {
+  public enum TerminationReason {
     /// By `pg_terminate_backend()`.
     ORDERED,
     /// The client stalled while the session held memory that other requests needed.
@@ -58,10 +58,10 @@ public final class OpenSession implements AutoCloseable {
     void cancel();
 
     /// Like {@link #cancel}, and then reports the termination and its reason to the client.
-    void terminate(Ending why);
+    void terminate(TerminationReason why);
 
     /// Closes the connection without sending anything more, for a client that is not reading.
-    void cutOff();
+    void disconnect();
   }
 
   /// The body of a statement.
@@ -70,18 +70,18 @@ public final class OpenSession implements AutoCloseable {
     void run() throws E;
   }
 
-  private final OpenSessions all;
+  private final OpenSessions registry;
   private final SqlSession session;
-  private final Identity who;
+  private final Identity identity;
   private final String client;
   private final Control control;
   private final long openedMillis;
-  private final RequestRoom room;
+  private final RequestMemory memory;
   private final SessionTraces traces;
   private final TableUses tables = new TableUses();
   private IntConsumer endTransactions = _ -> {};
   private volatile boolean closed;
-  private volatile @Nullable Runnable awaited;
+  private volatile @Nullable Runnable cancelCallback;
 
   @GuardedBy("this")
   private @Nullable RunningStatement running;
@@ -104,49 +104,49 @@ public final class OpenSession implements AutoCloseable {
   @GuardedBy("this")
   private long changedMillis;
 
-  OpenSession(OpenSessions all, SqlSession session, String client, Control control) {
-    this.all = all;
+  OpenSession(OpenSessions registry, SqlSession session, String client, Control control) {
+    this.registry = registry;
     this.session = session;
-    this.who = session.identity();
-    this.traces = new SessionTraces(all.tracing, who);
+    this.identity = session.identity();
+    this.traces = new SessionTraces(registry.tracing, identity);
     this.client = HostPort.canonicalHost(client);
     this.control = control;
-    this.openedMillis = all.clock.millis();
-    this.room = new RequestRoom(all.room, all.clock);
-    idle(false);
-    session.whileCancelled(this::remind);
+    this.openedMillis = registry.clock.millis();
+    this.memory = new RequestMemory(registry.pool, registry.clock);
+    markIdle(false);
+    session.setCancelCallback(this::notifyCancelled);
     OF_THREAD.set(this);
   }
 
   /// Runs a blocking wait. If the calling thread serves a session whose request has been cancelled,
-  /// `reminded` is called once a second during the wait, from any thread.
-  public static <T> T awaiting(Supplier<T> waiting, Runnable reminded) {
+  /// `onCancelled` is called once a second during the wait, from any thread.
+  public static <T> T awaitCancellable(Supplier<T> waiting, Runnable onCancelled) {
     OpenSession open = OF_THREAD.get();
     if (open == null) {
       return waiting.get();
     }
-    open.awaited = reminded;
+    open.cancelCallback = onCancelled;
     try {
       return waiting.get();
     } finally {
-      open.awaited = null;
+      open.cancelCallback = null;
     }
   }
 
-  private void remind() {
-    Runnable reminded = awaited;
-    if (reminded != null) {
-      reminded.run();
+  private void notifyCancelled() {
+    Runnable onCancelled = cancelCallback;
+    if (onCancelled != null) {
+      onCancelled.run();
     }
   }
 
   /// Returns the process id of the calling thread's session; 0 if it has none.
-  public static int ofThread() {
+  public static int processIdOfThread() {
     OpenSession open = OF_THREAD.get();
-    return open == null ? 0 : open.who.processId();
+    return open == null ? 0 : open.identity.processId();
   }
 
-  /// Like {@link #ofThread}, for a transaction that the calling thread is beginning.
+  /// Like {@link #processIdOfThread}, for a transaction that the calling thread is beginning.
   ///
   /// @param endAll called with the process id when the session closes, to end the transactions left
   ///   open
@@ -156,7 +156,7 @@ public final class OpenSession implements AutoCloseable {
       return 0;
     }
     open.endTransactions = endAll;
-    return open.who.processId();
+    return open.identity.processId();
   }
 
   /// Returns the table locks that the calling thread's session holds or awaits.
@@ -167,9 +167,9 @@ public final class OpenSession implements AutoCloseable {
 
   /// Returns the memory reservation of the calling thread's request; null if the thread has no
   /// session.
-  public static @Nullable Share shareOfThread() {
+  public static @Nullable MemoryReservation reservationOfThread() {
     OpenSession open = OF_THREAD.get();
-    return open == null ? null : open.room.share();
+    return open == null ? null : open.memory.reservation();
   }
 
   /// Returns the counter of shard requests of the calling thread's session; null if there is none.
@@ -178,18 +178,18 @@ public final class OpenSession implements AutoCloseable {
     return open == null ? null : open.session.statistics().fanOut();
   }
 
-  public RequestRoom room() {
-    return room;
+  public RequestMemory memory() {
+    return memory;
   }
 
   /// Marks a statement as running until the result is closed.
   public synchronized RunningStatement begin(String sql) {
-    RunningStatement begun = all.statements.begin(who, sql);
+    RunningStatement begun = registry.statements.begin(identity, sql);
     running = begun;
-    room.share().moved();
+    memory.reservation().markProgress();
     // The text is retained while the session is idle, and may be megabytes long.
-    statement = cut(sql, STATEMENT_CHARS_MAX);
-    statementMillis = all.clock.millis();
+    statement = truncate(sql, STATEMENT_CHARS_MAX);
+    statementMillis = registry.clock.millis();
     changedMillis = statementMillis;
     if (session.state() == SqlSession.State.IDLE) {
       transactionMillis = statementMillis;
@@ -203,7 +203,7 @@ public final class OpenSession implements AutoCloseable {
       return session.prepare(parsed, declared);
     }
     try (RunningStatement preparing = begin(sql)) {
-      preparing.onlyPrepares();
+      preparing.markPrepareOnly();
       return session.prepare(parsed, declared);
     }
   }
@@ -238,14 +238,14 @@ public final class OpenSession implements AutoCloseable {
   /// Commits the implicit transaction, timed as a separate statement.
   public void endImplicit() {
     try (var _ = commit()) {
-      traced("COMMIT", "", () -> session.statistics().commit(session::endImplicit));
+      traced("COMMIT", "", () -> session.statistics().commit(session::commitImplicit));
     }
   }
 
   /// Marks the implicit commit as running until the result is closed. The session still shows the
   /// text of its last statement.
   private synchronized RunningStatement commit() {
-    RunningStatement begun = all.statements.begin(who, "COMMIT");
+    RunningStatement begun = registry.statements.begin(identity, "COMMIT");
     running = begun;
     return begun;
   }
@@ -254,18 +254,18 @@ public final class OpenSession implements AutoCloseable {
   /// complete.
   ///
   /// @param portalsOpen whether the protocol has a suspended portal
-  public synchronized void idle(boolean portalsOpen) {
+  public synchronized void markIdle(boolean portalsOpen) {
     running = null;
     if (portalsOpen || session.hasCursors()) {
-      room.share().stalled(this::evict);
+      memory.reservation().markStalled(this::evict);
     } else if (session.state() == SqlSession.State.IDLE) {
-      room.giveBackAll();
+      memory.releaseAll();
     } else {
-      room.giveBack();
+      memory.release();
     }
     state = session.state();
     application = session.settings().get("application_name");
-    changedMillis = all.clock.millis();
+    changedMillis = registry.clock.millis();
     if (state == SqlSession.State.IDLE) {
       transactionMillis = 0;
     }
@@ -274,12 +274,12 @@ public final class OpenSession implements AutoCloseable {
   public SessionInfo info() {
     SessionInfo.Builder info =
         SessionInfo.newBuilder()
-            .setProcessId(who.processId())
-            .setUser(cut(who.user(), NAME_CHARS_MAX))
-            .setDatabase(cut(who.database(), NAME_CHARS_MAX))
-            .setDatabaseId(who.databaseId())
+            .setProcessId(identity.processId())
+            .setUser(truncate(identity.user(), NAME_CHARS_MAX))
+            .setDatabase(truncate(identity.database(), NAME_CHARS_MAX))
+            .setDatabaseId(identity.databaseId())
             .setClientHost(client)
-            .setRouter(all.router.get())
+            .setRouter(registry.router.get())
             .setOpenedMillis(openedMillis)
             .addAllUses(tables.tables(TableUses.Kind.USES))
             .addAllAwaitsUse(tables.tables(TableUses.Kind.AWAITS_USE))
@@ -292,7 +292,7 @@ public final class OpenSession implements AutoCloseable {
     String sql;
     synchronized (this) {
       sql = statement;
-      info.setApplication(cut(application, NAME_CHARS_MAX))
+      info.setApplication(truncate(application, NAME_CHARS_MAX))
           .setState(running == null ? idleState(state) : "active")
           .setWaitsFor(running == null ? "client" : waitsFor(running.phase()))
           .setTransactionMillis(transactionMillis)
@@ -312,7 +312,7 @@ public final class OpenSession implements AutoCloseable {
   private static String idleState(SqlSession.State state) {
     return switch (state) {
       case IDLE -> "idle";
-      case IMPLICIT, BLOCK -> "idle in transaction";
+      case IMPLICIT, EXPLICIT -> "idle in transaction";
       case FAILED -> "idle in transaction (aborted)";
     };
   }
@@ -341,7 +341,7 @@ public final class OpenSession implements AutoCloseable {
     }
   }
 
-  private static String cut(String text, int chars) {
+  private static String truncate(String text, int chars) {
     return text.length() > chars ? text.substring(0, chars) : text;
   }
 
@@ -356,26 +356,26 @@ public final class OpenSession implements AutoCloseable {
   /// Terminates a session whose client has stalled while it holds memory that other requests need.
   public void evict() {
     log.atWarn()
-        .addKeyValue("session", who.processId())
+        .addKeyValue("session", identity.processId())
         .log("a session is ended: its client has stalled, and others need the memory");
-    end(Ending.EVICTED);
+    end(TerminationReason.EVICTED);
   }
 
   /// Terminates the session asynchronously. Its open transaction is rolled back.
   public void terminate() {
-    end(Ending.ORDERED);
+    end(TerminationReason.ORDERED);
   }
 
-  private void end(Ending why) {
+  private void end(TerminationReason why) {
     control.terminate(why);
-    Timeouts.Watch _ = all.timeouts.watch(GRACE_MILLIS, this::cutOffIfOpen);
+    Timeouts.Watch _ = registry.timeouts.watch(GRACE_MILLIS, this::disconnectIfOpen);
   }
 
-  private void cutOffIfOpen() {
+  private void disconnectIfOpen() {
     if (!closed) {
-      control.cutOff();
+      control.disconnect();
       // The session may be waiting for memory for a message whose length the client has sent.
-      room.share().close();
+      memory.reservation().close();
     }
   }
 
@@ -387,12 +387,12 @@ public final class OpenSession implements AutoCloseable {
       session.close();
     } finally {
       closed = true;
-      room.share().close();
+      memory.reservation().close();
       OF_THREAD.remove();
       try {
-        endTransactions.accept(who.processId());
+        endTransactions.accept(identity.processId());
       } finally {
-        all.closed(who.processId());
+        registry.closed(identity.processId());
       }
     }
   }

@@ -1,7 +1,7 @@
 package io.halcyon.router.activity;
 
 import io.halcyon.core.hlc.PhysicalClock;
-import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.memory.MemoryPool;
 import io.halcyon.rpc.trace.Tracing;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 public final class OpenSessions {
   final PhysicalClock clock;
   final Timeouts timeouts;
-  final Room room;
+  final MemoryPool pool;
   final StatementLog statements;
   final Tracing tracing;
   final Supplier<String> router;
@@ -25,11 +25,11 @@ public final class OpenSessions {
   public OpenSessions(
       PhysicalClock clock,
       Timeouts timeouts,
-      Room room,
+      MemoryPool pool,
       StatementLog statements,
       Tracing tracing,
       Supplier<String> router) {
-    this.room = room;
+    this.pool = pool;
     this.tracing = tracing;
     this.clock = clock;
     this.timeouts = timeouts;
@@ -48,8 +48,8 @@ public final class OpenSessions {
   }
 
   /// Returns the memory pool for large messages.
-  public Room room() {
-    return room;
+  public MemoryPool pool() {
+    return pool;
   }
 
   void closed(int processId) {

@@ -25,7 +25,7 @@ public final class RunningStatement implements AutoCloseable {
 
   private final StatementLog log;
   private final PhysicalClock clock;
-  private final Identity who;
+  private final Identity identity;
   private final String sql;
   private final long beganNanos;
 
@@ -40,7 +40,7 @@ public final class RunningStatement implements AutoCloseable {
 
   /// The lock waits of the current phase.
   @GuardedBy("this")
-  private @Nullable LockWaitMeter atShards;
+  private @Nullable LockWaitMeter shardLockWaits;
 
   /// While any timer runs, all time is lock time.
   @GuardedBy("this")
@@ -59,10 +59,10 @@ public final class RunningStatement implements AutoCloseable {
   /// @param sinceMillis its start, in milliseconds since 1970; 0 if only the transaction knows it
   record Wait(LockKind kind, long sinceMillis, ClusterLocks.@Nullable AdvisoryWait advisory) {}
 
-  RunningStatement(StatementLog log, PhysicalClock clock, Identity who, String sql) {
+  RunningStatement(StatementLog log, PhysicalClock clock, Identity identity, String sql) {
     this.log = log;
     this.clock = clock;
-    this.who = who;
+    this.identity = identity;
     this.sql = sql;
     this.beganNanos = clock.monotonicNanos();
     this.sinceNanos = beganNanos;
@@ -148,20 +148,20 @@ public final class RunningStatement implements AutoCloseable {
 
   private synchronized void enter(Phase next, @Nullable LockWaitMeter waits) {
     long now = clock.monotonicNanos();
-    long waited = book(nanos, now);
-    if (waited > 0 && timed == null && atShards != null) {
-      lockWaitEnded(atShards.kind(), sinceNanos, waited);
+    long waited = accumulate(nanos, now);
+    if (waited > 0 && timed == null && shardLockWaits != null) {
+      lockWaitEnded(shardLockWaits.kind(), sinceNanos, waited);
     }
     sinceNanos = now;
     phase = next;
-    atShards = waits;
+    shardLockWaits = waits;
   }
 
   /// Adds the time of the current phase to `totals`, and returns how much of it was lock time.
   @GuardedBy("this")
-  private long book(Map<Phase, Long> totals, long now) {
+  private long accumulate(Map<Phase, Long> totals, long now) {
     long elapsed = now - sinceNanos;
-    long reported = atShards == null ? 0 : Math.min(elapsed, atShards.nanos(now));
+    long reported = shardLockWaits == null ? 0 : Math.min(elapsed, shardLockWaits.nanos(now));
     long waited = timed == null ? reported : elapsed;
     totals.merge(phase, elapsed - waited, Long::sum);
     if (waited > 0) {
@@ -184,8 +184,8 @@ public final class RunningStatement implements AutoCloseable {
 
   /// Returns the lock wait in progress; null if there is none.
   synchronized @Nullable Wait lockWait() {
-    return timed == null && atShards != null && atShards.isWaiting()
-        ? new Wait(atShards.kind(), 0, null)
+    return timed == null && shardLockWaits != null && shardLockWaits.isWaiting()
+        ? new Wait(shardLockWaits.kind(), 0, null)
         : timed;
   }
 
@@ -194,7 +194,7 @@ public final class RunningStatement implements AutoCloseable {
   }
 
   /// Marks the statement as only being prepared, so that it is not counted as executed.
-  void onlyPrepares() {
+  void markPrepareOnly() {
     executes = false;
   }
 
@@ -210,8 +210,8 @@ public final class RunningStatement implements AutoCloseable {
     String text = Redaction.of(sql);
     synchronized (this) {
       Map<Phase, Long> totals = new EnumMap<>(nanos);
-      var _ = book(totals, clock.monotonicNanos());
-      return new StatementReport(who.processId(), who.user(), text, phase(), totals);
+      var _ = accumulate(totals, clock.monotonicNanos());
+      return new StatementReport(identity.processId(), identity.user(), text, phase(), totals);
     }
   }
 

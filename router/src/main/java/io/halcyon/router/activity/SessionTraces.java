@@ -15,14 +15,14 @@ final class SessionTraces {
   private static final int COMMENT_CHARS_MAX = 2_048;
 
   private final Tracing tracing;
-  private final Identity who;
+  private final Identity identity;
   // The transaction's trace parent. Drivers put no comment on COMMIT, which is where a transaction
   // replicates.
   private String ofTransaction = "";
 
-  SessionTraces(Tracing tracing, Identity who) {
+  SessionTraces(Tracing tracing, Identity identity) {
     this.tracing = tracing;
-    this.who = who;
+    this.identity = identity;
   }
 
   /// @param sent the parent sent separately from the SQL text; may be empty. A parent in a comment
@@ -38,9 +38,9 @@ final class SessionTraces {
     ofTransaction = parent.isEmpty() ? span.traceparent() : parent;
     if (span.sampled()) {
       span.set("db.system.name", "halcyon");
-      span.set("db.namespace", who.database());
+      span.set("db.namespace", identity.database());
       span.set("db.query.text", Redaction.of(sql));
-      span.set("halcyon.session", who.processId());
+      span.set("halcyon.session", identity.processId());
     }
     return span;
   }

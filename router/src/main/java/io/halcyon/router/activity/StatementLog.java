@@ -26,7 +26,7 @@ public final class StatementLog {
   private volatile long slowNanos;
   private final LongConsumer timed;
   private final Set<RunningStatement> running = ConcurrentHashMap.newKeySet();
-  private final Recent<StatementReport> slow;
+  private final RecentEvents<StatementReport> slow;
 
   /// @param slowAfter the slow-statement threshold; zero disables it
   /// @param timed receives the duration of every statement, in nanoseconds
@@ -35,7 +35,7 @@ public final class StatementLog {
     this.configuredNanos = slowAfter.isZero() ? Long.MAX_VALUE : slowAfter.toNanos();
     this.slowNanos = configuredNanos;
     this.timed = timed;
-    this.slow = new Recent<>(clock);
+    this.slow = new RecentEvents<>(clock);
   }
 
   /// Overrides the threshold: 0 logs all statements, -1 none, and null restores the configured one.
@@ -54,8 +54,8 @@ public final class StatementLog {
   }
 
   /// Registers a statement that the calling thread runs, until the result is closed.
-  public RunningStatement begin(Identity who, String sql) {
-    RunningStatement statement = new RunningStatement(this, clock, who, sql);
+  public RunningStatement begin(Identity identity, String sql) {
+    RunningStatement statement = new RunningStatement(this, clock, identity, sql);
     running.add(statement);
     return statement;
   }
@@ -91,7 +91,7 @@ public final class StatementLog {
         .toList();
   }
 
-  public Recent<StatementReport> slow() {
+  public RecentEvents<StatementReport> slow() {
     return slow;
   }
 }

@@ -20,18 +20,18 @@ public final class TrafficMeter {
   private long bytes;
 
   /// Counts a request to a shard.
-  public synchronized void asked(int shard) {
+  public synchronized void recordRequest(int shard) {
     shards.add(shard);
     requests++;
   }
 
   /// Counts the bytes of a response.
-  public synchronized void received(long count) {
+  public synchronized void recordBytes(long count) {
     bytes += count;
   }
 
   /// Counts a request that returned no data, as a retry.
-  public synchronized void inVain() {
+  public synchronized void recordRetry() {
     retries++;
   }
 

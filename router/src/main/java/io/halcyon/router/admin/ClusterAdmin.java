@@ -43,7 +43,7 @@ import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.router.shardmap.ShardRoute;
 import io.halcyon.rpc.clock.ClockWatch;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -241,11 +241,11 @@ public final class ClusterAdmin {
     if (known.getVersion() == 0) {
       throw new HalcyonException(new Failure.Unavailable("the router has reached no node"));
     }
-    if (Levels.of(known) < Levels.PLACEMENT) {
+    if (ClusterVersions.of(known) < ClusterVersions.PLACEMENT) {
       throw new HalcyonException(
           new Failure.Unsupported(
               "protecting and erasing history need cluster version %d: run halcyon admin upgrade finalize"
-                  .formatted(Levels.PLACEMENT)));
+                  .formatted(ClusterVersions.PLACEMENT)));
     }
     return atSystemLeader(timeout, (node, left) -> node.changeHistory(change, left));
   }
@@ -267,22 +267,23 @@ public final class ClusterAdmin {
     return nodes.at(address).purgeFiles(request, timeout);
   }
 
-  private interface Order<R> {
-    R give(NodeAdmin node, Duration timeout);
+  private interface NodeCommand<R> {
+    R execute(NodeAdmin node, Duration timeout);
   }
 
   /// Sends a command to the system shard's leader and retries through elections; all such commands
   /// are idempotent. Gives up early enough for the caller to receive the cause.
-  private <R> R atSystemLeader(Duration timeout, Order<R> order) {
-    return retryingAtLeader(ShardId.SYSTEM.value(), timeout, Integer.MAX_VALUE, order);
+  private <R> R atSystemLeader(Duration timeout, NodeCommand<R> command) {
+    return retryingAtLeader(ShardId.SYSTEM.value(), timeout, Integer.MAX_VALUE, command);
   }
 
-  private <R> R retryingAtLeader(int shard, Duration timeout, int pausesMax, Order<R> order) {
+  private <R> R retryingAtLeader(
+      int shard, Duration timeout, int pausesMax, NodeCommand<R> command) {
     long deadline = clock.monotonicNanos() + timeout.toNanos();
     HalcyonException uncertain = null;
     for (int pauses = 0; ; pauses++) {
       try {
-        return atLeader(shard, Duration.ofNanos(deadline - clock.monotonicNanos()), order);
+        return atLeader(shard, Duration.ofNanos(deadline - clock.monotonicNanos()), command);
       } catch (HalcyonException e) {
         if (e.failure() instanceof Failure.Ambiguous) {
           uncertain = e;
@@ -301,7 +302,7 @@ public final class ClusterAdmin {
 
   /// Tries the cached leader, follows leader hints, then tries the other replicas. Each node is
   /// tried once.
-  private <R> R atLeader(int shard, Duration timeout, Order<R> order) {
+  private <R> R atLeader(int shard, Duration timeout, NodeCommand<R> command) {
     ShardMap map = view.current();
     ShardRoute route = map.route(shard);
     if (route == null) {
@@ -309,16 +310,16 @@ public final class ClusterAdmin {
           new Failure.Invalid("there is no shard " + shard + " (or no state of the cluster yet)"));
     }
     long deadline = clock.monotonicNanos() + timeout.toNanos();
-    Set<Long> asked = new LinkedHashSet<>();
+    Set<Long> tried = new LinkedHashSet<>();
     Failure last = new Failure.Unavailable("no node of shard " + shard + " has a known address");
     long next = route.candidate(0);
-    while (next != 0 && asked.add(next) && clock.monotonicNanos() < deadline) {
+    while (next != 0 && tried.add(next) && clock.monotonicNanos() < deadline) {
       String address = map.address(next);
       if (address != null) {
         try {
           Duration left = Duration.ofNanos(Math.max(1, deadline - clock.monotonicNanos()));
-          R result = order.give(nodes.at(address), left);
-          route.confirmed(next);
+          R result = command.execute(nodes.at(address), left);
+          route.confirmLeader(next);
           return result;
         } catch (HalcyonException e) {
           // An overloaded node is no reason to look for another leader.
@@ -326,29 +327,29 @@ public final class ClusterAdmin {
             throw e;
           }
           // The leader's failure is more informative than another replica's `NotLeader`.
-          last = asked.size() > 1 && e.failure() instanceof Failure.NotLeader ? last : e.failure();
+          last = tried.size() > 1 && e.failure() instanceof Failure.NotLeader ? last : e.failure();
           learn(route, next, e.failure());
         }
       }
-      next = unasked(route, asked);
+      next = nextUntried(route, tried);
     }
     throw new HalcyonException(last);
   }
 
   private static void learn(ShardRoute route, long node, Failure failure) {
     if (failure instanceof Failure.NotLeader notLeader) {
-      route.denied(node, notLeader.leaderHint() == null ? 0 : notLeader.leaderHint().value());
+      route.onNotLeader(node, notLeader.leaderHint() == null ? 0 : notLeader.leaderHint().value());
     } else {
-      route.suspect(node);
+      route.invalidateLeader(node);
     }
   }
 
-  private static long unasked(ShardRoute route, Set<Long> asked) {
-    if (route.leader() != 0 && !asked.contains(route.leader())) {
+  private static long nextUntried(ShardRoute route, Set<Long> tried) {
+    if (route.leader() != 0 && !tried.contains(route.leader())) {
       return route.leader();
     }
     for (int turn = 0; turn < route.replicaCount(); turn++) {
-      if (!asked.contains(route.replica(turn))) {
+      if (!tried.contains(route.replica(turn))) {
         return route.replica(turn);
       }
     }

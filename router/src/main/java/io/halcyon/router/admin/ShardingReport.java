@@ -3,7 +3,7 @@ package io.halcyon.router.admin;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.ShardingDecision;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -32,8 +32,10 @@ public final class ShardingReport {
 
   /// Returns the text to show if there are no decisions.
   public static String whyNone(ClusterState state) {
-    return Levels.of(state) < Levels.SPLITS
-        ? "Automatic splits need cluster version " + Levels.SPLITS + "; see halcyon admin upgrade."
+    return ClusterVersions.of(state) < ClusterVersions.SPLITS
+        ? "Automatic splits need cluster version "
+            + ClusterVersions.SPLITS
+            + "; see halcyon admin upgrade."
         : "No shard has needed a split or merge.";
   }
 }

@@ -3,9 +3,9 @@ package io.halcyon.router.admin;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.RouterList;
 import io.halcyon.router.admin.Finding.Severity;
-import io.halcyon.rpc.release.Build;
-import io.halcyon.rpc.release.Levels;
-import io.halcyon.rpc.release.Upgrade;
+import io.halcyon.rpc.version.Build;
+import io.halcyon.rpc.version.ClusterVersions;
+import io.halcyon.rpc.version.Upgrade;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,7 +15,7 @@ final class UpgradeFindings {
 
   static List<Finding> of(ClusterState state, RouterList routers) {
     Upgrade upgrade = new Upgrade(state, routers);
-    int level = Levels.of(state);
+    int level = ClusterVersions.of(state);
     List<Upgrade.Server> old = upgrade.old();
     List<Finding> findings = new ArrayList<>();
     for (Upgrade.Server server : upgrade.servers()) {
@@ -24,13 +24,13 @@ final class UpgradeFindings {
       if (build.release().isEmpty()) {
         continue;
       }
-      if (!build.levels().supports(level)) {
+      if (!build.versions().supports(level)) {
         findings.add(
             new Finding(
                 Severity.WARNING,
                 server.name(),
                 "cannot serve cluster version %d: it runs %s, which supports %s"
-                    .formatted(level, build, build.levels()),
+                    .formatted(level, build, build.versions()),
                 "restart it with the release that the other processes run, or stop it"));
       } else if (old.contains(server)) {
         findings.add(
@@ -41,7 +41,7 @@ final class UpgradeFindings {
                 "continue the rolling upgrade; halcyon admin upgrade status lists all processes"));
       }
     }
-    if (old.isEmpty() && upgrade.raisesLevel()) {
+    if (old.isEmpty() && upgrade.raisesClusterVersion()) {
       findings.add(
           new Finding(
               Severity.NOTICE,

@@ -15,11 +15,11 @@ import io.halcyon.proto.v1.BeginExportResponse;
 import io.halcyon.proto.v1.ExportRequest;
 import io.halcyon.proto.v1.ExportResponse;
 import io.halcyon.router.access.Caller;
+import io.halcyon.router.dispatch.BlockingShardClient;
 import io.halcyon.router.dispatch.Dispatcher;
-import io.halcyon.router.dispatch.ShardCalls;
-import io.halcyon.router.history.OldReads;
+import io.halcyon.router.history.ProtectedTimestamps;
 import io.halcyon.router.shardmap.ShardMap;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.time.Duration;
 
 /// Reads the pages of a backup from shards, all at one timestamp.
@@ -38,13 +38,13 @@ public final class Exporter {
   private static final Duration PAUSE_MAX = Duration.ofMillis(200);
 
   private final Dispatcher dispatcher;
-  private final ShardCalls calls;
-  private final OldReads oldReads;
+  private final BlockingShardClient calls;
+  private final ProtectedTimestamps protectedTimestamps;
 
-  public Exporter(Dispatcher dispatcher, OldReads oldReads) {
-    this.oldReads = oldReads;
+  public Exporter(Dispatcher dispatcher, ProtectedTimestamps protectedTimestamps) {
+    this.protectedTimestamps = protectedTimestamps;
     this.dispatcher = dispatcher;
-    this.calls = new ShardCalls(dispatcher, CALL_TIMEOUT);
+    this.calls = new BlockingShardClient(dispatcher, CALL_TIMEOUT);
   }
 
   /// Chooses a timestamp, unless the request has one, and lists the shards.
@@ -54,7 +54,7 @@ public final class Exporter {
     }
     long at = request.getAtTimestamp();
     if (at == 0) {
-      at = calls.followingRing(this::now);
+      at = calls.retryOnRingChange(this::now);
     }
     ShardMap map = calls.map();
     return BeginExportResponse.newBuilder()
@@ -78,7 +78,8 @@ public final class Exporter {
                     .setKeysOnly(true))
             .build();
     int shard = map.ringShards().getFirst();
-    CallResult answer = ShardCalls.await(calls.ask(OpKind.READ_CALL, scan, shard, map.epoch()));
+    CallResult answer =
+        BlockingShardClient.await(calls.send(OpKind.READ_CALL, scan, shard, map.epoch()));
     return answer.getShardScan().getReadTimestamp();
   }
 
@@ -87,11 +88,12 @@ public final class Exporter {
   /// @throws HalcyonException with `OutOfRange` if the requested versions are no longer retained
   public ExportResponse page(ExportRequest request, Caller caller) {
     check(request);
-    if (request.getAllVersions() && Levels.of(calls.map().state()) < Levels.PLACEMENT) {
+    if (request.getAllVersions()
+        && ClusterVersions.of(calls.map().state()) < ClusterVersions.PLACEMENT) {
       throw failed(
           new Failure.Unsupported(
               "a continuous backup needs cluster version %d; see halcyon admin upgrade"
-                  .formatted(Levels.PLACEMENT)));
+                  .formatted(ClusterVersions.PLACEMENT)));
     }
     if (calls.map().epoch() != request.getEpoch()) {
       return moved();
@@ -106,7 +108,7 @@ public final class Exporter {
           // A large commit may keep the page waiting for longer than the GC window.
           long since = request.getSinceTimestamp();
           String place = request.getPlace().isEmpty() ? "" : " to " + request.getPlace();
-          oldReads.paged(
+          protectedTimestamps.protectPagedRead(
               since == 0 ? request.getAtTimestamp() : since,
               () -> "a backup" + place + caller.attribution());
         }
@@ -139,7 +141,7 @@ public final class Exporter {
                 "s%d has not been ready for the backup's timestamp for %d s"
                     .formatted(request.getShard(), RESOLVED_WITHIN.toSeconds())));
       }
-      ShardCalls.pause(pause);
+      BlockingShardClient.pause(pause);
       pause = pause.multipliedBy(2).compareTo(PAUSE_MAX) < 0 ? pause.multipliedBy(2) : PAUSE_MAX;
     }
   }
@@ -175,14 +177,14 @@ public final class Exporter {
                     .setResumeTimestamp(request.getResumeTimestamp())
                     .setLimitBytes(request.getLimitBytes()))
             .build();
-    return ShardCalls.await(
-            calls.ask(OpKind.READ_CALL, call, request.getShard(), request.getEpoch()))
+    return BlockingShardClient.await(
+            calls.send(OpKind.READ_CALL, call, request.getShard(), request.getEpoch()))
         .getShardExport();
   }
 
   private void unblock(ExportRequest request, ShardExportResponse page) {
     if (page.getBlockingCount() > 0) {
-      calls.decide(
+      calls.pushIntents(
           page.getBlockingList(), request.getAtTimestamp(), request.getShard(), request.getEpoch());
     }
   }

@@ -17,11 +17,11 @@ import io.halcyon.proto.v1.LoadRequest;
 import io.halcyon.proto.v1.LoadResponse;
 import io.halcyon.proto.v1.Write;
 import io.halcyon.router.bulk.BulkAccess;
+import io.halcyon.router.dispatch.BlockingShardClient;
 import io.halcyon.router.dispatch.Dispatcher;
-import io.halcyon.router.dispatch.ShardCalls;
 import io.halcyon.router.kv.Admission;
 import io.halcyon.router.shardmap.ShardMap;
-import io.halcyon.sql.catalog.store.StorageNumbers;
+import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.storage.KeyLoad;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ public final class Loader {
   private static final int ROUNDS_MAX = 50;
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(1);
 
-  private final ShardCalls calls;
+  private final BlockingShardClient calls;
   private final Admission admission;
   private final BulkAccess bulk;
   private final PhysicalClock clock;
@@ -55,7 +55,7 @@ public final class Loader {
   private final AtomicLong sequence = new AtomicLong();
 
   public Loader(Dispatcher dispatcher, Admission admission, BulkAccess bulk, PhysicalClock clock) {
-    this.calls = new ShardCalls(dispatcher, CALL_TIMEOUT);
+    this.calls = new BlockingShardClient(dispatcher, CALL_TIMEOUT);
     this.admission = admission;
     this.bulk = bulk;
     this.clock = clock;
@@ -142,7 +142,7 @@ public final class Loader {
   }
 
   private static void requireDraft(RecordReader record) {
-    if (!StorageNumbers.isDraft(record.number())) {
+    if (!StorageIdAllocator.isShadow(record.number())) {
       throw new MalformedRecordsException("a key of a table that is not being restored");
     }
   }
@@ -189,13 +189,13 @@ public final class Loader {
     byShard.forEach((shard, own) -> {
       for (List<Write> batch : batches(own)) {
         batches.add(batch);
-        answers.add(calls.ask(OpKind.WRITE_CALL, call(batch), shard, map.epoch()));
+        answers.add(calls.send(OpKind.WRITE_CALL, call(batch), shard, map.epoch()));
       }
     });
     List<Write> refused = new ArrayList<>();
     for (int i = 0; i < answers.size(); i++) {
       try {
-        var _ = ShardCalls.await(answers.get(i));
+        var _ = BlockingShardClient.await(answers.get(i));
       } catch (HalcyonException e) {
         if (!(e.failure() instanceof Failure.NotOwner)) {
           throw e;

@@ -11,9 +11,9 @@ import io.halcyon.proto.v1.FinishTablesResponse;
 import io.halcyon.proto.v1.KeepTablesRequest;
 import io.halcyon.proto.v1.KeepTablesResponse;
 import io.halcyon.proto.v1.SavedTables;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.catalog.store.SavedCatalog;
-import io.halcyon.sql.engine.StoredEngine;
+import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
@@ -31,9 +31,9 @@ import java.util.zip.GZIPInputStream;
 /// Thread-safe. Blocks; call it from virtual threads.
 public final class TableRestores {
   private final Storage storage;
-  private final StoredEngine engine;
+  private final DistributedSqlEngine engine;
 
-  public TableRestores(Storage storage, StoredEngine engine) {
+  public TableRestores(Storage storage, DistributedSqlEngine engine) {
     this.storage = storage;
     this.engine = engine;
   }
@@ -51,7 +51,7 @@ public final class TableRestores {
 
   public KeepTablesResponse keep(KeepTablesRequest request) {
     return answer(() -> {
-      TableRestore.keep(storage, request.getNumbersList());
+      TableRestore.renew(storage, request.getNumbersList());
       return KeepTablesResponse.getDefaultInstance();
     });
   }
@@ -61,7 +61,7 @@ public final class TableRestores {
       TableRestore restore = restore(request.getTables());
       engine.analyzeSoon(
           engine.changeCatalog(transaction ->
-              restore.finish(transaction, storage.level(), request.getNumbersMap())));
+              restore.finish(transaction, storage.clusterVersion(), request.getNumbersMap())));
       return FinishTablesResponse.getDefaultInstance();
     });
   }
@@ -69,11 +69,11 @@ public final class TableRestores {
   private TableRestore restore(SavedTables tables) {
     // An older router might finish the restore, under the old names.
     if (!(tables.getDatabase() + tables.getNewName()).isEmpty()
-        && storage.level() < Levels.PLACEMENT) {
+        && storage.clusterVersion() < ClusterVersions.PLACEMENT) {
       throw new HalcyonException(
           new Failure.Unsupported(
               "--database and --as need cluster version %d; see halcyon admin upgrade"
-                  .formatted(Levels.PLACEMENT)));
+                  .formatted(ClusterVersions.PLACEMENT)));
     }
     List<SavedCatalog.Row> rows = new ArrayList<>();
     RecordReader record = new RecordReader(catalog(tables));

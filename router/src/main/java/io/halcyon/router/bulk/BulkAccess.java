@@ -17,11 +17,11 @@ import io.halcyon.proto.internal.v1.ShardSizeRequest;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.RequestId;
 import io.halcyon.router.activity.TrafficMeter;
+import io.halcyon.router.dispatch.BlockingShardClient;
 import io.halcyon.router.dispatch.Dispatcher;
-import io.halcyon.router.dispatch.ShardCalls;
 import io.halcyon.router.shardmap.ShardMap;
-import io.halcyon.rpc.release.Levels;
-import io.halcyon.rpc.room.Share;
+import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.storage.KeyLoad;
 import java.time.Duration;
 import java.util.List;
@@ -47,14 +47,14 @@ public final class BulkAccess {
   private static final int PAGE_BYTES = 1 << 20;
 
   /// Limits the prefetched pages of all scans to a sixteenth of the heap.
-  private final Semaphore pagesAhead;
+  private final Semaphore prefetchPermits;
 
   /// An in-flight batch is held twice: as a request and in encoded form.
   private static final long BATCH_FOOTPRINT_BYTES = 2L * ShardedLoad.INGESTED_BYTES_MAX;
 
   private final int ingestedBatchesMax;
   private final Semaphore ingestedBatches;
-  private final ShardCalls calls;
+  private final BlockingShardClient calls;
   private final PhysicalClock clock;
   private final long session = Randomness.identity();
   private final AtomicLong sequence = new AtomicLong();
@@ -65,9 +65,9 @@ public final class BulkAccess {
     long ingestBytes = Math.min(ingestBytesMax, Runtime.getRuntime().maxMemory() / 8);
     this.ingestedBatchesMax = Math.toIntExact(ingestBytes / BATCH_FOOTPRINT_BYTES);
     this.ingestedBatches = new Semaphore(ingestedBatchesMax);
-    this.pagesAhead =
+    this.prefetchPermits =
         new Semaphore(Math.toIntExact(Runtime.getRuntime().maxMemory() / 16 / PAGE_BYTES));
-    this.calls = new ShardCalls(dispatcher, CALL_TIMEOUT);
+    this.calls = new BlockingShardClient(dispatcher, CALL_TIMEOUT);
     this.clock = clock;
   }
 
@@ -85,7 +85,7 @@ public final class BulkAccess {
 
   /// Returns whether large batches are ingested as SST files.
   public boolean ingests() {
-    return ingestedBatchesMax > 0 && level() >= Levels.SPLITS;
+    return ingestedBatchesMax > 0 && clusterVersion() >= ClusterVersions.SPLITS;
   }
 
   /// Tries to reserve the memory for one ingested batch.
@@ -98,8 +98,8 @@ public final class BulkAccess {
   }
 
   /// Returns the cluster version.
-  public int level() {
-    return Levels.of(calls.map().state());
+  public int clusterVersion() {
+    return ClusterVersions.of(calls.map().state());
   }
 
   /// Returns whether keys with this prefix and no distribution part may exist.
@@ -118,9 +118,9 @@ public final class BulkAccess {
     long token = StoredKey.partToken(prefix, new byte[0]);
     ShardScanResponse found =
         calls
-            .followingRing(map ->
-                ShardCalls.await(
-                    calls.ask(OpKind.READ_CALL, call, map.ownerOf(token), map.epoch())))
+            .retryOnRingChange(map ->
+                BlockingShardClient.await(
+                    calls.send(OpKind.READ_CALL, call, map.ownerOf(token), map.epoch())))
             .getShardScan();
     return found.getItemsCount() > 0 || found.getMore();
   }
@@ -137,7 +137,8 @@ public final class BulkAccess {
           .map(ByteString::copyFrom)
           .forEach(request::addPrefixes);
       bytes +=
-          askAll(OpKind.READ_CALL, Call.newBuilder().setShardSize(request).build(), prefixes)
+          sendToAllShards(
+                  OpKind.READ_CALL, Call.newBuilder().setShardSize(request).build(), prefixes)
               .stream()
               .mapToLong(CallResult::getShardSize)
               .sum();
@@ -145,13 +146,13 @@ public final class BulkAccess {
     return bytes;
   }
 
-  private List<CallResult> askAll(OpKind kind, Call call, List<byte[]> prefixes) {
-    return calls.followingRing(map -> {
+  private List<CallResult> sendToAllShards(OpKind kind, Call call, List<byte[]> prefixes) {
+    return calls.retryOnRingChange(map -> {
       List<CompletableFuture<CallResult>> answers =
           map.shardsOfPrefixes(prefixes).stream()
-              .map(shard -> calls.ask(kind, call, shard, map.epoch()))
+              .map(shard -> calls.send(kind, call, shard, map.epoch()))
               .toList();
-      return answers.stream().map(ShardCalls::await).toList();
+      return answers.stream().map(BlockingShardClient::await).toList();
     });
   }
 
@@ -176,13 +177,13 @@ public final class BulkAccess {
 
   /// Starts a scan in which the shards of a range evaluate a fragment.
   ///
-  /// @param shares supplies, on the scan's thread, the memory reservation for the next page
+  /// @param reservations supplies, on the scan's thread, the memory reservation for the next page
   /// @param pusher reads keys in the transaction, which pushes or resolves the intents on them
   public RunningScan scan(
       Range range,
       byte[] fragment,
       TrafficMeter meter,
-      Supplier<@Nullable Share> shares,
+      Supplier<@Nullable MemoryReservation> reservations,
       Consumer<List<byte[]>> pusher) {
     ShardMap map = calls.map();
     byte[] part = range.part();
@@ -190,7 +191,8 @@ public final class BulkAccess {
         part == null
             ? map.shardsOf(range.start(), range.end())
             : List.of(map.ownerOf(StoredKey.partToken(range.start(), part)));
-    return new RunningScan(calls, map, shards, range, fragment, meter, pagesAhead, shares, pusher);
+    return new RunningScan(
+        calls, map, shards, range, fragment, meter, prefetchPermits, reservations, pusher);
   }
 
   /// Removes all keys of a range within one storage id.
@@ -207,7 +209,7 @@ public final class BulkAccess {
                     .setReadUntil(readUntil))
             .build();
     ClusterState before = calls.map().state();
-    var _ = askAll(OpKind.WRITE_CALL, call, List.of(start));
+    var _ = sendToAllShards(OpKind.WRITE_CALL, call, List.of(start));
     if (before.hasTokenMove()
         || before.hasSplit()
         || before.getLastShard() != calls.map().state().getLastShard()
@@ -230,13 +232,13 @@ public final class BulkAccess {
   }
 
   /// Returns whether a request has time left for a retry.
-  boolean mayRepeat(ShardLoadRequest request) {
+  boolean mayRetry(ShardLoadRequest request) {
     return clock.millis() - request.getRequestId().getCreatedMillis() < CALL_TIMEOUT.toMillis();
   }
 
   /// Sends a batch of pairs to one shard. Retries of the same request take effect once.
   CompletableFuture<CallResult> send(ShardLoadRequest request, int shard, long epoch) {
-    return calls.ask(
+    return calls.send(
         OpKind.WRITE_CALL, Call.newBuilder().setShardLoad(request).build(), shard, epoch);
   }
 }

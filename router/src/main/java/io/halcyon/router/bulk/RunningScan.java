@@ -19,10 +19,10 @@ import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.Phase;
 import io.halcyon.router.activity.RunningStatement;
 import io.halcyon.router.activity.TrafficMeter;
-import io.halcyon.router.dispatch.ShardCalls;
+import io.halcyon.router.dispatch.BlockingShardClient;
 import io.halcyon.router.shardmap.ShardMap;
-import io.halcyon.rpc.room.Room;
-import io.halcyon.rpc.room.Share;
+import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MemoryReservation;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.fragment.PageCounts;
@@ -58,17 +58,17 @@ public final class RunningScan implements ShardScan {
   /// How often a shard may respond `NotOwner` before a newer ring names the new owner.
   private static final int REFUSALS_MAX = 50;
 
-  private final ShardCalls calls;
+  private final BlockingShardClient calls;
   private final ByteString end;
   private final long readAt;
   private final boolean followerRead;
   private final ByteString fragment;
   private final TrafficMeter meter;
-  private final BlockingQueue<Answered> answers = new LinkedBlockingQueue<>();
-  private final Semaphore pagesAhead;
+  private final BlockingQueue<ShardResponse> responses = new LinkedBlockingQueue<>();
+  private final Semaphore prefetchPermits;
   private final Consumer<List<byte[]>> pusher;
-  private final Supplier<@Nullable Share> shares;
-  private final Deque<Part> unasked = new ArrayDeque<>();
+  private final Supplier<@Nullable MemoryReservation> reservations;
+  private final Deque<Part> unrequested = new ArrayDeque<>();
   private final List<Part> parts = new ArrayList<>();
   private int open;
   private int permits;
@@ -76,10 +76,10 @@ public final class RunningScan implements ShardScan {
   private Consumer<PageCounts> onPage = _ -> {};
 
   /// A shard's response: a page or a failure.
-  private record Answered(
+  private record ShardResponse(
       @Nullable Part part, @Nullable CallResult result, @Nullable Throwable failure) {}
 
-  private record Page(Part part, ShardFragmentResponse told) {}
+  private record Page(Part part, ShardFragmentResponse response) {}
 
   /// The remaining range to read on one shard.
   private static final class Part {
@@ -93,7 +93,7 @@ public final class RunningScan implements ShardScan {
     int refusals;
 
     Duration pause = PAUSE_MIN;
-    @Nullable CompletableFuture<CallResult> asked;
+    @Nullable CompletableFuture<CallResult> inFlight;
 
     Part(int shard, ShardMap map, @Nullable TokenSet tokens, ByteString start) {
       this.shard = shard;
@@ -104,18 +104,18 @@ public final class RunningScan implements ShardScan {
   }
 
   RunningScan(
-      ShardCalls calls,
+      BlockingShardClient calls,
       ShardMap map,
       List<Integer> shards,
       BulkAccess.Range range,
       byte[] fragment,
       TrafficMeter meter,
-      Semaphore pagesAhead,
-      Supplier<@Nullable Share> shares,
+      Semaphore prefetchPermits,
+      Supplier<@Nullable MemoryReservation> reservations,
       Consumer<List<byte[]>> pusher) {
     this.pusher = pusher;
-    this.shares = shares;
-    this.pagesAhead = pagesAhead;
+    this.reservations = reservations;
+    this.prefetchPermits = prefetchPermits;
     this.meter = meter;
     this.calls = calls;
     this.end = ByteString.copyFrom(range.end());
@@ -123,24 +123,26 @@ public final class RunningScan implements ShardScan {
     this.followerRead = range.followerRead();
     this.fragment = ByteString.copyFrom(fragment);
     shards.forEach(shard -> add(new Part(shard, map, null, ByteString.copyFrom(range.start()))));
-    askAhead();
+    prefetch();
   }
 
   private void add(Part part) {
     parts.add(part);
-    unasked.add(part);
+    unrequested.add(part);
   }
 
-  private void askAhead() {
-    Share share = shares.get();
+  private void prefetch() {
+    MemoryReservation reservation = reservations.get();
     // A prefetched page cannot wait for memory once it has arrived.
-    while (!unasked.isEmpty() && (share == null || !share.crowded()) && pagesAhead.tryAcquire()) {
+    while (!unrequested.isEmpty()
+        && (reservation == null || !reservation.isPoolUnderPressure())
+        && prefetchPermits.tryAcquire()) {
       permits++;
-      ask(unasked.remove(), null);
+      requestPage(unrequested.remove(), null);
     }
   }
 
-  private void ask(Part part, @Nullable Share share) {
+  private void requestPage(Part part, @Nullable MemoryReservation reservation) {
     ShardFragmentRequest.Builder request =
         ShardFragmentRequest.newBuilder()
             .setStart(part.start)
@@ -154,44 +156,45 @@ public final class RunningScan implements ShardScan {
     }
     Call call = Call.newBuilder().setShardFragment(request).build();
     open++;
-    meter.asked(part.shard);
+    meter.recordRequest(part.shard);
     if (fanOut != null) {
       fanOut.sent(part.shard);
     }
     CompletableFuture<CallResult> answer =
-        calls.ask(OpKind.READ_CALL, call, part.shard, part.map.epoch(), share);
-    part.asked = answer;
+        calls.send(OpKind.READ_CALL, call, part.shard, part.map.epoch(), reservation);
+    part.inFlight = answer;
     var _ =
-        answer.whenComplete((result, failure) -> answers.add(new Answered(part, result, failure)));
+        answer.whenComplete(
+            (result, failure) -> responses.add(new ShardResponse(part, result, failure)));
   }
 
   @Override
   public byte @Nullable [] next() {
-    while (open > 0 || !unasked.isEmpty()) {
+    while (open > 0 || !unrequested.isEmpty()) {
       Page page = page();
       onPage.accept(
           new PageCounts(
-              page.told.getRowsRead(),
-              page.told.getRowsMatched(),
-              page.told.getColocatedRowsReadList()));
-      if (!page.told.getResume().isEmpty()) {
-        page.part.start = page.told.getResume();
-        unasked.add(page.part);
+              page.response.getRowsRead(),
+              page.response.getRowsMatched(),
+              page.response.getColocatedRowsReadList()));
+      if (!page.response.getResume().isEmpty()) {
+        page.part.start = page.response.getResume();
+        unrequested.add(page.part);
       }
-      askAhead();
-      if (!page.told.getOutput().isEmpty()) {
-        return page.told.getOutput().toByteArray();
+      prefetch();
+      if (!page.response.getOutput().isEmpty()) {
+        return page.response.getOutput().toByteArray();
       }
     }
     return null;
   }
 
   @Override
-  public byte @Nullable [] stride() {
+  public byte @Nullable [] chunkEnd() {
     List<ByteString> stops = new ArrayList<>();
-    while (open > 0 || !unasked.isEmpty()) {
-      stops.add(page().told.getResume());
-      askAhead();
+    while (open > 0 || !unrequested.isEmpty()) {
+      stops.add(page().response.getResume());
+      prefetch();
     }
     return stops.stream()
         .filter(stop -> !stop.isEmpty())
@@ -208,21 +211,21 @@ public final class RunningScan implements ShardScan {
   /// Returns the next page from any shard. At least one page must be outstanding.
   private Page page() {
     while (true) {
-      Share share = shares.get();
+      MemoryReservation reservation = reservations.get();
       if (open == 0) {
-        if (share != null) {
-          share.reuse();
+        if (reservation != null) {
+          reservation.markUnused();
         }
-        ask(unasked.remove(), share);
+        requestPage(unrequested.remove(), reservation);
       }
-      Answered answered = RunningStatement.during(Phase.READ, this::take);
+      ShardResponse answered = RunningStatement.during(Phase.READ, this::take);
       open--;
       if (permits > open) {
         permits--;
-        pagesAhead.release();
+        prefetchPermits.release();
       }
       try {
-        Page page = evaluated(answered, share);
+        Page page = evaluated(answered, reservation);
         if (page != null) {
           return page;
         }
@@ -230,14 +233,15 @@ public final class RunningScan implements ShardScan {
         if (answered.part == null || !(e.failure() instanceof Failure.NotOwner)) {
           throw e;
         }
-        follow(answered.part);
+        reassign(answered.part);
       }
-      askAhead();
+      prefetch();
     }
   }
 
   /// Returns null if the part must be requested again.
-  private @Nullable Page evaluated(Answered answered, @Nullable Share share) {
+  private @Nullable Page evaluated(
+      ShardResponse answered, @Nullable MemoryReservation reservation) {
     Part part = answered.part;
     if (answered.failure instanceof HalcyonException e) {
       throw e;
@@ -245,15 +249,15 @@ public final class RunningScan implements ShardScan {
     if (part == null || answered.result == null) {
       throw new IllegalStateException(answered.failure);
     }
-    part.asked = null;
+    part.inFlight = null;
     ShardFragmentResponse page = answered.result.getShardFragment();
     if (page.hasFailure()) {
       throw error(page.getFailure());
     }
     if (page.getBlockingCount() > 0) {
-      meter.inVain();
+      meter.recordRetry();
       unblock(part, page);
-      unasked.add(part);
+      unrequested.add(part);
       return null;
     }
     if (part.tokens != null && !page.getOfTokens()) {
@@ -261,23 +265,23 @@ public final class RunningScan implements ShardScan {
     }
     part.pause = PAUSE_MIN;
     int bytes = page.getOutput().size();
-    meter.received(bytes);
-    if (share != null && bytes > Room.SMALL_BYTES) {
-      share.reuse();
-      share.add(bytes);
+    meter.recordBytes(bytes);
+    if (reservation != null && bytes > MemoryPool.SMALL_BYTES) {
+      reservation.markUnused();
+      reservation.forceReserve(bytes);
     }
     return new Page(part, page);
   }
 
   /// Reassigns the rest of a part to the shards that own its tokens now.
-  private void follow(Part part) {
-    meter.inVain();
+  private void reassign(Part part) {
+    meter.recordRetry();
     ShardMap map = calls.mapAfter(part.refusals++);
     if (map.epoch() == part.map.epoch()) {
       if (part.refusals > REFUSALS_MAX) {
         throw new HalcyonException(new Failure.Unavailable("the hash ring keeps changing"));
       }
-      unasked.add(part);
+      unrequested.add(part);
       return;
     }
     parts.remove(part);
@@ -292,9 +296,9 @@ public final class RunningScan implements ShardScan {
     }
   }
 
-  private Answered take() {
+  private ShardResponse take() {
     try {
-      return answers.take();
+      return responses.take();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new HalcyonException(new Failure.Unavailable("interrupted"));
@@ -323,7 +327,7 @@ public final class RunningScan implements ShardScan {
     try (WaitTimer timer = RunningStatement.waitTimer(LockKind.INTENT)) {
       timer.waiting();
       pusher.accept(Lists.map(page.getBlockingList(), ByteString::toByteArray));
-      ShardCalls.pause(part.pause);
+      BlockingShardClient.pause(part.pause);
     }
 
     Duration longer = part.pause.multipliedBy(2);
@@ -334,19 +338,19 @@ public final class RunningScan implements ShardScan {
   public void cancel() {
     Failure failure =
         new Failure.TxnEnded(Failure.EndCause.UNKNOWN, "the transaction is rolled back");
-    answers.add(new Answered(null, null, new HalcyonException(failure)));
+    responses.add(new ShardResponse(null, null, new HalcyonException(failure)));
   }
 
   @Override
   public void close() {
     open = 0;
-    unasked.clear();
+    unrequested.clear();
     for (Part part : parts) {
-      if (part.asked != null) {
-        part.asked.cancel(false);
+      if (part.inFlight != null) {
+        part.inFlight.cancel(false);
       }
     }
-    pagesAhead.release(permits);
+    prefetchPermits.release(permits);
     permits = 0;
   }
 }

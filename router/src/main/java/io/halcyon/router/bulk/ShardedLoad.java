@@ -9,7 +9,7 @@ import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.internal.v1.ShardLoadRequest;
 import io.halcyon.router.activity.Phase;
 import io.halcyon.router.activity.RunningStatement;
-import io.halcyon.router.dispatch.ShardCalls;
+import io.halcyon.router.dispatch.BlockingShardClient;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.sql.storage.KeyLoad;
 import java.util.ArrayDeque;
@@ -139,11 +139,11 @@ final class ShardedLoad implements KeyLoad {
 
   private void settle(Sent sent) {
     try {
-      var _ = RunningStatement.during(Phase.WRITE, () -> ShardCalls.await(sent.answer));
+      var _ = RunningStatement.during(Phase.WRITE, () -> BlockingShardClient.await(sent.answer));
     } catch (HalcyonException e) {
       // A split or a token move has interrupted an attempt. A retry with the same request id finds
       // its outcome.
-      boolean uncertain = e.failure() instanceof Failure.Ambiguous && loads.mayRepeat(sent.request);
+      boolean uncertain = e.failure() instanceof Failure.Ambiguous && loads.mayRetry(sent.request);
       if (!uncertain && !(e.failure() instanceof Failure.NotOwner)) {
         throw e;
       }

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.halcyon.core.failure.TxnConflict;
 import io.halcyon.router.activity.KeyNames;
 import io.halcyon.router.activity.Phase;
-import io.halcyon.router.activity.Recent;
+import io.halcyon.router.activity.RecentEvents;
 import io.halcyon.router.activity.StatementLog;
 import io.halcyon.router.activity.StatementReport;
-import io.halcyon.router.transact.Conflicts;
+import io.halcyon.router.txn.Conflicts;
 import io.halcyon.txn.coordinator.Conflict;
 import io.halcyon.txn.record.Key;
 import java.io.IOException;
@@ -15,7 +15,7 @@ import java.util.Locale;
 
 /// Renders this router's client activity as JSON for the console: `running` and `slow` statements,
 /// each with its `millis` by phase, and `conflicts`. Thread-safe.
-public record Activity(StatementLog statements, Recent<Conflict> conflicts, KeyNames keys) {
+public record Activity(StatementLog statements, RecentEvents<Conflict> conflicts, KeyNames keys) {
 
   String json() {
     return Json.object(json -> {
@@ -42,7 +42,7 @@ public record Activity(StatementLog statements, Recent<Conflict> conflicts, KeyN
     json.writeStringField(
         "cause", conflict.kind().name().toLowerCase(Locale.ROOT).replace('_', ' '));
     Key key = conflict.key();
-    json.writeStringField("key", key == null ? "" : keys.ofOwn(key.bytes()));
+    json.writeStringField("key", key == null ? "" : keys.ofCachedCatalog(key.bytes()));
     json.writeStringField("other", told.other());
     json.writeNumberField("waitedMillis", conflict.waitedMillis());
     json.writeStringField("hint", told.hint());

@@ -12,13 +12,13 @@ import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.proto.v1.ShardingDecision;
 import io.halcyon.proto.v1.VnodeLoad;
-import io.halcyon.router.activity.Recent;
-import io.halcyon.router.admin.ClusterFigures;
+import io.halcyon.router.activity.RecentEvents;
+import io.halcyon.router.admin.ClusterSummary;
 import io.halcyon.router.admin.Finding;
 import io.halcyon.router.admin.ShardingReport;
-import io.halcyon.rpc.release.Build;
-import io.halcyon.rpc.release.Levels;
-import io.halcyon.rpc.release.Upgrade;
+import io.halcyon.rpc.version.Build;
+import io.halcyon.rpc.version.ClusterVersions;
+import io.halcyon.rpc.version.Upgrade;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -42,12 +42,13 @@ final class ClusterJson {
   private ClusterJson(GetClusterResponse cluster, JsonGenerator json) {
     this.state = cluster.getState();
     this.replicas = cluster.getReplicasList();
-    this.byShard = ClusterFigures.byShard(replicas);
-    this.shares = ClusterFigures.shares(state.getRing());
+    this.byShard = ClusterSummary.byShard(replicas);
+    this.shares = ClusterSummary.tokenFractions(state.getRing());
     this.json = json;
   }
 
-  static String of(GetClusterResponse cluster, List<Finding> findings, Recent<String> events) {
+  static String of(
+      GetClusterResponse cluster, List<Finding> findings, RecentEvents<String> events) {
     return Json.object(json -> {
       new ClusterJson(cluster, json).write(findings);
       Json.dated(json, "events", events, what -> json.writeStringField("what", what));
@@ -57,7 +58,7 @@ final class ClusterJson {
   }
 
   private static void releases(GetClusterResponse cluster, JsonGenerator json) throws IOException {
-    json.writeNumberField("clusterVersion", Levels.of(cluster.getState()));
+    json.writeNumberField("clusterVersion", ClusterVersions.of(cluster.getState()));
     Json.objects(
         json,
         "releases",
@@ -68,7 +69,7 @@ final class ClusterJson {
           json.writeStringField("release", build.release());
           json.writeStringField("commit", build.commit());
           json.writeStringField(
-              "clusterVersions", build.release().isEmpty() ? "" : build.levels().toString());
+              "clusterVersions", build.release().isEmpty() ? "" : build.versions().toString());
         });
   }
 
@@ -186,7 +187,7 @@ final class ClusterJson {
 
   private void shard(ShardRecord shard) throws IOException {
     List<ReplicaStatus> own = byShard.apply(shard.getId());
-    ReplicaStatus leader = ClusterFigures.leader(own, shard.getId());
+    ReplicaStatus leader = ClusterSummary.leader(own, shard.getId());
     long behind =
         leader == null
             ? 0
@@ -214,10 +215,10 @@ final class ClusterJson {
       if (PlacementGroups.ofToken(ring.getTokens(i)) != PlacementGroups.UNPINNED) {
         break; // pinned tokens are too few to draw
       }
-      double from = ClusterFigures.part(ring.getTokens(i));
+      double from = ClusterSummary.fractionBelow(ring.getTokens(i));
       json.writeStartArray();
       json.writeNumber(from);
-      json.writeNumber(from + ClusterFigures.width(ring, i));
+      json.writeNumber(from + ClusterSummary.width(ring, i));
       json.writeNumber(ring.getShards(i));
       json.writeNumber(state.hasRingChange() ? change.getGoal().getShards(i) : ring.getShards(i));
       json.writeEndArray();

@@ -7,8 +7,8 @@ import io.halcyon.proto.internal.v1.RouterQuestion;
 import io.halcyon.proto.internal.v1.RouterQuestion.GetConsoleReport;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
-import io.halcyon.router.siblings.Siblings;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.router.peers.PeerRouters;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 public final class ClusterReports {
   private static final String NOT_FINALIZED =
       "Only this router is shown until the cluster has version %d; see halcyon admin upgrade."
-          .formatted(Levels.PLACEMENT);
+          .formatted(ClusterVersions.PLACEMENT);
 
   private record Gathered(List<ConsoleReport> reports, List<String> warnings) {}
 
@@ -33,7 +33,7 @@ public final class ClusterReports {
 
   private final Supplier<ClusterState> state;
   private final Function<GetConsoleReport, ConsoleReport> local;
-  private final Siblings routers;
+  private final PeerRouters routers;
   private final Function<String, MetricHistory> nodes;
 
   /// Retained between calls, so that a process's history stays on the page when the process fails.
@@ -44,7 +44,7 @@ public final class ClusterReports {
   public ClusterReports(
       Supplier<ClusterState> state,
       Function<GetConsoleReport, ConsoleReport> local,
-      Siblings routers,
+      PeerRouters routers,
       Function<String, MetricHistory> nodes) {
     this.state = state;
     this.local = local;
@@ -54,7 +54,7 @@ public final class ClusterReports {
 
   /// Returns `routers`, each with its `address` and its [Activity], and `warnings`.
   String activityJson() {
-    Gathered gathered = askRouters(GetConsoleReport.newBuilder().setActivity(true).build());
+    Gathered gathered = queryRouters(GetConsoleReport.newBuilder().setActivity(true).build());
     return Json.object(json -> {
       Json.strings(json, "warnings", gathered.warnings());
       Json.objects(
@@ -79,19 +79,19 @@ public final class ClusterReports {
           replies.put(node, tasks.submit(() -> nodes.apply(node.getRpcAddress())));
         }
       }
-      gathered = askRouters(GetConsoleReport.newBuilder().setHistory(true).build());
+      gathered = queryRouters(GetConsoleReport.newBuilder().setHistory(true).build());
     }
     processes.values().forEach(process -> process.beginRound(nowMillis));
     processes.values().removeIf(process -> process.latest() == null);
     replies.forEach((node, reply) -> {
       ProcessHistory process = process(node.getId(), 0, node.getRpcAddress());
       if (reply.state() == Future.State.SUCCESS) {
-        process.answered(reply.resultNow());
+        process.onResponse(reply.resultNow());
       }
     });
     for (ConsoleReport report : gathered.reports()) {
       process(0, report.getRouter().getId(), report.getRouter().getAddress())
-          .answered(report.getHistory());
+          .onResponse(report.getHistory());
     }
     return HistoryJson.of(List.copyOf(processes.values()), gathered.warnings(), nowMillis);
   }
@@ -102,26 +102,29 @@ public final class ClusterReports {
   }
 
   private boolean isSupported() {
-    return Levels.of(state.get()) >= Levels.PLACEMENT;
+    return ClusterVersions.of(state.get()) >= ClusterVersions.PLACEMENT;
   }
 
-  private Gathered askRouters(GetConsoleReport request) {
+  private Gathered queryRouters(GetConsoleReport request) {
     ConsoleReport own = local.apply(request);
     if (!isSupported()) {
       boolean connected = state.get().getNodesCount() > 0;
       return new Gathered(
-          List.of(own), connected ? List.of(NOT_FINALIZED) : unanswered(List.of("any node")));
+          List.of(own),
+          connected ? List.of(NOT_FINALIZED) : unresponsiveWarning(List.of("any node")));
     }
-    Siblings.Answers others =
-        routers.ask(RouterQuestion.newBuilder().setConsoleReport(request).build(), _ -> false);
+    PeerRouters.Responses others =
+        routers.broadcast(
+            RouterQuestion.newBuilder().setConsoleReport(request).build(), _ -> false);
     return new Gathered(
-        Stream.concat(Stream.of(own), others.answers().stream().map(RouterAnswer::getConsoleReport))
+        Stream.concat(
+                Stream.of(own), others.responses().stream().map(RouterAnswer::getConsoleReport))
             .toList(),
-        unanswered(others.silent()));
+        unresponsiveWarning(others.unresponsive()));
   }
 
   /// Returns the warning about servers that did not respond, if there are any.
-  static List<String> unanswered(List<String> servers) {
+  static List<String> unresponsiveWarning(List<String> servers) {
     return servers.isEmpty()
         ? List.of()
         : List.of(

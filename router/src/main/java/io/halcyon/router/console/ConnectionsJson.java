@@ -39,7 +39,7 @@ final class ConnectionsJson {
             .limit(ROWS_MAX)
             .toList();
     return Json.object(json -> {
-      Json.strings(json, "warnings", ClusterReports.unanswered(listing.silent()));
+      Json.strings(json, "warnings", ClusterReports.unresponsiveWarning(listing.silent()));
       json.writeNumberField("total", listing.sessions().size());
       Json.objects(
           json,

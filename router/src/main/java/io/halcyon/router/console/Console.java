@@ -8,7 +8,7 @@ import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.proto.v1.UndoRingChange;
 import io.halcyon.router.access.Access;
-import io.halcyon.router.access.Area;
+import io.halcyon.router.access.RequestCategory;
 import io.halcyon.router.activity.ClusterEvents;
 import io.halcyon.router.admin.ClusterAdmin;
 import io.halcyon.router.admin.Finding;
@@ -143,7 +143,7 @@ public final class Console {
         return Optional.of(HttpPage.text(401, "log in as a superuser\n"));
       }
       try {
-        access.require(access.admit(login, from), Area.ADMINISTRATION);
+        access.require(access.admit(login, from), RequestCategory.ADMINISTRATION);
         return Optional.empty();
       } catch (SqlError refused) {
         // Also 401 for missing privileges: only then does a browser prompt for another user name.

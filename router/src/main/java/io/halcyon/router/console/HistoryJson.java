@@ -29,7 +29,7 @@ final class HistoryJson {
     // Ends where every live process has a sample; otherwise the last total would dip.
     long sampled =
         processes.stream()
-            .filter(process -> process.answer() != null)
+            .filter(process -> process.response() != null)
             .flatMap(process -> Stream.ofNullable(process.latest()))
             .mapToLong(MetricSample::getEndMillis)
             .filter(end -> end > nowMillis - 3 * INTERVAL_MILLIS)
@@ -80,7 +80,7 @@ final class HistoryJson {
   private void process(ProcessHistory process) throws IOException {
     json.writeStringField("name", process.isRouter() ? "router" : "n" + process.node());
     json.writeStringField("address", process.address());
-    MetricHistory answer = process.answer();
+    MetricHistory answer = process.response();
     json.writeBooleanField("answered", answer != null);
     if (answer != null) {
       json.writeNumberField("uptimeMillis", answer.getUptimeMillis());

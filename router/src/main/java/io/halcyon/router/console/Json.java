@@ -2,7 +2,7 @@ package io.halcyon.router.console;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.halcyon.router.activity.Recent;
+import io.halcyon.router.activity.RecentEvents;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -48,7 +48,7 @@ final class Json {
   }
 
   /// Writes the events, the newest first, each with its time as `atMillis`.
-  static <T> void dated(JsonGenerator json, String name, Recent<T> items, Fields<T> fields)
+  static <T> void dated(JsonGenerator json, String name, RecentEvents<T> items, Fields<T> fields)
       throws IOException {
     objects(
         json,

@@ -14,7 +14,7 @@ final class ProcessHistory {
   private final long node;
   private final String address;
   private final NavigableMap<Long, MetricSample> byEnd = new TreeMap<>();
-  private @Nullable MetricHistory answer;
+  private @Nullable MetricHistory response;
 
   /// @param node 0 for a router
   ProcessHistory(long node, String address) {
@@ -36,12 +36,12 @@ final class ProcessHistory {
 
   /// Discards the previous response and the expired samples.
   void beginRound(long nowMillis) {
-    answer = null;
+    response = null;
     byEnd.headMap(nowMillis - KEPT_MILLIS).clear();
   }
 
-  void answered(MetricHistory history) {
-    answer = history;
+  void onResponse(MetricHistory history) {
+    response = history;
     history.getSamplesList().forEach(sample -> byEnd.put(sample.getEndMillis(), sample));
     while (byEnd.size() > MetricSampler.SAMPLES_MAX) {
       byEnd.pollFirstEntry();
@@ -49,8 +49,8 @@ final class ProcessHistory {
   }
 
   /// Returns the response of this round; null if the process has not responded.
-  @Nullable MetricHistory answer() {
-    return answer;
+  @Nullable MetricHistory response() {
+    return response;
   }
 
   @Nullable MetricSample latest() {

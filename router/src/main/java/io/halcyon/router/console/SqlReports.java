@@ -73,7 +73,7 @@ public final class SqlReports {
   }
 
   String connections() {
-    return ConnectionsJson.of(services.everywhere(), services.clock());
+    return ConnectionsJson.of(services.clusterSessions(), services.clock());
   }
 
   String statements() {

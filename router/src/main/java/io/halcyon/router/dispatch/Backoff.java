@@ -29,7 +29,7 @@ public final class Backoff {
   }
 
   /// Returns a non-negative pseudo-random number.
-  public int spread() {
+  public int nextRandom() {
     return (int) (draw() & Integer.MAX_VALUE);
   }
 

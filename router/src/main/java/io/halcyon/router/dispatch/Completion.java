@@ -1,7 +1,7 @@
 package io.halcyon.router.dispatch;
 
 import io.halcyon.core.failure.Failure;
-import io.halcyon.rpc.room.Share;
+import io.halcyon.rpc.memory.MemoryReservation;
 import io.halcyon.rpc.trace.TraceSpan;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -20,19 +20,19 @@ public interface Completion {
   }
 
   /// Returns whether the caller still waits for the result. If not, the operation is not retried.
-  default boolean wanted() {
+  default boolean isWanted() {
     return true;
   }
 
   /// Returns the memory reservation for a large response, which only a read may have; null if the
   /// operation must not wait for memory.
-  default @Nullable Share share() {
+  default @Nullable MemoryReservation reservation() {
     return null;
   }
 
   /// Returns a completion for a sub-request. It shares this completion's reservation and is wanted
   /// as long as this one is.
-  default Completion part(Consumer<byte[]> answered, Consumer<Failure> refused) {
+  default Completion forSubRequest(Consumer<byte[]> answered, Consumer<Failure> refused) {
     Completion whole = this;
     return new Completion() {
       @Override
@@ -51,13 +51,13 @@ public interface Completion {
       }
 
       @Override
-      public boolean wanted() {
-        return whole.wanted();
+      public boolean isWanted() {
+        return whole.isWanted();
       }
 
       @Override
-      public @Nullable Share share() {
-        return whole.share();
+      public @Nullable MemoryReservation reservation() {
+        return whole.reservation();
       }
     };
   }

@@ -9,7 +9,7 @@ public interface DispatchEvents {
   void leaderMissed();
 
   /// A large write is queued behind other large writes to the same node.
-  void heldBack();
+  void largeWriteQueued();
 
   /// Counts nothing.
   DispatchEvents NONE =
@@ -21,6 +21,6 @@ public interface DispatchEvents {
         public void leaderMissed() {}
 
         @Override
-        public void heldBack() {}
+        public void largeWriteQueued() {}
       };
 }

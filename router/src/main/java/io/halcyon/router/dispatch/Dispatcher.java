@@ -8,8 +8,8 @@ import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.router.shardmap.ShardRoute;
 import io.halcyon.rpc.FrameConnection;
-import io.halcyon.rpc.room.Room;
-import io.halcyon.rpc.room.Share;
+import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MemoryReservation;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,36 +40,36 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe; never blocks: backoffs are timers on the event loop.
 public final class Dispatcher {
   // More consecutive redirects than this mean that nodes disagree, so further ones back off.
-  private static final int REDIRECTS_AT_ONCE = 3;
-  private static final int PAUSES_BEFORE_REFRESH = 8;
-  private static final int PAUSES_AVOIDING_SILENT = 12;
+  private static final int IMMEDIATE_REDIRECTS_MAX = 3;
+  private static final int BACKOFFS_BEFORE_REFRESH = 8;
+  private static final int BACKOFFS_AVOIDING_UNRESPONSIVE = 12;
   // A large write counts as slow once it has taken the attempt timeout divided by this.
-  private static final int LATE = 4;
+  private static final int SLOW_WRITE_DIVISOR = 4;
 
   private final ClusterView view;
   private final NodeLinks links;
-  private final Room room;
+  private final MemoryPool pool;
   private final ScheduledExecutorService timers;
   private final PhysicalClock clock;
   private final RetryConfig config;
   private final Backoff backoff;
   private final DispatchEvents events;
   private final Map<Long, WriteWindow> windows = new ConcurrentHashMap<>();
-  private volatile @Nullable Unblocker unblocker;
-  private volatile NearReplicas near = new NearReplicas(Map.of());
+  private volatile @Nullable BlockerResolver blockerResolver;
+  private volatile NearReplicas nearReplicas = new NearReplicas(Map.of());
 
   /// @param timers the event loop
   public Dispatcher(
       ClusterView view,
       NodeLinks links,
-      Room room,
+      MemoryPool pool,
       ScheduledExecutorService timers,
       PhysicalClock clock,
       RetryConfig config,
       DispatchEvents events) {
     this.view = view;
     this.links = links;
-    this.room = room;
+    this.pool = pool;
     this.timers = timers;
     this.clock = clock;
     this.config = config;
@@ -79,13 +79,13 @@ public final class Dispatcher {
 
   /// Sets the resolver for transactions that block single operations. Without one, a blocked
   /// operation only backs off and retries.
-  public void unblockBy(Unblocker clearing) {
-    unblocker = clearing;
+  public void setBlockerResolver(BlockerResolver resolver) {
+    blockerResolver = resolver;
   }
 
   /// Sets this router's locality labels, which are compared with the nodes' labels.
-  public void locatedAt(Map<String, String> labels) {
-    near = new NearReplicas(labels);
+  public void setLabels(Map<String, String> labels) {
+    nearReplicas = new NearReplicas(labels);
   }
 
   /// Sends an operation to the owner of a token, which is looked up again for each attempt.
@@ -128,13 +128,13 @@ public final class Dispatcher {
         LoopTimer.after(
             timers,
             Math.min(remaining, backoff.nanos(round)),
-            () -> afterPause(round, deadlineNanos, then, failed));
+            () -> afterBackoff(round, deadlineNanos, then, failed));
     if (!scheduled) {
       failed.accept(new Failure.Unavailable("the router is shutting down"));
     }
   }
 
-  private void afterPause(
+  private void afterBackoff(
       int round, long deadlineNanos, Consumer<ShardMap> then, Consumer<Failure> failed) {
     ShardMap map = view.current();
     if (map.hasRing()) {
@@ -163,45 +163,46 @@ public final class Dispatcher {
     long remaining = operation.deadlineNanos - clock.monotonicNanos();
     if (remaining <= 0
         || operation.attempts >= config.attemptsMax()
-        || !operation.completion.wanted()) {
+        || !operation.completion.isWanted()) {
       expire(operation, remaining <= 0);
       return;
     }
     ShardRoute route = locate(operation);
     if (route == null && !operation.byToken && view.current().hasRing()) {
       // The shard no longer exists.
-      notOwner(
+      onNotOwner(
           operation,
           new Failure.NotOwner(new ShardId(operation.shard), new Epoch(view.current().epoch())));
       return;
     }
     if (route == null) {
-      pause(operation, RetryCause.NO_ROUTE, new Failure.Unavailable("no ring yet"), 0);
+      retryAfterBackoff(operation, RetryCause.NO_ROUTE, new Failure.Unavailable("no ring yet"), 0);
       return;
     }
     operation.route = route;
-    long owned = view.current().ownedEpoch(operation.shard);
-    if (!operation.byToken && owned > operation.epoch) {
+    long ownedEpoch = view.current().ownedEpoch(operation.shard);
+    if (!operation.byToken && ownedEpoch > operation.epoch) {
       // The cached map already shows that the shard's ownership has changed.
-      notOwner(operation, new Failure.NotOwner(new ShardId(operation.shard), new Epoch(owned)));
+      onNotOwner(
+          operation, new Failure.NotOwner(new ShardId(operation.shard), new Epoch(ownedEpoch)));
       return;
     }
-    long believed = route.leader();
-    long node = choose(operation, route);
+    long cachedLeader = route.leader();
+    long node = chooseNode(operation, route);
     NodeLink link = node == 0 ? null : links.to(node);
-    operation.asked = node;
+    operation.targetNode = node;
     if (link == null) {
       operation.attempts++;
-      route.suspect(node);
+      route.invalidateLeader(node);
       view.refresh();
       Failure failure =
           new Failure.Unavailable("no known address for a replica of s" + route.shard());
-      pause(operation, RetryCause.NO_ROUTE, failure, 0);
+      retryAfterBackoff(operation, RetryCause.NO_ROUTE, failure, 0);
       return;
     }
     operation.bindAt(view.current().state());
     if (!operation.large) {
-      send(operation, link, owned, remaining, operation);
+      send(operation, link, ownedEpoch, remaining, operation);
       return;
     }
     LargeWrite write =
@@ -209,32 +210,38 @@ public final class Dispatcher {
             this,
             operation,
             route,
-            believed,
-            told -> send(operation, link, owned, operation.deadlineNanos - nowNanos(), told));
+            cachedLeader,
+            handler ->
+                send(operation, link, ownedEpoch, operation.deadlineNanos - nowNanos(), handler));
     if (windows
         .computeIfAbsent(
-            node, _ -> new WriteWindow(clock, timers, config.attemptTimeout().dividedBy(LATE)))
-        .enter(write, operation.length, operation.deadlineNanos)) {
-      events.heldBack();
+            node,
+            _ ->
+                new WriteWindow(
+                    clock, timers, config.attemptTimeout().dividedBy(SLOW_WRITE_DIVISOR)))
+        .sendOrQueue(write, operation.length, operation.deadlineNanos)) {
+      events.largeWriteQueued();
     }
   }
 
   private void send(
       Operation operation,
       NodeLink link,
-      long owned,
+      long ownedEpoch,
       long remaining,
-      FrameConnection.ReplyHandler told) {
+      FrameConnection.ReplyHandler handler) {
     operation.attempts++;
     link.send(
         operation.kind,
         operation.shard,
-        owned,
+        ownedEpoch,
         attemptMillis(operation, remaining),
         operation.body,
         operation.offset,
         operation.length,
-        operation.span.sampled() ? TracedAttempt.start(operation, view.current(), told) : told);
+        operation.span.sampled()
+            ? TracedAttempt.start(operation, view.current(), handler)
+            : handler);
   }
 
   private @Nullable ShardRoute locate(Operation operation) {
@@ -249,21 +256,22 @@ public final class Dispatcher {
     return map.route(operation.shard);
   }
 
-  private long choose(Operation operation, ShardRoute route) {
+  private long chooseNode(Operation operation, ShardRoute route) {
     if (operation.anyReplica && operation.attempts == 0) {
-      return near.choose(view.current(), route, backoff.spread(), nowNanos());
+      return nearReplicas.choose(view.current(), route, backoff.nextRandom(), nowNanos());
     }
     long leader = route.leader();
     if (leader != 0) {
       return leader;
     }
     events.leaderMissed();
-    int turn = operation.attempts == 0 ? backoff.spread() : operation.attempts;
+    int turn = operation.attempts == 0 ? backoff.nextRandom() : operation.attempts;
     // An unresponsive node costs a whole timeout. The information may be stale, though, so the node
     // is not avoided forever.
-    return operation.pauses >= PAUSES_AVOIDING_SILENT
+    return operation.backoffs >= BACKOFFS_AVOIDING_UNRESPONSIVE
         ? route.replica(turn)
-        : route.replicaAvoiding(turn, node -> route.silent(node) || view.current().isDown(node));
+        : route.replicaAvoiding(
+            turn, node -> route.isUnresponsive(node) || view.current().isDown(node));
   }
 
   private int attemptMillis(Operation operation, long remainingNanos) {
@@ -274,71 +282,74 @@ public final class Dispatcher {
   }
 
   /// Handles a failed attempt. Called by the operation, on an event loop.
-  void failed(Operation operation, Failure failure, boolean sent) {
+  void onAttemptFailed(Operation operation, Failure failure, boolean sent) {
     boolean writes = operation.kind.writes();
     switch (failure) {
-      case Failure.NotLeader f -> notLeader(operation, f);
-      case Failure.NotOwner f -> notOwner(operation, f);
+      case Failure.NotLeader f -> onNotLeader(operation, f);
+      case Failure.NotOwner f -> onNotOwner(operation, f);
       case Failure.Unavailable f -> {
-        operation.uncertain |= writes && sent;
-        elsewhere(operation, RetryCause.UNAVAILABLE, f);
+        operation.mayHaveApplied |= writes && sent;
+        retryOnOtherReplica(operation, RetryCause.UNAVAILABLE, f);
       }
-      case Failure.Blocked f -> unblock(operation, f);
-      case Failure.Corrupted f -> elsewhere(operation, RetryCause.CORRUPTED, f);
-      case Failure.ClockSkew f -> elsewhere(operation, RetryCause.CLOCK_SKEW, f);
+      case Failure.Blocked f -> onBlocked(operation, f);
+      case Failure.Corrupted f -> retryOnOtherReplica(operation, RetryCause.CORRUPTED, f);
+      case Failure.ClockSkew f -> retryOnOtherReplica(operation, RetryCause.CLOCK_SKEW, f);
       case Failure.Overloaded f -> {
-        if (hasRoom(operation, f.answerBytes())) {
-          pause(operation, RetryCause.OVERLOADED, f, f.retryAfter().toNanos());
+        if (tryReserveResponse(operation, f.answerBytes())) {
+          retryAfterBackoff(operation, RetryCause.OVERLOADED, f, f.retryAfter().toNanos());
         }
       }
       case Failure.Ambiguous f -> {
-        operation.uncertain |= writes;
-        elsewhere(operation, RetryCause.AMBIGUOUS, f);
+        operation.mayHaveApplied |= writes;
+        retryOnOtherReplica(operation, RetryCause.AMBIGUOUS, f);
       }
       case Failure.DeadlineExceeded f -> {
-        operation.uncertain |= writes && sent;
-        timedOut(operation, f);
+        operation.mayHaveApplied |= writes && sent;
+        onTimeout(operation, f);
       }
-      case Failure.WrongValue f -> giveUp(operation, f);
-      case Failure.Internal f -> giveUp(operation, f);
-      case Failure.OutOfRange f -> giveUp(operation, f);
-      case Failure.RetryWindowPassed f -> end(operation, f);
-      case Failure.Invalid f -> end(operation, f);
-      case Failure.Denied f -> end(operation, f);
-      case Failure.Unsupported f -> end(operation, f);
-      case Failure.OfTransaction f -> end(operation, f);
+      case Failure.WrongValue f -> failLastAttempt(operation, f);
+      case Failure.Internal f -> failLastAttempt(operation, f);
+      case Failure.OutOfRange f -> failLastAttempt(operation, f);
+      case Failure.RetryWindowPassed f -> fail(operation, f);
+      case Failure.Invalid f -> fail(operation, f);
+      case Failure.Denied f -> fail(operation, f);
+      case Failure.Unsupported f -> fail(operation, f);
+      case Failure.OfTransaction f -> fail(operation, f);
     }
   }
 
   /// Tries to reserve memory for a response. On failure the operation waits for the memory and is
   /// then retried.
-  boolean hasRoom(Operation operation, int bytes) {
-    Share share = operation.completion.share();
-    int lacking = bytes - operation.roomBytes;
-    if (share == null || lacking <= 0) {
+  boolean tryReserveResponse(Operation operation, int bytes) {
+    MemoryReservation reservation = operation.completion.reservation();
+    int missingBytes = bytes - operation.reservedBytes;
+    if (reservation == null || missingBytes <= 0) {
       return true;
     }
-    operation.roomBytes = bytes;
-    if (share.take(lacking)) {
+    operation.reservedBytes = bytes;
+    if (reservation.tryReserve(missingBytes)) {
       return true;
     }
     Failure full = Failure.Overloaded.noRoom(bytes);
     long since = clock.monotonicNanos();
-    share.await(
-        lacking,
-        operation.patient ? since + Room.PATIENCE.toNanos() : operation.deadlineNanos,
+    reservation.reserveAsync(
+        missingBytes,
+        operation.extendDeadlineForMemory
+            ? since + MemoryPool.DEFAULT_TIMEOUT.toNanos()
+            : operation.deadlineNanos,
         () -> {
-          operation.deadlineNanos += operation.patient ? clock.monotonicNanos() - since : 0;
-          again(operation, RetryCause.NO_ROOM, full);
+          operation.deadlineNanos +=
+              operation.extendDeadlineForMemory ? clock.monotonicNanos() - since : 0;
+          retryNow(operation, RetryCause.NO_ROOM, full);
         },
-        () -> end(operation, full));
+        () -> fail(operation, full));
     return false;
   }
 
   /// Returns the failure if a transaction should not start a write of this size now, otherwise
   /// null. Its commit would still be queued in a write window after the client has given up.
-  public @Nullable Failure refusalOfWrite(int bytes) {
-    if (bytes <= Room.SMALL_BYTES) {
+  public @Nullable Failure checkWriteBacklog(int bytes) {
+    if (bytes <= MemoryPool.SMALL_BYTES) {
       return null;
     }
     Duration most = config.attemptTimeout();
@@ -348,133 +359,135 @@ public final class Dispatcher {
   }
 
   /// Returns this router's memory pool for large messages.
-  public Room room() {
-    return room;
+  public MemoryPool pool() {
+    return pool;
   }
 
-  private void notLeader(Operation operation, Failure.NotLeader failure) {
+  private void onNotLeader(Operation operation, Failure.NotLeader failure) {
     long hint = failure.leaderHint() == null ? 0 : failure.leaderHint().value();
     ShardRoute route = operation.route;
     if (route != null
-        && operation.askedAnyReplica()
+        && operation.wasSentToAnyReplica()
         && route.leader() != 0
-        && route.leader() != operation.asked) {
+        && route.leader() != operation.targetNode) {
       // A lagging follower's leader hint is no better than this router's cached leader.
-      again(operation, RetryCause.NOT_LEADER, failure);
+      retryNow(operation, RetryCause.NOT_LEADER, failure);
       return;
     }
     if (route != null) {
-      route.denied(operation.asked, hint);
+      route.onNotLeader(operation.targetNode, hint);
     }
-    boolean hinted = hint != 0 && hint != operation.asked;
-    if (hinted && ++operation.redirects <= REDIRECTS_AT_ONCE) {
-      again(operation, RetryCause.NOT_LEADER, failure);
+    boolean hinted = hint != 0 && hint != operation.targetNode;
+    if (hinted && ++operation.redirects <= IMMEDIATE_REDIRECTS_MAX) {
+      retryNow(operation, RetryCause.NOT_LEADER, failure);
     } else {
-      pause(operation, RetryCause.NOT_LEADER, failure, 0);
+      retryAfterBackoff(operation, RetryCause.NOT_LEADER, failure, 0);
     }
   }
 
-  private void notOwner(Operation operation, Failure.NotOwner failure) {
+  private void onNotOwner(Operation operation, Failure.NotOwner failure) {
     if (!operation.byToken) {
       view.refresh();
-      giveUp(operation, failure);
+      failLastAttempt(operation, failure);
       return;
     }
-    if (view.current().epoch() > operation.epoch && ++operation.redirects <= REDIRECTS_AT_ONCE) {
-      again(operation, RetryCause.NOT_OWNER, failure);
+    if (view.current().epoch() > operation.epoch
+        && ++operation.redirects <= IMMEDIATE_REDIRECTS_MAX) {
+      retryNow(operation, RetryCause.NOT_OWNER, failure);
       return;
     }
     if (failure.known().value() > view.current().epoch()) {
       view.refresh();
     }
-    pause(operation, RetryCause.NOT_OWNER, failure, 0);
+    retryAfterBackoff(operation, RetryCause.NOT_OWNER, failure, 0);
   }
 
-  private void unblock(Operation operation, Failure.Blocked failure) {
-    Unblocker clearing = unblocker;
-    if (clearing == null) {
-      pause(operation, RetryCause.BLOCKED, failure, 0);
+  private void onBlocked(Operation operation, Failure.Blocked failure) {
+    BlockerResolver resolver = blockerResolver;
+    if (resolver == null) {
+      retryAfterBackoff(operation, RetryCause.BLOCKED, failure, 0);
       return;
     }
-    clearing.clear(
+    resolver.resolveBlockers(
         operation.shard,
         failure,
         known -> {
           if (known) {
             // No backoff: the request has already waited at the shard or at the anchor.
-            again(operation, RetryCause.BLOCKED, failure);
+            retryNow(operation, RetryCause.BLOCKED, failure);
           } else {
-            pause(operation, RetryCause.BLOCKED, failure, 0);
+            retryAfterBackoff(operation, RetryCause.BLOCKED, failure, 0);
           }
         });
   }
 
-  private void elsewhere(Operation operation, RetryCause cause, Failure failure) {
+  private void retryOnOtherReplica(Operation operation, RetryCause cause, Failure failure) {
     ShardRoute route = operation.route;
     if (route != null) {
-      route.suspect(operation.asked);
+      route.invalidateLeader(operation.targetNode);
     }
-    if (operation.pauses >= PAUSES_BEFORE_REFRESH) {
+    if (operation.backoffs >= BACKOFFS_BEFORE_REFRESH) {
       view.refresh(); // the replicas may have moved to nodes that this view does not know
     }
-    pause(operation, cause, failure, 0);
+    retryAfterBackoff(operation, cause, failure, 0);
   }
 
-  private void timedOut(Operation operation, Failure failure) {
+  private void onTimeout(Operation operation, Failure failure) {
     operation.timeouts++;
-    if (operation.askedAnyReplica()) {
-      near.timedOut(operation.asked, nowNanos());
+    if (operation.wasSentToAnyReplica()) {
+      nearReplicas.timedOut(operation.targetNode, nowNanos());
     }
     ShardRoute route = operation.route;
     if (route != null) {
-      route.timedOut(operation.asked);
+      route.timedOut(operation.targetNode);
     }
-    again(operation, RetryCause.TIMEOUT, failure);
+    retryNow(operation, RetryCause.TIMEOUT, failure);
   }
 
-  private void again(Operation operation, RetryCause cause, Failure failure) {
-    operation.last = failure;
+  private void retryNow(Operation operation, RetryCause cause, Failure failure) {
+    operation.lastFailure = failure;
     if (operation.deadlineNanos - clock.monotonicNanos() > 0) {
       events.retried(cause);
     }
     attempt(operation);
   }
 
-  private void pause(Operation operation, RetryCause cause, Failure failure, long leastNanos) {
-    operation.last = failure;
+  private void retryAfterBackoff(
+      Operation operation, RetryCause cause, Failure failure, long leastNanos) {
+    operation.lastFailure = failure;
     long remaining = operation.deadlineNanos - clock.monotonicNanos();
     if (remaining <= 0) {
       expire(operation, true);
       return;
     }
     events.retried(cause);
-    long pause = Math.max(leastNanos, backoff.nanos(operation.pauses++));
+    long pause = Math.max(leastNanos, backoff.nanos(operation.backoffs++));
     if (!LoopTimer.after(timers, Math.min(pause, remaining), () -> attempt(operation))) {
       expire(operation, false);
     }
   }
 
   private void expire(Operation operation, boolean deadline) {
-    Failure last = operation.last;
+    Failure last = operation.lastFailure;
     String why =
         (deadline ? "deadline passed" : "gave up")
             + " after "
             + operation.attempts
             + (operation.attempts == 1 ? " try" : " tries")
             + (last == null ? "" : "; last: " + last.message());
-    if (operation.uncertain) {
-      end(operation, new Failure.Ambiguous(why));
+    if (operation.mayHaveApplied) {
+      fail(operation, new Failure.Ambiguous(why));
     } else if (deadline || last == null) {
-      end(operation, new Failure.DeadlineExceeded(why));
+      fail(operation, new Failure.DeadlineExceeded(why));
     } else {
-      end(operation, last);
+      fail(operation, last);
     }
   }
 
   /// Fails an operation whose last attempt had no effect. The failure becomes `Ambiguous` if an
   /// earlier attempt may have been applied.
-  static void giveUp(Operation operation, Failure failure) {
-    end(operation, operation.uncertain ? ambiguous(failure) : failure);
+  static void failLastAttempt(Operation operation, Failure failure) {
+    fail(operation, operation.mayHaveApplied ? ambiguous(failure) : failure);
   }
 
   private static Failure ambiguous(Failure last) {
@@ -482,7 +495,7 @@ public final class Dispatcher {
         "an earlier attempt was not answered, and a later one failed: " + last.message());
   }
 
-  private static void end(Operation operation, Failure failure) {
+  private static void fail(Operation operation, Failure failure) {
     operation.completion.failed(failure);
   }
 }

@@ -9,28 +9,28 @@ import java.util.function.Consumer;
 /// One attempt of a large write. It passes through its node's {@link WriteWindow} and reports its
 /// outcome to the window.
 ///
-/// @param believed the cached leader at the time when the node was chosen
-/// @param sending sends the operation with the given reply handler
+/// @param cachedLeader the cached leader at the time when the node was chosen
+/// @param sender sends the operation with the given reply handler
 record LargeWrite(
     Dispatcher dispatcher,
     Operation operation,
     ShardRoute route,
-    long believed,
-    Consumer<FrameConnection.ReplyHandler> sending)
+    long cachedLeader,
+    Consumer<FrameConnection.ReplyHandler> sender)
     implements WriteWindow.Write {
 
   @Override
-  public boolean stays() {
-    return route.leader() == believed && operation.completion.wanted();
+  public boolean isStillForNode() {
+    return route.leader() == cachedLeader && operation.completion.isWanted();
   }
 
   @Override
-  public void send(WriteWindow.Place place) {
-    sending.accept(
+  public void send(WriteWindow.Permit permit) {
+    sender.accept(
         new FrameConnection.ReplyHandler() {
           @Override
           public void reply(byte[] answer) {
-            place.answered();
+            permit.releaseCompleted();
             operation.reply(answer);
           }
 
@@ -41,9 +41,9 @@ record LargeWrite(
               operation.failed(failure, sent);
             } finally {
               switch (failure) {
-                case Failure.Overloaded _, Failure.DeadlineExceeded _ -> place.congested();
-                case Failure.Blocked _ -> place.answered();
-                default -> place.leave();
+                case Failure.Overloaded _, Failure.DeadlineExceeded _ -> permit.releaseCongested();
+                case Failure.Blocked _ -> permit.releaseCompleted();
+                default -> permit.release();
               }
             }
           }
@@ -51,13 +51,13 @@ record LargeWrite(
   }
 
   @Override
-  public void turnAway() {
+  public void reroute() {
     dispatcher.attempt(operation);
   }
 
   @Override
-  public void tooLate(Duration usual) {
-    Dispatcher.giveUp(
+  public void failTooLate(Duration usual) {
+    Dispatcher.failLastAttempt(
         operation,
         new Failure.Overloaded(
             "too many large writes are queued for shard s%d to meet this write's deadline"

@@ -6,8 +6,8 @@ import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.FrameConfig;
 import io.halcyon.rpc.FrameConnection;
-import io.halcyon.rpc.FrameHop;
 import io.halcyon.rpc.HlcExchange;
+import io.halcyon.rpc.PipelineService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
@@ -85,7 +85,7 @@ public final class NodeConnections implements NodeLinks, AutoCloseable {
   private Streams streams(String address) {
     List<FrameConnection> connections = new ArrayList<>(connectionsPerNode);
     for (int i = 0; i < connectionsPerNode; i++) {
-      connections.add(FrameConnection.open(address, FrameHop.SHARDS, config, loops, hlc));
+      connections.add(FrameConnection.open(address, PipelineService.SHARDS, config, loops, hlc));
     }
     return new Streams(address, List.copyOf(connections));
   }

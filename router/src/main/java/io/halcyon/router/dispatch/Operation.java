@@ -1,15 +1,15 @@
 package io.halcyon.router.dispatch;
 
 import io.halcyon.core.failure.Failure;
-import io.halcyon.core.id.RequestBinding;
-import io.halcyon.core.wire.Bodies;
+import io.halcyon.core.id.RequestFingerprint;
+import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.router.shardmap.ShardRoute;
 import io.halcyon.rpc.FrameConnection;
-import io.halcyon.rpc.release.Levels;
-import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.memory.MemoryPool;
 import io.halcyon.rpc.trace.TraceSpan;
+import io.halcyon.rpc.version.ClusterVersions;
 import org.jspecify.annotations.Nullable;
 
 /// One in-flight request to a shard, with its retry state. The caller creates it and passes it to a
@@ -26,13 +26,13 @@ public final class Operation implements FrameConnection.ReplyHandler {
   long deadlineNanos;
 
   /// Whether time spent waiting for memory extends the deadline.
-  boolean patient;
+  boolean extendDeadlineForMemory;
 
   /// Whether it must pass through its node's write window.
   boolean large;
 
   /// The bytes that it has reserved in its completion's reservation.
-  int roomBytes;
+  int reservedBytes;
 
   /// Whether the shard follows from the token and the current ring, or is fixed with its epoch.
   boolean byToken;
@@ -50,18 +50,18 @@ public final class Operation implements FrameConnection.ReplyHandler {
   String name;
 
   int attempts;
-  int pauses;
+  int backoffs;
   int redirects;
   int timeouts;
-  long asked;
+  long targetNode;
 
   /// Whether an earlier attempt of a write may have been applied.
-  boolean uncertain;
+  boolean mayHaveApplied;
 
   @Nullable ShardRoute route;
-  @Nullable Failure last;
+  @Nullable Failure lastFailure;
   private @Nullable Dispatcher dispatcher;
-  private @Nullable RequestBinding unsentBinding;
+  private @Nullable RequestFingerprint unsentBinding;
 
   /// @param deadlineNanos on the process's monotonic clock
   public Operation(
@@ -74,7 +74,7 @@ public final class Operation implements FrameConnection.ReplyHandler {
     this.completion = completion;
     this.span = completion.span();
     this.name = kind.name();
-    this.large = kind.writes() && length > Room.SMALL_BYTES;
+    this.large = kind.writes() && length > MemoryPool.SMALL_BYTES;
   }
 
   /// Lets the first attempt go to the nearest replica, for reads that may be stale.
@@ -85,22 +85,22 @@ public final class Operation implements FrameConnection.ReplyHandler {
 
   /// Lets the operation wait up to a minute for response memory, and extends its deadline by the
   /// wait. For operations whose deadline is not a client's.
-  public Operation patient() {
-    patient = true;
+  public Operation extendDeadlineForMemory() {
+    extendDeadlineForMemory = true;
     return this;
   }
 
   /// Lets the operation bypass its node's write window, whatever its kind and length. For
   /// operations that store nothing, or whose sender does its own flow control.
-  public Operation outOfTurn() {
+  public Operation bypassWriteWindow() {
     large = false;
     return this;
   }
 
   /// Makes the shard store the outcome of a client's write with this request fingerprint, if the
   /// cluster version allows it.
-  public Operation boundTo(RequestBinding binding) {
-    unsentBinding = binding;
+  public Operation boundTo(RequestFingerprint fingerprint) {
+    unsentBinding = fingerprint;
     return this;
   }
 
@@ -108,17 +108,17 @@ public final class Operation implements FrameConnection.ReplyHandler {
   /// `state` allows it. The version is unknown before the first attempt, because the router may
   /// have no state yet.
   void bindAt(ClusterState state) {
-    RequestBinding binding = unsentBinding;
-    if (binding != null && Levels.of(state) >= Levels.BOUND_REQUEST_IDS) {
+    RequestFingerprint fingerprint = unsentBinding;
+    if (fingerprint != null && ClusterVersions.of(state) >= ClusterVersions.BOUND_REQUEST_IDS) {
       unsentBinding = null;
-      body = Bodies.bound(binding, kind, body, offset, length);
+      body = OpBodyCodec.bound(fingerprint, kind, body, offset, length);
       kind = OpKind.BOUND_WRITE;
       offset = 0;
       length = body.length;
     }
   }
 
-  boolean askedAnyReplica() {
+  boolean wasSentToAnyReplica() {
     return anyReplica && attempts == 1;
   }
 
@@ -134,19 +134,20 @@ public final class Operation implements FrameConnection.ReplyHandler {
   }
 
   @Override
-  public void reply(byte[] answer) {
-    ShardRoute asking = route;
-    if (asking != null && !askedAnyReplica()) {
-      asking.confirmed(asked);
+  public void reply(byte[] response) {
+    ShardRoute targetRoute = route;
+    if (targetRoute != null && !wasSentToAnyReplica()) {
+      targetRoute.confirmLeader(targetNode);
     }
-    if (answer.length <= Room.SMALL_BYTES || owner().hasRoom(this, answer.length)) {
-      completion.ok(answer);
+    if (response.length <= MemoryPool.SMALL_BYTES
+        || owner().tryReserveResponse(this, response.length)) {
+      completion.ok(response);
     }
   }
 
   @Override
   public void failed(Failure failure, boolean sent) {
-    owner().failed(this, failure, sent);
+    owner().onAttemptFailed(this, failure, sent);
   }
 
   private Dispatcher owner() {

@@ -3,8 +3,8 @@ package io.halcyon.router.dispatch;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.rpc.FrameConnection;
-import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.trace.TraceSpan;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.util.Locale;
 
 /// The trace span of one attempt of an operation.
@@ -14,8 +14,8 @@ record TracedAttempt(TraceSpan span, String traceparent, FrameConnection.ReplyHa
       Operation operation, ShardMap map, FrameConnection.ReplyHandler handler) {
     TraceSpan span = operation.span.call("shard " + operation.name.toLowerCase(Locale.ROOT));
     span.set("halcyon.shard", operation.shard);
-    span.set("halcyon.node", operation.asked);
-    boolean understood = Levels.of(map.state()) >= Levels.PLACEMENT;
+    span.set("halcyon.node", operation.targetNode);
+    boolean understood = ClusterVersions.of(map.state()) >= ClusterVersions.PLACEMENT;
     return new TracedAttempt(span, understood ? span.traceparent() : "", handler);
   }
 

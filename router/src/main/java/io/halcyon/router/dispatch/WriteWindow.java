@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe; never blocks. Queued writes are called back on the event loop.
 final class WriteWindow {
-  static final int BYTES_AT_FIRST = 4 << 20;
+  static final int INITIAL_BYTES = 4 << 20;
   private static final int BYTES_MIN = 256 << 10;
   private static final int BYTES_MAX = 32 << 20;
 
@@ -30,18 +30,18 @@ final class WriteWindow {
   /// A write that needs space in the window. Exactly one of the last three methods is called.
   interface Write {
     /// Returns whether the write should still go to this node.
-    boolean stays();
+    boolean isStillForNode();
 
-    /// Sends the write. It must release `place` when it gets a response or fails.
-    void send(Place place);
+    /// Sends the write. It must release `permit` when it gets a response or fails.
+    void send(Permit permit);
 
     /// Called when the write should no longer go to this node.
-    void turnAway();
+    void reroute();
 
     /// Called when the write can no longer complete before its deadline.
     ///
     /// @param usual the average latency of a write once it is sent
-    void tooLate(Duration usual);
+    void failTooLate(Duration usual);
   }
 
   private record Waiter(Write write, int bytes, long giveUpNanos) {}
@@ -53,10 +53,10 @@ final class WriteWindow {
   // Guarded by this.
   private final PriorityQueue<Waiter> waiting =
       new PriorityQueue<>((a, b) -> Long.signum(a.giveUpNanos() - b.giveUpNanos()));
-  private long bytesMax = BYTES_AT_FIRST;
+  private long bytesMax = INITIAL_BYTES;
   private long bytes;
   private long waitingBytes;
-  private long usualNanos;
+  private long averageLatencyNanos;
   private int halvings;
 
   /// @param late the latency above which a response signals congestion
@@ -64,40 +64,40 @@ final class WriteWindow {
     this.clock = clock;
     this.loop = loop;
     this.lateNanos = late.toNanos();
-    this.usualNanos = lateNanos;
+    this.averageLatencyNanos = lateNanos;
   }
 
   /// The part of the window that an in-flight write occupies.
-  final class Place {
+  final class Permit {
     private final int size;
     private final int generation = halvings;
     private final long sentNanos = clock.monotonicNanos();
 
-    private Place(int size) {
+    private Permit(int size) {
       this.size = size;
       bytes += size;
     }
 
     /// Releases the permit after the node has applied the write or reported its blockers.
-    void answered() {
+    void releaseCompleted() {
       long took = clock.monotonicNanos() - sentNanos;
       synchronized (WriteWindow.this) {
-        usualNanos += (took - usualNanos) / SMOOTHING;
+        averageLatencyNanos += (took - averageLatencyNanos) / SMOOTHING;
         if (took > lateNanos) {
           halve();
         } else if (!waiting.isEmpty()) {
           bytesMax = Math.min(BYTES_MAX, bytesMax + (3 * took > lateNanos ? size / GROWTH : size));
         }
       }
-      leave();
+      release();
     }
 
     /// Releases the permit after the node has shed the write or timed out.
-    void congested() {
+    void releaseCongested() {
       synchronized (WriteWindow.this) {
         halve();
       }
-      leave();
+      release();
     }
 
     /// Halves the window, at most once for writes that were in flight together.
@@ -109,7 +109,7 @@ final class WriteWindow {
     }
 
     /// Releases the permit without adjusting the window.
-    void leave() {
+    void release() {
       synchronized (WriteWindow.this) {
         bytes -= size;
         if (waiting.isEmpty()) {
@@ -118,7 +118,7 @@ final class WriteWindow {
       }
       // Not inline: a write may fail synchronously when it is sent, and the calls would recurse
       // through the whole queue.
-      tendAfter(0);
+      processQueueAfter(0);
     }
   }
 
@@ -126,46 +126,46 @@ final class WriteWindow {
   ///
   /// @param deadlineNanos on the monotonic clock
   /// @return whether the write was queued
-  boolean enter(Write write, int size, long deadlineNanos) {
-    Place place = null;
-    long patience = 0;
+  boolean sendOrQueue(Write write, int size, long deadlineNanos) {
+    Permit permit = null;
+    long timeoutNanos = 0;
     synchronized (this) {
       if (waiting.isEmpty() && fits(size)) {
-        place = new Place(size);
+        permit = new Permit(size);
       } else {
         long now = clock.monotonicNanos();
         long left = deadlineNanos - now;
-        patience = left - Math.min(2 * usualNanos, left / 2);
-        waiting.add(new Waiter(write, size, now + patience));
+        timeoutNanos = left - Math.min(2 * averageLatencyNanos, left / 2);
+        waiting.add(new Waiter(write, size, now + timeoutNanos));
         waitingBytes += size;
       }
     }
-    if (place != null) {
-      write.send(place);
+    if (permit != null) {
+      write.send(permit);
       return false;
     }
-    tendAfter(0);
-    tendAfter(patience);
+    processQueueAfter(0);
+    processQueueAfter(timeoutNanos);
     return true;
   }
 
   /// Returns the estimated time until all currently queued writes have been sent.
   synchronized Duration backlog() {
     double rounds = (double) waitingBytes / Math.max(bytes, bytesMax);
-    return Duration.ofNanos((long) (rounds * usualNanos));
+    return Duration.ofNanos((long) (rounds * averageLatencyNanos));
   }
 
   private boolean fits(int size) {
     return bytes == 0 || bytes + size <= bytesMax;
   }
 
-  private void tendAfter(long nanos) {
-    if (!LoopTimer.after(loop, nanos, () -> tend(false))) {
-      tend(true);
+  private void processQueueAfter(long nanos) {
+    if (!LoopTimer.after(loop, nanos, () -> processQueue(false))) {
+      processQueue(true);
     }
   }
 
-  private void tend(boolean stopped) {
+  private void processQueue(boolean stopped) {
     for (Runnable step = next(stopped); step != null; step = next(stopped)) {
       step.run();
     }
@@ -179,13 +179,13 @@ final class WriteWindow {
     Write write = first.write();
     Runnable step;
     if (stopped || clock.monotonicNanos() - first.giveUpNanos() >= 0) {
-      Duration usual = Duration.ofNanos(usualNanos);
-      step = () -> write.tooLate(usual);
-    } else if (!write.stays()) {
-      step = write::turnAway;
+      Duration usual = Duration.ofNanos(averageLatencyNanos);
+      step = () -> write.failTooLate(usual);
+    } else if (!write.isStillForNode()) {
+      step = write::reroute;
     } else if (fits(first.bytes())) {
-      Place place = new Place(first.bytes());
-      step = () -> write.send(place);
+      Permit permit = new Permit(first.bytes());
+      step = () -> write.send(permit);
     } else {
       return null;
     }

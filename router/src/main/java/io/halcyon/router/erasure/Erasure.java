@@ -17,9 +17,9 @@ import io.halcyon.proto.v1.HistoryProtection;
 import io.halcyon.proto.v1.HistoryState;
 import io.halcyon.router.access.Caller;
 import io.halcyon.router.admin.ClusterAdmin;
-import io.halcyon.router.siblings.Siblings;
+import io.halcyon.router.peers.PeerRouters;
+import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.engine.SqlErasure;
-import io.halcyon.sql.engine.StoredEngine;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -45,16 +45,16 @@ public final class Erasure {
   ///
   /// @param routers all routers, including this one
   public record Services(
-      ClusterAdmin admin, StoredEngine engine, Siblings routers, PhysicalClock clock) {}
+      ClusterAdmin admin, DistributedSqlEngine engine, PeerRouters routers, PhysicalClock clock) {}
 
-  private final StoredEngine engine;
+  private final DistributedSqlEngine engine;
   private final PhysicalClock clock;
   private final ClusterSteps cluster;
-  private final Holders holders;
+  private final ErasureBlockers blockers;
   private final EraseRequest request;
   private final Caller caller;
   private final Duration grace;
-  private final Waiter waiter;
+  private final ErasureRetryLoop retryLoop;
   private final CountDownLatch cancelled = new CountDownLatch(1);
   private final Set<String> released = new TreeSet<>();
 
@@ -68,14 +68,14 @@ public final class Erasure {
     this.engine = services.engine();
     this.clock = services.clock();
     this.cluster = new ClusterSteps(services.admin());
-    this.holders = new Holders(services.routers());
+    this.blockers = new ErasureBlockers(services.routers());
     this.request = request;
     this.caller = caller;
     this.grace =
         duration("grace", request.getGraceMillis(), Duration.ofMinutes(1), Duration.ofHours(1));
     Duration wait =
         duration("wait", request.getWaitMillis(), Duration.ofMinutes(15), Duration.ofDays(7));
-    this.waiter = new Waiter(clock, wait, progress, cancelled);
+    this.retryLoop = new ErasureRetryLoop(clock, wait, progress, cancelled);
   }
 
   private static Duration duration(String name, long millis, Duration usual, Duration most) {
@@ -98,7 +98,7 @@ public final class Erasure {
   public ErasureResult run() {
     // No retries here, so that a cluster version that is too low fails at once.
     var _ = cluster.state();
-    long requestedAt = waiter.call(engine::now);
+    long requestedAt = retryLoop.call(engine::now);
     auditLine(requestedAt).log("erasure started");
     try {
       ErasureResult result = erase(requestedAt);
@@ -127,33 +127,35 @@ public final class Erasure {
   }
 
   private ErasureResult erase(long requestedAt) {
-    waiter.run(() -> cluster.change(HistoryChange.newBuilder().setErasureRequested(requestedAt)));
-    waiter.await(cluster::nodesDown);
+    retryLoop.run(
+        () -> cluster.change(HistoryChange.newBuilder().setErasureRequested(requestedAt)));
+    retryLoop.await(cluster::nodesDown);
 
-    var sql = new SqlErasure(engine, waiter);
-    waiter.await(() ->
+    var sql = new SqlErasure(engine, retryLoop);
+    retryLoop.await(() ->
         obstacleIf(
-            sql.hasEarlierDrafts(),
+            sql.hasEarlierShadowStorage(),
             "an earlier load, restore or schema change is running, or was abandoned in the last ten minutes"));
-    waiter.tell("refreshing statistics and other derived data");
+    retryLoop.reportProgress("refreshing statistics and other derived data");
     sql.deleteCopies(requestedAt);
 
     long horizon = chooseHorizon();
-    waiter.tell("giving requests in flight " + DurationText.format(grace) + " to finish");
-    waiter.pause(grace);
-    waiter.await(() -> giveUpHistory(horizon));
+    retryLoop.reportProgress(
+        "giving requests in flight " + DurationText.format(grace) + " to finish");
+    retryLoop.pause(grace);
+    retryLoop.await(() -> giveUpHistory(horizon));
 
-    waiter.tell("removing old versions");
+    retryLoop.reportProgress("removing old versions");
     onShards(Step.FENCE, horizon);
     onShards(Step.SWEEP, horizon);
     sql.removeDropped(horizon);
 
-    waiter.tell("rewriting store files and purging Raft logs");
-    long generation = waiter.call(engine::now);
-    waiter.await(() -> cluster.purgeFiles(generation, waiter::progressed));
+    retryLoop.reportProgress("rewriting store files and purging Raft logs");
+    long generation = retryLoop.call(engine::now);
+    retryLoop.await(() -> cluster.purgeFiles(generation, retryLoop::resetTimeout));
 
     HistoryState history =
-        waiter.call(
+        retryLoop.call(
             () -> cluster.change(HistoryChange.newBuilder().setErasureCompleted(requestedAt)));
     return ErasureResult.newBuilder()
         .setDeletedBefore(requestedAt)
@@ -171,10 +173,10 @@ public final class Erasure {
   /// Returns a timestamp above every deletion and request id so far, after waiting for the clock to
   /// reach it.
   private long chooseHorizon() {
-    long now = waiter.call(engine::now);
+    long now = retryLoop.call(engine::now);
     onShards(Step.SURVEY, now);
     long millis = Math.max(HlcTimestamp.millisOf(now), cluster.newestMillis()) + 1;
-    waiter.await(() ->
+    retryLoop.await(() ->
         obstacleIf(
             clock.millis() < millis,
             "a clock that is ahead has dated a request " + Instant.ofEpochMilli(millis)));
@@ -200,7 +202,7 @@ public final class Erasure {
       }
     }
     if (!request.getForce()) {
-      obstacles.addAll(holders.ofHistory(state.getHoldsList(), horizon));
+      obstacles.addAll(blockers.ofHistory(state.getHoldsList(), horizon));
     }
     if (obstacles.isEmpty()) {
       var _ = cluster.change(HistoryChange.newBuilder().setErasedBefore(horizon));
@@ -210,10 +212,10 @@ public final class Erasure {
 
   private void onShards(Step step, long horizon) {
     var order = EraseRecordsRequest.newBuilder().setStep(step).setHorizon(horizon).build();
-    waiter.await(() -> {
+    retryLoop.await(() -> {
       List<String> obstacles = cluster.onShards(order);
       return step == Step.FENCE && !obstacles.isEmpty()
-          ? Stream.concat(holders.ofIntents(horizon).stream(), obstacles.stream()).toList()
+          ? Stream.concat(blockers.ofIntents(horizon).stream(), obstacles.stream()).toList()
           : obstacles;
     });
   }

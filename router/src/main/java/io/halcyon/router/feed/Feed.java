@@ -13,15 +13,15 @@ import io.halcyon.proto.v1.WatchEvent;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.watch.Cursor;
 import io.halcyon.router.watch.Watch;
-import io.halcyon.router.watch.Watched;
-import io.halcyon.rpc.room.Share;
+import io.halcyon.router.watch.WatchTarget;
+import io.halcyon.rpc.memory.MemoryReservation;
 import io.halcyon.sql.context.Client.ClientGone;
-import io.halcyon.sql.engine.FedSchema;
+import io.halcyon.sql.engine.ChangefeedSchema;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.ScanPage;
 import io.halcyon.sql.storage.StorageTransaction.ScanRequest;
-import io.halcyon.sql.table.FedTable;
+import io.halcyon.sql.table.ChangefeedRowDecoder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -52,44 +52,44 @@ final class Feed {
   private static final int COPIES = 6;
 
   private static final int PAGE_ROWS = 1_000;
-  private static final ByteString VERSION = ByteString.copyFrom(FedSchema.versionKey());
+  private static final ByteString VERSION = ByteString.copyFrom(ChangefeedSchema.versionKey());
 
   private final Feeds owner;
   private final FollowRequest request;
-  private final FeedOutlet outlet;
-  private final FeedRights rights;
-  private final Changes changes;
+  private final ChangefeedSink sink;
+  private final ChangefeedPrivileges privileges;
+  private final ChangefeedEventBuilder eventBuilder;
   private final long openedAt;
   // Reserves memory for the page or the messages that have not been sent yet.
-  private final Share share;
-  private final List<FeedEvent> told = new ArrayList<>();
-  private int toldBytes;
+  private final MemoryReservation reservation;
+  private final List<FeedEvent> pendingEvents = new ArrayList<>();
+  private int pendingBytes;
   private Position position;
-  private FedTables tables;
+  private ChangefeedTables tables;
   private volatile @Nullable Failure ending;
-  private volatile @Nullable Inbox listening;
+  private volatile @Nullable ChangefeedQueue activeQueue;
 
   /// Prepares the feed to run. Blocks.
   ///
   /// @throws HalcyonException if it cannot start at the requested position
   /// @throws SqlError if a table does not exist, or the caller may not read it
-  Feed(Feeds owner, FollowRequest request, FeedOutlet outlet, FeedRights rights) {
+  Feed(Feeds owner, FollowRequest request, ChangefeedSink sink, ChangefeedPrivileges privileges) {
     this.owner = owner;
     this.request = request;
-    this.outlet = outlet;
-    this.share = owner.watches().room().share();
-    this.rights = rights;
-    this.changes = new Changes(request.getBefore(), owner.storage());
+    this.sink = sink;
+    this.reservation = owner.watches().pool().newReservation();
+    this.privileges = privileges;
+    this.eventBuilder = new ChangefeedEventBuilder(request.getBefore(), owner.storage());
     this.openedAt = owner.engine().now();
-    Position given = beginning();
-    FedSchema schema = schemaAt(given.schemaAt(VERSION), null);
+    Position given = startPosition();
+    ChangefeedSchema schema = schemaAt(given.schemaAt(VERSION), null);
     // Partitions need no privileges of their own, so a client's list of them is not trusted.
     this.position = given.withPartitions(schema.catalog(), request.getInitialScan());
-    this.tables = new FedTables(schema, position);
-    rights.require(position, tables.schema());
+    this.tables = new ChangefeedTables(schema, position);
+    privileges.require(position, tables.schema());
   }
 
-  private Position beginning() {
+  private Position startPosition() {
     if (request.hasPosition()) {
       Position known = Position.parse(request.getPosition());
       known.requireSame(request);
@@ -99,10 +99,10 @@ final class Feed {
     if (start <= 0 || start > openedAt) {
       throw new HalcyonException(new Failure.Invalid("a feed begins now or in the past"));
     }
-    FedSchema schema = schemaAt(start, null);
+    ChangefeedSchema schema = schemaAt(start, null);
     List<Source> sources = new ArrayList<>();
     for (String name : request.getTablesList().stream().distinct().toList()) {
-      int id = schema.named(name).table().id();
+      int id = schema.tableNamed(name).table().id();
       if (sources.stream().anyMatch(s -> s instanceof Source.Table t && t.id() == id)) {
         throw new HalcyonException(new Failure.Invalid("table " + name + " is named twice"));
       }
@@ -113,7 +113,7 @@ final class Feed {
     return new Position(Cursor.after(start), sources, ByteString.EMPTY);
   }
 
-  private FedSchema schemaAt(long timestamp, @Nullable FedSchema previous) {
+  private ChangefeedSchema schemaAt(long timestamp, @Nullable ChangefeedSchema previous) {
     try {
       return previous == null
           ? owner.engine().schemaAt(timestamp)
@@ -141,9 +141,9 @@ final class Feed {
   /// Ends the feed in any state. Callable from any thread.
   void end(Failure failure) {
     ending = failure;
-    Inbox inbox = listening;
-    if (inbox != null) {
-      inbox.end(failure);
+    ChangefeedQueue queue = activeQueue;
+    if (queue != null) {
+      queue.end(failure);
     }
   }
 
@@ -153,7 +153,7 @@ final class Feed {
   /// @throws SqlError if the caller has lost the privilege to read a source
   /// @throws ClientGone if the client has disconnected
   void run() {
-    try (share) {
+    try (reservation) {
       // After this message the client can resume on another router.
       send(FollowResponse.newBuilder().setOpenedTimestamp(openedAt));
       while (!position.isOver()) {
@@ -162,17 +162,17 @@ final class Feed {
           throw new HalcyonException(failure);
         }
         Source unread = position.unread();
-        if (unread == null || position.isWithin()) {
+        if (unread == null || position.isMidTimestamp()) {
           follow();
         } else {
           scan(unread);
         }
       }
-      if (position.isWithin()) {
+      if (position.isMidTimestamp()) {
         position = position.at(Cursor.after(position.cursor().resolved() + 1));
       }
       send(FollowResponse.newBuilder().setEnded(true));
-      outlet.complete();
+      sink.complete();
     } catch (HalcyonException e) {
       throw explained(e, position.cursor().resolved());
     }
@@ -185,7 +185,7 @@ final class Feed {
     byte[] start = last.length == 0 ? prefix : Arrays.copyOf(last, last.length + 1);
     byte[] end = Objects.requireNonNull(StoredKey.prefixEnd(prefix));
     long at = position.cursor().resolved();
-    StorageTransaction transaction = owner.storage().beginAt(at, share);
+    StorageTransaction transaction = owner.storage().beginAt(at, reservation);
     ScanPage page;
     try {
       page = transaction.scan(new ScanRequest(start, end, null, PAGE_ROWS, false));
@@ -196,15 +196,15 @@ final class Feed {
       byte[] key = page.keys().get(row);
       byte[] value = page.values().get(row);
       position = position.scannedTo(source, ByteString.copyFrom(key));
-      tell(
-          source instanceof Source.Table ? FedTable.bytesApart(value) : 0,
-          () -> changes.read(key, value, at, tables));
+      emit(
+          source instanceof Source.Table ? ChangefeedRowDecoder.outOfLineBytes(value) : 0,
+          () -> eventBuilder.read(key, value, at, tables));
     }
     if (!page.more()) {
       position = position.scannedTo(source, ByteString.EMPTY);
     }
     flush();
-    share.keep(0);
+    reservation.shrinkTo(0);
   }
 
   private byte[] prefix(Source source) {
@@ -216,7 +216,7 @@ final class Feed {
 
   /// Streams changes until a source must be scanned or the watch must be restarted.
   private void follow() {
-    Inbox inbox = new Inbox(share);
+    ChangefeedQueue queue = new ChangefeedQueue(reservation);
     List<ByteString> prefixes = new ArrayList<>();
     prefixes.add(VERSION);
     for (Source source : position.sources()) {
@@ -224,42 +224,42 @@ final class Feed {
         prefixes.add(ByteString.copyFrom(prefix(source)));
       }
     }
-    Watched watched = Watched.feed(prefixes, position.cursor(), request.getProgressMillis());
-    Watch watch = owner.watches().open(watched, inbox);
-    listening = inbox;
+    WatchTarget target = WatchTarget.feed(prefixes, position.cursor(), request.getProgressMillis());
+    Watch watch = owner.watches().open(target, queue);
+    activeQueue = queue;
     Failure failure = ending;
     if (failure != null) {
-      inbox.end(failure);
+      queue.end(failure);
     }
     watch.start();
     try {
-      boolean goesOn = true;
-      while (goesOn) {
-        goesOn = takeNext(inbox);
+      boolean keepWatching = true;
+      while (keepWatching) {
+        keepWatching = processNext(queue);
         watch.wake();
       }
     } finally {
-      listening = null;
-      inbox.close();
+      activeQueue = null;
+      queue.close();
       watch.cancel();
     }
   }
 
   /// Returns whether the watch should continue.
-  private boolean takeNext(Inbox inbox) {
-    return switch (inbox.next()) {
-      case Inbox.Item.Message(var message) -> {
-        boolean goesOn = take(message);
-        inbox.told(message);
-        yield goesOn;
+  private boolean processNext(ChangefeedQueue queue) {
+    return switch (queue.next()) {
+      case ChangefeedQueue.Item.Message(var message) -> {
+        boolean keepWatching = processMessage(message);
+        queue.release(message);
+        yield keepWatching;
       }
-      case Inbox.Item.Ended(var why) -> beginsAnew(why);
+      case ChangefeedQueue.Item.Ended(var why) -> restartOrThrow(why);
     };
   }
 
   /// A watch fails with `Overloaded` when its consumer is slow. The feed's unsent changes are
   /// retained, so it restarts the watch.
-  private boolean beginsAnew(Failure failure) {
+  private boolean restartOrThrow(Failure failure) {
     if (failure instanceof Failure.Overloaded && ending == null) {
       return false;
     }
@@ -269,17 +269,17 @@ final class Feed {
   /// Emits the events of a watch message.
   ///
   /// @return whether the watch should continue
-  private boolean take(WatchResponse message) {
+  private boolean processMessage(WatchResponse message) {
     // If a scan is pending, only the rest of the timestamp that caused it is emitted first.
     long end = position.unread() == null ? Long.MAX_VALUE : position.cursor().resolved() + 1;
     for (WatchEvent event : message.getEventsList()) {
       if (event.getTimestamp() > end) {
         break;
       }
-      position = position.at(Cursor.behind(event));
+      position = position.at(Cursor.afterEvent(event));
       if (!event.getKey().equals(VERSION)) {
-        tell(changes.bytesApart(event), () -> changes.of(event, tables));
-      } else if (schemaChanges(event.getTimestamp())) {
+        emit(eventBuilder.outOfLineBytes(event), () -> eventBuilder.of(event, tables));
+      } else if (applySchemaChange(event.getTimestamp())) {
         flush();
         return false;
       }
@@ -295,37 +295,39 @@ final class Feed {
   /// Switches to a new catalog version.
   ///
   /// @return whether the set of watched keys has changed
-  private boolean schemaChanges(long at) {
-    FedSchema schema = schemaAt(at, tables.schema());
-    FedTables later = new FedTables(schema, position.withPartitions(schema.catalog(), true));
-    FedTables.Changed changed = tables.changed(later, position, at);
+  private boolean applySchemaChange(long at) {
+    ChangefeedSchema schema = schemaAt(at, tables.schema());
+    ChangefeedTables later =
+        new ChangefeedTables(schema, position.withPartitions(schema.catalog(), true));
+    ChangefeedTables.SchemaChange changed = tables.diff(later, position, at);
     boolean others = !changed.position().sources().equals(position.sources());
     tables = later;
     position = changed.position();
-    rights.require(position, later.schema());
-    changed.events().forEach(this::tell);
+    privileges.require(position, later.schema());
+    changed.events().forEach(this::emit);
     return others;
   }
 
-  /// @param bytesApart the size of the out-of-line values that are read to build the event
-  private void tell(long bytesApart, Supplier<FeedEvent> event) {
-    if (bytesApart == 0) {
-      tell(event.get());
+  /// @param outOfLineBytes the size of the out-of-line values that are read to build the event
+  private void emit(long outOfLineBytes, Supplier<FeedEvent> event) {
+    if (outOfLineBytes == 0) {
+      emit(event.get());
       return;
     }
-    long room = COPIES * bytesApart;
+    long neededBytes = COPIES * outOfLineBytes;
     CompletableFuture<Boolean> granted = new CompletableFuture<>();
-    share.awaitPatiently(room, () -> granted.complete(true), () -> granted.complete(false));
+    reservation.reserveAsyncWithDefaultTimeout(
+        neededBytes, () -> granted.complete(true), () -> granted.complete(false));
     if (!granted.join()) {
-      throw new HalcyonException(Failure.Overloaded.noRoom(room));
+      throw new HalcyonException(Failure.Overloaded.noRoom(neededBytes));
     }
-    tell(event.get());
-    share.giveBack(room);
+    emit(event.get());
+    reservation.release(neededBytes);
   }
 
-  private void tell(FeedEvent event) {
+  private void emit(FeedEvent event) {
     if (request.getInParts() && event.getSerializedSize() > PART_BYTES) {
-      tellInParts(event.toByteString());
+      emitInParts(event.toByteString());
       return;
     }
     if (event.getSerializedSize() > WHOLE_BYTES_MAX) {
@@ -334,14 +336,14 @@ final class Feed {
               "a change of %s has %d bytes: follow it with a newer client, or set in_parts"
                   .formatted(event.getTable(), event.getSerializedSize())));
     }
-    told.add(event);
-    toldBytes += event.getSerializedSize();
-    if (toldBytes >= MESSAGE_BYTES) {
+    pendingEvents.add(event);
+    pendingBytes += event.getSerializedSize();
+    if (pendingBytes >= MESSAGE_BYTES) {
       flush();
     }
   }
 
-  private void tellInParts(ByteString event) {
+  private void emitInParts(ByteString event) {
     for (int from = 0; from < event.size(); from += PART_BYTES) {
       int to = Math.min(event.size(), from + PART_BYTES);
       FollowResponse.Builder response =
@@ -354,7 +356,7 @@ final class Feed {
       if (to == event.size()) {
         send(response);
       } else {
-        outlet.send(response.build(), share);
+        sink.send(response.build(), reservation);
       }
     }
   }
@@ -364,19 +366,19 @@ final class Feed {
   }
 
   private void send(FollowResponse.Builder response) {
-    response.addAllEvents(told).setPosition(position.text());
-    if (!position.isWithin() && position.unread() == null) {
+    response.addAllEvents(pendingEvents).setPosition(position.text());
+    if (!position.isMidTimestamp() && position.unread() == null) {
       response.setResolvedTimestamp(position.cursor().resolved());
     }
-    told.clear();
-    toldBytes = 0;
-    owner.oldReads().paged(position.cursor().resolved(), this::describe);
-    outlet.send(response.build(), share);
+    pendingEvents.clear();
+    pendingBytes = 0;
+    owner.protectedTimestamps().protectPagedRead(position.cursor().resolved(), this::describe);
+    sink.send(response.build(), reservation);
   }
 
   private String describe() {
     String sources =
         request.getTablesCount() == 0 ? "key prefixes" : String.join(", ", request.getTablesList());
-    return "a feed of " + sources + rights.caller().attribution();
+    return "a feed of " + sources + privileges.caller().attribution();
   }
 }

@@ -9,13 +9,13 @@ import io.halcyon.proto.v1.HistoryProtection;
 import io.halcyon.proto.v1.ProtectFeedRequest;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
-import io.halcyon.router.history.OldReads;
-import io.halcyon.router.transact.TransactionStorage;
+import io.halcyon.router.history.ProtectedTimestamps;
+import io.halcyon.router.txn.TransactionStorage;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.Client.ClientGone;
-import io.halcyon.sql.engine.FedSchema;
-import io.halcyon.sql.engine.StoredEngine;
+import io.halcyon.sql.engine.ChangefeedSchema;
+import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.net.URLEncoder;
@@ -33,9 +33,9 @@ public final class Feeds implements AutoCloseable {
   private static final Failure CLOSED = new Failure.Unavailable("the router is shutting down");
 
   private final Watches watches;
-  private final StoredEngine engine;
+  private final DistributedSqlEngine engine;
   private final TransactionStorage storage;
-  private final OldReads oldReads;
+  private final ProtectedTimestamps protectedTimestamps;
   private final Access access;
   private final int feedsMax;
   private final Set<Running> open = ConcurrentHashMap.newKeySet();
@@ -44,15 +44,15 @@ public final class Feeds implements AutoCloseable {
   /// @param feedsMax the maximum number of open feeds
   public Feeds(
       Watches watches,
-      StoredEngine engine,
+      DistributedSqlEngine engine,
       TransactionStorage storage,
-      OldReads oldReads,
+      ProtectedTimestamps protectedTimestamps,
       Access access,
       int feedsMax) {
     this.watches = watches;
     this.engine = engine;
     this.storage = storage;
-    this.oldReads = oldReads;
+    this.protectedTimestamps = protectedTimestamps;
     this.access = access;
     this.feedsMax = feedsMax;
   }
@@ -85,7 +85,7 @@ public final class Feeds implements AutoCloseable {
   ///
   /// @throws HalcyonException `Overloaded` if there are too many feeds, `Unavailable` during
   ///   shutdown
-  public Running open(FollowRequest request, FeedOutlet outlet, Caller caller) {
+  public Running open(FollowRequest request, ChangefeedSink sink, Caller caller) {
     if (closed) {
       throw new HalcyonException(CLOSED);
     }
@@ -101,16 +101,17 @@ public final class Feeds implements AutoCloseable {
         .name("halcyon-feed")
         .start(() -> {
           try {
-            running.run(new Feed(this, request, outlet, new FeedRights(access, engine, caller)));
+            running.run(
+                new Feed(this, request, sink, new ChangefeedPrivileges(access, engine, caller)));
           } catch (ClientGone gone) {
             // There is no client left to report to.
           } catch (SqlError e) {
-            outlet.fail(refusal(e));
+            sink.fail(refusal(e));
           } catch (HalcyonException e) {
-            outlet.fail(e.failure());
+            sink.fail(e.failure());
           } catch (RuntimeException e) {
             log.atError().setCause(e).log("feed broke");
-            outlet.fail(new Failure.Internal("the feed failed: " + e));
+            sink.fail(new Failure.Internal("the feed failed: " + e));
           } finally {
             open.remove(running);
           }
@@ -135,12 +136,12 @@ public final class Feeds implements AutoCloseable {
     Position position = Position.parse(request.getPosition());
     long timestamp = position.cursor().resolved();
     try {
-      FedSchema schema = engine.schemaAt(timestamp);
+      ChangefeedSchema schema = engine.schemaAt(timestamp);
       if (!Lists.any(position.sources(), source -> needsPrivilege(source, schema))) {
         throw new HalcyonException(
             new Failure.Invalid("the position follows no existing table or keys"));
       }
-      new FeedRights(access, engine, caller).require(position, schema);
+      new ChangefeedPrivileges(access, engine, caller).require(position, schema);
     } catch (SqlError e) {
       throw new HalcyonException(refusal(e), e);
     }
@@ -153,7 +154,7 @@ public final class Feeds implements AutoCloseable {
         .build();
   }
 
-  private static boolean needsPrivilege(Source source, FedSchema schema) {
+  private static boolean needsPrivilege(Source source, ChangefeedSchema schema) {
     return !(source instanceof Source.Table table)
         || (!table.gone()
             && !table.implied()
@@ -182,11 +183,11 @@ public final class Feeds implements AutoCloseable {
     return watches;
   }
 
-  OldReads oldReads() {
-    return oldReads;
+  ProtectedTimestamps protectedTimestamps() {
+    return protectedTimestamps;
   }
 
-  StoredEngine engine() {
+  DistributedSqlEngine engine() {
     return engine;
   }
 

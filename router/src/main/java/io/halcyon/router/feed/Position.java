@@ -146,7 +146,7 @@ record Position(Cursor cursor, List<Source> sources, ByteString scanned) {
   }
 
   /// Returns whether only part of a timestamp's changes has been emitted.
-  boolean isWithin() {
+  boolean isMidTimestamp() {
     return !cursor.key().isEmpty();
   }
 

@@ -1,7 +1,7 @@
 package io.halcyon.router.health;
 
 import io.halcyon.proto.v1.GetClusterResponse;
-import io.halcyon.router.admin.Checkup;
+import io.halcyon.router.admin.ClusterDiagnostics;
 import io.halcyon.router.admin.Finding;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,7 +17,7 @@ public final class HealthChecks {
   /// @param sql runs a check that needs SQL, for the same audience
   public static List<Finding> run(
       GetClusterResponse cluster, Audience audience, Function<SqlCheck, List<Finding>> sql) {
-    List<Finding> findings = new ArrayList<>(Checkup.of(cluster));
+    List<Finding> findings = new ArrayList<>(ClusterDiagnostics.of(cluster));
     findings.addAll(
         BackupFindings.of(cluster.getState().getHistory(), cluster.getNowMillis(), audience));
     // SQL would wait for a shard that has no leader.

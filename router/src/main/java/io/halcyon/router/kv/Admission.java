@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 /// because other transactions wait for their locks. Thread-safe and lock-free.
 public final class Admission {
   /// The fractions of the limits below which each kind of work is admitted.
-  private static final double BULK_SHARE = 0.5;
+  private static final double BULK_FRACTION = 0.5;
 
-  private static final double NEW_SHARE = 0.875;
+  private static final double NEW_FRACTION = 0.875;
 
-  private static final int BYTES_OF_A_PAUSE = 64 << 10;
+  private static final int BYTES_PER_RETRY_DELAY = 64 << 10;
 
   private final AdmissionConfig config;
   private final AtomicLong operations = new AtomicLong();
@@ -30,37 +30,38 @@ public final class Admission {
   ///
   /// @return null if admitted, otherwise the failure
   public @Nullable Failure admit(int size) {
-    return admitNew(size, NEW_SHARE);
+    return admitNew(size, NEW_FRACTION);
   }
 
   /// Like {@link #admit}, for low-priority work such as a restore.
   public @Nullable Failure admitBulk(int size) {
-    return admitNew(size, BULK_SHARE);
+    return admitNew(size, BULK_FRACTION);
   }
 
-  private @Nullable Failure admitNew(int size, double share) {
+  private @Nullable Failure admitNew(int size, double fraction) {
     if (closed) {
       return new Failure.Unavailable("the router is shutting down");
     }
-    if (operations.get() >= share * config.operationsMax()) {
+    if (operations.get() >= fraction * config.operationsMax()) {
       return overloaded(operations.get() + " operations", size);
     }
-    return bytes.get() >= share * config.bytesMax()
+    return bytes.get() >= fraction * config.bytesMax()
         ? overloaded(bytes.get() + " bytes", size)
-        : admitUnderWay(size);
+        : admitInProgress(size);
   }
 
   private Failure overloaded(String what, int size) {
     // The cost of a rejection is proportional to the request's size.
-    Duration pause = config.retryAfter().multipliedBy(Math.max(1, size / BYTES_OF_A_PAUSE));
-    return new Failure.Overloaded("the router has " + what + " in flight", pause);
+    Duration retryAfter =
+        config.retryAfter().multipliedBy(Math.max(1, size / BYTES_PER_RETRY_DELAY));
+    return new Failure.Overloaded("the router has " + what + " in flight", retryAfter);
   }
 
   /// Admits a request of work that is already in progress. This also succeeds during shutdown, so
   /// that the work can finish.
   ///
   /// @return null if admitted, otherwise the failure
-  public @Nullable Failure admitUnderWay(int size) {
+  public @Nullable Failure admitInProgress(int size) {
     if (operations.incrementAndGet() > config.operationsMax()) {
       operations.decrementAndGet();
       return overloaded(config.operationsMax() + " operations", size);

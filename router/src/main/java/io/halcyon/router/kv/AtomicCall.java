@@ -2,7 +2,7 @@ package io.halcyon.router.kv;
 
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
-import io.halcyon.core.id.RequestBinding;
+import io.halcyon.core.id.RequestFingerprint;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.router.dispatch.Completion;
 import io.halcyon.router.dispatch.Dispatcher;
@@ -19,35 +19,35 @@ import java.util.TreeSet;
 /// Immutable and thread-safe.
 final class AtomicCall implements Completion {
   private final Dispatcher dispatcher;
-  private final AcrossShards across;
-  private final AtomicWork work;
-  private final RequestBinding binding;
+  private final MultiShardWriter multiShardWriter;
+  private final AtomicWrite atomicWrite;
+  private final RequestFingerprint fingerprint;
   private final long deadlineNanos;
   private final Completion completion;
   private final int round;
 
   AtomicCall(
       Dispatcher dispatcher,
-      AcrossShards across,
-      AtomicWork work,
-      RequestBinding binding,
+      MultiShardWriter multiShardWriter,
+      AtomicWrite atomicWrite,
+      RequestFingerprint fingerprint,
       long deadlineNanos,
       Completion completion) {
-    this(dispatcher, across, work, binding, deadlineNanos, completion, 0);
+    this(dispatcher, multiShardWriter, atomicWrite, fingerprint, deadlineNanos, completion, 0);
   }
 
   private AtomicCall(
       Dispatcher dispatcher,
-      AcrossShards across,
-      AtomicWork work,
-      RequestBinding binding,
+      MultiShardWriter multiShardWriter,
+      AtomicWrite atomicWrite,
+      RequestFingerprint fingerprint,
       long deadlineNanos,
       Completion completion,
       int round) {
     this.dispatcher = dispatcher;
-    this.across = across;
-    this.work = work;
-    this.binding = binding;
+    this.multiShardWriter = multiShardWriter;
+    this.atomicWrite = atomicWrite;
+    this.fingerprint = fingerprint;
     this.deadlineNanos = deadlineNanos;
     this.completion = completion;
     this.round = round;
@@ -59,17 +59,17 @@ final class AtomicCall implements Completion {
 
   private void send(ShardMap map) {
     Set<Integer> shards = new TreeSet<>();
-    for (ByteString key : work.keys()) {
+    for (ByteString key : atomicWrite.keys()) {
       shards.add(map.locate(key.toByteArray()));
     }
     if (shards.size() > 1) {
-      work.run(across, binding, shards.size(), deadlineNanos, completion);
+      atomicWrite.run(multiShardWriter, fingerprint, shards.size(), deadlineNanos, completion);
       return;
     }
-    byte[] body = work.call().toByteArray();
+    byte[] body = atomicWrite.call().toByteArray();
     dispatcher.sendToShard(
         new Operation(OpKind.WRITE_CALL, body, 0, body.length, deadlineNanos, this)
-            .boundTo(binding),
+            .boundTo(fingerprint),
         shards.iterator().next(),
         map.epoch());
   }
@@ -87,7 +87,14 @@ final class AtomicCall implements Completion {
   @Override
   public void failed(Failure failure) {
     if (failure instanceof Failure.NotOwner) {
-      new AtomicCall(dispatcher, across, work, binding, deadlineNanos, completion, round + 1)
+      new AtomicCall(
+              dispatcher,
+              multiShardWriter,
+              atomicWrite,
+              fingerprint,
+              deadlineNanos,
+              completion,
+              round + 1)
           .start();
     } else {
       completion.failed(failure);

@@ -3,7 +3,7 @@ package io.halcyon.router.kv;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.halcyon.core.failure.Failure;
-import io.halcyon.core.id.RequestBinding;
+import io.halcyon.core.id.RequestFingerprint;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
@@ -15,7 +15,7 @@ import io.halcyon.proto.v1.Write;
 import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.Operation;
-import io.halcyon.router.history.OldReads;
+import io.halcyon.router.history.ProtectedTimestamps;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,62 +23,71 @@ import org.jspecify.annotations.Nullable;
 /// split across shards if it only reads, or runs as a transaction. Thread-safe, stateless.
 final class CallRouter {
   private final Dispatcher dispatcher;
-  private final AcrossShards across;
+  private final MultiShardWriter multiShardWriter;
   private final RequestIds ids;
-  private final OldReads oldReads;
+  private final ProtectedTimestamps protectedTimestamps;
   private final ScanConfig config;
 
   CallRouter(
       Dispatcher dispatcher,
-      AcrossShards across,
+      MultiShardWriter multiShardWriter,
       RequestIds ids,
-      OldReads oldReads,
+      ProtectedTimestamps protectedTimestamps,
       ScanConfig config) {
     this.dispatcher = dispatcher;
-    this.across = across;
+    this.multiShardWriter = multiShardWriter;
     this.ids = ids;
-    this.oldReads = oldReads;
+    this.protectedTimestamps = protectedTimestamps;
     this.config = config;
   }
 
-  void submit(OpRequest request, KeyGuard guard, KvFront.Tracked tracked) {
+  void submit(OpRequest request, KeyGuard guard, KvRequestHandler.AdmittedOperation admitted) {
     Call call;
     try {
       call = Call.parser().parseFrom(request.buffer(), request.bodyOffset(), request.bodyLength());
     } catch (InvalidProtocolBufferException e) {
-      tracked.failed(new Failure.Invalid("call is not well-formed: " + e.getMessage()));
+      admitted.failed(new Failure.Invalid("call is not well-formed: " + e.getMessage()));
       return;
     }
     if (call.getKindCase() == Call.KindCase.KIND_NOT_SET) {
-      tracked.failed(new Failure.Unsupported("unknown kind of call"));
+      admitted.failed(new Failure.Unsupported("unknown kind of call"));
       return;
     }
     boolean writes = request.kind() == OpKind.WRITE_CALL;
     if (writes != isWrite(call.getKindCase())) {
-      tracked.failed(new Failure.Invalid(call.getKindCase() + " sent as " + request.kind()));
+      admitted.failed(new Failure.Invalid(call.getKindCase() + " sent as " + request.kind()));
       return;
     }
-    guard.judge(() -> KeyUses.of(call), () -> run(call, guard.role(), tracked), tracked::failed);
+    guard.authorize(
+        () -> KeyAccessCollector.of(call),
+        () -> run(call, guard.role(), admitted),
+        admitted::failed);
   }
 
-  private void run(Call call, long role, KvFront.Tracked tracked) {
+  private void run(Call call, long role, KvRequestHandler.AdmittedOperation admitted) {
     switch (call.getKindCase()) {
-      case INCREMENT -> increment(call.getIncrement(), role, tracked);
-      case BATCH -> batch(call.getBatch(), role, tracked);
-      case CONDITIONAL -> conditional(call.getConditional(), role, tracked);
+      case INCREMENT -> increment(call.getIncrement(), role, admitted);
+      case BATCH -> batch(call.getBatch(), role, admitted);
+      case CONDITIONAL -> conditional(call.getConditional(), role, admitted);
       case MULTI_GET -> {
-        tracked.becomes(KvOperation.MULTI_GET);
+        admitted.setOperationType(KvOperation.MULTI_GET);
         Failure invalid = checkKeys(call.getMultiGet().getKeysList());
         if (invalid != null) {
-          tracked.failed(invalid);
+          admitted.failed(invalid);
         } else {
-          MultiGetWork work = new MultiGetWork(call.getMultiGet());
-          new SplitCall(dispatcher, work, tracked.deadlineNanos, tracked).start();
+          MultiGetRead read = new MultiGetRead(call.getMultiGet());
+          new SplitCall(dispatcher, read, admitted.deadlineNanos, admitted).start();
         }
       }
       case SCAN -> {
-        tracked.becomes(KvOperation.SCAN);
-        new ScanCall(dispatcher, oldReads, config, call.getScan(), tracked.deadlineNanos, tracked)
+        admitted.setOperationType(KvOperation.SCAN);
+        new ScanCall(
+                dispatcher,
+                protectedTimestamps,
+                config,
+                call.getScan(),
+                admitted.deadlineNanos,
+                admitted)
             .start();
       }
       case SHARD_SCAN,
@@ -89,7 +98,7 @@ final class CallRouter {
           SHARD_FRAGMENT,
           SHARD_SIZE,
           KIND_NOT_SET ->
-          tracked.failed(new Failure.Invalid(call.getKindCase() + " is not open to clients"));
+          admitted.failed(new Failure.Invalid(call.getKindCase() + " is not open to clients"));
     }
   }
 
@@ -110,11 +119,12 @@ final class CallRouter {
     };
   }
 
-  private void increment(IncrementRequest request, long role, KvFront.Tracked tracked) {
-    tracked.becomes(KvOperation.INCREMENT);
+  private void increment(
+      IncrementRequest request, long role, KvRequestHandler.AdmittedOperation admitted) {
+    admitted.setOperationType(KvOperation.INCREMENT);
     Failure invalid = KvLimits.key(request.getKey());
     if (invalid != null) {
-      tracked.failed(invalid);
+      admitted.failed(invalid);
       return;
     }
     IncrementRequest.Builder named = request.toBuilder();
@@ -123,40 +133,50 @@ final class CallRouter {
     }
     byte[] body = Call.newBuilder().setIncrement(named).build().toByteArray();
     dispatcher.sendByToken(
-        new Operation(OpKind.WRITE_CALL, body, 0, body.length, tracked.deadlineNanos, tracked)
-            .boundTo(RequestBinding.of(role, RequestBinding.Kind.CALL, body)),
+        new Operation(OpKind.WRITE_CALL, body, 0, body.length, admitted.deadlineNanos, admitted)
+            .boundTo(RequestFingerprint.of(role, RequestFingerprint.Kind.CALL, body)),
         StoredKey.token(request.getKey().toByteArray()));
   }
 
-  private void batch(BatchRequest request, long role, KvFront.Tracked tracked) {
-    tracked.becomes(KvOperation.BATCH);
+  private void batch(BatchRequest request, long role, KvRequestHandler.AdmittedOperation admitted) {
+    admitted.setOperationType(KvOperation.BATCH);
     BatchRequest named =
         RequestIds.isAbsent(request.getRequestId())
             ? request.toBuilder().setRequestId(ids.nextMessage()).build()
             : request;
-    atomic(new AtomicWork.Batch(named), role, tracked);
+    atomic(new AtomicWrite.Batch(named), role, admitted);
   }
 
-  private void conditional(ConditionalRequest request, long role, KvFront.Tracked tracked) {
-    tracked.becomes(KvOperation.CONDITIONAL);
+  private void conditional(
+      ConditionalRequest request, long role, KvRequestHandler.AdmittedOperation admitted) {
+    admitted.setOperationType(KvOperation.CONDITIONAL);
     ConditionalRequest named =
         RequestIds.isAbsent(request.getRequestId())
             ? request.toBuilder().setRequestId(ids.nextMessage()).build()
             : request;
-    atomic(new AtomicWork.Conditional(named), role, tracked);
+    atomic(new AtomicWrite.Conditional(named), role, admitted);
   }
 
-  private void atomic(AtomicWork work, long role, KvFront.Tracked tracked) {
-    Failure invalid = checkKeys(work.keys());
-    for (Write write : work.writes()) {
+  private void atomic(
+      AtomicWrite atomicWrite, long role, KvRequestHandler.AdmittedOperation admitted) {
+    Failure invalid = checkKeys(atomicWrite.keys());
+    for (Write write : atomicWrite.writes()) {
       invalid = invalid == null ? checkWrite(write) : invalid;
     }
     if (invalid != null) {
-      tracked.failed(invalid);
+      admitted.failed(invalid);
     } else {
-      RequestBinding binding =
-          RequestBinding.of(role, RequestBinding.Kind.CALL, work.call().toByteArray());
-      new AtomicCall(dispatcher, across, work, binding, tracked.deadlineNanos, tracked).start();
+      RequestFingerprint fingerprint =
+          RequestFingerprint.of(
+              role, RequestFingerprint.Kind.CALL, atomicWrite.call().toByteArray());
+      new AtomicCall(
+              dispatcher,
+              multiShardWriter,
+              atomicWrite,
+              fingerprint,
+              admitted.deadlineNanos,
+              admitted)
+          .start();
     }
   }
 

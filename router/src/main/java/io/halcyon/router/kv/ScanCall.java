@@ -14,7 +14,7 @@ import io.halcyon.proto.v1.ScanResponse;
 import io.halcyon.router.dispatch.Completion;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.Operation;
-import io.halcyon.router.history.OldReads;
+import io.halcyon.router.history.ProtectedTimestamps;
 import io.halcyon.router.shardmap.ShardMap;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,10 +34,11 @@ final class ScanCall {
   private static final int PIECE_BYTES_MIN = 64 << 10;
   private static final int EMPTY_PIECES_MAX = 1_000;
 
-  private record Ask(int generation, int lane, int shard, long epoch, ShardScanRequest piece) {}
+  private record PieceRequest(
+      int generation, int lane, int shard, long epoch, ShardScanRequest piece) {}
 
   private final Dispatcher dispatcher;
-  private final OldReads oldReads;
+  private final ProtectedTimestamps protectedTimestamps;
   private final ScanConfig config;
   private final ScanRequest request;
   private final long deadlineNanos;
@@ -47,7 +48,7 @@ final class ScanCall {
   private ScanRange whole = new ScanRange(ByteString.EMPTY, ByteString.EMPTY, false);
   private @Nullable ScanMerge merge;
   private List<Integer> shards = List.of();
-  private boolean[] asked = {};
+  private boolean[] inFlight = {};
   private long epoch;
   private long readAt;
   private int generation;
@@ -57,13 +58,13 @@ final class ScanCall {
 
   ScanCall(
       Dispatcher dispatcher,
-      OldReads oldReads,
+      ProtectedTimestamps protectedTimestamps,
       ScanConfig config,
       ScanRequest request,
       long deadlineNanos,
       Completion completion) {
     this.dispatcher = dispatcher;
-    this.oldReads = oldReads;
+    this.protectedTimestamps = protectedTimestamps;
     this.config = config;
     this.request = request;
     this.deadlineNanos = deadlineNanos;
@@ -105,48 +106,49 @@ final class ScanCall {
       generation++;
       epoch = map.epoch();
       shards = merge.remainingIsEmpty() ? List.of() : map.unpinnedShards();
-      asked = new boolean[shards.size()];
+      inFlight = new boolean[shards.size()];
       merge.restart(shards.size());
     }
     proceed();
   }
 
   private void proceed() {
-    List<Ask> asks;
+    List<PieceRequest> requests;
     byte[] answer = null;
     synchronized (this) {
       if (ended || merge == null) {
         return;
       }
       merge.advance();
-      if (merge.complete()) {
+      if (merge.isComplete()) {
         ended = true;
         answer = answer(merge);
-        asks = List.of();
+        requests = List.of();
       } else {
-        asks = asks(merge);
+        requests = nextRequests(merge);
       }
     }
     if (answer != null) {
       completion.ok(answer);
       return;
     }
-    asks.forEach(this::send);
+    requests.forEach(this::send);
   }
 
-  private List<Ask> asks(ScanMerge merging) {
-    List<Ask> asks = new ArrayList<>();
-    for (int lane : merging.hungry()) {
-      if (asked[lane]) {
+  private List<PieceRequest> nextRequests(ScanMerge merging) {
+    List<PieceRequest> requests = new ArrayList<>();
+    for (int lane : merging.emptyLanes()) {
+      if (inFlight[lane]) {
         continue;
       }
-      asked[lane] = true;
-      asks.add(new Ask(generation, lane, shards.get(lane), epoch, piece(merging, lane)));
+      inFlight[lane] = true;
+      requests.add(
+          new PieceRequest(generation, lane, shards.get(lane), epoch, piece(merging, lane)));
       if (readAt == 0) {
         break; // this shard assigns the timestamp; the others are read afterwards
       }
     }
-    return asks;
+    return requests;
   }
 
   private ShardScanRequest piece(ScanMerge merging, int lane) {
@@ -166,37 +168,39 @@ final class ScanCall {
         .build();
   }
 
-  private void send(Ask ask) {
-    byte[] body = Call.newBuilder().setShardScan(ask.piece()).build().toByteArray();
+  private void send(PieceRequest pieceRequest) {
+    byte[] body = Call.newBuilder().setShardScan(pieceRequest.piece()).build().toByteArray();
     Completion whenDone =
-        completion.part(
-            answer -> received(ask, answer),
+        completion.forSubRequest(
+            answer -> received(pieceRequest, answer),
             failure -> {
               if (failure instanceof Failure.NotOwner) {
-                ringMoved(ask);
+                ringMoved(pieceRequest);
               } else {
                 fail(failure);
               }
             });
     Operation operation =
         new Operation(OpKind.READ_CALL, body, 0, body.length, deadlineNanos, whenDone);
-    if (ask.piece().getMaxStalenessMillis() > 0) {
+    if (pieceRequest.piece().getMaxStalenessMillis() > 0) {
       operation.fromAnyReplica();
     }
-    dispatcher.sendToShard(operation, ask.shard(), ask.epoch());
+    dispatcher.sendToShard(operation, pieceRequest.shard(), pieceRequest.epoch());
   }
 
-  private void received(Ask ask, byte[] answer) {
+  private void received(PieceRequest pieceRequest, byte[] answer) {
     try {
       ShardScanResponse piece = CallResult.parseFrom(answer).getShardScan();
       synchronized (this) {
-        if (ended || merge == null || ask.generation() != generation) {
+        if (ended || merge == null || pieceRequest.generation() != generation) {
           return;
         }
-        take(ask, piece, merge);
+        take(pieceRequest, piece, merge);
       }
     } catch (InvalidProtocolBufferException e) {
-      fail(new Failure.Internal("malformed answer of s" + ask.shard() + ": " + e.getMessage()));
+      fail(
+          new Failure.Internal(
+              "malformed answer of s" + pieceRequest.shard() + ": " + e.getMessage()));
       return;
     } catch (HalcyonException e) {
       fail(e.failure());
@@ -205,34 +209,37 @@ final class ScanCall {
     proceed();
   }
 
-  private void take(Ask ask, ShardScanResponse piece, ScanMerge merging) {
+  private void take(PieceRequest pieceRequest, ShardScanResponse piece, ScanMerge merging) {
     if (readAt == 0) {
       readAt = piece.getReadTimestamp();
     }
     if (readAt <= 0) {
       throw new HalcyonException(
-          new Failure.Internal("s" + ask.shard() + " did not say at which timestamp it scanned"));
+          new Failure.Internal(
+              "s" + pieceRequest.shard() + " did not say at which timestamp it scanned"));
     }
     boolean stuck =
         piece.getItemsCount() == 0
             && piece.getMore()
-            && (piece.getResume().isEmpty() || piece.getResume().equals(origin(ask)));
+            && (piece.getResume().isEmpty() || piece.getResume().equals(origin(pieceRequest)));
     if (stuck && ++emptyPieces > EMPTY_PIECES_MAX) {
       throw new HalcyonException(
-          new Failure.Unavailable("s" + ask.shard() + " makes no progress in a scan"));
+          new Failure.Unavailable("s" + pieceRequest.shard() + " makes no progress in a scan"));
     }
-    asked[ask.lane()] = false;
-    merging.add(ask.lane(), piece.getItemsList(), piece.getMore(), piece.getResume());
+    inFlight[pieceRequest.lane()] = false;
+    merging.add(pieceRequest.lane(), piece.getItemsList(), piece.getMore(), piece.getResume());
   }
 
-  private static ByteString origin(Ask ask) {
-    return ask.piece().getReverse() ? ask.piece().getEnd() : ask.piece().getStart();
+  private static ByteString origin(PieceRequest pieceRequest) {
+    return pieceRequest.piece().getReverse()
+        ? pieceRequest.piece().getEnd()
+        : pieceRequest.piece().getStart();
   }
 
-  private void ringMoved(Ask ask) {
+  private void ringMoved(PieceRequest pieceRequest) {
     int round;
     synchronized (this) {
-      if (ended || ask.generation() != generation) {
+      if (ended || pieceRequest.generation() != generation) {
         return;
       }
       generation++;
@@ -254,11 +261,11 @@ final class ScanCall {
   private byte[] answer(ScanMerge merged) {
     ScanResponse.Builder response =
         ScanResponse.newBuilder().addAllItems(merged.page()).setReadTimestamp(Math.max(0, readAt));
-    if (!merged.exhausted()) {
+    if (!merged.isExhausted()) {
       ByteString last = merged.page().getLast().getKey();
       PageToken next = new PageToken(whole.reverse(), readAt, whole.digest(), last);
       response.setNextPageToken(next.encode());
-      oldReads.paged(readAt, () -> "a key-value scan with pages left");
+      protectedTimestamps.protectPagedRead(readAt, () -> "a key-value scan with pages left");
     }
     return CallResult.newBuilder().setScan(response).build().toByteArray();
   }

@@ -30,7 +30,7 @@ final class ScanMerge {
   private final List<KeyValue> page = new ArrayList<>();
   private final List<Lane> lanes = new ArrayList<>();
   private final PriorityQueue<Lane> heads;
-  private int hungryCount;
+  private int emptyLaneCount;
   private int bytes;
   private boolean full;
 
@@ -52,7 +52,7 @@ final class ScanMerge {
     for (int i = 0; i < laneCount; i++) {
       lanes.add(new Lane());
     }
-    hungryCount = laneCount;
+    emptyLaneCount = laneCount;
   }
 
   /// Adds a piece to a lane whose buffer was empty.
@@ -76,8 +76,8 @@ final class ScanMerge {
     lane.more = more;
     lane.resume = more && !resume.isEmpty() ? resume : null;
     lane.buffered.addAll(items);
-    if (!isHungry(lane)) {
-      hungryCount--;
+    if (!needsPiece(lane)) {
+      emptyLaneCount--;
     }
     if (!lane.buffered.isEmpty()) {
       heads.add(lane);
@@ -86,7 +86,7 @@ final class ScanMerge {
 
   /// Moves items into the page until it is full or a lane needs its next piece.
   void advance() {
-    while (!full && !heads.isEmpty() && hungryCount == 0) {
+    while (!full && !heads.isEmpty() && emptyLaneCount == 0) {
       Lane lane = heads.remove();
       KeyValue item = lane.buffered.getFirst();
       int size = item.getSerializedSize() + 6;
@@ -101,24 +101,24 @@ final class ScanMerge {
       if (!lane.buffered.isEmpty()) {
         heads.add(lane);
       } else if (lane.more) {
-        hungryCount++;
+        emptyLaneCount++;
       }
       full = page.size() >= itemsMax;
     }
   }
 
   /// Returns the lanes whose next piece must be fetched before the page can grow.
-  List<Integer> hungry() {
-    List<Integer> hungry = new ArrayList<>();
+  List<Integer> emptyLanes() {
+    List<Integer> empty = new ArrayList<>();
     for (int i = 0; i < lanes.size(); i++) {
-      if (isHungry(lanes.get(i))) {
-        hungry.add(i);
+      if (needsPiece(lanes.get(i))) {
+        empty.add(i);
       }
     }
-    return hungry;
+    return empty;
   }
 
-  private static boolean isHungry(Lane lane) {
+  private static boolean needsPiece(Lane lane) {
     return lane.more && lane.buffered.isEmpty();
   }
 
@@ -140,13 +140,13 @@ final class ScanMerge {
   }
 
   /// Returns whether the page is complete: full, or the range is exhausted.
-  boolean complete() {
-    return full || exhausted();
+  boolean isComplete() {
+    return full || isExhausted();
   }
 
   /// Returns whether no items remain after the page.
-  boolean exhausted() {
-    return heads.isEmpty() && hungryCount == 0;
+  boolean isExhausted() {
+    return heads.isEmpty() && emptyLaneCount == 0;
   }
 
   int missingItems() {

@@ -24,7 +24,7 @@ final class SplitCall {
   private record Part(int shard, long epoch, List<Integer> indices) {}
 
   private final Dispatcher dispatcher;
-  private final SplitWork work;
+  private final MultiKeyRead read;
   private final long deadlineNanos;
   private final Completion completion;
 
@@ -36,17 +36,17 @@ final class SplitCall {
   private int rounds;
   private @Nullable Failure failure;
 
-  SplitCall(Dispatcher dispatcher, SplitWork work, long deadlineNanos, Completion completion) {
+  SplitCall(Dispatcher dispatcher, MultiKeyRead read, long deadlineNanos, Completion completion) {
     this.dispatcher = dispatcher;
-    this.work = work;
+    this.read = read;
     this.deadlineNanos = deadlineNanos;
     this.completion = completion;
-    this.firstAnswered = !work.oneFirst();
+    this.firstAnswered = !read.needsOnePartFirst();
     this.outstanding = 1;
   }
 
   void start() {
-    split(IntStream.range(0, work.size()).boxed().toList(), 0);
+    split(IntStream.range(0, read.size()).boxed().toList(), 0);
   }
 
   /// Groups the given keys by shard. Until that is done, they count as one outstanding part.
@@ -58,7 +58,7 @@ final class SplitCall {
   private List<Part> partsOf(List<Integer> indices, ShardMap map) {
     Map<Integer, List<Integer>> byShard = new TreeMap<>();
     for (int index : indices) {
-      int shard = map.locate(work.key(index).toByteArray());
+      int shard = map.locate(read.key(index).toByteArray());
       byShard.computeIfAbsent(shard, _ -> new ArrayList<>()).add(index);
     }
     List<Part> parts = new ArrayList<>(byShard.size());
@@ -83,13 +83,13 @@ final class SplitCall {
   private void sendPart(Part part) {
     byte[] body;
     synchronized (this) {
-      body = work.part(part.indices()).toByteArray();
+      body = read.buildPart(part.indices()).toByteArray();
     }
     Completion whenDone =
-        completion.part(answer -> answered(part, answer), failed -> ended(part, failed));
+        completion.forSubRequest(answer -> answered(part, answer), failed -> ended(part, failed));
     Operation operation =
         new Operation(OpKind.READ_CALL, body, 0, body.length, deadlineNanos, whenDone);
-    if (work.fromAnyReplica()) {
+    if (read.fromAnyReplica()) {
       operation.fromAnyReplica();
     }
     dispatcher.sendToShard(operation, part.shard(), part.epoch());
@@ -126,7 +126,7 @@ final class SplitCall {
       if (failure != null) {
         end = failure;
       } else if (refused.isEmpty()) {
-        result = work.answer().toByteArray();
+        result = read.mergedResult().toByteArray();
       } else {
         again = List.copyOf(refused);
         refused.clear();
@@ -161,7 +161,7 @@ final class SplitCall {
 
   private @Nullable Failure merge(Part part, byte[] answer) {
     try {
-      work.merge(part.indices(), CallResult.parseFrom(answer));
+      read.merge(part.indices(), CallResult.parseFrom(answer));
       return null;
     } catch (InvalidProtocolBufferException e) {
       return new Failure.Internal("malformed answer of s" + part.shard() + ": " + e.getMessage());

@@ -19,14 +19,14 @@ import io.halcyon.proto.v1.PutRequest;
 import io.halcyon.proto.v1.PutResponse;
 import io.halcyon.proto.v1.Write;
 import io.halcyon.router.kv.UserKeys;
-import io.halcyon.router.transact.BlockingTransaction;
-import io.halcyon.router.transact.BlockingTransactions;
-import io.halcyon.router.transact.BlockingTransactions.Named;
-import io.halcyon.router.transact.BlockingTransactions.Outcome;
-import io.halcyon.router.transact.BlockingTransactions.Requester;
-import io.halcyon.router.transact.LeaseStatements;
+import io.halcyon.router.txn.BlockingTransaction;
+import io.halcyon.router.txn.BlockingTransactions;
+import io.halcyon.router.txn.BlockingTransactions.IdentifiedRequest;
+import io.halcyon.router.txn.BlockingTransactions.Outcome;
+import io.halcyon.router.txn.BlockingTransactions.Requester;
+import io.halcyon.router.txn.LeaseStatements;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
-import io.halcyon.sql.privilege.KeyUse;
+import io.halcyon.sql.privilege.KeyAccess;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
@@ -58,7 +58,7 @@ public final class KeyOperations implements LeaseStatements {
   }
 
   /// Returns the privileges that a put needs.
-  public static List<KeyUse> uses(PutRequest request) {
+  public static List<KeyAccess> uses(PutRequest request) {
     return uses(
         Span.point(key(request.getKey())),
         request.getReturnPrevious(),
@@ -66,7 +66,7 @@ public final class KeyOperations implements LeaseStatements {
   }
 
   /// Returns the privileges that a deletion needs.
-  public static List<KeyUse> uses(DeleteRequest request) {
+  public static List<KeyAccess> uses(DeleteRequest request) {
     return uses(
         Span.point(key(request.getKey())),
         request.getReturnPrevious(),
@@ -75,7 +75,7 @@ public final class KeyOperations implements LeaseStatements {
 
   /// Returns the privileges that a range deletion needs. Its count reveals which keys existed, so
   /// it needs READ.
-  public static List<KeyUse> uses(DeleteRangeRequest request) {
+  public static List<KeyAccess> uses(DeleteRangeRequest request) {
     return uses(
         UserKeys.range(request.getStart(), request.getEnd()),
         true,
@@ -83,22 +83,22 @@ public final class KeyOperations implements LeaseStatements {
   }
 
   /// Returns the privileges that a count needs.
-  public static List<KeyUse> uses(CountRequest request) {
+  public static List<KeyAccess> uses(CountRequest request) {
     return List.of(use(KeyRight.READ, UserKeys.range(request.getStart(), request.getEnd())));
   }
 
   /// Returns the privileges that a program needs.
-  public static List<KeyUse> uses(OneShotRequest request) {
+  public static List<KeyAccess> uses(OneShotRequest request) {
     var _ = BlockingTransactions.anchor(request);
-    List<KeyUse> uses = new ArrayList<>(BlockingTransactions.uses(request));
+    List<KeyAccess> uses = new ArrayList<>(BlockingTransactions.uses(request));
     if (request.hasFence()) {
       uses.addAll(Locks.uses(KeyRight.READ, request.getFence().getName()));
     }
     return uses;
   }
 
-  private static List<KeyUse> uses(Span written, boolean read, @Nullable Fence fence) {
-    List<KeyUse> uses = new ArrayList<>(List.of(use(KeyRight.WRITE, written)));
+  private static List<KeyAccess> uses(Span written, boolean read, @Nullable Fence fence) {
+    List<KeyAccess> uses = new ArrayList<>(List.of(use(KeyRight.WRITE, written)));
     if (read) {
       uses.add(use(KeyRight.READ, written));
     }
@@ -108,8 +108,8 @@ public final class KeyOperations implements LeaseStatements {
     return uses;
   }
 
-  private static KeyUse use(KeyRight right, Span range) {
-    return new KeyUse(right, range.start().bytes(), Objects.requireNonNull(range.end()).bytes());
+  private static KeyAccess use(KeyRight right, Span range) {
+    return new KeyAccess(right, range.start().bytes(), Objects.requireNonNull(range.end()).bytes());
   }
 
   @Override
@@ -129,12 +129,12 @@ public final class KeyOperations implements LeaseStatements {
 
   public OneShotResponse execute(OneShotRequest request, Requester requester) {
     OneShotRequest bound = request.toBuilder().clearLabel().build();
-    return execute(request, transactions.name(requester, request.getRequestId(), bound));
+    return execute(request, transactions.identify(requester, request.getRequestId(), bound));
   }
 
-  private OneShotResponse execute(OneShotRequest program, Named named) {
+  private OneShotResponse execute(OneShotRequest program, IdentifiedRequest named) {
     Outcome outcome =
-        transactions.once(
+        transactions.runOnce(
             named,
             BlockingTransactions.anchor(program),
             txn -> {
@@ -144,7 +144,7 @@ public final class KeyOperations implements LeaseStatements {
               List<Key> put = new ArrayList<>();
               OneShotResponse response = txn.run(program.getStepsList(), put::add);
               if (program.getLease() != 0) {
-                new LeaseTable(txn).attach(program.getLease(), named.binding().role(), put);
+                new LeaseTable(txn).attach(program.getLease(), named.fingerprint().role(), put);
               }
               return response;
             });
@@ -162,7 +162,7 @@ public final class KeyOperations implements LeaseStatements {
       program.setFence(request.getFence());
     }
     long at =
-        execute(program.build(), transactions.name(requester, request.getRequestId(), request))
+        execute(program.build(), transactions.identify(requester, request.getRequestId(), request))
             .getTimestamp();
     PutResponse.Builder response = PutResponse.newBuilder().setTimestamp(at);
     if (request.getReturnPrevious()) {
@@ -181,7 +181,7 @@ public final class KeyOperations implements LeaseStatements {
       program.setFence(request.getFence());
     }
     OneShotResponse done =
-        execute(program.build(), transactions.name(requester, request.getRequestId(), request));
+        execute(program.build(), transactions.identify(requester, request.getRequestId(), request));
     boolean existed = done.getResults(0).getOperation().getExisted();
     DeleteResponse.Builder response =
         DeleteResponse.newBuilder().setTimestamp(done.getTimestamp()).setExisted(existed);
@@ -204,8 +204,8 @@ public final class KeyOperations implements LeaseStatements {
     }
     Span range = UserKeys.range(request.getStart(), request.getEnd());
     Outcome outcome =
-        transactions.once(
-            transactions.name(requester, request.getRequestId(), request),
+        transactions.runOnce(
+            transactions.identify(requester, request.getRequestId(), request),
             LeaseKeys.lock(request.getStart()), // any key that is derived from the request
             txn -> delete(txn, request, range));
     DeleteRangeResponse.Builder response =

@@ -8,12 +8,12 @@ import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.ShardScanRequest;
 import io.halcyon.proto.internal.v1.StoredLease;
 import io.halcyon.proto.v1.KeyValue;
+import io.halcyon.router.dispatch.BlockingShardClient;
 import io.halcyon.router.dispatch.Dispatcher;
-import io.halcyon.router.dispatch.ShardCalls;
 import io.halcyon.router.shardmap.ShardMap;
-import io.halcyon.router.transact.BlockingTransaction;
-import io.halcyon.router.transact.BlockingTransactions;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.router.txn.BlockingTransaction;
+import io.halcyon.router.txn.BlockingTransactions;
+import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.record.Key;
 import java.time.Duration;
 import java.util.List;
@@ -36,17 +36,17 @@ public final class LeaseExpiry implements AutoCloseable {
   private static final int CONCURRENT_MAX = 16;
 
   private final Dispatcher dispatcher;
-  private final ShardCalls calls;
+  private final BlockingShardClient calls;
   private final BlockingTransactions transactions;
   private final PhysicalClock clock;
   private final CountDownLatch closed = new CountDownLatch(1);
-  private final Set<Long> underWay = ConcurrentHashMap.newKeySet();
-  private final Semaphore places = new Semaphore(CONCURRENT_MAX);
+  private final Set<Long> inProgress = ConcurrentHashMap.newKeySet();
+  private final Semaphore permits = new Semaphore(CONCURRENT_MAX);
 
   public LeaseExpiry(
       Dispatcher dispatcher, BlockingTransactions transactions, PhysicalClock clock) {
     this.dispatcher = dispatcher;
-    this.calls = new ShardCalls(dispatcher, TIMEOUT);
+    this.calls = new BlockingShardClient(dispatcher, TIMEOUT);
     this.transactions = transactions;
     this.clock = clock;
   }
@@ -59,7 +59,7 @@ public final class LeaseExpiry implements AutoCloseable {
     try {
       while (!closed.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
         try {
-          if (Levels.of(dispatcher.view().current().state()) >= Levels.LEASES) {
+          if (ClusterVersions.of(dispatcher.view().current().state()) >= ClusterVersions.LEASES) {
             sweep();
           }
         } catch (HalcyonException e) {
@@ -80,8 +80,8 @@ public final class LeaseExpiry implements AutoCloseable {
       for (KeyValue entry : due) {
         long id = LeaseKeys.leaseOfExpiry(entry.getKey());
         start = new Key(entry.getKey().toByteArray()).next();
-        if (underWay.add(id)) {
-          places.acquire();
+        if (inProgress.add(id)) {
+          permits.acquire();
           Thread.ofVirtual().name("halcyon-lease-expiry").start(() -> expire(id));
         }
       }
@@ -97,7 +97,8 @@ public final class LeaseExpiry implements AutoCloseable {
             .setLimit(PAGE_KEYS)
             .setKeysOnly(true);
     Call call = Call.newBuilder().setShardScan(scan).build();
-    return ShardCalls.await(calls.ask(OpKind.READ_CALL, call, map.locate(end.bytes()), map.epoch()))
+    return BlockingShardClient.await(
+            calls.send(OpKind.READ_CALL, call, map.locate(end.bytes()), map.epoch()))
         .getShardScan()
         .getItemsList();
   }
@@ -113,8 +114,8 @@ public final class LeaseExpiry implements AutoCloseable {
             .log("a lease could not be expired; trying again");
       }
     } finally {
-      underWay.remove(id);
-      places.release();
+      inProgress.remove(id);
+      permits.release();
     }
   }
 

@@ -11,11 +11,11 @@ import io.halcyon.proto.v1.RevokeLeaseRequest;
 import io.halcyon.proto.v1.RevokeLeaseResponse;
 import io.halcyon.proto.v1.TimeToLiveRequest;
 import io.halcyon.router.kv.UserKeys;
-import io.halcyon.router.transact.BlockingTransactions;
-import io.halcyon.router.transact.BlockingTransactions.Named;
-import io.halcyon.router.transact.BlockingTransactions.Outcome;
-import io.halcyon.router.transact.BlockingTransactions.Requester;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.router.txn.BlockingTransactions;
+import io.halcyon.router.txn.BlockingTransactions.IdentifiedRequest;
+import io.halcyon.router.txn.BlockingTransactions.Outcome;
+import io.halcyon.router.txn.BlockingTransactions.Requester;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.time.Duration;
 
 /// Grants, renews, revokes and describes leases. Thread-safe. Blocks; call it from virtual threads.
@@ -37,18 +37,18 @@ public final class Leases {
               + Long.toUnsignedString(ttl)
               + " ms");
     }
-    if (transactions.level() < Levels.LEASES) {
+    if (transactions.clusterVersion() < ClusterVersions.LEASES) {
       throw new HalcyonException(
           new Failure.Unsupported(
               "leases need cluster version "
-                  + Levels.LEASES
+                  + ClusterVersions.LEASES
                   + ": finish the upgrade with halcyon admin upgrade finalize"));
     }
-    Named named = transactions.name(requester, request.getRequestId(), request);
+    IdentifiedRequest named = transactions.identify(requester, request.getRequestId(), request);
     // A retry derives the same lease id, so it finds the outcome on the same shard.
-    long id = Math.max(1, named.binding().request() >>> 1);
+    long id = Math.max(1, named.fingerprint().request() >>> 1);
     Outcome outcome =
-        transactions.once(
+        transactions.runOnce(
             named,
             LeaseKeys.lease(id),
             txn -> {
@@ -94,8 +94,8 @@ public final class Leases {
   public RevokeLeaseResponse revoke(RevokeLeaseRequest request, Requester requester) {
     long id = request.getLease();
     Outcome outcome =
-        transactions.once(
-            transactions.name(requester, request.getRequestId(), request),
+        transactions.runOnce(
+            transactions.identify(requester, request.getRequestId(), request),
             LeaseKeys.lease(id),
             txn -> {
               LeaseTable leases = new LeaseTable(txn);

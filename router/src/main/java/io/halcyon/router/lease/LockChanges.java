@@ -8,7 +8,7 @@ import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.watch.Cursor;
 import io.halcyon.router.watch.Watch;
 import io.halcyon.router.watch.WatchSink;
-import io.halcyon.router.watch.Watched;
+import io.halcyon.router.watch.WatchTarget;
 import io.halcyon.router.watch.Watches;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -26,7 +26,7 @@ final class LockChanges implements WatchSink, AutoCloseable {
 
   LockChanges(Watches watches, ByteString name, long after) {
     ByteString key = ByteString.copyFrom(LeaseKeys.lock(name).bytes());
-    watch = watches.open(Watched.storedKey(key, Cursor.after(after)), this);
+    watch = watches.open(WatchTarget.storedKey(key, Cursor.after(after)), this);
     watch.start();
   }
 

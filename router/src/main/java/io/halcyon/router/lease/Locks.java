@@ -14,13 +14,13 @@ import io.halcyon.proto.v1.ProclaimResponse;
 import io.halcyon.proto.v1.ReleaseRequest;
 import io.halcyon.proto.v1.ReleaseResponse;
 import io.halcyon.router.kv.UserKeys;
-import io.halcyon.router.transact.BlockingTransaction;
-import io.halcyon.router.transact.BlockingTransactions;
-import io.halcyon.router.transact.BlockingTransactions.Outcome;
-import io.halcyon.router.transact.BlockingTransactions.Requester;
+import io.halcyon.router.txn.BlockingTransaction;
+import io.halcyon.router.txn.BlockingTransactions;
+import io.halcyon.router.txn.BlockingTransactions.Outcome;
+import io.halcyon.router.txn.BlockingTransactions.Requester;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
-import io.halcyon.sql.privilege.KeyUse;
+import io.halcyon.sql.privilege.KeyAccess;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -36,7 +36,7 @@ public final class Locks {
   /// The response stream of an `Observe` call.
   public interface Observer {
     /// Returns whether the client is still connected.
-    boolean wanted();
+    boolean isConnected();
 
     /// Sends a holder. Returns false, without sending, if the client is not ready for more.
     boolean offer(LockHolder holder);
@@ -57,11 +57,11 @@ public final class Locks {
   /// Returns the privilege that a lock needs, which is the privilege on its name as a key.
   ///
   /// @throws HalcyonException if the name is not a valid key
-  public static List<KeyUse> uses(KeyRight right, ByteString name) {
+  public static List<KeyAccess> uses(KeyRight right, ByteString name) {
     if (name.isEmpty()) {
       throw Records.invalid("a lock's name must not be empty");
     }
-    return List.of(KeyUse.of(right, UserKeys.stored(name).toByteArray()));
+    return List.of(KeyAccess.of(right, UserKeys.stored(name).toByteArray()));
   }
 
   /// @param wanted whether the client still waits
@@ -72,8 +72,8 @@ public final class Locks {
       throw Records.invalid("the time to wait is out of range");
     }
     Outcome outcome =
-        transactions.once(
-            transactions.name(requester, request.getRequestId(), request),
+        transactions.runOnce(
+            transactions.identify(requester, request.getRequestId(), request),
             LeaseKeys.lock(request.getName()),
             txn -> join(txn, request, requester.role()));
     AcquireResponse joined = Records.parse(AcquireResponse.parser(), outcome.answer());
@@ -95,18 +95,18 @@ public final class Locks {
 
   private AcquireResponse await(AcquireRequest request, BooleanSupplier wanted) {
     long began = clock.monotonicNanos();
-    long patience =
+    long timeoutNanos =
         request.getWaitMillis() == 0
             ? Long.MAX_VALUE
             : TimeUnit.MILLISECONDS.toNanos(request.getWaitMillis());
     Seen seen = read(request.getName(), 0);
     StoredLock lock = seen.lock();
     try (LockChanges changes = new LockChanges(watches, request.getName(), seen.timestamp())) {
-      long left = patience;
+      long left = timeoutNanos;
       while (LockTable.place(lock, request.getLease()) > 0 && left > 0 && wanted.getAsBoolean()) {
         List<StoredLock> versions = changes.poll(Math.min(left, POLL_NANOS));
         lock = versions.isEmpty() ? lock : versions.getLast();
-        left = patience - (clock.monotonicNanos() - began);
+        left = timeoutNanos - (clock.monotonicNanos() - began);
       }
     }
     if (LockTable.place(lock, request.getLease()) < 0) {
@@ -124,8 +124,8 @@ public final class Locks {
 
   public ReleaseResponse release(ReleaseRequest request, Requester requester) {
     Outcome outcome =
-        transactions.once(
-            transactions.name(requester, request.getRequestId(), request),
+        transactions.runOnce(
+            transactions.identify(requester, request.getRequestId(), request),
             LeaseKeys.lock(request.getName()),
             txn ->
                 ReleaseResponse.newBuilder()
@@ -154,8 +154,8 @@ public final class Locks {
     checkValue(request.getValue());
     ByteString name = request.getFence().getName();
     var _ =
-        transactions.once(
-            transactions.name(requester, request.getRequestId(), request),
+        transactions.runOnce(
+            transactions.identify(requester, request.getRequestId(), request),
             LeaseKeys.lock(name),
             txn -> {
               LockTable locks = new LockTable(txn);
@@ -180,7 +180,7 @@ public final class Locks {
     LockHolder last = holder(seen.lock());
     boolean sent = observer.offer(last);
     try (LockChanges changes = new LockChanges(watches, request.getName(), seen.timestamp())) {
-      while (observer.wanted()) {
+      while (observer.isConnected()) {
         boolean changed = false;
         for (StoredLock version : changes.poll(POLL_NANOS)) {
           if (!holder(version).equals(last)) {

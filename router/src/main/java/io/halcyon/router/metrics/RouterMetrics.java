@@ -6,7 +6,7 @@ import io.halcyon.router.dispatch.DispatchEvents;
 import io.halcyon.router.dispatch.RetryCause;
 import io.halcyon.router.kv.KvEvents;
 import io.halcyon.router.kv.KvOperation;
-import io.halcyon.router.transact.TransactionEvents;
+import io.halcyon.router.txn.TransactionEvents;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Timer;
@@ -169,7 +169,7 @@ public final class RouterMetrics implements KvEvents, DispatchEvents, AutoClosea
   }
 
   @Override
-  public void heldBack() {
+  public void largeWriteQueued() {
     heldBack.increment();
   }
 

@@ -1,6 +1,6 @@
 package io.halcyon.router.metrics;
 
-import io.halcyon.router.transact.TransactionEvents;
+import io.halcyon.router.txn.TransactionEvents;
 import io.halcyon.txn.coordinator.Conflict;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -8,7 +8,7 @@ import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.watch.Cursor;
 import io.halcyon.router.watch.Watch;
 import io.halcyon.router.watch.WatchSink;
-import io.halcyon.router.watch.Watched;
+import io.halcyon.router.watch.WatchTarget;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -34,7 +34,7 @@ public final class ClusterNotifications implements NotificationFeed {
   private static final Logger log = LoggerFactory.getLogger(ClusterNotifications.class);
 
   /// How many consecutive watches may end without delivering a message.
-  private static final int FRUITLESS_MAX = 10;
+  private static final int EMPTY_WATCHES_MAX = 10;
 
   private final Watches watches;
   private final LongSupplier now;
@@ -42,7 +42,7 @@ public final class ClusterNotifications implements NotificationFeed {
   private final Object lock = new Object();
 
   @GuardedBy("lock")
-  private @Nullable Following following;
+  private @Nullable Subscription subscription;
 
   /// @param now supplies a timestamp below every commit that has not started yet; blocks
   public ClusterNotifications(Watches watches, LongSupplier now) {
@@ -51,49 +51,50 @@ public final class ClusterNotifications implements NotificationFeed {
   }
 
   @Override
-  public void follow(Listener listener) {
+  public void subscribe(Listener listener) {
     synchronized (lock) {
-      if (following == null) {
-        following = begin(Cursor.after(now.getAsLong()), 0);
+      if (subscription == null) {
+        subscription = begin(Cursor.after(now.getAsLong()), 0);
       }
       listeners.add(listener);
     }
   }
 
   @GuardedBy("lock")
-  private Following begin(Cursor after, int fruitless) {
-    Following begun = new Following(after, fruitless);
+  private Subscription begin(Cursor after, int emptyWatches) {
+    Subscription begun = new Subscription(after, emptyWatches);
     begun.watch =
         watches.open(
-            Watched.onOneShard(NotificationStore.prefix(), NotificationStore.place(), after),
+            WatchTarget.onOneShard(NotificationStore.prefix(), NotificationStore.shardKey(), after),
             begun);
     begun.watch.start();
     return begun;
   }
 
   @Override
-  public void leave(Listener listener) {
+  public void unsubscribe(Listener listener) {
     synchronized (lock) {
       listeners.remove(listener);
-      Following last = following;
+      Subscription last = subscription;
       if (listeners.isEmpty() && last != null) {
-        following = null;
+        subscription = null;
         last.cancel();
       }
     }
   }
 
   /// Restarts a watch that has ended, if no notification is lost by doing so.
-  private void goOn(Following ended, Failure failure) {
+  private void resume(Subscription ended, Failure failure) {
     synchronized (lock) {
-      if (following != ended) {
+      if (subscription != ended) {
         return;
       }
-      following = null;
-      boolean lost = failure instanceof Failure.OutOfRange || ended.fruitless >= FRUITLESS_MAX;
+      subscription = null;
+      boolean lost =
+          failure instanceof Failure.OutOfRange || ended.emptyWatches >= EMPTY_WATCHES_MAX;
       if (!lost) {
         try {
-          following = begin(ended.told, ended.fruitless + 1);
+          subscription = begin(ended.cursor, ended.emptyWatches + 1);
           return;
         } catch (HalcyonException e) {
           log.atDebug().setCause(e).log("notifications cannot be followed");
@@ -112,14 +113,14 @@ public final class ClusterNotifications implements NotificationFeed {
   }
 
   /// The sink of one watch. Called only by the watch's event loop, except for {@link #cancel}.
-  private final class Following implements WatchSink {
-    private volatile Cursor told;
-    private volatile int fruitless;
+  private final class Subscription implements WatchSink {
+    private volatile Cursor cursor;
+    private volatile int emptyWatches;
     private @Nullable Watch watch;
 
-    Following(Cursor after, int fruitless) {
-      this.told = after;
-      this.fruitless = fruitless;
+    Subscription(Cursor after, int emptyWatches) {
+      this.cursor = after;
+      this.emptyWatches = emptyWatches;
     }
 
     void cancel() {
@@ -142,29 +143,29 @@ public final class ClusterNotifications implements NotificationFeed {
 
     @Override
     public void send(WatchResponse message) {
-      List<Listener.Told> rows = new ArrayList<>();
+      List<Listener.CommittedBatch> rows = new ArrayList<>();
       for (WatchEvent event : message.getEventsList()) {
         if (event.getKind() == WatchEvent.Kind.PUT) {
           rows.add(
-              new Listener.Told(
+              new Listener.CommittedBatch(
                   event.getTimestamp(), NotificationStore.read(event.getValue().toByteArray())));
         }
       }
       long resolved = message.getResolvedTimestamp();
-      listeners.forEach(listener -> listener.hear(rows, resolved));
+      listeners.forEach(listener -> listener.deliver(rows, resolved));
       boolean within =
           message.getEventsCount() > 0
               && message.getEvents(message.getEventsCount() - 1).getTimestamp() > resolved;
-      told =
+      cursor =
           within
-              ? Cursor.behind(message.getEvents(message.getEventsCount() - 1))
+              ? Cursor.afterEvent(message.getEvents(message.getEventsCount() - 1))
               : Cursor.after(resolved);
-      fruitless = 0;
+      emptyWatches = 0;
     }
 
     @Override
     public void end(Failure failure) {
-      Thread.ofVirtual().name("halcyon-notifications").start(() -> goOn(this, failure));
+      Thread.ofVirtual().name("halcyon-notifications").start(() -> resume(this, failure));
     }
   }
 }

@@ -1,7 +1,7 @@
 package io.halcyon.router.pgwire;
 
 import io.halcyon.router.access.Access;
-import io.halcyon.rpc.tls.Counterpart;
+import io.halcyon.rpc.tls.PeerRole;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.role.ScramExchange;
@@ -37,7 +37,7 @@ final class Authentication {
 
   /// @return true if the client is authenticated; false if authentication is off
   /// @throws SqlError if authentication fails, or the role may not log in
-  boolean prove(String user, Socket socket) throws IOException {
+  boolean authenticate(String user, Socket socket) throws IOException {
     if (access.isOpen()) {
       return false;
     }
@@ -52,7 +52,7 @@ final class Authentication {
     try {
       return socket instanceof SSLSocket secured
               && secured.getSession().getPeerCertificates()[0] instanceof X509Certificate shown
-          ? Counterpart.commonName(shown)
+          ? PeerRole.commonName(shown)
           : "";
     } catch (SSLPeerUnverifiedException none) {
       return "";
@@ -73,7 +73,7 @@ final class Authentication {
     }
     writer.text(MECHANISM).int8(0).end();
     writer.flush();
-    Message first = answer();
+    Message first = readSaslResponse();
     String mechanism = first.text();
     boolean bound = exchange.offersBinding() && mechanism.equals(BOUND_MECHANISM);
     if (!bound && !mechanism.equals(MECHANISM)) {
@@ -87,14 +87,15 @@ final class Authentication {
         exchange
             .challenge(new String(initial, StandardCharsets.UTF_8), bound)
             .orElseThrow(() -> violation("malformed SCRAM message"));
-    say(SASL_CONTINUE, challenge);
+    sendSasl(SASL_CONTINUE, challenge);
     writer.flush();
-    Optional<String> proof = exchange.prove(new String(answer().rest(), StandardCharsets.UTF_8));
-    say(SASL_FINAL, proof.orElseThrow(() -> Access.wrongPassword(user)));
+    Optional<String> proof =
+        exchange.prove(new String(readSaslResponse().rest(), StandardCharsets.UTF_8));
+    sendSasl(SASL_FINAL, proof.orElseThrow(() -> Access.wrongPassword(user)));
   }
 
-  private Message answer() throws IOException {
-    Message message = reader.startupAnswer();
+  private Message readSaslResponse() throws IOException {
+    Message message = reader.nextUnauthenticated();
     if (message == null) {
       throw new EOFException("the client has gone");
     }
@@ -104,7 +105,7 @@ final class Authentication {
     return message;
   }
 
-  private void say(int kind, String text) {
+  private void sendSasl(int kind, String text) {
     writer.begin('R').int32(kind).bytes(text.getBytes(StandardCharsets.UTF_8)).end();
   }
 

@@ -12,11 +12,11 @@ import io.halcyon.sql.parser.Script;
 import io.halcyon.sql.parser.Scripts;
 import io.halcyon.sql.session.ClientParameters;
 import io.halcyon.sql.session.Cursor;
-import io.halcyon.sql.session.KeptByName;
-import io.halcyon.sql.session.OwnStatements;
+import io.halcyon.sql.session.NamedObjectMap;
 import io.halcyon.sql.session.SessionStatistics;
 import io.halcyon.sql.session.SqlSession;
-import io.halcyon.sql.session.UnsentRows;
+import io.halcyon.sql.session.SuspendedPortalRows;
+import io.halcyon.sql.session.UtilityStatements;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.type.SqlType;
@@ -38,34 +38,34 @@ final class ExtendedQuery {
   private final SqlSession session;
   private final WireClient client;
   private final MessageReader reader;
-  private final OpenSession open;
-  private final KeptByName<Parsed> statements;
-  private final KeptByName<Portal> portals;
-  private final BatchRuns runs;
+  private final OpenSession openSession;
+  private final NamedObjectMap<Parsed> statements;
+  private final NamedObjectMap<Portal> portals;
+  private final PipelinedBatch pipelinedBatch;
   private String text = "";
 
   /// The unnamed statement, from its Parse until it is described or a transaction ends.
-  private @Nullable Parsed untold;
+  private @Nullable Parsed undescribedUnnamed;
 
   /// The statement that was parsed last, until its transaction ends.
-  private @Nullable Parsed fresh;
+  private @Nullable Parsed lastParsed;
 
   /// The portal whose description is deferred until its rows are sent.
-  private @Nullable Portal owed;
+  private @Nullable Portal deferredDescribe;
 
   /// A prepared statement.
   ///
   /// @param oids the parameter types as reported to the client
   /// @param statement null for an empty query
   /// @param prepared null for a statement that the session executes itself
-  /// @param shelved whether only the text and the parameter types are retained
+  /// @param textOnly whether only the text and the parameter types are retained
   private record Parsed(
       NamedStatement named,
       List<Integer> oids,
       @Nullable Statement statement,
       @Nullable StatementText text,
       @Nullable Prepared prepared,
-      boolean shelved) {
+      boolean textOnly) {
     String sql() {
       return named.text();
     }
@@ -83,11 +83,11 @@ final class ExtendedQuery {
     @Nullable Cursor cursor;
     SessionStatistics.@Nullable Execution execution;
     // The unsent rows of a statement that the session executes itself, once it has started.
-    @Nullable UnsentRows unsent;
-    boolean over;
+    @Nullable SuspendedPortalRows unsent;
+    boolean finished;
     // The output position of its BindComplete, until the Execute that arrived with its Bind has
     // run; otherwise -1.
-    long boundAt = -1;
+    long bindCompletePosition = -1;
 
     Portal(Parsed parsed, @Nullable Object[] parameters, int[] formats) {
       this.parsed = parsed;
@@ -96,15 +96,16 @@ final class ExtendedQuery {
     }
   }
 
-  ExtendedQuery(SqlSession session, WireClient client, MessageReader reader, OpenSession open) {
+  ExtendedQuery(
+      SqlSession session, WireClient client, MessageReader reader, OpenSession openSession) {
     this.session = session;
     this.client = client;
     this.reader = reader;
-    this.open = open;
-    this.statements = session.named().ofProtocol(Parsed::named);
-    this.portals = session.named().portals(portal -> close(portal));
-    this.runs = new BatchRuns(session, reader);
-    session.own().fetchAlsoFrom(this::rowsOf);
+    this.openSession = openSession;
+    this.statements = session.named().createProtocolStatements(Parsed::named);
+    this.portals = session.named().createPortals(portal -> close(portal));
+    this.pipelinedBatch = new PipelinedBatch(session, reader);
+    session.utilityStatements().fetchAlsoFrom(this::rowsOf);
   }
 
   /// Returns the text of the statement that a message last referred to.
@@ -123,13 +124,13 @@ final class ExtendedQuery {
     }
     List<SqlType> declared = oids.stream().map(oid -> ClientParameters.type(oid, session)).toList();
     Parsed parsed = parse(name, sql, oids, declared);
-    untold = name.isEmpty() ? parsed : null;
-    fresh = parsed;
-    client.plain('1');
+    undescribedUnnamed = name.isEmpty() ? parsed : null;
+    lastParsed = parsed;
+    client.sendEmptyMessage('1');
   }
 
   private Parsed parse(String name, String sql, List<Integer> oids, List<SqlType> declared) {
-    open.room().awaitParsing(sql);
+    openSession.memory().awaitParsing(sql);
     Script script = Scripts.parse(sql);
     if (script.parts().size() > 1) {
       throw new SqlError(
@@ -143,13 +144,15 @@ final class ExtendedQuery {
     Statement statement = script.parts().isEmpty() ? null : script.statements().getFirst();
     boolean failed = session.state() == SqlSession.State.FAILED;
     Prepared prepared =
-        statement == null || (failed && OwnStatements.isOne(statement))
+        statement == null || (failed && UtilityStatements.isUtility(statement))
             ? null
-            : open.prepare(sql, statement, declared);
+            : openSession.prepare(sql, statement, declared);
     List<SqlType> types = List.of();
     if (statement != null) {
       types =
-          prepared == null ? session.own().parameters(statement, declared) : prepared.parameters();
+          prepared == null
+              ? session.utilityStatements().parameters(statement, declared)
+              : prepared.parameters();
     }
     NamedStatement named = new NamedStatement(name, sql, session.statementMicros(), types, false);
     StatementText counted =
@@ -169,9 +172,9 @@ final class ExtendedQuery {
     String portal = message.text();
     String name = message.text();
     Parsed parsed = statement(name);
-    session.statementBegins(); // a parameter may be 'now'
-    @Nullable Object[] parameters = Binding.parameters(message, parsed.named(), session);
-    int[] results = Binding.formats(message);
+    session.beginStatement(); // a parameter may be 'now'
+    @Nullable Object[] parameters = BindDecoder.parameters(message, parsed.named(), session);
+    int[] results = BindDecoder.formats(message);
     Prepared prepared = parsed.prepared();
     if (results.length > 1 && prepared != null && results.length != prepared.columns().size()) {
       throw new SqlError(
@@ -185,18 +188,18 @@ final class ExtendedQuery {
     }
     close(portals.remove(portal));
     long bytes = portal.isEmpty() ? 0 : PORTAL_BYTES + 2L * message.size();
-    Portal made = new Portal(parsed, parameters, results);
-    portals.put(portal, made, bytes);
-    boolean lasts = !portal.isEmpty() && session.state() == SqlSession.State.BLOCK;
-    if (lasts && prepared != null && prepared.onlyReads() && reader.isNext('S')) {
+    Portal newPortal = new Portal(parsed, parameters, results);
+    portals.put(portal, newPortal, bytes);
+    boolean outlivesRequest = !portal.isEmpty() && session.state() == SqlSession.State.EXPLICIT;
+    if (outlivesRequest && prepared != null && prepared.onlyReads() && reader.isNext('S')) {
       // This is a driver's cursor, which must not see writes made between Bind and its first
       // Execute.
-      try (var _ = session.watch()) {
-        var _ = opened(made, prepared, true);
+      try (var _ = session.startStatementTimeout()) {
+        var _ = openCursor(newPortal, prepared, true);
       }
     }
-    made.boundAt = runsNext ? client.position() : -1;
-    client.plain('2');
+    newPortal.bindCompletePosition = runsNext ? client.position() : -1;
+    client.sendEmptyMessage('2');
   }
 
   /// Returns whether the portal's Execute is already buffered, with at most its Describe in front.
@@ -204,7 +207,7 @@ final class ExtendedQuery {
     if (!(reader.isNext('E') || reader.isNext('D'))) {
       return false;
     }
-    Supplier<@Nullable Message> ahead = reader.ahead();
+    Supplier<@Nullable Message> ahead = reader.lookAhead();
     Message next = ahead.get();
     if (next != null && next.type() == 'D' && next.int8() == 'P' && next.text().equals(portal)) {
       next = ahead.get();
@@ -218,7 +221,7 @@ final class ExtendedQuery {
   @SuppressWarnings("ReferenceEquality") // the same text may have been parsed twice
   private void revalidate(Parsed parsed) {
     Prepared prepared = parsed.prepared();
-    if (prepared != null && parsed != fresh) {
+    if (prepared != null && parsed != lastParsed) {
       session.revalidate(prepared);
     }
   }
@@ -233,7 +236,7 @@ final class ExtendedQuery {
               : "prepared statement \"%s\" does not exist".formatted(name));
     }
     text = parsed.sql();
-    return parsed.shelved()
+    return parsed.textOnly()
         ? parse(name, parsed.sql(), parsed.oids(), parsed.parameters())
         : parsed;
   }
@@ -249,7 +252,7 @@ final class ExtendedQuery {
   }
 
   /// Reads whether a message refers to a statement rather than a portal.
-  private static boolean ofStatement(Message message) {
+  private static boolean readIsStatement(Message message) {
     int kind = message.int8();
     if (kind != 'S' && kind != 'P') {
       throw new SqlError(SqlState.PROTOCOL_VIOLATION, "invalid message subtype " + kind);
@@ -258,11 +261,13 @@ final class ExtendedQuery {
   }
 
   void describe(Message message) throws IOException {
-    boolean ofStatement = ofStatement(message);
+    boolean ofStatement = readIsStatement(message);
     String name = message.text();
     // In the protocol, a declared cursor is a portal.
     List<OutputColumn> ofCursor =
-        ofStatement || portals.get(name) != null ? null : session.own().columnsOfCursor(name);
+        ofStatement || portals.get(name) != null
+            ? null
+            : session.utilityStatements().columnsOfCursor(name);
     if (ofCursor != null) {
       client.describe(ofCursor, new int[0]);
       return;
@@ -273,21 +278,21 @@ final class ExtendedQuery {
       revalidate(parsed);
       client.parameters(parsed.oids());
     }
-    if (portal != null && mayWait(portal)) {
-      owed = portal;
+    if (portal != null && canDeferDescribe(portal)) {
+      deferredDescribe = portal;
     } else {
       describe(parsed, portal == null ? new int[0] : portal.formats);
     }
-    untold = null;
+    undescribedUnnamed = null;
   }
 
   /// Returns whether a portal's description can be deferred until it executes. PostgreSQL locks
   /// tables from Parse on, but here their columns may change until Execute. Such a change must not
   /// fail a client that has sent both messages together and does not depend on a description yet.
   @SuppressWarnings("ReferenceEquality") // the same text may have been parsed twice
-  private boolean mayWait(Portal portal) throws IOException {
+  private boolean canDeferDescribe(Portal portal) throws IOException {
     Prepared prepared = portal.parsed.prepared();
-    return portal.parsed == untold
+    return portal.parsed == undescribedUnnamed
         && prepared != null
         && prepared.returnsRows()
         && portal.formats.length <= 1
@@ -298,7 +303,7 @@ final class ExtendedQuery {
   private void describe(Parsed parsed, int[] formats) {
     List<OutputColumn> columns = columns(parsed);
     if (columns == null) {
-      client.plain('n');
+      client.sendEmptyMessage('n');
     } else {
       client.describe(columns, formats);
     }
@@ -311,15 +316,17 @@ final class ExtendedQuery {
     }
     Statement statement = parsed.statement();
     List<OutputColumn> columns =
-        statement == null ? List.of() : session.own().columns(statement, parsed.parameters());
+        statement == null
+            ? List.of()
+            : session.utilityStatements().columns(statement, parsed.parameters());
     return columns.isEmpty() ? null : columns;
   }
 
   void execute(Message message) throws IOException {
     String name = message.text();
-    int most = message.int32();
-    Portal undescribed = owed;
-    owed = null;
+    int maxRows = message.int32();
+    Portal undescribed = deferredDescribe;
+    deferredDescribe = null;
     if (undescribed != null && !undescribed.equals(portals.get(name))) {
       describe(undescribed.parsed, undescribed.formats);
     }
@@ -335,10 +342,10 @@ final class ExtendedQuery {
     SessionStatistics.Execution execution = portal.execution;
     try {
       execution.resume();
-      open.run(
+      openSession.run(
           portal.parsed.sql(),
           "",
-          () -> execute(portal, statement, most, !portal.equals(undescribed)));
+          () -> execute(portal, statement, maxRows, !portal.equals(undescribed)));
       execution.pause();
       if (portal.cursor == null) {
         execution.finish();
@@ -346,88 +353,94 @@ final class ExtendedQuery {
     } catch (SqlError e) {
       execution.failed(e);
       Prepared prepared = portal.parsed.prepared();
-      if (portal.boundAt >= 0
+      if (portal.bindCompletePosition >= 0
           && prepared != null
           && prepared.isStale()
           && !portal.equals(undescribed)) {
-        client.retractTo(portal.boundAt);
+        client.retractTo(portal.bindCompletePosition);
       }
       throw e;
     } finally {
-      portal.boundAt = -1;
+      portal.bindCompletePosition = -1;
     }
   }
 
-  private void execute(Portal portal, Statement statement, int most, boolean described)
+  private void execute(Portal portal, Statement statement, int maxRows, boolean described)
       throws IOException {
-    client.use(portal.formats, !described);
+    client.setResultFormats(portal.formats, !described);
     Prepared prepared = portal.parsed.prepared();
     if (prepared == null) {
-      runs.end();
-      runOwn(portal, statement, most);
+      pipelinedBatch.reset();
+      runSessionStatement(portal, statement, maxRows);
     } else if (portal.cursor == null
-        && !portal.over
-        && (most <= 0 || !prepared.onlyReads())
+        && !portal.finished
+        && (maxRows <= 0 || !prepared.onlyReads())
         && session.state() == SqlSession.State.IDLE
         && reader.isNext('S')) {
       // The statement is alone in its transaction, so it can be retried.
-      client.suspendAfter(most, null);
-      session.runAlone(prepared, portal.parameters, described, client);
+      client.suspendAfter(maxRows, null);
+      session.runAutocommit(prepared, portal.parameters, described, client);
     } else {
-      try (var _ = session.watch()) {
-        run(portal, prepared, most <= 0 ? Long.MAX_VALUE : most, described);
+      try (var _ = session.startStatementTimeout()) {
+        run(portal, prepared, maxRows <= 0 ? Long.MAX_VALUE : maxRows, described);
       }
     }
   }
 
-  private void runOwn(Portal portal, Statement statement, int most) throws IOException {
-    UnsentRows unsent = portal.unsent;
+  private void runSessionStatement(Portal portal, Statement statement, int maxRows)
+      throws IOException {
+    SuspendedPortalRows unsent = portal.unsent;
     if (unsent == null) {
-      portal.unsent = new UnsentRows(session);
-      client.suspendAfter(most, portal.unsent);
+      portal.unsent = new SuspendedPortalRows(session);
+      client.suspendAfter(maxRows, portal.unsent);
       List<SqlType> types = portal.parsed.parameters();
-      session.own().run(statement, types, portal.parameters, client, reader.isNext('S'));
+      session
+          .utilityStatements()
+          .run(statement, types, portal.parameters, client, reader.isNext('S'));
       return;
     }
-    session.requireSound();
+    session.requireNotAborted();
     if (!unsent.isResumable()) {
-      throw spent();
+      throw portalExhausted();
     }
-    try (var _ = session.watch()) {
-      if (!unsent.send(most <= 0 ? Long.MAX_VALUE : most, client)) {
-        client.plain('s');
+    try (var _ = session.startStatementTimeout()) {
+      if (!unsent.send(maxRows <= 0 ? Long.MAX_VALUE : maxRows, client)) {
+        client.sendEmptyMessage('s');
       }
     }
   }
 
-  private static SqlError spent() {
+  private static SqlError portalExhausted() {
     return new SqlError(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "portal cannot be run anymore");
   }
 
-  private void run(Portal portal, Prepared prepared, long most, boolean described)
+  private void run(Portal portal, Prepared prepared, long maxRows, boolean described)
       throws IOException {
-    session.requireSound();
-    if (portal.over) {
+    session.requireNotAborted();
+    if (portal.finished) {
       if (!prepared.returnsRows()) {
-        throw spent();
+        throw portalExhausted();
       }
       client.done("SELECT 0");
       return;
     }
     boolean first = portal.cursor == null;
-    Rows made = first ? runs.run(portal.parsed.named(), prepared, portal.parameters) : null;
-    if (made != null) {
-      portal.cursor = new Cursor(described ? prepared.asDescribed(made) : made);
+    Rows batched =
+        first
+            ? pipelinedBatch.tryExecute(portal.parsed.named(), prepared, portal.parameters)
+            : null;
+    if (batched != null) {
+      portal.cursor = new Cursor(described ? prepared.asDescribed(batched) : batched);
     }
-    Cursor cursor = opened(portal, prepared, described);
+    Cursor cursor = openCursor(portal, prepared, described);
     if (first) {
       client.columns(cursor.columns());
     }
     long count = 0;
-    while (count < most) {
-      Batch batch = cursor.next(most - count);
+    while (count < maxRows) {
+      Batch batch = cursor.next(maxRows - count);
       if (batch == null) {
-        session.tellNotices(client);
+        session.sendNotices(client);
         client.done(session.statistics().completed(cursor.tag()));
         close(portal);
         return;
@@ -437,10 +450,10 @@ final class ExtendedQuery {
     }
     // The client may never ask for the rest.
     var _ = session.statistics().completed(cursor.tag());
-    client.plain('s');
+    client.sendEmptyMessage('s');
   }
 
-  private Cursor opened(Portal portal, Prepared prepared, boolean described) {
+  private Cursor openCursor(Portal portal, Prepared prepared, boolean described) {
     if (portal.cursor == null) {
       portal.cursor = new Cursor(session.open(prepared, portal.parameters, described));
     }
@@ -450,15 +463,15 @@ final class ExtendedQuery {
   /// Returns the rows of a portal for `FETCH` and `MOVE`; null if no such portal has rows left.
   private @Nullable Cursor rowsOf(String name) {
     Portal portal = portals.get(name);
-    Prepared prepared = portal == null || portal.over ? null : portal.parsed.prepared();
+    Prepared prepared = portal == null || portal.finished ? null : portal.parsed.prepared();
     return portal == null || prepared == null || !prepared.returnsRows()
         ? null
-        : opened(portal, prepared, true);
+        : openCursor(portal, prepared, true);
   }
 
   private static void close(@Nullable Portal portal) {
     if (portal != null) {
-      portal.over = true;
+      portal.finished = true;
       if (portal.execution != null) {
         portal.execution.finish();
       }
@@ -474,26 +487,26 @@ final class ExtendedQuery {
   }
 
   void close(Message message) {
-    boolean ofStatement = ofStatement(message);
+    boolean ofStatement = readIsStatement(message);
     String name = message.text();
     if (ofStatement) {
       var _ = statements.remove(name);
     } else {
       close(portals.remove(name));
     }
-    client.plain('3');
+    client.sendEmptyMessage('3');
   }
 
   /// Handles a Sync.
-  void synced() {
-    runs.end();
+  void onSync() {
+    pipelinedBatch.reset();
   }
 
   /// Closes the portals, which end with their transaction.
-  void transactionEnded() {
-    untold = null;
-    fresh = null;
-    owed = null;
+  void onTransactionEnd() {
+    undescribedUnnamed = null;
+    lastParsed = null;
+    deferredDescribe = null;
     portals.clear().forEach(ExtendedQuery::close);
     Parsed unnamed = statements.get("");
     Prepared prepared = unnamed == null ? null : unnamed.prepared();
@@ -509,8 +522,8 @@ final class ExtendedQuery {
   }
 
   /// Drops the unnamed statement and portal, which a simple query replaces.
-  void simpleQueryBegins() {
-    runs.end();
+  void onSimpleQuery() {
+    pipelinedBatch.reset();
     close(portals.remove(""));
     var _ = statements.remove("");
   }

@@ -25,7 +25,7 @@ final class MessageReader {
 
   private final Buffer buffered;
   private final DataInputStream in;
-  private final ClientPace pace;
+  private final ClientStallMonitor stallMonitor;
   private final int bytesMax;
   private Encoding encoding = Encoding.UTF8;
 
@@ -75,9 +75,9 @@ final class MessageReader {
     }
   }
 
-  MessageReader(InputStream in, ClientPace pace, int bytesMax) {
-    this.pace = pace;
-    this.buffered = new Buffer(pace.watch(in));
+  MessageReader(InputStream in, ClientStallMonitor stallMonitor, int bytesMax) {
+    this.stallMonitor = stallMonitor;
+    this.buffered = new Buffer(stallMonitor.watch(in));
     this.in = new DataInputStream(buffered);
     this.bytesMax = bytesMax;
   }
@@ -98,7 +98,7 @@ final class MessageReader {
   }
 
   /// Reads a message from a client that is not yet authenticated; null at the end of the stream.
-  @Nullable Message startupAnswer() throws IOException {
+  @Nullable Message nextUnauthenticated() throws IOException {
     int type = in.read();
     return type < 0 ? null : body((char) type, STARTUP_BYTES_MAX);
   }
@@ -115,7 +115,7 @@ final class MessageReader {
       throw new SqlError(SqlState.PROTOCOL_VIOLATION, "invalid message length: " + length);
     }
     try {
-      pace.awaitMessage(length - LENGTH_BYTES);
+      stallMonitor.awaitMessage(length - LENGTH_BYTES);
     } catch (SqlError noRoom) {
       in.skipNBytes(length - LENGTH_BYTES);
       return Message.refused(type, noRoom);
@@ -145,7 +145,7 @@ final class MessageReader {
 
   /// Returns a supplier that peeks at the buffered messages in order, and then returns null. The
   /// messages stay unread, and nothing may be read while the supplier is in use.
-  Supplier<@Nullable Message> ahead() throws IOException {
+  Supplier<@Nullable Message> lookAhead() throws IOException {
     buffered.topUp();
     int[] passed = {0};
     return () -> {

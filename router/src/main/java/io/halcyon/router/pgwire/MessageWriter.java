@@ -31,7 +31,7 @@ final class MessageWriter {
       length = start - 1;
     }
     unfinished = true;
-    room(5);
+    ensureCapacity(5);
     buffer[length++] = (byte) type;
     start = length;
     length += 4;
@@ -39,20 +39,20 @@ final class MessageWriter {
   }
 
   MessageWriter int8(int value) {
-    room(1);
+    ensureCapacity(1);
     buffer[length++] = (byte) value;
     return this;
   }
 
   MessageWriter int16(int value) {
-    room(2);
+    ensureCapacity(2);
     buffer[length++] = (byte) (value >>> 8);
     buffer[length++] = (byte) value;
     return this;
   }
 
   MessageWriter int32(int value) {
-    room(4);
+    ensureCapacity(4);
     set(length, value);
     length += 4;
     return this;
@@ -77,7 +77,7 @@ final class MessageWriter {
   }
 
   MessageWriter bytes(byte[] bytes) {
-    room(bytes.length);
+    ensureCapacity(bytes.length);
     System.arraycopy(bytes, 0, buffer, length, bytes.length);
     length += bytes.length;
     return this;
@@ -107,7 +107,7 @@ final class MessageWriter {
   }
 
   /// Sends a single byte without message framing.
-  void plain(char c) {
+  void sendRawByte(char c) {
     int8(c);
     flush();
   }
@@ -139,7 +139,7 @@ final class MessageWriter {
     buffer[at + 3] = (byte) value;
   }
 
-  private void room(int count) {
+  private void ensureCapacity(int count) {
     if (buffer.length - length < count) {
       buffer = Arrays.copyOf(buffer, Math.max(buffer.length * 2, length + count));
     }

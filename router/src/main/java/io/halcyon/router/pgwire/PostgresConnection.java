@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Serves one connection from startup to close. Owned by its thread, except for {@link #end} and
-/// the methods of {@link OpenSession.Control}.
+/// Serves one connection from startup to close. Owned by its thread, except for {@link
+/// #closeWhenIdle} and the methods of {@link OpenSession.Control}.
 final class PostgresConnection implements OpenSession.Control {
   private static final Logger log = LoggerFactory.getLogger(PostgresConnection.class);
   private static final int SSL_REQUEST = 80_877_103;
@@ -37,20 +37,20 @@ final class PostgresConnection implements OpenSession.Control {
   private final Socket accepted;
   private final int processId;
   private final int secret;
-  private final ClientPace pace = new ClientPace();
+  private final ClientStallMonitor stallMonitor = new ClientStallMonitor();
   private Socket socket;
   private MessageReader reader;
   private MessageWriter writer;
   private volatile @Nullable SqlSession session;
-  private volatile OpenSession.@Nullable Ending terminated;
+  private volatile OpenSession.@Nullable TerminationReason terminated;
 
   @GuardedBy("this")
-  private boolean ending;
+  private boolean closeRequested;
 
   /// Whether the connection is between transactions and has responded to every request that the
   /// client has started.
   @GuardedBy("this")
-  private boolean resting = true;
+  private boolean idle = true;
 
   PostgresConnection(PostgresServer server, Socket accepted, int processId, int secret)
       throws IOException {
@@ -60,8 +60,9 @@ final class PostgresConnection implements OpenSession.Control {
     this.processId = processId;
     this.secret = secret;
     this.reader =
-        new MessageReader(accepted.getInputStream(), pace, server.config().messageBytesMax());
-    this.writer = new MessageWriter(pace.watch(accepted.getOutputStream()));
+        new MessageReader(
+            accepted.getInputStream(), stallMonitor, server.config().messageBytesMax());
+    this.writer = new MessageWriter(stallMonitor.watch(accepted.getOutputStream()));
   }
 
   @Override
@@ -71,14 +72,14 @@ final class PostgresConnection implements OpenSession.Control {
 
   @Override
   public void cancel() {
-    SqlSession now = session;
-    if (now != null) {
-      now.cancel();
+    SqlSession current = session;
+    if (current != null) {
+      current.cancel();
     }
   }
 
   @Override
-  public void terminate(OpenSession.Ending why) {
+  public void terminate(OpenSession.TerminationReason why) {
     terminated = why;
     cancel();
     stopReading();
@@ -94,28 +95,28 @@ final class PostgresConnection implements OpenSession.Control {
   }
 
   /// Closes the connection as soon as it is between transactions. Callable from any thread.
-  synchronized void end() {
-    ending = true;
-    if (resting) {
+  synchronized void closeWhenIdle() {
+    closeRequested = true;
+    if (idle) {
       stopReading();
     }
   }
 
   /// Records whether the connection is between transactions, and returns whether it must close now.
-  private synchronized boolean ends(boolean restsNow) {
-    boolean over = terminated != null || (ending && (resting || restsNow));
-    resting = restsNow;
+  private synchronized boolean updateIdleAndCheckClose(boolean idleNow) {
+    boolean over = terminated != null || (closeRequested && (idle || idleNow));
+    idle = idleNow;
     return over;
   }
 
   /// Reports to the client that there are too many connections, and closes the socket.
   void refuse() {
     fatal(PostgresServer.tooMany());
-    cutOff();
+    disconnect();
   }
 
   @Override
-  public void cutOff() {
+  public void disconnect() {
     close(accepted);
   }
 
@@ -132,14 +133,14 @@ final class PostgresConnection implements OpenSession.Control {
       socket.setTcpNoDelay(true);
       KeepAlive.probe(accepted, server.config().keepAlive());
       socket.setSoTimeout((int) server.config().startupTimeout().toMillis());
-      StartupParameters asked = startup();
-      if (asked != null) {
+      StartupParameters parameters = startup();
+      if (parameters != null) {
         try (var _ = server.admit()) {
-          boolean proved =
+          boolean authenticated =
               new Authentication(server.services().sql().access(), reader, writer)
-                  .prove(asked.user(), socket);
+                  .authenticate(parameters.user(), socket);
           socket.setSoTimeout(0);
-          serve(asked, proved);
+          serve(parameters, authenticated);
         }
       }
     } catch (ClientGone | IOException e) {
@@ -170,31 +171,35 @@ final class PostgresConnection implements OpenSession.Control {
 
   /// Returns the client's startup parameters; null if it does not request a session.
   private @Nullable StartupParameters startup() throws IOException {
-    if (reader.peek() == TLS_HANDSHAKE && !secureDirectly()) {
+    if (reader.peek() == TLS_HANDSHAKE && !acceptDirectTls()) {
       return null;
     }
     while (true) {
       Message message = reader.startup();
       int version = message.int32();
       switch (version) {
-        case SSL_REQUEST -> secure();
-        case GSS_REQUEST -> writer.plain('N');
+        case SSL_REQUEST -> negotiateTls();
+        case GSS_REQUEST -> writer.sendRawByte('N');
         case CANCEL_REQUEST -> {
-          server.services().sql().everywhere().cancelRequested(message.int32(), message.int32());
+          server
+              .services()
+              .sql()
+              .clusterSessions()
+              .cancelRequested(message.int32(), message.int32());
           return null;
         }
         default -> {
-          requireSecurity();
+          requireTls();
           return StartupParameters.read(message, version, writer);
         }
       }
     }
   }
 
-  private void secure() throws IOException {
+  private void negotiateTls() throws IOException {
     Tls tls = server.services().tls();
     if (tls == null || socket instanceof SSLSocket) {
-      writer.plain('N');
+      writer.sendRawByte('N');
       return;
     }
     if (!reader.isEmpty()) {
@@ -202,14 +207,14 @@ final class PostgresConnection implements OpenSession.Control {
       throw new SqlError(
           SqlState.PROTOCOL_VIOLATION, "received unencrypted data after SSL request");
     }
-    writer.plain('S');
+    writer.sendRawByte('S');
     handshake(tls.over(accepted));
   }
 
   /// Performs a TLS handshake that was not preceded by an SSLRequest (`sslnegotiation=direct`).
   ///
   /// @return false if TLS is not configured; the client could not parse an error message
-  private boolean secureDirectly() throws IOException {
+  private boolean acceptDirectTls() throws IOException {
     Tls tls = server.services().tls();
     if (tls == null) {
       return false;
@@ -231,11 +236,13 @@ final class PostgresConnection implements OpenSession.Control {
   private void handshake(SSLSocket secured) throws IOException {
     secured.startHandshake();
     socket = secured;
-    reader = new MessageReader(secured.getInputStream(), pace, server.config().messageBytesMax());
-    writer = new MessageWriter(pace.watch(secured.getOutputStream()));
+    reader =
+        new MessageReader(
+            secured.getInputStream(), stallMonitor, server.config().messageBytesMax());
+    writer = new MessageWriter(stallMonitor.watch(secured.getOutputStream()));
   }
 
-  private void requireSecurity() {
+  private void requireTls() {
     if (server.services().tls() != null && !(socket instanceof SSLSocket)) {
       throw new SqlError(
               SqlState.INVALID_AUTHORIZATION, "this server takes only connections with TLS")
@@ -243,16 +250,17 @@ final class PostgresConnection implements OpenSession.Control {
     }
   }
 
-  private void serve(StartupParameters asked, boolean proved) throws IOException {
+  private void serve(StartupParameters parameters, boolean authenticated) throws IOException {
     SqlServices sql = server.services().sql();
-    Caller caller = new Caller(asked.user(), proved, accepted.getInetAddress().getHostAddress());
-    try (var _ = sql.access().enter(caller);
+    Caller caller =
+        new Caller(parameters.user(), authenticated, accepted.getInetAddress().getHostAddress());
+    try (var _ = sql.access().acquireSessionSlot(caller);
         OpenSession open =
-            sql.session(caller, asked.database(), asked.settings(), processId, this)) {
+            sql.session(caller, parameters.database(), parameters.settings(), processId, this)) {
       SqlSession opened = open.session();
       session = opened;
       opened.settings().connectionsMax(server.config().connectionsMax());
-      pace.serves(open);
+      stallMonitor.setSession(open);
       WireClient client =
           new WireClient(
               reader,
@@ -260,87 +268,91 @@ final class PostgresConnection implements OpenSession.Control {
               opened::context,
               opened.settings()::clientEncoding,
               server.services().errors());
-      greet(client, opened.settings());
-      Deliveries deliveries =
-          new Deliveries(
+      sendStartupResponse(client, opened.settings());
+      NotificationSender notificationSender =
+          new NotificationSender(
               client,
               opened.identity().databaseId(),
               server.config().notificationBytesMax(),
-              this::cutOff);
-      opened.engine().notifications().deliverTo(deliveries.listener());
-      new Conversation(opened, open, client, deliveries).run();
+              this::disconnect);
+      opened.engine().notifications().deliverTo(notificationSender.listener());
+      new MessageLoop(opened, open, client, notificationSender).run();
     } finally {
       session = null;
     }
   }
 
-  private void greet(WireClient client, Settings settings) {
+  private void sendStartupResponse(WireClient client, Settings settings) {
     writer.begin('R').int32(0).end();
     client.followEncoding();
-    settings.tell(client);
+    settings.reportChanges(client);
     writer.begin('K').int32(processId).int32(secret).end();
-    client.ready('I');
+    client.readyForQuery('I');
   }
 
   /// The state of the message loop after a message.
-  private enum Turn {
-    GOES_ON,
+  private enum LoopState {
+    CONTINUE,
     /// Closed by the client.
-    LEFT,
+    CLIENT_CLOSED,
     /// Terminated by the server; the client has not been notified yet.
-    ENDED
+    TERMINATED
   }
 
   /// The message loop that follows the startup phase.
-  private final class Conversation {
+  private final class MessageLoop {
     private final SqlSession session;
     private final WireClient client;
     private final ExtendedQuery extended;
-    private final OpenSession open;
-    private final Deliveries deliveries;
+    private final OpenSession openSession;
+    private final NotificationSender notificationSender;
 
-    Conversation(SqlSession session, OpenSession open, WireClient client, Deliveries deliveries) {
-      this.open = open;
-      this.deliveries = deliveries;
+    MessageLoop(
+        SqlSession session,
+        OpenSession openSession,
+        WireClient client,
+        NotificationSender notificationSender) {
+      this.openSession = openSession;
+      this.notificationSender = notificationSender;
       this.session = session;
       this.client = client;
-      this.extended = new ExtendedQuery(session, client, reader, open);
+      this.extended = new ExtendedQuery(session, client, reader, openSession);
     }
 
     void run() throws IOException {
-      Turn turn;
+      LoopState loopState;
       do {
         // No variable holds a message while the next is awaited, because it may be megabytes long.
-        turn = answer(next());
-      } while (turn == Turn.GOES_ON);
-      if (turn == Turn.LEFT) {
+        loopState = process(next());
+      } while (loopState == LoopState.CONTINUE);
+      if (loopState == LoopState.CLIENT_CLOSED) {
         return;
       }
       // No notification may be written concurrently with this error.
-      deliveries.clientSpeaks();
-      client.error("FATAL", whyEnded(), "");
+      notificationSender.markBusy();
+      client.error("FATAL", terminationError(), "");
       client.flush();
     }
 
-    private Turn answer(@Nullable Message message) throws IOException {
+    private LoopState process(@Nullable Message message) throws IOException {
       // The order matters: a thread that terminates the session after the check must find a request
       // to cancel.
-      session.asked();
-      if (ends(false)) {
-        return Turn.ENDED;
+      session.beginRequest();
+      if (updateIdleAndCheckClose(false)) {
+        return LoopState.TERMINATED;
       }
       if (message == null || message.type() == 'X' || !handle(message)) {
-        return Turn.LEFT;
+        return LoopState.CLIENT_CLOSED;
       }
-      if (isLast(message) || reader.isEmpty()) {
-        session.answered();
+      if (needsReadyForQuery(message) || reader.isEmpty()) {
+        session.endRequest();
       }
-      boolean between = isLast(message) && session.state() == SqlSession.State.IDLE;
-      return ends(between) ? Turn.ENDED : Turn.GOES_ON;
+      boolean between = needsReadyForQuery(message) && session.state() == SqlSession.State.IDLE;
+      return updateIdleAndCheckClose(between) ? LoopState.TERMINATED : LoopState.CONTINUE;
     }
 
-    private SqlError whyEnded() {
-      if (terminated == OpenSession.Ending.EVICTED) {
+    private SqlError terminationError() {
+      if (terminated == OpenSession.TerminationReason.EVICTED) {
         return new SqlError(SqlState.OUT_OF_MEMORY, "terminating stalled connection to free memory")
             .withHint("Avoid long pauses in cursors and COPY, or increase the router's heap.");
       }
@@ -350,18 +362,18 @@ final class PostgresConnection implements OpenSession.Control {
 
     /// Returns the client's next message; null at the end of the stream.
     private @Nullable Message next() throws IOException {
-      AtomicBoolean late = new AtomicBoolean();
+      AtomicBoolean timedOut = new AtomicBoolean();
       Message message;
       try (var _ =
-          session.watchIdle(() -> {
-            late.set(true);
+          session.startIdleTimeout(() -> {
+            timedOut.set(true);
             stopReading();
           })) {
         message = reader.next();
       } finally {
-        deliveries.clientSpeaks();
+        notificationSender.markBusy();
       }
-      if (message == null && late.get()) {
+      if (message == null && timedOut.get()) {
         client.error(
             "FATAL",
             new SqlError(
@@ -414,34 +426,34 @@ final class PostgresConnection implements OpenSession.Control {
           // The last error that the client gets must be the reason for the termination.
           return true;
         }
-        failed(message, e, sql);
+        reportError(message, e, sql);
       } catch (RuntimeException | StackOverflowError | LinkageError | InvariantViolation e) {
         if (e instanceof ClientGone gone) {
           throw gone;
         }
         log.atError().setCause(e).log("a statement broke");
-        failed(message, SqlError.unexpected(e), sql);
+        reportError(message, SqlError.unexpected(e), sql);
       }
-      if (isLast(message)) {
+      if (needsReadyForQuery(message)) {
         client.followEncoding();
-        session.settings().tell(client);
-        open.idle(extended.hasCursors());
-        deliveries.ready(state());
+        session.settings().reportChanges(client);
+        openSession.markIdle(extended.hasCursors());
+        notificationSender.sendReadyForQuery(state());
       }
       return true;
     }
 
     /// Returns whether a message is answered with ReadyForQuery.
-    private static boolean isLast(Message message) {
+    private static boolean needsReadyForQuery(Message message) {
       return message.type() == 'Q' || message.type() == 'S' || message.type() == 'F';
     }
 
-    private void failed(Message message, SqlError error, String sql) {
+    private void reportError(Message message, SqlError error, String sql) {
       boolean simple = message.type() == 'Q';
-      session.failed();
-      client.error("ERROR", session.explained(error), simple ? sql : extended.text());
-      if (isLast(message)) {
-        extended.transactionEnded();
+      session.onStatementFailed();
+      client.error("ERROR", session.withTimeoutReason(error), simple ? sql : extended.text());
+      if (needsReadyForQuery(message)) {
+        extended.onTransactionEnd();
         client.skipToSync(false);
       } else {
         client.skipToSync(true);
@@ -451,35 +463,35 @@ final class PostgresConnection implements OpenSession.Control {
     }
 
     private void query(String sql) {
-      extended.simpleQueryBegins();
-      client.use(new int[0], true);
-      open.run(
+      extended.onSimpleQuery();
+      client.setResultFormats(new int[0], true);
+      openSession.run(
           sql,
           "",
           () -> {
-            open.room().awaitParsing(sql);
+            openSession.memory().awaitParsing(sql);
             session.query(sql, client);
           });
       if (session.state() == SqlSession.State.IDLE) {
-        extended.transactionEnded();
+        extended.onTransactionEnd();
       }
     }
 
     private void sync() {
-      extended.synced();
+      extended.onSync();
       client.skipToSync(false);
       if (session.state() == SqlSession.State.IMPLICIT) {
-        open.endImplicit();
+        openSession.endImplicit();
       }
       if (session.state() == SqlSession.State.IDLE) {
-        extended.transactionEnded();
+        extended.onTransactionEnd();
       }
     }
 
     private char state() {
       return switch (session.state()) {
         case IDLE, IMPLICIT -> 'I';
-        case BLOCK -> 'T';
+        case EXPLICIT -> 'T';
         case FAILED -> 'E';
       };
     }

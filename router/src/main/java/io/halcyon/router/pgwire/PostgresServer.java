@@ -38,14 +38,14 @@ public final class PostgresServer implements AutoCloseable {
   private final Services services;
   private final ServerSocket listening;
   private final Map<Integer, PostgresConnection> connections = new ConcurrentHashMap<>();
-  private final Semaphore places;
+  private final Semaphore slots;
   private volatile boolean closed;
 
   private PostgresServer(PostgresConfig config, Services services, ServerSocket listening) {
     this.config = config;
     this.services = services;
     this.listening = listening;
-    this.places = new Semaphore(config.connectionsMax());
+    this.slots = new Semaphore(config.connectionsMax());
   }
 
   /// Starts to serve.
@@ -80,7 +80,7 @@ public final class PostgresServer implements AutoCloseable {
 
   /// Returns how many connections count against the limit.
   public int connectionCount() {
-    return config.connectionsMax() - places.availablePermits();
+    return config.connectionsMax() - slots.availablePermits();
   }
 
   PostgresConfig config() {
@@ -92,17 +92,17 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   /// One session's slot in the connection limit.
-  interface Place extends AutoCloseable {
+  interface ConnectionSlot extends AutoCloseable {
     @Override
     void close();
   }
 
   /// @throws SqlError 53300 if no slot is free
-  Place admit() {
-    if (!places.tryAcquire()) {
+  ConnectionSlot admit() {
+    if (!slots.tryAcquire()) {
       throw tooMany();
     }
-    return places::release;
+    return slots::release;
   }
 
   static SqlError tooMany() {
@@ -135,7 +135,7 @@ public final class PostgresServer implements AutoCloseable {
     connections.put(processId, connection);
     if (closed) {
       // The connection was accepted during `close`, which may have missed it.
-      connection.end();
+      connection.closeWhenIdle();
     }
     Thread.ofVirtual()
         .name("halcyon-postgres-" + processId)
@@ -157,12 +157,12 @@ public final class PostgresServer implements AutoCloseable {
     } catch (IOException e) {
       log.atDebug().setCause(e).log("closing the PostgreSQL port");
     }
-    connections.values().forEach(PostgresConnection::end);
+    connections.values().forEach(PostgresConnection::closeWhenIdle);
     long until = services.sql().clock().monotonicNanos() + grace.toNanos();
     while (!connections.isEmpty() && services.sql().clock().monotonicNanos() - until < 0) {
       java.util.concurrent.locks.LockSupport.parkNanos(5_000_000);
     }
-    connections.values().forEach(PostgresConnection::cutOff);
+    connections.values().forEach(PostgresConnection::disconnect);
   }
 
   @Override

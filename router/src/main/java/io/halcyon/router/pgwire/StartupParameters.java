@@ -12,7 +12,7 @@ import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 
 /// The parameters of a client's startup message.
-record StartupParameters(Map<String, String> asked) {
+record StartupParameters(Map<String, String> values) {
   private static final int VERSION_3 = 3;
   private static final Set<String> NOT_SETTINGS =
       Set.of("user", "database", "options", "replication");
@@ -29,7 +29,7 @@ record StartupParameters(Map<String, String> asked) {
           "unsupported frontend protocol %d.%d: server supports 3.0"
               .formatted(version >>> 16, version & 0xFFFF));
     }
-    Map<String, String> asked = new LinkedHashMap<>();
+    Map<String, String> values = new LinkedHashMap<>();
     int unknown = 0;
     StringBuilder names = new StringBuilder();
     for (String name = message.text(); !name.isEmpty(); name = message.text()) {
@@ -38,7 +38,7 @@ record StartupParameters(Map<String, String> asked) {
         unknown++;
         names.append(name).append('\0');
       } else {
-        asked.put(name, value);
+        values.put(name, value);
       }
     }
     if ((version & 0xFFFF) > 0 || unknown > 0) {
@@ -49,19 +49,19 @@ record StartupParameters(Map<String, String> asked) {
           .bytes(names.toString().getBytes(StandardCharsets.UTF_8))
           .end();
     }
-    if (!asked.containsKey("user")) {
+    if (!values.containsKey("user")) {
       throw new SqlError(
           SqlState.INVALID_AUTHORIZATION, "no PostgreSQL user name specified in startup packet");
     }
-    return new StartupParameters(asked);
+    return new StartupParameters(values);
   }
 
   String user() {
-    return asked.getOrDefault("user", "");
+    return values.getOrDefault("user", "");
   }
 
   String database() {
-    return asked.getOrDefault("database", user());
+    return values.getOrDefault("database", user());
   }
 
   /// Returns the session's initial settings. As in PostgreSQL, those in `options` are applied
@@ -69,15 +69,15 @@ record StartupParameters(Map<String, String> asked) {
   ///
   /// @throws SqlError if a replication connection is requested
   Map<String, String> settings() {
-    if (!NO.matcher(asked.getOrDefault("replication", "off")).matches()) {
+    if (!NO.matcher(values.getOrDefault("replication", "off")).matches()) {
       throw SqlError.unsupported("the replication protocol");
     }
     Map<String, String> wanted = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     BiConsumer<String, String> set =
         (name, value) ->
             wanted.merge(name, value, (first, next) -> SettingValues.setTwice(name, first, next));
-    options(asked.getOrDefault("options", ""), set);
-    asked.forEach((name, value) -> {
+    options(values.getOrDefault("options", ""), set);
+    values.forEach((name, value) -> {
       if (!NOT_SETTINGS.contains(name)) {
         set.accept(name, value);
       }

@@ -6,7 +6,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.notify.Notification;
-import io.halcyon.sql.session.UnsentRows;
+import io.halcyon.sql.session.SuspendedPortalRows;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.text.BinaryFormats;
 import io.halcyon.sql.text.TextFormats;
@@ -30,7 +30,7 @@ final class WireClient implements Client {
   private boolean describes = true;
   private int[] formats = new int[0];
   private long rowsLeft = Long.MAX_VALUE;
-  private @Nullable UnsentRows unsent;
+  private @Nullable SuspendedPortalRows unsent;
   private boolean skipsToSync;
 
   WireClient(
@@ -56,7 +56,7 @@ final class WireClient implements Client {
   /// Sets the formats of result rows, and whether a RowDescription precedes them.
   ///
   /// @param columnFormats none for text, one for all columns, or one for each: 0 text, 1 binary
-  void use(int[] columnFormats, boolean describesRows) {
+  void setResultFormats(int[] columnFormats, boolean describesRows) {
     formats = columnFormats;
     describes = describesRows;
     unsent = null;
@@ -67,7 +67,7 @@ final class WireClient implements Client {
   ///
   /// @param rows 0 or less for all
   /// @param rest receives the remaining rows; null if the client cannot fetch them from the portal
-  void suspendAfter(int rows, @Nullable UnsentRows rest) {
+  void suspendAfter(int rows, @Nullable SuspendedPortalRows rest) {
     unsent = rest;
     rowsLeft = rows > 0 ? rows : Long.MAX_VALUE;
   }
@@ -141,7 +141,7 @@ final class WireClient implements Client {
       unsent.done(tag);
     }
     if (rowsLeft == 0) {
-      plain('s');
+      sendEmptyMessage('s');
     } else {
       writer.begin('C').text(tag).end();
     }
@@ -310,12 +310,12 @@ final class WireClient implements Client {
   }
 
   /// Sends a message without a body.
-  void plain(char type) {
+  void sendEmptyMessage(char type) {
     writer.begin(type).end();
   }
 
   /// Sends ReadyForQuery and flushes.
-  void ready(char state) {
+  void readyForQuery(char state) {
     writer.begin('Z').int8(state).end();
     writer.finish();
   }

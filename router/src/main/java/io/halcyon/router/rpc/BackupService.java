@@ -42,7 +42,7 @@ final class BackupService extends BackupGrpc.BackupImplBase {
 
   @Override
   public void export(ExportRequest request, StreamObserver<ExportResponse> observer) {
-    Caller caller = Doorkeeper.caller();
+    Caller caller = AuthInterceptor.caller();
     answer(observer, () -> exporter.page(request, caller));
   }
 

@@ -7,12 +7,12 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.KeyGuard;
-import io.halcyon.router.transact.BlockingTransactions;
-import io.halcyon.router.transact.BlockingTransactions.Requester;
+import io.halcyon.router.txn.BlockingTransactions;
+import io.halcyon.router.txn.BlockingTransactions.Requester;
 import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.trace.CurrentSpan;
 import io.halcyon.rpc.trace.TraceSpan;
-import io.halcyon.sql.privilege.KeyUse;
+import io.halcyon.sql.privilege.KeyAccess;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -38,7 +38,7 @@ final class BlockingCalls {
   /// @param uses supplies the key accesses to authorize; may throw for an invalid request
   <Q extends MessageLite, R> void unary(
       Q request,
-      Supplier<List<KeyUse>> uses,
+      Supplier<List<KeyAccess>> uses,
       BiFunction<Q, Requester, R> work,
       StreamObserver<R> observer) {
     int bytes = REQUEST_BYTES + request.getSerializedSize();
@@ -51,7 +51,7 @@ final class BlockingCalls {
 
   /// Serves a call that sends its own responses and may wait for a long time. The limits on
   /// transactions and watches bound the number of such calls.
-  void run(Supplier<List<KeyUse>> uses, Consumer<Requester> work, StreamObserver<?> observer) {
+  void run(Supplier<List<KeyAccess>> uses, Consumer<Requester> work, StreamObserver<?> observer) {
     if (observer instanceof ServerCallStreamObserver<?> call) {
       // With a handler set, answering a call that the client has cancelled does not throw.
       call.setOnCancelHandler(() -> {});
@@ -59,12 +59,12 @@ final class BlockingCalls {
     Consumer<Failure> fail = failure -> observer.onError(Failures.exception(failure));
     try {
       KeyGuard guard = guard();
-      Failure early = guard.early();
+      Failure early = guard.checkRateLimit();
       if (early != null) {
         fail.accept(early);
         return;
       }
-      List<KeyUse> needed = uses.get();
+      List<KeyAccess> needed = uses.get();
       Requester requester = new Requester(guard.role(), UnaryCalls.deadlineMillis());
       TraceSpan span = TracedCalls.span();
       Runnable serve =
@@ -72,7 +72,7 @@ final class BlockingCalls {
             CurrentSpan.set(span);
             serve(() -> work.accept(requester), observer);
           };
-      guard.judge(() -> needed, () -> Thread.ofVirtual().name("halcyon-kv").start(serve), fail);
+      guard.authorize(() -> needed, () -> Thread.ofVirtual().name("halcyon-kv").start(serve), fail);
     } catch (HalcyonException e) {
       fail.accept(e.failure());
     }
@@ -80,7 +80,7 @@ final class BlockingCalls {
 
   /// Returns the guard of the call that is being served.
   KeyGuard guard() {
-    return access.guard(Doorkeeper.caller());
+    return access.guard(AuthInterceptor.caller());
   }
 
   private static void serve(Runnable work, StreamObserver<?> observer) {

@@ -127,7 +127,7 @@ final class ClusterFeed implements AutoCloseable {
   private final class Stream extends ClientCall.Listener<ClusterState> {
     private final String address;
     private final ClientCall<WatchClusterRequest, ClusterState> call;
-    private @Nullable ScheduledFuture<?> silence;
+    private @Nullable ScheduledFuture<?> timeout;
     // Owned by the call's listener.
     private ClusterState received = ClusterState.getDefaultInstance();
 
@@ -137,14 +137,14 @@ final class ClusterFeed implements AutoCloseable {
     }
 
     void begin() {
-      silence = loop.schedule(this::silent, FIRST_STATE_MAX.toMillis(), TimeUnit.MILLISECONDS);
+      timeout = loop.schedule(this::onTimeout, FIRST_STATE_MAX.toMillis(), TimeUnit.MILLISECONDS);
       call.start(this, new Metadata());
       call.request(PREFETCH);
       call.sendMessage(WatchClusterRequest.newBuilder().setAcceptsDeltas(true).build());
       call.halfClose();
     }
 
-    private void silent() {
+    private void onTimeout() {
       if (this.equals(current)) {
         abandon("no state in time");
         retryLater();
@@ -153,14 +153,14 @@ final class ClusterFeed implements AutoCloseable {
 
     void abandon(String why) {
       current = null;
-      speak();
+      cancelTimeout();
       call.cancel(why, null);
     }
 
-    private void speak() {
-      if (silence != null) {
-        silence.cancel(false);
-        silence = null;
+    private void cancelTimeout() {
+      if (timeout != null) {
+        timeout.cancel(false);
+        timeout = null;
       }
     }
 
@@ -171,7 +171,7 @@ final class ClusterFeed implements AutoCloseable {
       received = state;
       loop.execute(() -> {
         if (this.equals(current)) {
-          speak();
+          cancelTimeout();
           failures = 0;
           view.accept(state);
           call.request(1);
@@ -184,7 +184,7 @@ final class ClusterFeed implements AutoCloseable {
       loop.execute(() -> {
         if (this.equals(current)) {
           current = null;
-          speak();
+          cancelTimeout();
           log.atDebug()
               .addKeyValue("address", address)
               .addKeyValue("status", status.getCode())

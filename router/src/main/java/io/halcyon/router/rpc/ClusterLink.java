@@ -9,14 +9,14 @@ import io.halcyon.proto.v1.RouterStatus;
 import io.halcyon.router.admin.NodeAdmin;
 import io.halcyon.router.dispatch.Backoff;
 import io.halcyon.router.dispatch.RetryConfig;
+import io.halcyon.router.peers.PeerRequestHandler;
+import io.halcyon.router.peers.PeerRouters;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.shardmap.ShardMap;
-import io.halcyon.router.siblings.OwnAnswers;
-import io.halcyon.router.siblings.Siblings;
 import io.halcyon.router.watch.ShardStreams;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.clock.ClockWatch;
-import io.halcyon.rpc.release.RouterDiscovery;
+import io.halcyon.rpc.version.RouterDiscovery;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -34,7 +34,7 @@ public final class ClusterLink implements AutoCloseable {
   private final ScheduledExecutorService loop;
   private final Backoff backoff;
   private final ClusterFeed feed;
-  private volatile @Nullable Attendance attendance;
+  private volatile @Nullable RouterRelayConnection relayConnection;
 
   private ClusterLink(
       List<String> contacts,
@@ -100,20 +100,21 @@ public final class ClusterLink implements AutoCloseable {
   /// Returns a client for the peer routers.
   ///
   /// @param own supplies this router's name
-  public Siblings siblings(Supplier<RouterName> own) {
-    return new GrpcSiblings(channels, view, own);
+  public PeerRouters peerRouters(Supplier<RouterName> own) {
+    return new GrpcPeerRouters(channels, view, own);
   }
 
   /// Starts serving requests from peer routers. Must be called only once.
-  public void attend(RouterName own, OwnAnswers answers) {
-    Attendance begun = new Attendance(own, answers, contacts, channels, view, loop, backoff);
-    attendance = begun;
+  public void servePeerRequests(RouterName own, PeerRequestHandler handler) {
+    RouterRelayConnection begun =
+        new RouterRelayConnection(own, handler, contacts, channels, view, loop, backoff);
+    relayConnection = begun;
     begun.start();
   }
 
   @Override
   public void close() {
-    Attendance begun = attendance;
+    RouterRelayConnection begun = relayConnection;
     if (begun != null) {
       begun.close();
     }

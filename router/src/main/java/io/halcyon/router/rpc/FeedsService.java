@@ -12,10 +12,10 @@ import io.halcyon.proto.v1.ProtectFeedRequest;
 import io.halcyon.proto.v1.ProtectFeedResponse;
 import io.halcyon.router.access.Caller;
 import io.halcyon.router.admin.ClusterAdmin;
-import io.halcyon.router.feed.FeedOutlet;
+import io.halcyon.router.feed.ChangefeedSink;
 import io.halcyon.router.feed.Feeds;
 import io.halcyon.rpc.Failures;
-import io.halcyon.rpc.room.Share;
+import io.halcyon.rpc.memory.MemoryReservation;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 
@@ -44,7 +44,7 @@ final class FeedsService extends FeedsGrpc.FeedsImplBase {
       // With a handler set, answering a call that the client has cancelled does not throw.
       call.setOnCancelHandler(() -> {});
     }
-    Caller caller = Doorkeeper.caller();
+    Caller caller = AuthInterceptor.caller();
     Thread.ofVirtual()
         .name("halcyon-feed-protection")
         .start(() -> AdminService.answer(observer, () -> protect(request, caller)));
@@ -71,36 +71,37 @@ final class FeedsService extends FeedsGrpc.FeedsImplBase {
       observer.onError(Failures.exception(new Failure.Internal("not a server call")));
       return;
     }
-    PatientCall<FollowResponse> back = new PatientCall<>(call);
+    BlockingResponseStream<FollowResponse> responses = new BlockingResponseStream<>(call);
     Feeds.Running[] running = {null};
-    call.setOnReadyHandler(back::wake);
+    call.setOnReadyHandler(responses::wake);
     call.setOnCancelHandler(() -> {
-      back.gone();
+      responses.abandon();
       if (running[0] != null) {
         running[0].end(LEFT);
       }
     });
     try {
-      running[0] = feeds.open(request, new CallOutlet(back), Doorkeeper.caller());
+      running[0] = feeds.open(request, new CallSink(responses), AuthInterceptor.caller());
     } catch (HalcyonException e) {
       observer.onError(Failures.exception(e.failure()));
     }
   }
 
-  private record CallOutlet(PatientCall<FollowResponse> back) implements FeedOutlet {
+  private record CallSink(BlockingResponseStream<FollowResponse> responses)
+      implements ChangefeedSink {
     @Override
-    public void send(FollowResponse response, Share share) {
-      back.send(response, share);
+    public void send(FollowResponse response, MemoryReservation reservation) {
+      responses.send(response, reservation);
     }
 
     @Override
     public void complete() {
-      back.complete();
+      responses.complete();
     }
 
     @Override
     public void fail(Failure failure) {
-      back.fail(failure);
+      responses.fail(failure);
     }
   }
 }

@@ -95,7 +95,7 @@ final class HistoryService extends HistoryGrpc.HistoryImplBase {
           new Erasure(
               services,
               request,
-              Doorkeeper.caller(),
+              AuthInterceptor.caller(),
               text -> observer.onNext(EraseResponse.newBuilder().setProgress(text).build()));
       onCancel(observer, erasure::cancel);
       serve(observer, () -> EraseResponse.newBuilder().setResult(erasure.run()).build());

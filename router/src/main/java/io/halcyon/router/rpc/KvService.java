@@ -7,8 +7,8 @@ import io.grpc.stub.StreamObserver;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.RequestId;
-import io.halcyon.core.wire.Bodies;
 import io.halcyon.core.wire.MalformedFrameException;
+import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.v1.BatchRequest;
@@ -38,11 +38,11 @@ import io.halcyon.proto.v1.WatchRequest;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.KeyGuard;
-import io.halcyon.router.kv.KvFront;
+import io.halcyon.router.kv.KvRequestHandler;
 import io.halcyon.router.kv.UserKeys;
 import io.halcyon.router.lease.KeyOperations;
 import io.halcyon.router.watch.Watch;
-import io.halcyon.router.watch.Watched;
+import io.halcyon.router.watch.WatchTarget;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.rpc.Failures;
 import java.util.function.Supplier;
@@ -57,14 +57,14 @@ final class KvService extends KvGrpc.KvImplBase {
   private final KeyOperations operations;
 
   KvService(
-      KvFront front,
+      KvRequestHandler kvHandler,
       Watches watches,
       Access access,
       BlockingCalls blocking,
       KeyOperations operations) {
     this.blocking = blocking;
     this.operations = operations;
-    this.calls = new UnaryCalls(front, access);
+    this.calls = new UnaryCalls(kvHandler, access);
     this.watches = watches;
     this.access = access;
   }
@@ -74,7 +74,7 @@ final class KvService extends KvGrpc.KvImplBase {
     calls.run(
         OpKind.GET,
         () ->
-            Bodies.get(
+            OpBodyCodec.get(
                 UserKeys.stored(request.getKey()).toByteArray(),
                 request.getOptions().getAtTimestamp(),
                 Math.clamp(request.getOptions().getMaxStalenessMillis(), -1, Integer.MAX_VALUE)),
@@ -84,16 +84,16 @@ final class KvService extends KvGrpc.KvImplBase {
 
   private static GetResponse getResponse(ByteString key, byte[] body) {
     GetResponse.Builder response =
-        GetResponse.newBuilder().setReadTimestamp(Bodies.longAt(body, 0));
-    long version = Bodies.longAt(body, 8);
+        GetResponse.newBuilder().setReadTimestamp(OpBodyCodec.longAt(body, 0));
+    long version = OpBodyCodec.longAt(body, 8);
     if (version != 0) {
-      int header = Bodies.GET_RESULT_HEADER;
+      int header = OpBodyCodec.GET_RESULT_HEADER;
       response.setFound(
           KeyValue.newBuilder()
               .setKey(key)
               .setValue(UnsafeByteOperations.unsafeWrap(body, header, body.length - header))
               .setTimestamp(version)
-              .setExpiresAtMillis(Bodies.longAt(body, 16)));
+              .setExpiresAtMillis(OpBodyCodec.longAt(body, 16)));
     }
     return response.build();
   }
@@ -107,12 +107,12 @@ final class KvService extends KvGrpc.KvImplBase {
     calls.run(
         OpKind.PUT,
         () ->
-            Bodies.put(
+            OpBodyCodec.put(
                 UserKeys.stored(request.getKey()).toByteArray(),
                 request.getValue().toByteArray(),
                 request.getTtlMillis(),
                 id(request.getRequestId())),
-        body -> PutResponse.newBuilder().setTimestamp(Bodies.longAt(body, 0)).build(),
+        body -> PutResponse.newBuilder().setTimestamp(OpBodyCodec.longAt(body, 0)).build(),
         observer);
   }
 
@@ -125,7 +125,7 @@ final class KvService extends KvGrpc.KvImplBase {
     calls.run(
         OpKind.DELETE,
         () ->
-            Bodies.delete(
+            OpBodyCodec.delete(
                 UserKeys.stored(request.getKey()).toByteArray(), id(request.getRequestId())),
         KvService::deleteResponse,
         observer);
@@ -136,7 +136,7 @@ final class KvService extends KvGrpc.KvImplBase {
       throw new MalformedFrameException("answer to a delete of " + body.length + " bytes");
     }
     return DeleteResponse.newBuilder()
-        .setTimestamp(Bodies.longAt(body, 0))
+        .setTimestamp(OpBodyCodec.longAt(body, 0))
         .setExisted(body[8] != 0)
         .build();
   }
@@ -205,26 +205,26 @@ final class KvService extends KvGrpc.KvImplBase {
 
   @Override
   public void watch(WatchRequest request, StreamObserver<WatchResponse> observer) {
-    watch(() -> Watched.of(request), observer);
+    watch(() -> WatchTarget.of(request), observer);
   }
 
   @Override
   public void watchRange(WatchRangeRequest request, StreamObserver<WatchResponse> observer) {
-    watch(() -> Watched.of(request), observer);
+    watch(() -> WatchTarget.of(request), observer);
   }
 
-  private void watch(Supplier<Watched> request, StreamObserver<WatchResponse> observer) {
+  private void watch(Supplier<WatchTarget> request, StreamObserver<WatchResponse> observer) {
     if (!(observer instanceof ServerCallStreamObserver<WatchResponse> call)) {
       observer.onError(Failures.exception(new Failure.Internal("not a server call")));
       return;
     }
     try {
-      KeyGuard guard = access.guard(Doorkeeper.caller());
-      Watched watched = request.get();
-      Watch watch = watches.open(watched, new ObserverSink(call, guard, watched));
+      KeyGuard guard = access.guard(AuthInterceptor.caller());
+      WatchTarget target = request.get();
+      Watch watch = watches.open(target, new ObserverSink(call, guard, target));
       call.setOnReadyHandler(watch::wake);
       call.setOnCancelHandler(watch::cancel);
-      guard.judge(watched::uses, watch::start, watch::end);
+      guard.authorize(target::keyAccesses, watch::start, watch::end);
     } catch (HalcyonException e) {
       observer.onError(Failures.exception(e.failure()));
     }

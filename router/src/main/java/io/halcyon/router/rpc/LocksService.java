@@ -17,7 +17,7 @@ import io.halcyon.proto.v1.ReleaseResponse;
 import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.lease.Locks;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
-import io.halcyon.sql.privilege.KeyUse;
+import io.halcyon.sql.privilege.KeyAccess;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -66,17 +66,17 @@ final class LocksService extends LocksGrpc.LocksImplBase {
   public void observe(ObserveRequest request, StreamObserver<LockHolder> observer) {
     Context context = Context.current();
     KeyGuard guard = calls.guard();
-    Supplier<List<KeyUse>> uses = () -> Locks.uses(KeyRight.READ, request.getName());
+    Supplier<List<KeyAccess>> uses = () -> Locks.uses(KeyRight.READ, request.getName());
     Locks.Observer sink =
         new Locks.Observer() {
           @Override
-          public boolean wanted() {
+          public boolean isConnected() {
             return !context.isCancelled();
           }
 
           @Override
           public boolean offer(LockHolder holder) {
-            List<KeyUse> refused = guard.refused(uses);
+            List<KeyAccess> refused = guard.findDenied(uses);
             if (!refused.isEmpty()) {
               throw new HalcyonException(KeyGuard.denied(refused.getFirst()));
             }

@@ -6,19 +6,20 @@ import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.kv.UserKeys;
 import io.halcyon.router.watch.WatchSink;
-import io.halcyon.router.watch.Watched;
+import io.halcyon.router.watch.WatchTarget;
 import io.halcyon.rpc.Failures;
-import io.halcyon.sql.privilege.KeyUse;
+import io.halcyon.sql.privilege.KeyAccess;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Writes a watch's messages to the client's call, with user keys, as long as the client may read
 /// those keys.
-record ObserverSink(ServerCallStreamObserver<WatchResponse> call, KeyGuard guard, Watched watched)
+record ObserverSink(
+    ServerCallStreamObserver<WatchResponse> call, KeyGuard guard, WatchTarget target)
     implements WatchSink {
   @Override
   public @Nullable Failure refusal() {
-    List<KeyUse> refused = guard.refused(watched::uses);
+    List<KeyAccess> refused = guard.findDenied(target::keyAccesses);
     return refused.isEmpty() ? null : KeyGuard.denied(refused.getFirst());
   }
 
@@ -29,7 +30,7 @@ record ObserverSink(ServerCallStreamObserver<WatchResponse> call, KeyGuard guard
 
   @Override
   public void send(WatchResponse message) {
-    call.onNext(UserKeys.user(watched.narrowed(message)));
+    call.onNext(UserKeys.user(target.narrowed(message)));
   }
 
   @Override

@@ -4,7 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.dispatch.Completion;
-import io.halcyon.router.kv.KvFront;
+import io.halcyon.router.kv.KvRequestHandler;
 import io.halcyon.rpc.FrameHandler;
 import io.halcyon.rpc.HlcExchange;
 import io.halcyon.rpc.Responder;
@@ -12,18 +12,18 @@ import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.rpc.trace.Tracing;
 import java.util.Locale;
 
-/// Serves a client's batching stream: it submits each operation to the {@link KvFront} on the
-/// stream's event loop.
+/// Serves a client's batching stream: it submits each operation to the {@link KvRequestHandler} on
+/// the stream's event loop.
 final class PipelineHandler implements FrameHandler {
-  private final KvFront front;
+  private final KvRequestHandler kvHandler;
   private final KeyGuard guard;
   private final HlcExchange hlc;
   private final Tracing tracing;
   private volatile boolean closed;
 
-  PipelineHandler(KvFront front, KeyGuard guard, HlcExchange hlc, Tracing tracing) {
+  PipelineHandler(KvRequestHandler kvHandler, KeyGuard guard, HlcExchange hlc, Tracing tracing) {
     this.tracing = tracing;
-    this.front = front;
+    this.kvHandler = kvHandler;
     this.guard = guard;
     this.hlc = hlc;
   }
@@ -35,7 +35,7 @@ final class PipelineHandler implements FrameHandler {
             ? tracing.request(
                 "kv " + request.kind().name().toLowerCase(Locale.ROOT), request.traceparent())
             : TraceSpan.NONE;
-    front.submit(
+    kvHandler.submit(
         request,
         guard,
         new Completion() {
@@ -57,7 +57,7 @@ final class PipelineHandler implements FrameHandler {
           }
 
           @Override
-          public boolean wanted() {
+          public boolean isWanted() {
             return !closed;
           }
         });

@@ -9,26 +9,26 @@ import io.halcyon.router.backup.Loader;
 import io.halcyon.router.backup.TableRestores;
 import io.halcyon.router.erasure.Erasure;
 import io.halcyon.router.feed.Feeds;
-import io.halcyon.router.kv.KvFront;
+import io.halcyon.router.kv.KvRequestHandler;
 import io.halcyon.router.lease.KeyOperations;
 import io.halcyon.router.lease.Leases;
 import io.halcyon.router.lease.Locks;
-import io.halcyon.router.siblings.ClusterTransactions;
+import io.halcyon.router.peers.ClusterTransactions;
 import io.halcyon.router.sql.SqlSessions;
-import io.halcyon.router.transact.BlockingTransactions;
-import io.halcyon.router.transact.OneShots;
-import io.halcyon.router.transact.TransactionDesk;
-import io.halcyon.router.transact.Transactions;
+import io.halcyon.router.txn.BlockingTransactions;
+import io.halcyon.router.txn.ProgramExecutor;
+import io.halcyon.router.txn.TransactionAdmin;
+import io.halcyon.router.txn.Transactions;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.rpc.ClientAddress;
 import io.halcyon.rpc.EventLoops;
-import io.halcyon.rpc.FrameHop;
 import io.halcyon.rpc.FrameServer;
 import io.halcyon.rpc.FrameServerConfig;
 import io.halcyon.rpc.HlcExchange;
+import io.halcyon.rpc.PipelineService;
 import io.halcyon.rpc.RpcServer;
 import io.halcyon.rpc.RpcServerConfig;
-import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.memory.MemoryPool;
 import io.halcyon.rpc.trace.Tracing;
 import java.io.IOException;
 import java.time.Duration;
@@ -37,20 +37,20 @@ import java.time.Duration;
 public final class RouterServer implements AutoCloseable {
   /// The maximum delay for batching responses: longer than a round trip within a data centre, and
   /// short compared with a write.
-  private static final Duration CONVOY_MAX = Duration.ofMillis(1);
+  private static final Duration RESPONSE_BATCH_DELAY_MAX = Duration.ofMillis(1);
 
   /// The components behind the gRPC services.
   ///
-  /// @param room the memory pool for large outgoing messages
+  /// @param pool the memory pool for large outgoing messages
   /// @param incoming the memory pool for partly received messages
   public record Services(
-      KvFront front,
+      KvRequestHandler kvHandler,
       Transactions transactions,
-      OneShots oneShots,
+      ProgramExecutor programExecutor,
       BlockingTransactions blocking,
       Locks locks,
-      TransactionDesk desk,
-      ClusterTransactions everywhere,
+      TransactionAdmin transactionAdmin,
+      ClusterTransactions clusterTransactions,
       Watches watches,
       Feeds feeds,
       ClusterAdmin admin,
@@ -63,8 +63,8 @@ public final class RouterServer implements AutoCloseable {
       HlcExchange hlc,
       Tracing tracing,
       Access access,
-      Room room,
-      Room incoming) {}
+      MemoryPool pool,
+      MemoryPool incoming) {}
 
   private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(30);
 
@@ -83,34 +83,36 @@ public final class RouterServer implements AutoCloseable {
       throws IOException {
     FrameServer frames =
         new FrameServer(
-            FrameServerConfig.DEFAULT.withConvoyMax(CONVOY_MAX), services.room(), loops);
+            FrameServerConfig.DEFAULT.withConvoyMax(RESPONSE_BATCH_DELAY_MAX),
+            services.pool(),
+            loops);
     Access access = services.access();
     BlockingCalls blocking = new BlockingCalls(services.blocking(), access);
     KeyOperations operations = new KeyOperations(services.blocking());
     KvService kv =
-        new KvService(services.front(), services.watches(), access, blocking, operations);
+        new KvService(services.kvHandler(), services.watches(), access, blocking, operations);
     RpcServer server =
         RpcServer.builder(config, loops)
             .connectionAgeMax(connectionAgeMax)
             .intercept(new TracedCalls(services.tracing()))
-            .intercept(new Doorkeeper(access, loops))
+            .intercept(new AuthInterceptor(access, loops))
             .service(
                 frames.bind(
                     kv.bindService(),
-                    FrameHop.KV,
+                    PipelineService.KV,
                     () ->
                         new PipelineHandler(
-                            services.front(),
-                            access.guard(Doorkeeper.caller()),
+                            services.kvHandler(),
+                            access.guard(AuthInterceptor.caller()),
                             services.hlc(),
                             services.tracing())))
             .service(
                 ServerInterceptors.intercept(
                     new TransactionsService(
                         services.transactions(),
-                        services.oneShots(),
-                        services.desk(),
-                        services.everywhere(),
+                        services.programExecutor(),
+                        services.transactionAdmin(),
+                        services.clusterTransactions(),
                         access,
                         blocking,
                         operations),
@@ -128,7 +130,7 @@ public final class RouterServer implements AutoCloseable {
                     .bindService())
             .service(new HistoryService(services.erasures(), ADMIN_TIMEOUT).bindService())
             .frames(frames)
-            .bounded(services.room(), services.incoming(), _ -> true)
+            .bounded(services.pool(), services.incoming(), _ -> true)
             .start();
     server.serving(false);
     return new RouterServer(server);

@@ -8,8 +8,8 @@ import io.halcyon.proto.v1.SqlGrpc;
 import io.halcyon.proto.v1.SqlRequest;
 import io.halcyon.proto.v1.SqlResponse;
 import io.halcyon.router.activity.OpenSession;
-import io.halcyon.router.sql.Outlet;
-import io.halcyon.router.sql.SqlConversation;
+import io.halcyon.router.sql.GrpcSqlSession;
+import io.halcyon.router.sql.SqlResponseSink;
 import io.halcyon.router.sql.SqlSessions;
 import io.halcyon.rpc.Failures;
 
@@ -26,78 +26,79 @@ final class SqlService extends SqlGrpc.SqlImplBase {
   public StreamObserver<SqlRequest> session(StreamObserver<SqlResponse> observer) {
     if (!(observer instanceof ServerCallStreamObserver<SqlResponse> call)) {
       observer.onError(Failures.exception(new Failure.Internal("not a server call")));
-      return new Ear(null);
+      return new RequestListener(null);
     }
-    PatientCall<SqlResponse> back = new PatientCall<>(call);
+    BlockingResponseStream<SqlResponse> responses = new BlockingResponseStream<>(call);
     call.disableAutoRequest();
-    call.setOnReadyHandler(back::wake);
-    SqlConversation[] opened = {null};
+    call.setOnReadyHandler(responses::wake);
+    GrpcSqlSession[] opened = {null};
     call.setOnCancelHandler(() -> {
-      back.gone();
+      responses.abandon();
       if (opened[0] != null) {
-        opened[0].broken();
+        opened[0].onDisconnect();
       }
     });
     try {
-      opened[0] = sessions.open(new CallOutlet(call, back), Doorkeeper.caller());
+      opened[0] = sessions.open(new CallSink(call, responses), AuthInterceptor.caller());
     } catch (HalcyonException e) {
       observer.onError(Failures.exception(e.failure()));
-      return new Ear(null);
+      return new RequestListener(null);
     }
-    call.request(SqlConversation.PIPELINED_MAX);
-    return new Ear(opened[0]);
+    call.request(GrpcSqlSession.PIPELINED_MAX);
+    return new RequestListener(opened[0]);
   }
 
   /// Passes a client's requests to its session. The session is null if the call has been rejected.
-  private record Ear(@org.jspecify.annotations.Nullable SqlConversation session)
+  private record RequestListener(@org.jspecify.annotations.Nullable GrpcSqlSession session)
       implements StreamObserver<SqlRequest> {
     @Override
     public void onNext(SqlRequest request) {
       if (session != null) {
-        session.received(TracedCalls.withParent(request));
+        session.onRequest(TracedCalls.withParent(request));
       }
     }
 
     @Override
     public void onError(Throwable thrown) {
       if (session != null) {
-        session.broken();
+        session.onDisconnect();
       }
     }
 
     @Override
     public void onCompleted() {
       if (session != null) {
-        session.halfClosed();
+        session.onHalfClose();
       }
     }
   }
 
-  private record CallOutlet(
-      ServerCallStreamObserver<SqlResponse> call, PatientCall<SqlResponse> back) implements Outlet {
+  private record CallSink(
+      ServerCallStreamObserver<SqlResponse> call, BlockingResponseStream<SqlResponse> responses)
+      implements SqlResponseSink {
     @Override
     public void send(SqlResponse response) {
-      back.send(response, OpenSession.shareOfThread());
+      responses.send(response, OpenSession.reservationOfThread());
     }
 
     @Override
-    public void takeOneMore() {
+    public void requestNext() {
       call.request(1);
     }
 
     @Override
-    public void giveUp() {
-      back.gone();
+    public void abandon() {
+      responses.abandon();
     }
 
     @Override
     public void complete() {
-      back.complete();
+      responses.complete();
     }
 
     @Override
     public void fail(Failure failure) {
-      back.fail(failure);
+      responses.fail(failure);
     }
   }
 }

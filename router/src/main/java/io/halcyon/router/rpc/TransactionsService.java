@@ -20,12 +20,12 @@ import io.halcyon.proto.v1.TxnStatusResponse;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.lease.KeyOperations;
-import io.halcyon.router.siblings.ClusterTransactions;
-import io.halcyon.router.transact.OneShots;
-import io.halcyon.router.transact.SessionSink;
-import io.halcyon.router.transact.TransactionDesk;
-import io.halcyon.router.transact.TransactionSession;
-import io.halcyon.router.transact.Transactions;
+import io.halcyon.router.peers.ClusterTransactions;
+import io.halcyon.router.txn.ProgramExecutor;
+import io.halcyon.router.txn.SessionSink;
+import io.halcyon.router.txn.TransactionAdmin;
+import io.halcyon.router.txn.TransactionSession;
+import io.halcyon.router.txn.Transactions;
 import io.halcyon.rpc.ClientAddress;
 import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.trace.TraceSpan;
@@ -34,32 +34,32 @@ import java.util.function.LongFunction;
 /// The public service of transactions. Runs on event loops; never blocks.
 final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
   private final Transactions transactions;
-  private final OneShots oneShots;
-  private final TransactionDesk desk;
-  private final ClusterTransactions everywhere;
+  private final ProgramExecutor programExecutor;
+  private final TransactionAdmin transactionAdmin;
+  private final ClusterTransactions clusterTransactions;
   private final Access access;
   private final BlockingCalls blocking;
   private final KeyOperations operations;
 
   TransactionsService(
       Transactions transactions,
-      OneShots oneShots,
-      TransactionDesk desk,
-      ClusterTransactions everywhere,
+      ProgramExecutor programExecutor,
+      TransactionAdmin transactionAdmin,
+      ClusterTransactions clusterTransactions,
       Access access,
       BlockingCalls blocking,
       KeyOperations operations) {
     this.blocking = blocking;
     this.operations = operations;
-    this.everywhere = everywhere;
+    this.clusterTransactions = clusterTransactions;
     this.transactions = transactions;
-    this.oneShots = oneShots;
-    this.desk = desk;
+    this.programExecutor = programExecutor;
+    this.transactionAdmin = transactionAdmin;
     this.access = access;
   }
 
   private KeyGuard guard() {
-    return access.guard(Doorkeeper.caller());
+    return access.guard(AuthInterceptor.caller());
   }
 
   @Override
@@ -69,31 +69,31 @@ final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
       return;
     }
     // Assigned before the cancel handler can run, because the callbacks of one call are serialized.
-    OneShots.Running[] running = {() -> {}};
+    ProgramExecutor.Running[] running = {() -> {}};
     TraceSpan span = TracedCalls.span();
     if (observer instanceof ServerCallStreamObserver<OneShotResponse> call) {
       call.setOnCancelHandler(() -> running[0].cancel());
     }
     running[0] =
-        oneShots.execute(
+        programExecutor.execute(
             request,
             UnaryCalls.deadlineMillis(),
             ClientAddress.current(),
             guard(),
-            new OneShots.Reply() {
+            new ProgramExecutor.Reply() {
               @Override
               public TraceSpan span() {
                 return span;
               }
 
               @Override
-              public void answered(OneShotResponse response) {
+              public void onResponse(OneShotResponse response) {
                 observer.onNext(response);
                 observer.onCompleted();
               }
 
               @Override
-              public void failed(Failure failure) {
+              public void onFailure(Failure failure) {
                 observer.onError(Failures.exception(failure));
               }
             });
@@ -101,57 +101,57 @@ final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
 
   @Override
   public void status(TxnStatusRequest request, StreamObserver<TxnStatusResponse> observer) {
-    desk.status(request, UnaryCalls.deadlineMillis(), guard(), reply(observer));
+    transactionAdmin.status(request, UnaryCalls.deadlineMillis(), guard(), reply(observer));
   }
 
   @Override
   public void listTransactions(
       ListTransactionsRequest request, StreamObserver<ListTransactionsResponse> observer) {
-    apart(observer, _ -> everywhere.list(request));
+    runOnVirtualThread(observer, _ -> clusterTransactions.list(request));
   }
 
   @Override
   public void getTransaction(
       GetTransactionRequest request, StreamObserver<GetTransactionResponse> observer) {
-    apart(observer, millis -> everywhere.get(request, millis));
+    runOnVirtualThread(observer, millis -> clusterTransactions.get(request, millis));
   }
 
   @Override
   public void abortTransaction(
       AbortTransactionRequest request, StreamObserver<AbortTransactionResponse> observer) {
-    apart(observer, millis -> everywhere.abort(request, millis));
+    runOnVirtualThread(observer, millis -> clusterTransactions.abort(request, millis));
   }
 
   /// Computes the response on a new virtual thread. `answer` receives the milliseconds until the
   /// client's deadline.
-  private static <R> void apart(StreamObserver<R> observer, LongFunction<R> answer) {
+  private static <R> void runOnVirtualThread(StreamObserver<R> observer, LongFunction<R> answer) {
     long millis = UnaryCalls.deadlineMillis();
-    TransactionDesk.Reply<R> reply = reply(observer);
+    TransactionAdmin.Reply<R> reply = reply(observer);
     Thread.ofVirtual()
         .name("halcyon-transactions-admin")
         .start(() -> {
           try {
-            reply.answered(answer.apply(millis));
+            reply.onResponse(answer.apply(millis));
           } catch (HalcyonException e) {
-            reply.failed(e.failure());
+            reply.onFailure(e.failure());
           }
         });
   }
 
-  private static <R> TransactionDesk.Reply<R> reply(StreamObserver<R> observer) {
+  private static <R> TransactionAdmin.Reply<R> reply(StreamObserver<R> observer) {
     if (observer instanceof ServerCallStreamObserver<R> call) {
       // With a handler set, answering a call that the client has cancelled does not throw.
       call.setOnCancelHandler(() -> {});
     }
-    return new TransactionDesk.Reply<>() {
+    return new TransactionAdmin.Reply<>() {
       @Override
-      public void answered(R response) {
+      public void onResponse(R response) {
         observer.onNext(response);
         observer.onCompleted();
       }
 
       @Override
-      public void failed(Failure failure) {
+      public void onFailure(Failure failure) {
         observer.onError(Failures.exception(failure));
       }
     };
@@ -161,42 +161,42 @@ final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
   public StreamObserver<TxnRequest> session(StreamObserver<TxnResponse> observer) {
     if (!(observer instanceof ServerCallStreamObserver<TxnResponse> call)) {
       observer.onError(Failures.exception(new Failure.Internal("not a server call")));
-      return new Deaf();
+      return new IgnoringListener();
     }
     TransactionSession session;
     try {
       session = transactions.open(new CallSink(call), ClientAddress.current(), guard(), operations);
     } catch (HalcyonException e) {
       observer.onError(Failures.exception(e.failure()));
-      return new Deaf();
+      return new IgnoringListener();
     }
     call.disableAutoRequest();
-    call.setOnCancelHandler(session::broken);
+    call.setOnCancelHandler(session::onDisconnect);
     // Each response allows one more request, so this bounds the number of buffered requests.
     call.request(transactions.pipelinedMax());
-    return new Ear(session);
+    return new RequestListener(session);
   }
 
   /// Passes a client's requests to its session.
-  private record Ear(TransactionSession session) implements StreamObserver<TxnRequest> {
+  private record RequestListener(TransactionSession session) implements StreamObserver<TxnRequest> {
     @Override
     public void onNext(TxnRequest request) {
-      session.received(TracedCalls.withParent(request));
+      session.onRequest(TracedCalls.withParent(request));
     }
 
     @Override
     public void onError(Throwable thrown) {
-      session.broken();
+      session.onDisconnect();
     }
 
     @Override
     public void onCompleted() {
-      session.halfClosed();
+      session.onHalfClose();
     }
   }
 
   /// Ignores the requests of a call that has been rejected.
-  private record Deaf() implements StreamObserver<TxnRequest> {
+  private record IgnoringListener() implements StreamObserver<TxnRequest> {
     @Override
     public void onNext(TxnRequest request) {}
 
@@ -214,7 +214,7 @@ final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
     }
 
     @Override
-    public void more() {
+    public void requestNext() {
       call.request(1);
     }
 

@@ -15,21 +15,21 @@ import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.dispatch.Completion;
-import io.halcyon.router.kv.KvFront;
+import io.halcyon.router.kv.KvRequestHandler;
 import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.trace.TraceSpan;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Runs unary calls as operations through the {@link KvFront}, and sends the responses to their
-/// observers. Thread-safe.
+/// Runs unary calls as operations through the {@link KvRequestHandler}, and sends the responses to
+/// their observers. Thread-safe.
 final class UnaryCalls {
-  private final KvFront front;
+  private final KvRequestHandler kvHandler;
   private final Access access;
 
-  UnaryCalls(KvFront front, Access access) {
-    this.front = front;
+  UnaryCalls(KvRequestHandler kvHandler, Access access) {
+    this.kvHandler = kvHandler;
     this.access = access;
   }
 
@@ -49,10 +49,10 @@ final class UnaryCalls {
     try {
       byte[] bytes = body.get();
       OpRequest request = new OpRequest(0, kind, 0, 0, deadlineMillis(), bytes, 0, bytes.length);
-      front.submit(
+      kvHandler.submit(
           request,
-          access.guard(Doorkeeper.caller()),
-          new Answer<>(decoder, observer, TracedCalls.span()));
+          access.guard(AuthInterceptor.caller()),
+          new ObserverCompletion<>(decoder, observer, TracedCalls.span()));
     } catch (HalcyonException e) {
       observer.onError(Failures.exception(e.failure()));
     } catch (MalformedFrameException e) {
@@ -82,8 +82,8 @@ final class UnaryCalls {
     return Math.clamp(deadline.timeRemaining(TimeUnit.MILLISECONDS), 1, Integer.MAX_VALUE);
   }
 
-  private record Answer<R>(Decoder<R> decoder, StreamObserver<R> observer, TraceSpan span)
-      implements Completion {
+  private record ObserverCompletion<R>(
+      Decoder<R> decoder, StreamObserver<R> observer, TraceSpan span) implements Completion {
     @Override
     public void ok(byte[] body) {
       R response;
@@ -98,7 +98,7 @@ final class UnaryCalls {
     }
 
     @Override
-    public boolean wanted() {
+    public boolean isWanted() {
       return !(observer instanceof ServerCallStreamObserver<R> call && call.isCancelled());
     }
 

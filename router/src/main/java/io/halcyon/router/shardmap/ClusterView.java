@@ -1,7 +1,7 @@
 package io.halcyon.router.shardmap;
 
 import io.halcyon.proto.v1.ClusterState;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -48,10 +48,11 @@ public final class ClusterView {
       ShardMap before = current;
       // After a refusal, the state of a node that lags must not make the router ready again.
       if (state.getVersion() <= Math.max(before.version(), refusedVersion)
-          || foreign(state, before)) {
+          || isFromOtherCluster(state, before)) {
         return false;
       }
-      Optional<String> refusal = Levels.BUILD.refusal("this router", Levels.of(state));
+      Optional<String> refusal =
+          ClusterVersions.BUILD.refusal("this router", ClusterVersions.of(state));
       if (refusal.isPresent()) {
         log.atError().log(refusal.get());
         problem = refusal.get();
@@ -113,7 +114,7 @@ public final class ClusterView {
 
   // Returns whether a state is from another cluster. A contact that was reinstalled into another
   // cluster must not make this router join it.
-  private static boolean foreign(ClusterState state, ShardMap before) {
+  private static boolean isFromOtherCluster(ClusterState state, ShardMap before) {
     String ours = before.state().getClusterId();
     if (ours.isEmpty() || ours.equals(state.getClusterId())) {
       return false;

@@ -125,16 +125,17 @@ public final class ShardMap {
     }
     // The leader that this router has cached is fresher than an unchanged hint.
     long hint = record.getLeaderHint();
-    boolean news = hint != 0 && hint != previous.leaderHints[record.getId()];
+    boolean hintChanged = hint != 0 && hint != previous.leaderHints[record.getId()];
     if (before.sameReplicas(replicas)) {
-      if (news) {
-        before.confirmed(hint);
+      if (hintChanged) {
+        before.confirmLeader(hint);
       }
       return before;
     }
-    ShardRoute route = new ShardRoute(record.getId(), replicas, news ? hint : before.leader());
+    ShardRoute route =
+        new ShardRoute(record.getId(), replicas, hintChanged ? hint : before.leader());
     if (!route.hasReplica(route.leader())) {
-      route.suspect(route.leader());
+      route.invalidateLeader(route.leader());
     }
     return route;
   }

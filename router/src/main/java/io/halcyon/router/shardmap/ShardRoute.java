@@ -33,20 +33,20 @@ public final class ShardRoute {
     return leader;
   }
 
-  /// Returns the node to try: the cached leader, or else a replica chosen by `turn`, so that
+  /// Returns the node to try: the cached leader, or else a replica chosen by `index`, so that
   /// successive values cover all replicas. Returns 0 if the shard has no replica.
-  public long candidate(int turn) {
+  public long candidate(int index) {
     long known = leader;
-    return known != 0 ? known : replica(turn);
+    return known != 0 ? known : replica(index);
   }
 
-  /// Returns a replica chosen by `turn`, regardless of the leader; 0 if the shard has none.
-  public long replica(int turn) {
-    return replicas.length == 0 ? 0 : replicas[Math.floorMod(turn, replicas.length)];
+  /// Returns a replica chosen by `index`, regardless of the leader; 0 if the shard has none.
+  public long replica(int index) {
+    return replicas.length == 0 ? 0 : replicas[Math.floorMod(index, replicas.length)];
   }
 
   /// Records that `node` responded as the leader.
-  public void confirmed(long node) {
+  public void confirmLeader(long node) {
     if (leader != node) {
       leader = node;
     }
@@ -58,16 +58,16 @@ public final class ShardRoute {
   /// Records that `node` is not the leader.
   ///
   /// @param hint the leader according to `node`; 0 if it does not know
-  public void denied(long node, long hint) {
+  public void onNotLeader(long node, long hint) {
     if (hint != 0 && hint != node) {
       leader = hint;
     } else {
-      suspect(node);
+      invalidateLeader(node);
     }
   }
 
   /// Records that `node` could not be reached, so that the next attempt goes to another replica.
-  public void suspect(long node) {
+  public void invalidateLeader(long node) {
     if (leader == node) {
       leader = 0;
     }
@@ -76,23 +76,23 @@ public final class ShardRoute {
   /// Records that an attempt to `node` timed out.
   public void timedOut(long node) {
     timedOut = node;
-    suspect(node);
+    invalidateLeader(node);
   }
 
   /// Returns whether `node` was the last to time out, and has not responded as the leader since.
-  public boolean silent(long node) {
+  public boolean isUnresponsive(long node) {
     return timedOut == node;
   }
 
-  /// Returns the first replica from `turn` on that is not avoided, or any if all are.
-  public long replicaAvoiding(int turn, LongPredicate avoided) {
+  /// Returns the first replica from `index` on that is not avoided, or any if all are.
+  public long replicaAvoiding(int index, LongPredicate avoided) {
     for (int i = 0; i < replicas.length; i++) {
-      long node = replica(turn + i);
+      long node = replica(index + i);
       if (!avoided.test(node)) {
         return node;
       }
     }
-    return replica(turn);
+    return replica(index);
   }
 
   boolean sameReplicas(long[] others) {

@@ -3,9 +3,9 @@ package io.halcyon.router.sql;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.proto.v1.SqlExecute;
 import io.halcyon.proto.v1.SqlRequest;
-import io.halcyon.router.activity.RequestRoom;
-import io.halcyon.rpc.room.Room;
-import io.halcyon.rpc.room.Share;
+import io.halcyon.router.activity.RequestMemory;
+import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MemoryReservation;
 import java.util.IdentityHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// whole, so it cannot be left unread until memory is free. A statement that gets no memory is
 /// dropped, and fails when it reaches the head of the queue. Thread-safe.
 final class LargeRequests {
-  /// @param share null if the statement was dropped
-  private record Large(int bytes, @Nullable Share share) {}
+  /// @param reservation null if the statement was dropped
+  private record Large(int bytes, @Nullable MemoryReservation reservation) {}
 
-  private final Room room;
+  private final MemoryPool pool;
 
   @GuardedBy("this")
   private final IdentityHashMap<SqlRequest, Large> queued = new IdentityHashMap<>(0);
@@ -24,19 +24,19 @@ final class LargeRequests {
   @GuardedBy("this")
   private boolean closed;
 
-  LargeRequests(Room room) {
-    this.room = room;
+  LargeRequests(MemoryPool pool) {
+    this.pool = pool;
   }
 
   /// Returns the request to queue: the original, or an empty placeholder if it was dropped.
   synchronized SqlRequest admit(SqlRequest request) {
     int bytes = request.hasExecute() || request.hasDescribe() ? request.getSerializedSize() : 0;
-    if (bytes <= Room.SMALL_BYTES || closed) {
+    if (bytes <= MemoryPool.SMALL_BYTES || closed) {
       return request;
     }
-    Share share = room.share();
-    if (share.offer(bytes)) {
-      queued.put(request, new Large(bytes, share));
+    MemoryReservation reservation = pool.newReservation();
+    if (reservation.tryReserveUnqueued(bytes)) {
+      queued.put(request, new Large(bytes, reservation));
       return request;
     }
     SqlRequest rest = request.toBuilder().setExecute(SqlExecute.getDefaultInstance()).build();
@@ -47,7 +47,7 @@ final class LargeRequests {
   /// Transfers a request's reservation to the session when the request starts. May block.
   ///
   /// @throws io.halcyon.sql.error.SqlError if the request has no memory
-  void begin(SqlRequest request, RequestRoom ofSession) {
+  void begin(SqlRequest request, RequestMemory ofSession) {
     Large large;
     synchronized (this) {
       large = queued.remove(request);
@@ -55,10 +55,10 @@ final class LargeRequests {
     if (large == null) {
       return;
     }
-    if (large.share == null) {
-      throw RequestRoom.full();
+    if (large.reservation == null) {
+      throw RequestMemory.outOfMemory();
     }
-    ofSession.adopt(large.share);
+    ofSession.adopt(large.reservation);
     ofSession.awaitMessage(large.bytes);
   }
 
@@ -66,8 +66,8 @@ final class LargeRequests {
   synchronized void close() {
     closed = true;
     for (Large large : queued.values()) {
-      if (large.share != null) {
-        large.share.close();
+      if (large.reservation != null) {
+        large.reservation.close();
       }
     }
     queued.clear();

@@ -24,33 +24,34 @@ import org.jspecify.annotations.Nullable;
 final class MessageClient implements Client {
   private static final int COPY_BYTES = 1 << 20;
 
-  private final Outlet outlet;
+  private final SqlResponseSink sink;
   private final Supplier<SqlRequest> requests;
   private final Supplier<SessionContext> context;
   private long id;
   private boolean asText;
-  private boolean wantsAsking;
+  private boolean confirmBeforeWriting;
 
   /// @param requests blocks until the client's next request arrives
-  MessageClient(Outlet outlet, Supplier<SqlRequest> requests, Supplier<SessionContext> context) {
-    this.outlet = outlet;
+  MessageClient(
+      SqlResponseSink sink, Supplier<SqlRequest> requests, Supplier<SessionContext> context) {
+    this.sink = sink;
     this.requests = requests;
     this.context = context;
   }
 
   /// Sets the request that later responses belong to, and applies its output options.
-  void answers(SqlRequest request) {
+  void respondTo(SqlRequest request) {
     id = request.getId();
     asText = request.getExecute().getAsText();
-    wantsAsking = request.getExecute().getAskBeforeWriting();
+    confirmBeforeWriting = request.getExecute().getAskBeforeWriting();
   }
 
   @Override
   public void mayWrite() {
-    if (!wantsAsking) {
+    if (!confirmBeforeWriting) {
       return;
     }
-    wantsAsking = false;
+    confirmBeforeWriting = false;
     send(SqlResponse.newBuilder().setMayWrite(SqlMayWrite.getDefaultInstance()));
     SqlRequest answer = requests.get();
     if (answer.getId() != id || !answer.hasMayWrite()) {
@@ -59,7 +60,7 @@ final class MessageClient implements Client {
   }
 
   void send(SqlResponse.Builder response) {
-    outlet.send(response.setId(id).build());
+    sink.send(response.setId(id).build());
   }
 
   @Override

@@ -5,12 +5,12 @@ import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.OpenSessions;
-import io.halcyon.router.siblings.ClusterSessions;
+import io.halcyon.router.peers.ClusterSessions;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
-import io.halcyon.sql.context.Oversight;
+import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.engine.SqlEngine;
 import io.halcyon.sql.memory.PreparedMemory;
-import io.halcyon.sql.role.Admission;
+import io.halcyon.sql.role.SessionStartup;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
@@ -25,7 +25,7 @@ import java.util.function.IntSupplier;
 /// @param processIds assigns session ids, for `pg_backend_pid()` and cancel requests
 /// @param access authenticates and authorizes clients
 /// @param open the sessions of this router
-/// @param everywhere the sessions of all routers
+/// @param clusterSessions the sessions of all routers
 public record SqlServices(
     SqlEngine engine,
     PhysicalClock clock,
@@ -34,43 +34,43 @@ public record SqlServices(
     SystemSettings system,
     Access access,
     OpenSessions open,
-    ClusterSessions everywhere,
+    ClusterSessions clusterSessions,
     PreparedMemory prepared) {
   /// Creates a session that the calling thread will serve. Blocks.
   ///
   /// @param database the name that the client sent; empty for the default database
-  /// @param asked the settings that the client sent
+  /// @param requestedSettings the settings that the client sent
   /// @throws io.halcyon.sql.error.SqlError if the caller may not connect to that database, or a
   ///   setting is invalid
   public OpenSession session(
       Caller caller,
       String database,
-      Map<String, String> asked,
+      Map<String, String> requestedSettings,
       int processId,
       OpenSession.Control control) {
-    Admission admission = engine.admit(database, caller.name(), caller.authenticated());
-    DatabaseDescriptor found = admission.database();
-    Settings settings = new Settings(caller.name(), admission.settings(asked));
+    SessionStartup startup = engine.admit(database, caller.name(), caller.authenticated());
+    DatabaseDescriptor found = startup.database();
+    Settings settings = new Settings(caller.name(), startup.settings(requestedSettings));
     settings.locale(found.collation());
     settings.follow(system);
-    Oversight oversight = access.oversight(caller, found);
-    Identity who =
+    AuditAndQuotaHook auditHook = access.oversight(caller, found);
+    Identity identity =
         new Identity(
-            caller.name(), found.name(), found.id(), processId, caller.authenticated(), oversight);
-    SqlSession session = unlisted(settings, who);
+            caller.name(), found.name(), found.id(), processId, caller.authenticated(), auditHook);
+    SqlSession session = unlisted(settings, identity);
     session.statistics().countIn(engine.counters());
     return open.open(session, caller.from(), control);
   }
 
   /// Creates an internal session that is not listed.
-  SqlSession unlisted(Settings settings, Identity who) {
+  SqlSession unlisted(Settings settings, Identity identity) {
     return new SqlSession(
-        engine.open(who.databaseId()),
+        engine.open(identity.databaseId()),
         settings,
-        who,
+        identity,
         () -> Calendar.ofUnixMillis(clock.wallMillis()),
         timeouts,
-        everywhere,
+        clusterSessions,
         prepared);
   }
 }

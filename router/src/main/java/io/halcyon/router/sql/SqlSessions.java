@@ -20,7 +20,7 @@ public final class SqlSessions {
   private final SqlConfig config;
   private final SqlServices services;
   private final Consumer<String> errors;
-  private final Set<SqlConversation> open = ConcurrentHashMap.newKeySet();
+  private final Set<GrpcSqlSession> open = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
   /// @param errors receives the SQLSTATE of each error that is sent to a client
@@ -34,7 +34,7 @@ public final class SqlSessions {
   ///
   /// @throws HalcyonException `Overloaded` if there are too many sessions, `Unavailable` during
   ///   shutdown
-  public SqlConversation open(Outlet outlet, Caller caller) {
+  public GrpcSqlSession open(SqlResponseSink sink, Caller caller) {
     if (closed) {
       throw new HalcyonException(new Failure.Unavailable("the router is shutting down"));
     }
@@ -48,28 +48,28 @@ public final class SqlSessions {
     }
     Access access = services.access();
     int number = services.processIds().getAsInt();
-    SqlConversation conversation =
-        new SqlConversation(outlet, services, number, caller, config.sessionsMax(), errors);
-    open.add(conversation);
+    GrpcSqlSession grpcSession =
+        new GrpcSqlSession(sink, services, number, caller, config.sessionsMax(), errors);
+    open.add(grpcSession);
     if (closed) {
       // `close` began after the check above, and may have missed this session.
-      conversation.end();
+      grpcSession.closeWhenIdle();
     }
     Thread.ofVirtual()
         .name("halcyon-sql-" + number)
         .start(() -> {
-          try (var _ = access.enter(caller)) {
-            conversation.run();
+          try (var _ = access.acquireSessionSlot(caller)) {
+            grpcSession.run();
           } catch (SqlError tooMany) {
             errors.accept(tooMany.sqlState());
-            outlet.fail(new Failure.Overloaded(String.valueOf(tooMany.getMessage()), RETRY_AFTER));
+            sink.fail(new Failure.Overloaded(String.valueOf(tooMany.getMessage()), RETRY_AFTER));
           } catch (HalcyonException e) {
-            outlet.fail(e.failure());
+            sink.fail(e.failure());
           } finally {
-            open.remove(conversation);
+            open.remove(grpcSession);
           }
         });
-    return conversation;
+    return grpcSession;
   }
 
   /// Returns the number of open sessions.
@@ -81,12 +81,12 @@ public final class SqlSessions {
   /// remain after the grace period. Blocks.
   public void close(Duration grace) {
     closed = true;
-    open.forEach(SqlConversation::end);
+    open.forEach(GrpcSqlSession::closeWhenIdle);
     PhysicalClock clock = services.clock();
     long until = clock.monotonicNanos() + grace.toNanos();
     while (!open.isEmpty() && clock.monotonicNanos() - until < 0) {
       LockSupport.parkNanos(5_000_000);
     }
-    open.forEach(SqlConversation::broken);
+    open.forEach(GrpcSqlSession::onDisconnect);
   }
 }

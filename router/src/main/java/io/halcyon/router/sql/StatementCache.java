@@ -1,6 +1,6 @@
 package io.halcyon.router.sql;
 
-import io.halcyon.sql.session.KeptStatement;
+import io.halcyon.sql.session.ReusableStatement;
 import io.halcyon.sql.type.SqlType;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,19 +15,19 @@ final class StatementCache {
 
   private record Key(String sql, List<SqlType> declared) {}
 
-  private final Map<Key, KeptStatement> kept = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<Key, ReusableStatement> cached = new LinkedHashMap<>(16, 0.75f, true);
 
-  KeptStatement get(String sql, List<SqlType> declared) {
+  ReusableStatement get(String sql, List<SqlType> declared) {
     if (sql.length() > TEXT_MAX) {
-      return KeptStatement.of(sql, declared);
+      return ReusableStatement.of(sql, declared);
     }
     Key key = new Key(sql, declared);
-    KeptStatement known = kept.get(key);
+    ReusableStatement known = cached.get(key);
     if (known == null) {
-      known = KeptStatement.of(sql, declared);
-      kept.put(key, known);
-      if (kept.size() > STATEMENTS_MAX) {
-        kept.remove(kept.keySet().iterator().next());
+      known = ReusableStatement.of(sql, declared);
+      cached.put(key, known);
+      if (cached.size() > STATEMENTS_MAX) {
+        cached.remove(cached.keySet().iterator().next());
       }
     }
     return known;

@@ -2,8 +2,8 @@ package io.halcyon.router.sql;
 
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.Client;
-import io.halcyon.sql.context.Oversight;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.SqlSession;
@@ -38,16 +38,16 @@ public record SystemQueries(SqlServices services) {
   /// @throws SqlError if the query fails or times out
   public Result run(DatabaseDescriptor database, String sql) {
     Identity identity =
-        new Identity(USER, database.name(), database.id(), 0, false, Oversight.NONE);
+        new Identity(USER, database.name(), database.id(), 0, false, AuditAndQuotaHook.NONE);
     RowCollector collector = new RowCollector();
     try (SqlSession session = services.unlisted(new Settings(USER, SETTINGS), identity)) {
-      session.asked();
+      session.beginRequest();
       try {
         session.query(sql, collector);
       } catch (SqlError e) {
-        throw session.explained(e);
+        throw session.withTimeoutReason(e);
       } finally {
-        session.answered();
+        session.endRequest();
       }
     }
     return new Result(List.copyOf(collector.rows), List.copyOf(collector.warnings));

@@ -11,7 +11,7 @@ import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.store.CatalogIndex;
-import io.halcyon.sql.context.Oversight;
+import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.parser.Scripts;
@@ -42,7 +42,7 @@ public final class WarmUp implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(WarmUp.class);
 
   /// After this timeout the router becomes ready even if the warm-up has not finished.
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /// The user name that appears in the DDL log.
   private static final String USER = "(warm-up)";
@@ -86,7 +86,7 @@ public final class WarmUp implements AutoCloseable {
 
   private void beginIf(boolean routes) {
     if (routes && begun.compareAndSet(false, true)) {
-      var _ = over.completeOnTimeout(null, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = over.completeOnTimeout(null, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       Thread.ofVirtual().name("halcyon-warm-up").start(this::attempt);
     }
   }
@@ -122,7 +122,8 @@ public final class WarmUp implements AutoCloseable {
     try (SqlSession session =
         services.unlisted(
             new Settings(USER, Map.of()),
-            new Identity(USER, USER, DatabaseDescriptor.FIRST_ID, 0, false, Oversight.NONE))) {
+            new Identity(
+                USER, USER, DatabaseDescriptor.FIRST_ID, 0, false, AuditAndQuotaHook.NONE))) {
       for (Statement statement : Scripts.parse(SCRIPT).statements()) {
         Prepared prepared = Objects.requireNonNull(session.prepare(statement, List.of()));
         try (Rows rows = session.open(prepared, new Object[0], false)) {
@@ -130,7 +131,7 @@ public final class WarmUp implements AutoCloseable {
             write(rows.columns(), batch.row(0), session.context());
           }
         }
-        session.endImplicit();
+        session.commitImplicit();
       }
     }
   }
@@ -146,7 +147,7 @@ public final class WarmUp implements AutoCloseable {
                     .toBytes())
             .limit(count)
             .toList();
-    storage.change(transaction -> {
+    storage.update(transaction -> {
       var _ = transaction.get(keys);
       var _ = transaction.lock(keys.subList(0, 1), LockStrength.UPDATE, LockWait.WAIT);
       keys.forEach(transaction::delete);

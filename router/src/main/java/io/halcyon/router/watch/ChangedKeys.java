@@ -31,7 +31,7 @@ public final class ChangedKeys implements KeyWatch {
   private static final int KEY_OVERHEAD_BYTES = 80;
 
   /// How many consecutive watches may end without delivering a message.
-  private static final int FRUITLESS_MAX = 10;
+  private static final int EMPTY_WATCHES_MAX = 10;
 
   private final Watches watches;
   private final long commitBytesMax;
@@ -52,10 +52,10 @@ public final class ChangedKeys implements KeyWatch {
   private long taken;
 
   @GuardedBy("this")
-  private @Nullable Following following;
+  private @Nullable Subscription subscription;
 
   @GuardedBy("this")
-  private int fruitless;
+  private int emptyWatches;
 
   @GuardedBy("this")
   private @Nullable Failure failure;
@@ -89,12 +89,12 @@ public final class ChangedKeys implements KeyWatch {
   }
 
   private synchronized void follow() {
-    if (following == null && !full() && bytes <= commitBytesMax) {
-      Following begun = new Following();
+    if (subscription == null && !full() && bytes <= commitBytesMax) {
+      Subscription begun = new Subscription();
       Watch watch =
-          watches.open(Watched.feed(prefixes, Cursor.after(resolved), PROGRESS_MILLIS), begun);
+          watches.open(WatchTarget.feed(prefixes, Cursor.after(resolved), PROGRESS_MILLIS), begun);
       begun.watch = watch;
-      following = begun;
+      subscription = begun;
       watch.start();
     }
   }
@@ -131,8 +131,8 @@ public final class ChangedKeys implements KeyWatch {
     return (long) key.length + KEY_OVERHEAD_BYTES;
   }
 
-  private synchronized void heard(Following from, WatchResponse message) {
-    if (following != from) {
+  private synchronized void onMessage(Subscription from, WatchResponse message) {
+    if (subscription != from) {
       return;
     }
     for (WatchEvent event : message.getEventsList()) {
@@ -141,7 +141,7 @@ public final class ChangedKeys implements KeyWatch {
       changed.merge(key, event.getTimestamp(), Math::max);
     }
     resolved = Math.max(resolved, message.getResolvedTimestamp());
-    fruitless = 0;
+    emptyWatches = 0;
     if (full()) {
       close();
     } else if (bytes > commitBytesMax) {
@@ -152,11 +152,11 @@ public final class ChangedKeys implements KeyWatch {
     notifyAll();
   }
 
-  private synchronized void ended(Following from, Failure why) {
-    if (following == from) {
-      following = null;
-      fruitless++;
-      if (why instanceof Failure.OutOfRange || fruitless > FRUITLESS_MAX) {
+  private synchronized void ended(Subscription from, Failure why) {
+    if (subscription == from) {
+      subscription = null;
+      emptyWatches++;
+      if (why instanceof Failure.OutOfRange || emptyWatches > EMPTY_WATCHES_MAX) {
         failure = why;
       }
     }
@@ -164,15 +164,15 @@ public final class ChangedKeys implements KeyWatch {
 
   @Override
   public synchronized void close() {
-    Watch watch = following == null ? null : following.watch;
-    following = null;
+    Watch watch = subscription == null ? null : subscription.watch;
+    subscription = null;
     if (watch != null) {
       watch.cancel();
     }
   }
 
   /// The sink of one watch.
-  private final class Following implements WatchSink {
+  private final class Subscription implements WatchSink {
     private @Nullable Watch watch;
 
     @Override
@@ -187,7 +187,7 @@ public final class ChangedKeys implements KeyWatch {
 
     @Override
     public void send(WatchResponse message) {
-      heard(this, message);
+      onMessage(this, message);
     }
 
     @Override

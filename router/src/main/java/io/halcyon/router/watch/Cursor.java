@@ -15,7 +15,7 @@ public record Cursor(long resolved, ByteString key) {
   }
 
   /// Returns the cursor just after a change.
-  public static Cursor behind(WatchEvent event) {
+  public static Cursor afterEvent(WatchEvent event) {
     return new Cursor(event.getTimestamp() - 1, event.getKey());
   }
 

@@ -7,8 +7,8 @@ import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.ShardExportRequest;
+import io.halcyon.router.dispatch.BlockingShardClient;
 import io.halcyon.router.dispatch.Dispatcher;
-import io.halcyon.router.dispatch.ShardCalls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -29,18 +29,18 @@ final class StalledShards {
   static final Duration AGE = Duration.ofSeconds(2);
 
   private final Dispatcher dispatcher;
-  private final ShardCalls calls;
-  private final Set<Integer> underWay = ConcurrentHashMap.newKeySet();
+  private final BlockingShardClient calls;
+  private final Set<Integer> inProgress = ConcurrentHashMap.newKeySet();
 
   StalledShards(Dispatcher dispatcher) {
     this.dispatcher = dispatcher;
-    this.calls = new ShardCalls(dispatcher, TIMEOUT);
+    this.calls = new BlockingShardClient(dispatcher, TIMEOUT);
   }
 
   /// Pushes the transactions of a shard's old intents, unless that is already in progress. The
   /// caller repeats this while the shard stalls.
-  void clear(int shard, long epoch) {
-    if (underWay.add(shard)) {
+  void pushOldIntents(int shard, long epoch) {
+    if (inProgress.add(shard)) {
       Thread.ofVirtual().name("halcyon-stalled-shard").start(() -> decideAll(shard, epoch));
     }
   }
@@ -51,7 +51,7 @@ final class StalledShards {
       List<ByteString> keys = blocking(shard, epoch, at);
       List<ByteString> before = List.of();
       while (!keys.isEmpty() && !keys.equals(before)) {
-        calls.decide(keys, at, shard, epoch);
+        calls.pushIntents(keys, at, shard, epoch);
         before = keys;
         keys = blocking(shard, epoch, at);
       }
@@ -61,7 +61,7 @@ final class StalledShards {
           .addKeyValue("failure", e.failure().message())
           .log("old intents are left for the next time");
     } finally {
-      underWay.remove(shard);
+      inProgress.remove(shard);
     }
   }
 
@@ -74,7 +74,7 @@ final class StalledShards {
             .setReadTimestamp(at)
             .setLimitBytes(1);
     Call call = Call.newBuilder().setShardExport(export).build();
-    return ShardCalls.await(calls.ask(OpKind.READ_CALL, call, shard, epoch))
+    return BlockingShardClient.await(calls.send(OpKind.READ_CALL, call, shard, epoch))
         .getShardExport()
         .getBlockingList();
   }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// end: if the client does not read, the buffer fills and no more messages are requested from the
 /// shards. A client that stalls for too long gets an error and must resume later. A watch that gets
 /// no memory for its buffer is *suspended*: it has no lanes until memory is granted ({@link
-/// BufferRoom}).
+/// WatchBufferMemory}).
 ///
 /// Owned by its event loop: every method but {@link #start}, {@link #wake} and {@link #cancel} runs
 /// there.
@@ -45,22 +45,22 @@ public final class Watch {
     ShardRoute route;
     @Nullable ShardStream stream;
     int attempt;
-    int pauses;
+    int backoffs;
     int withheld;
-    long asked;
-    long heardNanos;
+    long targetNode;
+    long lastMessageNanos;
 
     /// Whether more events are likely: the lane has sent no message yet, or its last message had
     /// events.
     boolean busy = true;
 
     /// When its resolved timestamp last advanced, or its old intents were last pushed.
-    long movedNanos;
+    long lastAdvanceNanos;
 
     long resolved;
 
     Lane(int index, ShardRoute route, long nowNanos) {
-      this.movedNanos = nowNanos;
+      this.lastAdvanceNanos = nowNanos;
       this.index = index;
       this.route = route;
     }
@@ -71,11 +71,11 @@ public final class Watch {
   private final ScheduledExecutorService loop;
   private final Backoff backoff;
   private final WatchConfig config;
-  private final Watched watched;
+  private final WatchTarget target;
   private final WatchSink sink;
   private final Watches owner;
   private final int progressMillis;
-  private final BufferRoom room;
+  private final WatchBufferMemory memory;
   private final Runnable evict;
 
   private final List<Lane> lanes = new ArrayList<>();
@@ -90,26 +90,26 @@ public final class Watch {
   private long sentNanos;
   private long takenNanos;
 
-  Watch(Watches owner, Watched watched, WatchSink sink) {
+  Watch(Watches owner, WatchTarget target, WatchSink sink) {
     this.owner = owner;
     this.dispatcher = owner.dispatcher();
     this.streams = owner.streams();
     this.loop = owner.loop();
     this.backoff = owner.backoff();
     this.config = owner.config();
-    this.watched = watched;
+    this.target = target;
     this.sink = sink;
-    this.progressMillis = watched.progressMillis();
-    this.room = new BufferRoom(owner.room(), config.bufferBytesMax());
+    this.progressMillis = target.progressMillis();
+    this.memory = new WatchBufferMemory(owner.pool(), config.bufferBytesMax());
     if (sink.isInternal()) {
-      room.close(); // a closed reservation counts nothing
+      memory.close(); // a closed reservation counts nothing
     }
     this.evict = () -> loop.execute(this::suspend);
-    this.merge = merge(0, watched.after());
+    this.merge = merge(0, target.after());
   }
 
   private WatchMerge merge(int laneCount, Cursor after) {
-    return new WatchMerge(laneCount, after, config.messageBytesMax(), watched.inParts());
+    return new WatchMerge(laneCount, after, config.messageBytesMax(), target.inParts());
   }
 
   /// Starts the watch. Callable once, from any thread.
@@ -158,8 +158,8 @@ public final class Watch {
   }
 
   private void open(ShardMap map) {
-    List<Integer> shards = watched.shards(map);
-    Cursor after = opened ? merge.emitted() : watched.after();
+    List<Integer> shards = target.shards(map);
+    Cursor after = opened ? merge.emitted() : target.after();
     epoch = map.epoch();
     merge = merge(shards.size(), after);
     for (int shard : shards) {
@@ -187,10 +187,10 @@ public final class Watch {
     ShardRoute current = dispatcher.view().current().route(lane.route.shard());
     lane.route = current == null ? lane.route : current;
     int attempt = ++lane.attempt;
-    lane.heardNanos = dispatcher.nowNanos();
+    lane.lastMessageNanos = dispatcher.nowNanos();
     lane.withheld = 0;
-    lane.asked = lane.route.candidate(attempt);
-    String address = dispatcher.view().current().address(lane.asked);
+    lane.targetNode = lane.route.candidate(attempt);
+    String address = dispatcher.view().current().address(lane.targetNode);
     if (address == null) {
       laneEnded(lane, attempt, new Failure.Unavailable("no known address for a replica"));
       return;
@@ -198,7 +198,7 @@ public final class Watch {
     int shardProgress =
         lanes.size() == 1 ? progressMillis : Math.min(progressMillis, SHARD_PROGRESS_MILLIS_MAX);
     WatchShardRequest open =
-        watched
+        target
             .request()
             .setShard(lane.route.shard())
             .setEpoch(owned)
@@ -238,21 +238,21 @@ public final class Watch {
     if (stale(lane, attempt)) {
       return;
     }
-    lane.heardNanos = dispatcher.nowNanos();
+    lane.lastMessageNanos = dispatcher.nowNanos();
     if (message.getResolvedTimestamp() > lane.resolved) {
       lane.resolved = message.getResolvedTimestamp();
-      lane.movedNanos = lane.heardNanos;
+      lane.lastAdvanceNanos = lane.lastMessageNanos;
     }
-    lane.pauses = 0;
+    lane.backoffs = 0;
     lane.withheld++;
     lane.busy = message.getEventsCount() > 0;
     rounds = 1;
-    lane.route.confirmed(lane.asked);
+    lane.route.confirmLeader(lane.targetNode);
     if (!merge.add(lane.index, message)) {
       laneEnded(lane, attempt, new Failure.Internal("changes out of order"));
       return;
     }
-    if (!room.holds(merge.bufferedBytes(), lane.heardNanos)) {
+    if (!memory.tryReserve(merge.bufferedBytes(), lane.lastMessageNanos)) {
       suspend();
     }
     if (lane.busy) {
@@ -274,12 +274,12 @@ public final class Watch {
     suspended = true;
     generation++;
     closeLanes();
-    room.dropped(merge.bufferedBytes());
+    memory.onBufferDropped(merge.bufferedBytes());
     merge = merge(0, merge.emitted());
   }
 
   private void resume() {
-    room.granted(dispatcher.nowNanos());
+    memory.onGranted(dispatcher.nowNanos());
     suspended = false;
     rounds = 0;
     restart();
@@ -289,7 +289,7 @@ public final class Watch {
   /// heartbeats.
   private void whileSuspended() {
     long now = dispatcher.nowNanos();
-    room.await(
+    memory.await(
         now,
         () -> loop.execute(this::resume),
         () -> loop.execute(() -> finish(overloaded("the router has no memory for the watch"))));
@@ -311,7 +311,7 @@ public final class Watch {
       case Failure.NotOwner _ -> restart();
       case Failure.NotLeader f -> {
         long hint = f.leaderHint() == null ? 0 : f.leaderHint().value();
-        lane.route.denied(lane.asked, hint);
+        lane.route.onNotLeader(lane.targetNode, hint);
         reopenLater(lane);
       }
       case Failure.OutOfRange f ->
@@ -333,14 +333,14 @@ public final class Watch {
           Failure.Corrupted _,
           Failure.Internal _,
           Failure.OfTransaction _ -> {
-        lane.route.suspect(lane.asked);
+        lane.route.invalidateLeader(lane.targetNode);
         reopenLater(lane);
       }
     }
   }
 
   private void reopenLater(Lane lane) {
-    LoopTimer.after(loop, backoff.nanos(lane.pauses++), () -> openLane(lane));
+    LoopTimer.after(loop, backoff.nanos(lane.backoffs++), () -> openLane(lane));
   }
 
   /// Sends complete events while the client accepts them, then requests more from the shards.
@@ -372,13 +372,13 @@ public final class Watch {
       opened = true;
       sentNanos = now;
       takenNanos = now;
-      room.stalled(false, evict);
+      memory.setStalled(false, evict);
       sink.send(message);
     }
     if (!ended) {
       boolean busy = lanes.isEmpty() || lanes.stream().anyMatch(lane -> lane.busy);
-      room.drained(merge.bufferedBytes(), busy, dispatcher.nowNanos());
-      room.stalled(!sink.ready(), evict);
+      memory.shrink(merge.bufferedBytes(), busy, dispatcher.nowNanos());
+      memory.setStalled(!sink.ready(), evict);
       pull();
     }
   }
@@ -413,11 +413,12 @@ public final class Watch {
       restart();
     }
     for (Lane lane : List.copyOf(lanes)) {
-      if (now - lane.movedNanos > StalledShards.AGE.toNanos() && lane.withheld == 0) {
-        lane.movedNanos = now;
-        owner.stalled().clear(lane.route.shard(), epoch);
+      if (now - lane.lastAdvanceNanos > StalledShards.AGE.toNanos() && lane.withheld == 0) {
+        lane.lastAdvanceNanos = now;
+        owner.stalled().pushOldIntents(lane.route.shard(), epoch);
       }
-      boolean silent = now - lane.heardNanos > STALLED.toNanos() + progressMillis * 1_000_000L;
+      boolean silent =
+          now - lane.lastMessageNanos > STALLED.toNanos() + progressMillis * 1_000_000L;
       if (silent && lane.stream != null && lane.withheld == 0) {
         laneEnded(lane, lane.attempt, new Failure.Unavailable("shard is silent"));
       }
@@ -446,7 +447,7 @@ public final class Watch {
     }
     ended = true;
     closeLanes();
-    room.close();
+    memory.close();
     if (failure != null) {
       sink.end(failure);
     }

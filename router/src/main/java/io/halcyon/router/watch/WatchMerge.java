@@ -138,7 +138,7 @@ final class WatchMerge {
     long last = events.isEmpty() ? 0 : events.getLast().getTimestamp();
     long next = lane == null ? Long.MAX_VALUE : lane.events.getFirst().getTimestamp();
     if (last > complete || next == last) {
-      emitted = Cursor.behind(events.getLast());
+      emitted = Cursor.afterEvent(events.getLast());
     } else if (!events.isEmpty() || complete > emitted.resolved()) {
       emitted = Cursor.after(next <= complete ? last : complete);
     }

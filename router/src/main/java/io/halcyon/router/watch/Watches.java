@@ -5,7 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.router.dispatch.Backoff;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.RetryConfig;
-import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.memory.MemoryPool;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,7 +41,7 @@ public final class Watches implements AutoCloseable {
   /// Creates a watch; {@link Watch#start} starts it.
   ///
   /// @throws HalcyonException if there are too many watches
-  public Watch open(Watched watched, WatchSink sink) {
+  public Watch open(WatchTarget target, WatchSink sink) {
     if (closed) {
       throw new HalcyonException(new Failure.Unavailable("the router is shutting down"));
     }
@@ -50,7 +50,7 @@ public final class Watches implements AutoCloseable {
           new Failure.Overloaded(
               "the router has " + config.watchesMax() + " watches open", Duration.ofSeconds(1)));
     }
-    Watch watch = new Watch(this, watched, sink);
+    Watch watch = new Watch(this, target, sink);
     open.add(watch);
     return watch;
   }
@@ -72,8 +72,8 @@ public final class Watches implements AutoCloseable {
   }
 
   /// Returns the memory pool for large messages.
-  public Room room() {
-    return dispatcher.room();
+  public MemoryPool pool() {
+    return dispatcher.pool();
   }
 
   Dispatcher dispatcher() {

@@ -11,9 +11,9 @@ class AuditTrailTest {
 
   @Test
   void countsEachUseSinceTheLastTime() {
-    trail.used(Roles.ALICE, "READ", "keys 'a/'", true);
-    trail.used(Roles.ALICE, "READ", "keys 'a/'", true);
-    trail.used(Roles.ALICE, "READ", "keys 'b/'", false);
+    trail.recordAccess(Roles.ALICE, "READ", "keys 'a/'", true);
+    trail.recordAccess(Roles.ALICE, "READ", "keys 'a/'", true);
+    trail.recordAccess(Roles.ALICE, "READ", "keys 'b/'", false);
     assertThat(trail.take())
         .containsOnly(
             entry(new Use("alice", "10.0.0.1", "READ", "keys 'a/'", true), 2L),
@@ -24,7 +24,7 @@ class AuditTrailTest {
   @Test
   void tooManyDifferentOnesAreCountedTogether() {
     for (int i = 0; i < 10_100; i++) {
-      trail.used(Roles.ALICE, "READ", "keys '" + i + "/'", true);
+      trail.recordAccess(Roles.ALICE, "READ", "keys '" + i + "/'", true);
     }
     assertThat(trail.take())
         .hasSize(10_001)

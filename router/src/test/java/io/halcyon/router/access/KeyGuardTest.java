@@ -8,7 +8,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.privilege.KeyUse;
+import io.halcyon.sql.privilege.KeyAccess;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class KeyGuardTest {
-  private static final List<KeyUse> READ =
-      List.of(KeyUse.of(KeyRight.READ, StoredKey.kv("a/1".getBytes(StandardCharsets.UTF_8))));
+  private static final List<KeyAccess> READ =
+      List.of(KeyAccess.of(KeyRight.READ, StoredKey.kv("a/1".getBytes(StandardCharsets.UTF_8))));
 
   private final Roles roles = new Roles().set("a/", KeyRight.READ);
   private final KeyGuard guard = roles.guard();
@@ -26,7 +26,7 @@ class KeyGuardTest {
   /// Returns what a request ends with: "allowed", or why it is refused.
   private String judged() {
     CompletableFuture<String> end = new CompletableFuture<>();
-    guard.judge(
+    guard.authorize(
         () -> READ, () -> end.complete("allowed"), failure -> end.complete(failure.toString()));
     return end.orTimeout(30, TimeUnit.SECONDS).join();
   }
@@ -44,24 +44,24 @@ class KeyGuardTest {
   void aRightThatIsTakenAwayEndsWhenTheRolesAreReadAgain() {
     assertThat(judged()).isEqualTo("allowed");
     roles.set("a/");
-    assertThat(roles.access.keysNow(Roles.ALICE).areNone()).isTrue();
-    assertThat(guard.refused(() -> READ)).isEqualTo(READ);
+    assertThat(roles.access.currentKeyPrivileges(Roles.ALICE).allowsNone()).isTrue();
+    assertThat(guard.findDenied(() -> READ)).isEqualTo(READ);
   }
 
   @Test
   void whoMakesTooManyRequestsHasToWait() {
     roles.limit(2);
-    assertThat(guard.early()).isNull();
-    assertThat(guard.early()).isNull();
-    assertThat(guard.early())
+    assertThat(guard.checkRateLimit()).isNull();
+    assertThat(guard.checkRateLimit()).isNull();
+    assertThat(guard.checkRateLimit())
         .isEqualTo(
             new Failure.Overloaded(
                 "too many requests for role \"alice\": its limit is 2 a second",
                 Duration.ofMillis(501)));
-    assertThatThrownBy(roles.access.oversight(Roles.ALICE)::begins)
+    assertThatThrownBy(roles.access.oversight(Roles.ALICE)::beforeStatement)
         .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("53400"));
     roles.clock.advanceMillis(500);
-    assertThat(guard.early()).isNull();
+    assertThat(guard.checkRateLimit()).isNull();
   }
 
   @Test

@@ -12,7 +12,7 @@ class RequestRatesTest {
   private int countedOf(int requests, long now) {
     int counted = 0;
     for (int i = 0; i < requests; i++) {
-      counted += rates.early("alice", 10, now) == 0 ? 1 : 0;
+      counted += rates.acquireOrDelayNanos("alice", 10, now) == 0 ? 1 : 0;
     }
     return counted;
   }
@@ -21,8 +21,8 @@ class RequestRatesTest {
   void asManyAtOnceAsInASecondThenEvenlySpread() {
     long now = Long.MAX_VALUE - 500 * MILLI; // the clock may wrap around
     assertThat(countedOf(50, now)).isEqualTo(10);
-    assertThat(rates.early("alice", 10, now)).isEqualTo(100 * MILLI);
-    assertThat(rates.early("bob", 10, now)).isZero();
+    assertThat(rates.acquireOrDelayNanos("alice", 10, now)).isEqualTo(100 * MILLI);
+    assertThat(rates.acquireOrDelayNanos("bob", 10, now)).isZero();
     assertThat(countedOf(50, now + 100 * MILLI)).isEqualTo(1);
     assertThat(countedOf(50, now + 600 * MILLI)).isEqualTo(5);
     assertThat(countedOf(50, now + 10_000 * MILLI)).isEqualTo(10);

@@ -3,7 +3,7 @@ package io.halcyon.router.activity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.testing.FakeClock;
-import io.halcyon.sql.context.Oversight;
+import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.session.Identity;
 import java.time.Duration;
 import java.util.List;
@@ -11,7 +11,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class StatementLogTest {
-  private static final Identity ANN = new Identity("ann", "shop", 20_000, 7, true, Oversight.NONE);
+  private static final Identity ANN =
+      new Identity("ann", "shop", 20_000, 7, true, AuditAndQuotaHook.NONE);
   private final FakeClock clock = new FakeClock();
   private final StatementLog log = new StatementLog(clock, Duration.ofSeconds(1), _ -> {});
 

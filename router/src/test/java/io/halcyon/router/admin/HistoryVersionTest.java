@@ -12,7 +12,7 @@ import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.RouterList;
 import io.halcyon.router.shardmap.ClusterView;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -25,9 +25,10 @@ class HistoryVersionTest {
         ClusterState.newBuilder()
             .setClusterId("c")
             .setVersion(1)
-            .setLevel(Levels.PARTITIONS)
+            .setLevel(ClusterVersions.PARTITIONS)
             .build());
-    var clock = new GuardedClock(SystemClock.INSTANCE, ClockConfig.DEFAULT, GuardedClock.PATIENCE);
+    var clock =
+        new GuardedClock(SystemClock.INSTANCE, ClockConfig.DEFAULT, GuardedClock.STEP_DELAY);
     var admin =
         new ClusterAdmin(
             view,

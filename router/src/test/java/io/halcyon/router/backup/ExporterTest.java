@@ -11,7 +11,7 @@ import io.halcyon.proto.v1.ExportRequest;
 import io.halcyon.proto.v1.ExportResponse;
 import io.halcyon.router.access.Caller;
 import io.halcyon.router.fake.Harness;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class ExporterTest {
   private final Harness harness = new Harness(3, 2);
-  private final Exporter exporter = new Exporter(harness.dispatcher, harness.oldReads);
+  private final Exporter exporter = new Exporter(harness.dispatcher, harness.protectedTimestamps);
 
   @AfterEach
   void close() {
@@ -42,7 +42,7 @@ class ExporterTest {
     harness.cluster.knows(1, 0);
     int before = harness.cluster.asked(harness.cluster.leader(1));
     CompletableFuture<ExportResponse> page =
-        CompletableFuture.supplyAsync(() -> exporter.page(page(epoch), Caller.ANYBODY));
+        CompletableFuture.supplyAsync(() -> exporter.page(page(epoch), Caller.ANONYMOUS));
     while (harness.cluster.asked(harness.cluster.leader(1)) < before + 2) {
       Thread.onSpinWait();
     }
@@ -56,16 +56,16 @@ class ExporterTest {
     var _ =
         exporter.page(
             page(harness.cluster.epoch()).toBuilder().setSinceTimestamp(base).build(),
-            Caller.ANYBODY);
-    assertThat(harness.oldReads.oldestSeconds()).isGreaterThanOrEqualTo(300);
+            Caller.ANONYMOUS);
+    assertThat(harness.protectedTimestamps.oldestSeconds()).isGreaterThanOrEqualTo(300);
   }
 
   @Test
   void allVersionsAreRefusedWhileANodeMightIgnoreTheRequest() {
-    harness.cluster.level(Levels.PLACEMENT - 1);
+    harness.cluster.level(ClusterVersions.PLACEMENT - 1);
     ExportRequest all = page(harness.cluster.epoch()).toBuilder().setAllVersions(true).build();
 
-    assertThatThrownBy(() -> exporter.page(all, Caller.ANYBODY))
+    assertThatThrownBy(() -> exporter.page(all, Caller.ANONYMOUS))
         .hasMessageContaining("needs cluster version 15");
   }
 
@@ -73,6 +73,6 @@ class ExporterTest {
   void aRingThatHasMovedOnIsTold() {
     long epoch = harness.cluster.epoch();
     harness.cluster.addShard(3);
-    assertThat(exporter.page(page(epoch), Caller.ANYBODY).getRingMoved()).isTrue();
+    assertThat(exporter.page(page(epoch), Caller.ANONYMOUS).getRingMoved()).isTrue();
   }
 }

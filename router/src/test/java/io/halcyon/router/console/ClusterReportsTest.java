@@ -16,8 +16,8 @@ import io.halcyon.proto.internal.v1.RouterName;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.router.metrics.LatencyHistogram;
-import io.halcyon.router.siblings.Siblings;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.router.peers.PeerRouters;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +31,7 @@ class ClusterReportsTest {
 
   private final ClusterState.Builder state =
       ClusterState.newBuilder()
-          .setLevel(Levels.PLACEMENT)
+          .setLevel(ClusterVersions.PLACEMENT)
           .addNodes(NodeRecord.newBuilder().setId(1).setRpcAddress("node:1"));
   private final AtomicInteger requests = new AtomicInteger();
   private MetricHistory other = hour(NOW, 5_000, 10, 200);
@@ -66,12 +66,12 @@ class ClusterReportsTest {
         .build();
   }
 
-  private Siblings.Answers routers() {
+  private PeerRouters.Responses routers() {
     requests.incrementAndGet();
     RouterAnswer answer = RouterAnswer.newBuilder().setConsoleReport(report(2, other)).build();
     return down
-        ? new Siblings.Answers(List.of(), List.of("router:2"))
-        : new Siblings.Answers(List.of(answer), List.of());
+        ? new PeerRouters.Responses(List.of(), List.of("router:2"))
+        : new PeerRouters.Responses(List.of(answer), List.of());
   }
 
   private MetricHistory node() {
@@ -126,7 +126,7 @@ class ClusterReportsTest {
 
   @Test
   void noOtherProcessIsAskedBeforeTheUpgradeIsFinalized() throws IOException {
-    state.setLevel(Levels.PLACEMENT - 1);
+    state.setLevel(ClusterVersions.PLACEMENT - 1);
 
     assertThat(series(history(NOW), "/load/requests")).containsOnly(90.0);
     assertThat(reports.activityJson()).contains("Only this router", "router:1");

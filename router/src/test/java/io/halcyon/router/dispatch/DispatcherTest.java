@@ -3,13 +3,13 @@ package io.halcyon.router.dispatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.failure.Failure;
-import io.halcyon.core.wire.Bodies;
+import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.router.fake.FakeLinks.Fault;
 import io.halcyon.router.fake.Harness;
 import io.halcyon.router.fake.Outcome;
-import io.halcyon.rpc.room.Share;
+import io.halcyon.rpc.memory.MemoryReservation;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -57,11 +57,11 @@ class DispatcherTest {
     harness.put("large", large).body();
     harness.put("small", "1").body();
     Outcome waiting;
-    try (Share others = harness.room.share()) {
-      others.add(harness.room.bytesMax());
+    try (MemoryReservation others = harness.pool.newReservation()) {
+      others.forceReserve(harness.pool.bytesMax());
 
       waiting = harness.get("large");
-      while (harness.room.waiting() == 0) {
+      while (harness.pool.waiting() == 0) {
         assertThat(Harness.value(harness.get("small").body())).isEqualTo("1");
       }
       assertThat(waiting.isDone()).isFalse();
@@ -69,15 +69,16 @@ class DispatcherTest {
 
     assertThat(Harness.value(waiting.body())).isEqualTo(large);
     harness.get("small").body();
-    assertThat(harness.room.bytes()).isZero();
+    assertThat(harness.pool.bytes()).isZero();
   }
 
   @Test
   void whoGetsNoRoomBeforeHisDeadlineIsToldSo() {
     harness.put("large", "x".repeat(100_000)).body();
-    harness.room.share().add(harness.room.bytesMax());
+    harness.pool.newReservation().forceReserve(harness.pool.bytesMax());
 
-    Outcome outcome = harness.submit(OpKind.GET, Bodies.get(Harness.key("large"), 0, 0), 1_000);
+    Outcome outcome =
+        harness.submit(OpKind.GET, OpBodyCodec.get(Harness.key("large"), 0, 0), 1_000);
 
     // The latter if the machine has been too slow for the first try.
     assertThat(outcome.failure())
@@ -169,7 +170,7 @@ class DispatcherTest {
     var route = Objects.requireNonNull(harness.view.current().route(shard));
 
     for (int i = 0; i < 30; i++) {
-      route.suspect(route.leader());
+      route.invalidateLeader(route.leader());
       harness.put("a", "1").body();
     }
 
@@ -200,13 +201,13 @@ class DispatcherTest {
           new Dispatcher(
               empty,
               young.links,
-              young.room,
+              young.pool,
               young.loop,
               io.halcyon.core.hlc.SystemClock.INSTANCE,
               Harness.RETRY,
               DispatchEvents.NONE);
       Outcome outcome = new Outcome();
-      byte[] body = io.halcyon.core.wire.Bodies.get(Harness.key("a"), 0, 0);
+      byte[] body = io.halcyon.core.wire.OpBodyCodec.get(Harness.key("a"), 0, 0);
       long deadline = dispatcher.nowNanos() + 10_000_000_000L;
 
       dispatcher.withMap(
@@ -304,7 +305,7 @@ class DispatcherTest {
     Outcome outcome =
         harness.submit(
             io.halcyon.core.wire.OpKind.GET,
-            io.halcyon.core.wire.Bodies.get(Harness.key("a"), 0, 0),
+            io.halcyon.core.wire.OpBodyCodec.get(Harness.key("a"), 0, 0),
             150);
 
     assertThat(outcome.failure()).isInstanceOf(Failure.DeadlineExceeded.class);
@@ -324,7 +325,7 @@ class DispatcherTest {
   void aWriteThatMayBeAppliedIsAmbiguousWhenItsShardNoLongerOwnsTheKey() {
     allNodes(Fault.BREAKS_AFTER);
     byte[] body =
-        io.halcyon.core.wire.Bodies.put(Harness.key("a"), new byte[] {1}, 0, harness.id());
+        io.halcyon.core.wire.OpBodyCodec.put(Harness.key("a"), new byte[] {1}, 0, harness.id());
     Outcome outcome = new Outcome();
     harness.dispatcher.sendToShard(
         new Operation(

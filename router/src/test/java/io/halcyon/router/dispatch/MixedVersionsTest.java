@@ -14,13 +14,13 @@ import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.router.fake.Harness;
 import io.halcyon.router.fake.Outcome;
 import io.halcyon.router.fake.TxnHarness;
-import io.halcyon.router.transact.TransactionStorage;
-import io.halcyon.router.transact.Transactions;
-import io.halcyon.router.transact.TransactionsConfig;
+import io.halcyon.router.txn.TransactionStorage;
+import io.halcyon.router.txn.Transactions;
+import io.halcyon.router.txn.TransactionsConfig;
 import io.halcyon.router.watch.WatchConfig;
 import io.halcyon.router.watch.Watches;
-import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.trace.TraceSpan;
+import io.halcyon.rpc.version.ClusterVersions;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -35,7 +35,7 @@ class MixedVersionsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {Levels.PLACEMENT - 1, Levels.PLACEMENT})
+  @ValueSource(ints = {ClusterVersions.PLACEMENT - 1, ClusterVersions.PLACEMENT})
   void snapshotsAreStaleOnlyFromTheirLevelOn(int level) {
     try (Harness harness = new Harness(3, 1)) {
       reach(harness, level);
@@ -45,7 +45,7 @@ class MixedVersionsTest {
               address -> {
                 throw new AssertionError("asked " + address);
               },
-              new GuardedClock(SystemClock.INSTANCE, ClockConfig.DEFAULT, GuardedClock.PATIENCE),
+              new GuardedClock(SystemClock.INSTANCE, ClockConfig.DEFAULT, GuardedClock.STEP_DELAY),
               RouterList::getDefaultInstance);
       var storage =
           new TransactionStorage(
@@ -67,12 +67,13 @@ class MixedVersionsTest {
                   WatchConfig.DEFAULT),
               new SqlPlacement(new PlacementRules(admin, harness.view)));
 
-      assertThat(storage.beginStale(5_000, true) != null).isEqualTo(level == Levels.PLACEMENT);
+      assertThat(storage.beginStale(5_000, true) != null)
+          .isEqualTo(level == ClusterVersions.PLACEMENT);
     }
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {Levels.PLACEMENT - 1, Levels.PLACEMENT})
+  @ValueSource(ints = {ClusterVersions.PLACEMENT - 1, ClusterVersions.PLACEMENT})
   void nodesAreToldOfTracesOnlyFromTheirLevelOn(int level) {
     try (Harness harness = new Harness(3, 1)) {
       reach(harness, level);
@@ -88,7 +89,7 @@ class MixedVersionsTest {
               .tracedIn(span, "read");
 
       assertThat(TracedAttempt.start(operation, harness.view.current(), operation).traceparent())
-          .isEqualTo(level == Levels.PLACEMENT ? "parent" : "");
+          .isEqualTo(level == ClusterVersions.PLACEMENT ? "parent" : "");
     }
   }
 }

@@ -18,7 +18,7 @@ class WriteWindowTest {
 
   private final VirtualLoop loop = new VirtualLoop();
   private final WriteWindow window = new WriteWindow(loop, loop, Duration.ofMillis(500));
-  private final Deque<WriteWindow.Place> underWay = new ArrayDeque<>();
+  private final Deque<WriteWindow.Permit> underWay = new ArrayDeque<>();
   private final List<String> heard = new ArrayList<>();
   private boolean leads = true;
 
@@ -30,23 +30,23 @@ class WriteWindowTest {
     }
 
     @Override
-    public boolean stays() {
+    public boolean isStillForNode() {
       return leads;
     }
 
     @Override
-    public void send(WriteWindow.Place place) {
-      underWay.add(place);
+    public void send(WriteWindow.Permit permit) {
+      underWay.add(permit);
       heard.add(name);
     }
 
     @Override
-    public void turnAway() {
+    public void reroute() {
       heard.add(name + " elsewhere");
     }
 
     @Override
-    public void tooLate(Duration usual) {
+    public void failTooLate(Duration usual) {
       heard.add(name + " too late");
     }
   }
@@ -56,25 +56,25 @@ class WriteWindowTest {
   }
 
   private void write(String name, int bytes, long millis) {
-    var _ = window.enter(new Named(name), bytes, in(millis));
+    var _ = window.sendOrQueue(new Named(name), bytes, in(millis));
   }
 
   @Test
   void theNearestDeadlineGoesFirstAndOneAlwaysFits() {
-    write("huge", 2 * WriteWindow.BYTES_AT_FIRST, 10_000);
-    write("patient", WriteWindow.BYTES_AT_FIRST, 60_000);
-    write("urgent", WriteWindow.BYTES_AT_FIRST, 3_000);
+    write("huge", 2 * WriteWindow.INITIAL_BYTES, 10_000);
+    write("patient", WriteWindow.INITIAL_BYTES, 60_000);
+    write("urgent", WriteWindow.INITIAL_BYTES, 3_000);
     loop.pass(10);
     assertThat(heard).containsExactly("huge");
 
-    underWay.remove().leave();
+    underWay.remove().release();
     loop.pass(10);
     assertThat(heard).containsExactly("huge", "urgent");
   }
 
   @Test
   void whatCouldNotBeAnsweredInTimeIsNotSent() {
-    write("first", WriteWindow.BYTES_AT_FIRST, 10_000);
+    write("first", WriteWindow.INITIAL_BYTES, 10_000);
     write("second", MIB, 3_000);
     loop.pass(2_900);
     assertThat(heard).containsExactly("first", "second too late");
@@ -83,11 +83,11 @@ class WriteWindowTest {
 
   @Test
   void thoseWhoWaitTurnAwayFromANodeThatLeadsNoMore() {
-    write("first", WriteWindow.BYTES_AT_FIRST, 10_000);
+    write("first", WriteWindow.INITIAL_BYTES, 10_000);
     write("second", MIB, 10_000);
     loop.pass(10);
     leads = false;
-    underWay.remove().congested();
+    underWay.remove().releaseCongested();
     loop.pass(0);
     assertThat(heard).containsExactly("first", "second elsewhere");
   }
@@ -98,9 +98,9 @@ class WriteWindowTest {
       write("some", MIB, 10_000);
     }
     assertThat(underWay).hasSize(4);
-    List<WriteWindow.Place> shed = List.copyOf(underWay);
+    List<WriteWindow.Permit> shed = List.copyOf(underWay);
     underWay.clear();
-    shed.forEach(WriteWindow.Place::congested);
+    shed.forEach(WriteWindow.Permit::releaseCongested);
     loop.pass(0);
     assertThat(underWay).hasSize(2);
   }
@@ -119,17 +119,17 @@ class WriteWindowTest {
         Named write =
             new Named("") {
               @Override
-              public void send(WriteWindow.Place place) {
+              public void send(WriteWindow.Permit permit) {
                 busyUntil[0] = Math.max(busyUntil[0], in(0)) + MILLISECONDS.toNanos(millisEach);
                 Runnable answer =
                     () -> {
                       inTime[0] += in(0) <= deadline ? 1 : 0;
-                      place.answered();
+                      permit.releaseCompleted();
                     };
                 LoopTimer.after(loop, busyUntil[0] + roundTrip - in(0), answer);
               }
             };
-        var _ = window.enter(write, MIB, deadline);
+        var _ = window.sendOrQueue(write, MIB, deadline);
       }
       loop.pass(millisEach);
     }

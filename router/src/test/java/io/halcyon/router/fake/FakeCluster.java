@@ -10,7 +10,7 @@ import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.Ring;
-import io.halcyon.core.wire.Bodies;
+import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.core.wire.PairReader;
 import io.halcyon.proto.internal.v1.Call;
@@ -259,7 +259,7 @@ public final class FakeCluster {
                     ByteString.copyFrom(
                         request.buffer(), request.valueOffset(), request.valueLength()),
                     at);
-                return Bodies.putResult(at);
+                return OpBodyCodec.putResult(at);
               });
       case DELETE ->
           once(
@@ -268,7 +268,7 @@ public final class FakeCluster {
               () -> {
                 long at = clock.incrementAndGet();
                 boolean existed = shard.write(ByteString.copyFrom(request.key()), null, at);
-                return Bodies.deleteResult(at, existed);
+                return OpBodyCodec.deleteResult(at, existed);
               });
       case READ_CALL, WRITE_CALL -> call(shard, request);
       case BOUND_WRITE, FOLLOWER_READ ->
@@ -281,8 +281,8 @@ public final class FakeCluster {
     long at = request.readAt() == 0 ? clock.incrementAndGet() : request.readAt();
     KeyValue found = shard.read(ByteString.copyFrom(request.key()), at);
     return found == null
-        ? Bodies.getResult(at, 0, 0, new byte[0])
-        : Bodies.getResult(at, found.getTimestamp(), 0, found.getValue().toByteArray());
+        ? OpBodyCodec.getResult(at, 0, 0, new byte[0])
+        : OpBodyCodec.getResult(at, found.getTimestamp(), 0, found.getValue().toByteArray());
   }
 
   private byte[] call(FakeShard shard, OpRequest request) throws InvalidProtocolBufferException {

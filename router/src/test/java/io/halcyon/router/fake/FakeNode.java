@@ -25,13 +25,13 @@ import io.halcyon.router.dispatch.LoopTimer;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.FrameHandler;
-import io.halcyon.rpc.FrameHop;
 import io.halcyon.rpc.FrameServer;
 import io.halcyon.rpc.FrameServerConfig;
+import io.halcyon.rpc.PipelineService;
 import io.halcyon.rpc.Responder;
 import io.halcyon.rpc.RpcServer;
 import io.halcyon.rpc.RpcServerConfig;
-import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.memory.MemoryPool;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -70,10 +70,12 @@ public final class FakeNode implements AutoCloseable {
             defaults.callsPerConnectionMax());
     FrameServer frames =
         new FrameServer(
-            FrameServerConfig.DEFAULT, Room.ofHeap(SystemClock.INSTANCE, loops.next()), loops);
+            FrameServerConfig.DEFAULT,
+            MemoryPool.ofHeap(SystemClock.INSTANCE, loops.next()),
+            loops);
     server =
         RpcServer.builder(config, loops)
-            .service(frames.bind(new Shards().bindService(), FrameHop.SHARDS, Handler::new))
+            .service(frames.bind(new Shards().bindService(), PipelineService.SHARDS, Handler::new))
             .service(new Membership().bindService())
             .service(new Admin().bindService())
             .frames(frames)

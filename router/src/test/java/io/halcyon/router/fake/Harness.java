@@ -3,7 +3,7 @@ package io.halcyon.router.fake;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.core.wire.Bodies;
+import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.proto.internal.v1.Call;
@@ -12,19 +12,19 @@ import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.dispatch.DispatchEvents;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.RetryConfig;
-import io.halcyon.router.history.OldReads;
+import io.halcyon.router.history.ProtectedTimestamps;
 import io.halcyon.router.kv.Admission;
 import io.halcyon.router.kv.AdmissionConfig;
 import io.halcyon.router.kv.KvConfig;
 import io.halcyon.router.kv.KvEvents;
-import io.halcyon.router.kv.KvFront;
+import io.halcyon.router.kv.KvRequestHandler;
 import io.halcyon.router.shardmap.ClusterView;
-import io.halcyon.router.transact.KvPrograms;
-import io.halcyon.router.transact.OneShots;
-import io.halcyon.router.transact.TransactionEvents;
-import io.halcyon.router.transact.Transactions;
-import io.halcyon.router.transact.TransactionsConfig;
-import io.halcyon.rpc.room.Room;
+import io.halcyon.router.txn.KvPrograms;
+import io.halcyon.router.txn.ProgramExecutor;
+import io.halcyon.router.txn.TransactionEvents;
+import io.halcyon.router.txn.Transactions;
+import io.halcyon.router.txn.TransactionsConfig;
+import io.halcyon.rpc.memory.MemoryPool;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.Executors;
@@ -40,14 +40,14 @@ public final class Harness implements AutoCloseable {
   public final ScheduledExecutorService loop =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("test-loop").factory());
-  public final Room room = new Room(1 << 20, SystemClock.INSTANCE, loop);
+  public final MemoryPool pool = new MemoryPool(1 << 20, SystemClock.INSTANCE, loop);
   public final FakeCluster cluster;
   public final FakeLinks links;
   public final ClusterView view = new ClusterView();
   public final Dispatcher dispatcher;
   public final Admission admission;
-  public final OldReads oldReads;
-  public final KvFront front;
+  public final ProtectedTimestamps protectedTimestamps;
+  public final KvRequestHandler kvHandler;
   private final AtomicLong sequence = new AtomicLong();
 
   /// Judges what is submitted.
@@ -63,7 +63,7 @@ public final class Harness implements AutoCloseable {
     view.accept(cluster.state());
     view.refreshWith(() -> view.accept(cluster.state()));
     dispatcher =
-        new Dispatcher(view, links, room, loop, SystemClock.INSTANCE, RETRY, DispatchEvents.NONE);
+        new Dispatcher(view, links, pool, loop, SystemClock.INSTANCE, RETRY, DispatchEvents.NONE);
     admission = new Admission(admissionConfig);
     Transactions transactions =
         new Transactions(
@@ -73,13 +73,13 @@ public final class Harness implements AutoCloseable {
             admission,
             TransactionsConfig.DEFAULT,
             TransactionEvents.NONE);
-    oldReads = transactions.oldReads();
-    front =
-        new KvFront(
+    protectedTimestamps = transactions.protectedTimestamps();
+    kvHandler =
+        new KvRequestHandler(
             dispatcher,
-            new KvPrograms(new OneShots(transactions)),
+            new KvPrograms(new ProgramExecutor(transactions)),
             admission,
-            oldReads,
+            protectedTimestamps,
             SystemClock.INSTANCE,
             config,
             KvEvents.NONE);
@@ -98,17 +98,17 @@ public final class Harness implements AutoCloseable {
   }
 
   public Outcome put(String key, String value, int deadlineMillis) {
-    byte[] body = Bodies.put(key(key), value.getBytes(StandardCharsets.UTF_8), 0, id());
+    byte[] body = OpBodyCodec.put(key(key), value.getBytes(StandardCharsets.UTF_8), 0, id());
     return submit(OpKind.PUT, body, deadlineMillis);
   }
 
   public Outcome get(String key) {
-    return submit(OpKind.GET, Bodies.get(key(key), 0, 0), DEADLINE_MILLIS);
+    return submit(OpKind.GET, OpBodyCodec.get(key(key), 0, 0), DEADLINE_MILLIS);
   }
 
   /// Returns the value of a GET's answer.
   public static String value(byte[] body) {
-    int header = Bodies.GET_RESULT_HEADER;
+    int header = OpBodyCodec.GET_RESULT_HEADER;
     return new String(body, header, body.length - header, StandardCharsets.UTF_8);
   }
 
@@ -122,7 +122,7 @@ public final class Harness implements AutoCloseable {
 
   public Outcome submit(OpKind kind, byte[] body, int deadlineMillis) {
     Outcome outcome = new Outcome();
-    front.submit(
+    kvHandler.submit(
         new OpRequest(1, kind, 0, 0, deadlineMillis, body, 0, body.length), guard, outcome);
     return outcome;
   }

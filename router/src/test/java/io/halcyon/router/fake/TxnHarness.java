@@ -17,16 +17,16 @@ import io.halcyon.router.kv.Admission;
 import io.halcyon.router.kv.AdmissionConfig;
 import io.halcyon.router.kv.KvConfig;
 import io.halcyon.router.kv.KvEvents;
-import io.halcyon.router.kv.KvFront;
+import io.halcyon.router.kv.KvRequestHandler;
 import io.halcyon.router.shardmap.ClusterView;
-import io.halcyon.router.transact.KvPrograms;
-import io.halcyon.router.transact.OneShots;
-import io.halcyon.router.transact.TransactionDesk;
-import io.halcyon.router.transact.TransactionEvents;
-import io.halcyon.router.transact.Transactions;
-import io.halcyon.router.transact.TransactionsConfig;
+import io.halcyon.router.txn.KvPrograms;
+import io.halcyon.router.txn.ProgramExecutor;
+import io.halcyon.router.txn.TransactionAdmin;
+import io.halcyon.router.txn.TransactionEvents;
+import io.halcyon.router.txn.Transactions;
+import io.halcyon.router.txn.TransactionsConfig;
 import io.halcyon.rpc.FrameConnection;
-import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.memory.MemoryPool;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,9 +73,9 @@ public final class TxnHarness {
   public final class VirtualRouter {
     public final Admission admission;
     public final Transactions transactions;
-    public final OneShots oneShots;
-    public final TransactionDesk desk;
-    public final KvFront front;
+    public final ProgramExecutor programExecutor;
+    public final TransactionAdmin transactionAdmin;
+    public final KvRequestHandler kvHandler;
     public final Counting events = new Counting();
     private boolean dead;
 
@@ -87,21 +87,21 @@ public final class TxnHarness {
           new Dispatcher(
               view,
               links(),
-              new Room(1 << 30, loop, loop),
+              new MemoryPool(1 << 30, loop, loop),
               loop,
               loop,
               Harness.RETRY,
               DispatchEvents.NONE);
       admission = new Admission(admissionConfig);
       transactions = new Transactions(dispatcher, loop, loop, admission, config, events);
-      oneShots = new OneShots(transactions);
-      desk = new TransactionDesk(transactions, () -> "router:1", _ -> "");
-      front =
-          new KvFront(
+      programExecutor = new ProgramExecutor(transactions);
+      transactionAdmin = new TransactionAdmin(transactions, () -> "router:1", _ -> "");
+      kvHandler =
+          new KvRequestHandler(
               dispatcher,
-              new KvPrograms(oneShots),
+              new KvPrograms(programExecutor),
               admission,
-              transactions.oldReads(),
+              transactions.protectedTimestamps(),
               loop,
               KvConfig.DEFAULT,
               KvEvents.NONE);
@@ -170,7 +170,7 @@ public final class TxnHarness {
     /// Submits an operation and waits for its end.
     public Outcome submit(OpKind kind, byte[] body) {
       Outcome outcome = new Outcome();
-      front.submit(
+      kvHandler.submit(
           new OpRequest(1, kind, 0, 0, 20_000, body, 0, body.length), KeyGuard.OPEN, outcome);
       loop.runUntil(outcome::isDone);
       return outcome;

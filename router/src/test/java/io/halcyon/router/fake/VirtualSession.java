@@ -16,10 +16,10 @@ import io.halcyon.proto.v1.TxnRestart;
 import io.halcyon.proto.v1.TxnRollback;
 import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.lease.KeyOperations;
-import io.halcyon.router.transact.BlockingTransactions;
-import io.halcyon.router.transact.SessionSink;
-import io.halcyon.router.transact.TransactionSession;
-import io.halcyon.router.transact.Transactions;
+import io.halcyon.router.txn.BlockingTransactions;
+import io.halcyon.router.txn.SessionSink;
+import io.halcyon.router.txn.TransactionSession;
+import io.halcyon.router.txn.Transactions;
 import io.halcyon.rpc.Failures;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +65,7 @@ public final class VirtualSession implements SessionSink {
   }
 
   @Override
-  public void more() {
+  public void requestNext() {
     room++;
   }
 
@@ -98,7 +98,7 @@ public final class VirtualSession implements SessionSink {
 
   /// Sends a request and does not wait; returns its number.
   public long send(TxnRequest.Builder request) {
-    session().received(request.setId(++said).build());
+    session().onRequest(request.setId(++said).build());
     return said;
   }
 

@@ -27,6 +27,6 @@ class AdmissionTest {
   void bulkIsShedFirstAndTransactionsUnderWayLast(int bytes, int bulk, int fresh, int underWay) {
     assertThat(inFlightWhenRefused(() -> admission.admitBulk(bytes))).isEqualTo(bulk);
     assertThat(inFlightWhenRefused(() -> admission.admit(bytes))).isEqualTo(fresh);
-    assertThat(inFlightWhenRefused(() -> admission.admitUnderWay(bytes))).isEqualTo(underWay);
+    assertThat(inFlightWhenRefused(() -> admission.admitInProgress(bytes))).isEqualTo(underWay);
   }
 }

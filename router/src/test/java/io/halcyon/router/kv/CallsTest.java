@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.core.wire.Bodies;
+import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.ShardScanRequest;
@@ -130,23 +130,24 @@ class CallsTest {
     longest[0] = StoredKey.KV;
     RequestId id = harness.id();
 
-    assertThat(refused(OpKind.PUT, Bodies.put(longKey, new byte[1], 0, id))).contains("8192");
+    assertThat(refused(OpKind.PUT, OpBodyCodec.put(longKey, new byte[1], 0, id))).contains("8192");
     assertThat(
             refused(
                 OpKind.PUT,
-                Bodies.put(Harness.key("a"), new byte[StoredKey.VALUE_BYTES_MAX + 1], 0, id)))
+                OpBodyCodec.put(Harness.key("a"), new byte[StoredKey.VALUE_BYTES_MAX + 1], 0, id)))
         .contains("1048576");
     assertThat(refused(OpKind.TXN_CALL, new byte[4])).contains("not open to clients");
-    assertThat(refused(OpKind.GET, Bodies.get(new byte[] {StoredKey.KV}, 0, 0))).contains("empty");
-    assertThat(refused(OpKind.DELETE, Bodies.delete(new byte[] {StoredKey.SYSTEM, 1}, id)))
+    assertThat(refused(OpKind.GET, OpBodyCodec.get(new byte[] {StoredKey.KV}, 0, 0)))
+        .contains("empty");
+    assertThat(refused(OpKind.DELETE, OpBodyCodec.delete(new byte[] {StoredKey.SYSTEM, 1}, id)))
         .contains("keyspace");
-    assertThat(refused(OpKind.PUT, Bodies.put(Harness.key("a"), new byte[1], -1, id)))
+    assertThat(refused(OpKind.PUT, OpBodyCodec.put(Harness.key("a"), new byte[1], -1, id)))
         .contains("time to live");
     assertThat(
             harness
                 .submit(
                     OpKind.PUT,
-                    Bodies.put(longest, new byte[StoredKey.VALUE_BYTES_MAX], 0, id),
+                    OpBodyCodec.put(longest, new byte[StoredKey.VALUE_BYTES_MAX], 0, id),
                     10_000)
                 .body())
         .hasSize(8);
@@ -173,7 +174,7 @@ class CallsTest {
 
   @Test
   void givesAnIdToAWriteThatHasNone() {
-    byte[] put = Bodies.put(Harness.key("a"), new byte[1], 0, new RequestId(0, 0, 0));
+    byte[] put = OpBodyCodec.put(Harness.key("a"), new byte[1], 0, new RequestId(0, 0, 0));
     byte[] before = put.clone();
 
     assertThat(harness.submit(OpKind.PUT, put, 10_000).body()).hasSize(8);

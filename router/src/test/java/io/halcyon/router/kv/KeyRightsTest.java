@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
-import io.halcyon.core.wire.Bodies;
+import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.v1.BatchRequest;
@@ -74,7 +74,7 @@ class KeyRightsTest {
     harness.get("r/1").body();
     denied(harness.put("r/1", "x"), "WRITE ON KEYS 'r/1'");
     denied(harness.get("w/1"), "READ ON KEYS 'w/1'");
-    byte[] delete = Bodies.delete(Harness.key("r/1"), harness.id());
+    byte[] delete = OpBodyCodec.delete(Harness.key("r/1"), harness.id());
     denied(harness.submit(OpKind.DELETE, delete, 10_000), "WRITE ON KEYS 'r/1'");
     assertThat(harness.admission.operations()).isZero();
   }

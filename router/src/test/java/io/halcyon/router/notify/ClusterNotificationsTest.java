@@ -65,15 +65,15 @@ class ClusterNotificationsTest {
     assertThat(watches.count()).isZero();
     Listener one = listener();
     Listener other = listener();
-    notifications.follow(one);
-    notifications.follow(other);
+    notifications.subscribe(one);
+    notifications.subscribe(other);
     Stream stream = opened.take();
     assertThat(stream.request().getAfterTimestamp()).isEqualTo(NOW);
     assertThat(watches.count()).isEqualTo(1);
-    notifications.leave(one);
-    notifications.leave(one);
+    notifications.unsubscribe(one);
+    notifications.unsubscribe(one);
     assertThat(stream.cancelled().availablePermits()).isZero();
-    notifications.leave(other);
+    notifications.unsubscribe(other);
     stream.cancelled().acquire();
     assertThat(opened).isEmpty();
   }
@@ -81,7 +81,7 @@ class ClusterNotificationsTest {
   @Test
   void whoeverMayHaveMissedSomethingIsTold() throws Exception {
     Listener listener = listener();
-    notifications.follow(listener);
+    notifications.subscribe(listener);
     opened.take().listener().ended(new Failure.OutOfRange("the history is gone"));
     arrived.acquire();
     assertThatThrownBy(listener::next)
@@ -92,7 +92,7 @@ class ClusterNotificationsTest {
               assertThat(e.detail()).contains("the history is gone");
             });
     // Who connects again hears what is notified from then on.
-    notifications.follow(listener());
+    notifications.subscribe(listener());
     assertThat(opened.take().request().getAfterTimestamp()).isEqualTo(NOW);
   }
 }

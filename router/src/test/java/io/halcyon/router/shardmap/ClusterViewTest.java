@@ -79,7 +79,7 @@ class ClusterViewTest {
   @Test
   void keepsWhatItLearnedOfLeadersOverAChangeOfTheState() {
     view.accept(cluster.state());
-    route().confirmed(3);
+    route().confirmLeader(3);
 
     view.accept(cluster.state().toBuilder().setVersion(7).build());
 
@@ -89,7 +89,7 @@ class ClusterViewTest {
   @Test
   void takesAChangedLeaderHintAsNews() {
     view.accept(cluster.state());
-    route().confirmed(3);
+    route().confirmLeader(3);
     ShardRecord hinted = record().setLeaderHint(2).build();
 
     view.accept(cluster.state().toBuilder().setVersion(7).setShards(1, hinted).build());
@@ -100,7 +100,7 @@ class ClusterViewTest {
   @Test
   void forgetsALeaderThatHasNoReplicaAnyMore() {
     view.accept(cluster.state());
-    route().confirmed(3);
+    route().confirmLeader(3);
     ShardRecord moved =
         record().clearReplicas().addReplicas(ReplicaRecord.newBuilder().setNode(1)).build();
 
@@ -113,12 +113,12 @@ class ClusterViewTest {
   @Test
   void believesAHintAndSuspectsOnlyTheNodeInQuestion() {
     view.accept(cluster.state());
-    route().confirmed(1);
-    route().denied(1, 2);
+    route().confirmLeader(1);
+    route().onNotLeader(1, 2);
     assertThat(route().leader()).isEqualTo(2);
-    route().suspect(1);
+    route().invalidateLeader(1);
     assertThat(route().leader()).isEqualTo(2);
-    route().denied(2, 0);
+    route().onNotLeader(2, 0);
     assertThat(route().leader()).isZero();
   }
 

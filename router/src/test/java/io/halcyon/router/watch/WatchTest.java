@@ -12,7 +12,7 @@ import io.halcyon.proto.v1.WatchRequest;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.fake.FakeShardStreams;
 import io.halcyon.router.fake.Harness;
-import io.halcyon.rpc.room.Share;
+import io.halcyon.rpc.memory.MemoryReservation;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -108,7 +108,7 @@ class WatchTest {
   }
 
   private Watch open(Watches watches, WatchRequest request, Sink sink) {
-    Watch watch = watches.open(Watched.of(request), sink);
+    Watch watch = watches.open(WatchTarget.of(request), sink);
     watch.start();
     return watch;
   }
@@ -148,11 +148,11 @@ class WatchTest {
     long start = harness.cluster.now();
     Watches watches = watches(WatchConfig.DEFAULT);
     List<Sink> sinks = Stream.generate(Sink::new).limit(10).toList();
-    try (Share others = harness.room.share()) {
-      others.add(harness.room.bytesMax());
+    try (MemoryReservation others = harness.pool.newReservation()) {
+      others.forceReserve(harness.pool.bytesMax());
       sinks.forEach(sink -> open(watches, everything(start), sink));
       harness.put("first", "x".repeat(50_000)).body();
-      while (harness.room.waiting() < sinks.size()) {
+      while (harness.pool.waiting() < sinks.size()) {
         assertThat(sinks.getFirst().take().getEventsList()).isEmpty();
       }
     }
@@ -322,9 +322,9 @@ class WatchTest {
   @Test
   void boundsTheNumberOfWatches() {
     Watches watches = watches(new WatchConfig(1, 1, 64 << 10, 1 << 10, Duration.ofSeconds(1)));
-    watches.open(Watched.of(everything(0)), new Sink());
+    watches.open(WatchTarget.of(everything(0)), new Sink());
 
-    assertThatThrownBy(() -> watches.open(Watched.of(everything(0)), new Sink()))
+    assertThatThrownBy(() -> watches.open(WatchTarget.of(everything(0)), new Sink()))
         .isInstanceOf(HalcyonException.class)
         .hasMessageContaining("watches open");
   }

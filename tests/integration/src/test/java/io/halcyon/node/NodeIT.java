@@ -10,23 +10,23 @@ import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Randomness;
-import io.halcyon.core.wire.Bodies;
+import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.node.membership.MembershipConfig;
 import io.halcyon.node.replica.Replica;
-import io.halcyon.node.replica.Rings;
+import io.halcyon.node.replica.RingCodec;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord.Liveness;
 import io.halcyon.raftstorage.log.ApplyFailures;
-import io.halcyon.raftstorage.log.Removals;
+import io.halcyon.raftstorage.log.RemovalFailures;
 import io.halcyon.raftstorage.ratis.RatisHost;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.FrameConfig;
 import io.halcyon.rpc.FrameConnection;
-import io.halcyon.rpc.FrameHop;
 import io.halcyon.rpc.FreePorts;
 import io.halcyon.rpc.HlcExchange;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.PipelineService;
+import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.floor.Grantors;
 import java.io.Closeable;
 import java.io.IOException;
@@ -159,8 +159,8 @@ class NodeIT {
             target,
             to ->
                 FrameConnection.open(
-                    to, FrameHop.SHARDS, FrameConfig.DEFAULT, loops, HlcExchange.NONE));
-    ShardId shard = Rings.parse(node.view().current().getRing()).ownerOf(StoredKey.token(key));
+                    to, PipelineService.SHARDS, FrameConfig.DEFAULT, loops, HlcExchange.NONE));
+    ShardId shard = RingCodec.parse(node.view().current().getRing()).ownerOf(StoredKey.token(key));
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     connection.send(
         kind,
@@ -191,15 +191,15 @@ class NodeIT {
     RequestId id =
         new RequestId(
             Randomness.identity(), SEQUENCE.incrementAndGet(), System.currentTimeMillis());
-    byte[] body = Bodies.put(key, value.getBytes(StandardCharsets.UTF_8), 0, id);
-    return Bodies.longAt(send(OpKind.PUT, key, body), 0);
+    byte[] body = OpBodyCodec.put(key, value.getBytes(StandardCharsets.UTF_8), 0, id);
+    return OpBodyCodec.longAt(send(OpKind.PUT, key, body), 0);
   }
 
   private String get(String name) throws InterruptedException {
     byte[] key = StoredKey.kv(name.getBytes(StandardCharsets.UTF_8));
-    byte[] result = send(OpKind.GET, key, Bodies.get(key, 0, 0));
+    byte[] result = send(OpKind.GET, key, OpBodyCodec.get(key, 0, 0));
     return new String(
-        Arrays.copyOfRange(result, Bodies.GET_RESULT_HEADER, result.length),
+        Arrays.copyOfRange(result, OpBodyCodec.GET_RESULT_HEADER, result.length),
         StandardCharsets.UTF_8);
   }
 
@@ -234,7 +234,7 @@ class NodeIT {
 
     ActiveNode restarted = node(3).current().orElseThrow();
     List<Replica> open = List.copyOf(restarted.replicas().all());
-    restarted.holdings().open(node(3).view().current());
+    restarted.reconciler().open(node(3).view().current());
     assertThat(restarted.replicas().all())
         .as("none is opened twice")
         .containsExactlyElementsOf(open);
@@ -252,8 +252,8 @@ class NodeIT {
   @Test
   void commitsStayOrderedWhileTheQuorumFloorReplacesTheMemberFloor() throws Exception {
     firstOfThree();
-    changeState(
-        state -> state.toBuilder().setLevel(Levels.FAULT_ISOLATION - 1).clearGrantors().build());
+    changeState(state ->
+        state.toBuilder().setLevel(ClusterVersions.FAULT_ISOLATION - 1).clearGrantors().build());
     await(
         "the old version",
         () -> nodes.values().stream().noneMatch(node -> node.view().current().hasGrantors()));
@@ -262,7 +262,7 @@ class NodeIT {
     long previous = orderedCommits(0);
     assertThat(grantors()).containsOnly(Grantors.NONE);
 
-    changeState(state -> state.toBuilder().setLevel(Levels.FAULT_ISOLATION).build());
+    changeState(state -> state.toBuilder().setLevel(ClusterVersions.FAULT_ISOLATION).build());
     for (int round = 0; grantors().anyMatch(Grantors::needsMemberFloor); round++) {
       assertThat(round).as("rounds until the upgrade ends").isLessThan(2_000);
       previous = orderedCommits(previous);
@@ -349,7 +349,7 @@ class NodeIT {
   @Test
   void aNodeIsNotReadyBeforeItHasOpenedTheReplicaOfANewShard() throws Exception {
     Node node = firstOfThree();
-    synchronized (node.current().orElseThrow().holdings()) { // as if opening took long
+    synchronized (node.current().orElseThrow().reconciler()) { // as if opening took long
       hearOfNewShard(node);
       assertThat(node.ready()).isFalse();
     }
@@ -381,7 +381,7 @@ class NodeIT {
   }
 
   private static void awaitUnready(Node node, String reason) throws InterruptedException {
-    await(reason, () -> node.unready().orElse("").contains(reason));
+    await(reason, () -> node.unreadyReason().orElse("").contains(reason));
   }
 
   @Test
@@ -396,7 +396,7 @@ class NodeIT {
 
     ShardId damaged = new ShardId(1);
     inTheWay = refuse("repairing/" + damaged);
-    active.repairs().failed(damaged, new Failure.Corrupted(damaged, "says the test"));
+    active.repairs().onFailure(damaged, new Failure.Corrupted(damaged, "says the test"));
     awaitUnready(node, "cannot note the repair");
     Files.delete(inTheWay);
     awaitReady();
@@ -409,7 +409,7 @@ class NodeIT {
     ShardId shard = new ShardId(1);
     Path inTheWay = refuse("repairing/" + shard);
 
-    active.repairs().failed(shard, ApplyFailures.threw("says the test"));
+    active.repairs().onFailure(shard, ApplyFailures.threw("says the test"));
 
     assertThat(active.repairs().outOfService()).containsOnlyKeys(shard);
     Files.delete(inTheWay);
@@ -430,20 +430,21 @@ class NodeIT {
     var record = state.getShardsBuilder(shard.value());
     var others = record.getReplicasList().stream().filter(host -> host.getNode() != 1).toList();
 
-    synchronized (active.holdings()) { // delays the deletion
+    synchronized (active.reconciler()) { // delays the deletion
       record.clearReplicas().addAllReplicas(others);
       node.view().offer(state.setVersion(state.getVersion() + 1_000).build());
       failed.close();
       active.replicas().remove(shard);
-      Failure failure = damaged ? new Failure.Corrupted(shard, "test") : Removals.possible(shard);
-      active.repairs().failed(shard, failure);
-      await("the recovery to be abandoned", () -> active.repairs().running().isEmpty());
+      Failure failure =
+          damaged ? new Failure.Corrupted(shard, "test") : RemovalFailures.possible(shard);
+      active.repairs().onFailure(shard, failure);
+      await("the recovery to be abandoned", () -> active.repairs().inProgress().isEmpty());
       record.getMoveBuilder().setTo(1);
       node.view().offer(state.setVersion(state.getVersion() + 1).build());
     }
 
     await("the replica to open", () -> prepares(active, shard));
-    await("the recovery to end", () -> active.repairs().running().isEmpty());
+    await("the recovery to end", () -> active.repairs().inProgress().isEmpty());
     assertThat(active.repairs().outOfService()).isEmpty();
     assertThat(Files.exists(config(1).data().resolve("damaged/" + shard))).isEqualTo(damaged);
     awaitReady();
@@ -451,7 +452,7 @@ class NodeIT {
 
   private static boolean prepares(ActiveNode node, ShardId shard) {
     try {
-      node.holdings().prepare(shard);
+      node.reconciler().prepare(shard);
       return true;
     } catch (HalcyonException e) {
       assertThat(e.failure()).isInstanceOf(Failure.Unavailable.class);
@@ -472,13 +473,13 @@ class NodeIT {
     hearOfNewShard(node);
     assertThat(heard).hasValue(node.view().current().getVersion());
     awaitUnready(node, "cannot save the cluster state");
-    active.holdings().open(NEW, List.of());
+    active.reconciler().open(NEW, List.of());
     assertThat(node.replica(NEW.value())).isEmpty();
     assertThat(config(1).data().resolve("stores/" + NEW)).doesNotExist();
 
     Files.delete(noState);
     await("the log", () -> Files.exists(config(1).data().resolve("stores/" + NEW)));
-    active.holdings().open(NEW, List.of());
+    active.reconciler().open(NEW, List.of());
     assertThat(node.replica(NEW.value())).isEmpty();
 
     Files.delete(noMark);

@@ -13,8 +13,8 @@ import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.FrameConfig;
 import io.halcyon.rpc.FrameConnection;
-import io.halcyon.rpc.FrameHop;
 import io.halcyon.rpc.HlcExchange;
+import io.halcyon.rpc.PipelineService;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
@@ -51,7 +51,7 @@ class AbandonedIntentsIT {
       try (var node =
           FrameConnection.open(
               cluster.node(1).config().rpcListen(),
-              FrameHop.SHARDS,
+              PipelineService.SHARDS,
               FrameConfig.DEFAULT,
               loops,
               HlcExchange.NONE)) {

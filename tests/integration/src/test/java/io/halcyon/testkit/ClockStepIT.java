@@ -21,7 +21,7 @@ import io.halcyon.node.membership.MembershipConfig;
 import io.halcyon.router.ListenConfig;
 import io.halcyon.router.Router;
 import io.halcyon.router.RouterConfig;
-import io.halcyon.router.admin.Checkup;
+import io.halcyon.router.admin.ClusterDiagnostics;
 import io.halcyon.rpc.Channels;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.FreePorts;
@@ -120,7 +120,7 @@ class ClockStepIT {
     Eventually.holds(
         what,
         () ->
-            Checkup.of(router.admin().cluster()).stream()
+            ClusterDiagnostics.of(router.admin().cluster()).stream()
                 .anyMatch(
                     finding -> finding.where().contains(where) && finding.what().contains(what)));
   }
@@ -198,7 +198,7 @@ class ClockStepIT {
     Eventually.holds(
         "the router follows",
         () ->
-            Checkup.of(router.admin().cluster()).stream()
+            ClusterDiagnostics.of(router.admin().cluster()).stream()
                 .noneMatch(finding -> finding.what().contains("clock")));
     assertThat(client.get("a")).isPresent();
     serves(TWO_HOURS);

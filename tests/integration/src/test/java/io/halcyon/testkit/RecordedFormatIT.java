@@ -13,7 +13,7 @@ import io.halcyon.client.SqlOptions;
 import io.halcyon.client.WriteOptions;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.proto.v1.FinalizeUpgradeRequest;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -139,18 +139,18 @@ class RecordedFormatIT {
   @ValueSource(
       ints = {
         1,
-        Levels.DATABASES,
-        Levels.INVERTED_INDEXES,
-        Levels.VALUES_APART,
-        Levels.DEFERRALS,
-        Levels.VIEW_TRIGGERS,
-        Levels.RANGES,
-        Levels.OWNERS_PRIVILEGES,
-        Levels.ROW_LOCK_MODES,
-        Levels.FAULT_ISOLATION,
-        Levels.SPLITS,
-        Levels.PARTITIONS,
-        Levels.PLACEMENT
+        ClusterVersions.DATABASES,
+        ClusterVersions.INVERTED_INDEXES,
+        ClusterVersions.OUT_OF_LINE_VALUES,
+        ClusterVersions.DEFERRALS,
+        ClusterVersions.VIEW_TRIGGERS,
+        ClusterVersions.RANGES,
+        ClusterVersions.OWNERS_PRIVILEGES,
+        ClusterVersions.ROW_LOCK_MODES,
+        ClusterVersions.FAULT_ISOLATION,
+        ClusterVersions.SPLITS,
+        ClusterVersions.PARTITIONS,
+        ClusterVersions.PLACEMENT
       })
   void dataOfALevelIsReadAndWritten(int level) throws IOException {
     unpack(level);
@@ -188,78 +188,78 @@ class RecordedFormatIT {
           .satisfies(row -> assertThat(row.getLong(0)).isGreaterThan(100));
       assertThatThrownBy(() -> cluster.client().sql().update("INSERT INTO kinds (id) VALUES (2)"))
           .hasMessageContaining("duplicate key");
-      if (level < Levels.DATABASES) {
+      if (level < ClusterVersions.DATABASES) {
         databasesWaitForTheirLevel(sql);
       }
-      if (level < Levels.INVERTED_INDEXES) {
+      if (level < ClusterVersions.INVERTED_INDEXES) {
         refusedUntilFinalized(sql, INVERTED.getFirst(), INVERTED.getLast());
       }
-      if (level < Levels.VALUES_APART) {
+      if (level < ClusterVersions.OUT_OF_LINE_VALUES) {
         refusedUntilFinalized(sql, OF_LEVEL_SIX.toArray(String[]::new));
       }
-      if (level < Levels.DEFERRALS) {
+      if (level < ClusterVersions.DEFERRALS) {
         refusedUntilFinalized(
             sql, OF_LEVEL_SEVEN.stream().map(each -> MARKS + each).toArray(String[]::new));
       }
-      if (level < Levels.VIEW_TRIGGERS) {
+      if (level < ClusterVersions.VIEW_TRIGGERS) {
         refusedUntilFinalized(sql, OF_LEVEL_EIGHT.toArray(String[]::new));
       }
-      if (level < Levels.RANGES) {
+      if (level < ClusterVersions.RANGES) {
         refusedUntilFinalized(sql, OF_LEVEL_NINE.toArray(String[]::new));
       }
-      if (level < Levels.OWNERS_PRIVILEGES) {
+      if (level < ClusterVersions.OWNERS_PRIVILEGES) {
         refusedUntilFinalized(sql, OF_LEVEL_TEN.toArray(String[]::new));
       }
-      if (level < Levels.ROW_LOCK_MODES) {
+      if (level < ClusterVersions.ROW_LOCK_MODES) {
         refusedUntilFinalized(sql, OF_LEVEL_ELEVEN.toArray(String[]::new));
       }
-      if (level < Levels.FAULT_ISOLATION) {
+      if (level < ClusterVersions.FAULT_ISOLATION) {
         sql.update(GRANTS_BEFORE_LEVEL_TWELVE);
       }
-      if (level < Levels.SPLITS) {
+      if (level < ClusterVersions.SPLITS) {
         refusedUntilFinalized(sql, LOCAL_INDEX);
       }
-      if (level < Levels.PARTITIONS) {
+      if (level < ClusterVersions.PARTITIONS) {
         refusedUntilFinalized(sql, LevelFourteen.DEFINITIONS.toArray(String[]::new));
       }
-      if (level < Levels.PLACEMENT) {
+      if (level < ClusterVersions.PLACEMENT) {
         refusedUntilFinalized(sql, LevelFifteen.DEFINITIONS.toArray(String[]::new));
         LevelFifteen.historyIsRefused(cluster);
         finalizeUpgrade(cluster);
         sql = cluster.client().sql();
       }
-      if (level < Levels.PARTITIONS) {
+      if (level < ClusterVersions.PARTITIONS) {
         LevelFourteen.write(sql);
       }
       LevelFourteen.read(sql);
-      if (level < Levels.SPLITS) {
+      if (level < ClusterVersions.SPLITS) {
         writeLevelThirteen(cluster);
       }
       readLevelThirteen(cluster);
-      if (level < Levels.PLACEMENT) {
+      if (level < ClusterVersions.PLACEMENT) {
         LevelFifteen.write(cluster);
       } else {
         LevelFifteen.readErasure(cluster);
       }
       LevelFifteen.read(cluster);
-      if (level < Levels.FAULT_ISOLATION) {
+      if (level < ClusterVersions.FAULT_ISOLATION) {
         writeLevelTwelve(sql);
       }
       readLevelTwelve(sql);
-      if (level < Levels.ROW_LOCK_MODES) {
+      if (level < ClusterVersions.ROW_LOCK_MODES) {
         writeLevelEleven(sql);
         writeLease(cluster.client());
       }
       readLease(cluster.client());
       readLevelEleven(sql);
-      if (level < Levels.OWNERS_PRIVILEGES) {
+      if (level < ClusterVersions.OWNERS_PRIVILEGES) {
         OF_LEVEL_TEN.forEach(sql::update);
       }
       readLevelTen(sql);
-      if (level < Levels.RANGES) {
+      if (level < ClusterVersions.RANGES) {
         OF_LEVEL_NINE.forEach(sql::update);
       }
-      if (level < Levels.VIEW_TRIGGERS) {
+      if (level < ClusterVersions.VIEW_TRIGGERS) {
         OF_LEVEL_EIGHT.forEach(sql::update);
       }
       readLevelNine(sql);
@@ -271,18 +271,18 @@ class RecordedFormatIT {
       sql.query("SELECT bt_index_check('documents_pkey')");
       assertThat(sql.query("SELECT FROM documents WHERE j = '{\"a\": [1.50, true, null, \"s\"]}'"))
           .hasSize(1);
-      if (level < Levels.DEFERRALS) {
+      if (level < ClusterVersions.DEFERRALS) {
         writeLevelSeven(sql);
       }
-      if (level < Levels.VALUES_APART) {
+      if (level < ClusterVersions.OUT_OF_LINE_VALUES) {
         writeLevelSix(sql);
       }
       readLevelSeven(sql);
-      if (level < Levels.INVERTED_INDEXES) {
+      if (level < ClusterVersions.INVERTED_INDEXES) {
         INVERTED.forEach(sql::update);
       }
       readLevelSix(sql);
-      if (level < Levels.DATABASES) {
+      if (level < ClusterVersions.DATABASES) {
         writeDatabase(sql);
       }
       sql.query("SELECT bt_index_check('terms')");
@@ -478,7 +478,7 @@ class RecordedFormatIT {
                 .admin()
                 .finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance(), PATIENCE)
                 .getLevel())
-        .isEqualTo(Levels.BUILD.newest());
+        .isEqualTo(ClusterVersions.BUILD.newest());
     // A router that starts knows the level at once.
     cluster.stopRouter();
     cluster.startRouter();

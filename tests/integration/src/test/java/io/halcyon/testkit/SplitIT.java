@@ -10,7 +10,7 @@ import io.halcyon.client.Watch;
 import io.halcyon.client.WatchEvent;
 import io.halcyon.client.WatchSpec;
 import io.halcyon.client.Write;
-import io.halcyon.node.replica.Rings;
+import io.halcyon.node.replica.RingCodec;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.CompareReplicasRequest;
@@ -18,7 +18,7 @@ import io.halcyon.proto.v1.CompareReplicasResponse;
 import io.halcyon.proto.v1.MoveVnode;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.SplitShard;
-import io.halcyon.raftstorage.log.StoreHome;
+import io.halcyon.raftstorage.log.StoreDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -145,7 +145,7 @@ class SplitIT {
             data(1).resolve("stores/split"),
             logOf(2, child),
             data(3).resolve("held/s" + child + ".new"));
-    StoreHome.deleteTree(obstacles.get(0));
+    StoreDirectory.deleteTree(obstacles.get(0));
     Files.createFile(obstacles.get(0));
     Files.createFile(obstacles.get(1));
     Files.createDirectory(obstacles.get(2));
@@ -183,7 +183,7 @@ class SplitIT {
     int parent = cluster.splitShard(largestShard());
     assertEqualReplicas(parent);
     cluster.node(3).stop();
-    StoreHome.deleteTree(logOf(3, parent));
+    StoreDirectory.deleteTree(logOf(3, parent));
     cluster.awaitReady(PATIENCE);
     int child = cluster.splitShard(parent);
     Eventually.holds(
@@ -236,7 +236,7 @@ class SplitIT {
 
   private static int largestShard() {
     return Collections.max(
-            Rings.parse(state().getRing()).counts().entrySet(), Map.Entry.comparingByValue())
+            RingCodec.parse(state().getRing()).counts().entrySet(), Map.Entry.comparingByValue())
         .getKey();
   }
 

@@ -10,7 +10,7 @@ import io.halcyon.client.SqlSession;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.proto.v1.TransferLeaderRequest;
-import io.halcyon.router.transact.RequestObserver;
+import io.halcyon.router.txn.RequestObserver;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

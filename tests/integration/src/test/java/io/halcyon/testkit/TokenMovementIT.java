@@ -12,7 +12,7 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.node.placement.PlacementConfig;
-import io.halcyon.node.replica.Rings;
+import io.halcyon.node.replica.RingCodec;
 import io.halcyon.proto.v1.AddShard;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ClusterState;
@@ -205,7 +205,7 @@ class TokenMovementIT {
             .readyWithin(PATIENCE)
             .start()) {
       fill(cluster.client());
-      Ring before = Rings.parse(state(cluster).getRing());
+      Ring before = RingCodec.parse(state(cluster).getRing());
       List<String> hot =
           IntStream.range(0, KEYS)
               .mapToObj("key%05d"::formatted)
@@ -221,7 +221,7 @@ class TokenMovementIT {
                       hot.stream().map(client::get).toArray(CompletableFuture[]::new))
                   .join();
             }
-            Ring now = Rings.parse(state.getRing());
+            Ring now = RingCodec.parse(state.getRing());
             return hot.stream().anyMatch(key -> now.ownerOf(token(key)).value() == 2);
           });
       await(cluster, TokenMovementIT::settled);

@@ -33,7 +33,7 @@ class WarmUpIT {
     log.setLevel(Level.INFO);
     log.addAppender(listener);
     try (EmbeddedCluster cluster = Halcyon.cluster(1).shards(1).tls().start()) {
-      Router router = cluster.router().warmedUp();
+      Router router = cluster.router().startWarmUp();
 
       assertThat(lines.take()).isEqualTo("SQL is warmed up");
       cluster.awaitReady(Duration.ofMinutes(1));

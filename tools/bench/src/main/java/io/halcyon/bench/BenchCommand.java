@@ -37,7 +37,7 @@ public final class BenchCommand implements Runnable {
   }
 
   /// Returns the command, with options of TLS wherever it connects with routers.
-  public static CommandLine line(Supplier<? extends Protection> options) {
+  public static CommandLine line(Supplier<? extends TlsOptionsProvider> options) {
     CommandLine bench = new CommandLine(new BenchCommand());
     bench.getSubcommands().values().stream()
         .filter(command -> command.getCommandSpec().findOption("--router") != null)

@@ -54,7 +54,7 @@ final class KvCommand implements Callable<Integer> {
 
   @Option(
       names = "--target",
-      converter = Choices.Targets.class,
+      converter = EnumOptionConverters.Targets.class,
       description = "What to measure: ${COMPLETION-CANDIDATES}.")
   private Target system = Target.HALCYON;
 
@@ -72,7 +72,7 @@ final class KvCommand implements Callable<Integer> {
 
   @Option(
       names = "--distribution",
-      converter = Choices.Distributions.class,
+      converter = EnumOptionConverters.Distributions.class,
       description = "How keys are chosen (${COMPLETION-CANDIDATES}); default: the workload's.")
   private @Nullable KeyDistribution distribution;
 
@@ -128,7 +128,9 @@ final class KvCommand implements Callable<Integer> {
             new Step(
                 Workload.named(parts[0]).name(),
                 parts.length > 1 ? Integer.parseInt(parts[1]) : clients,
-                parts.length > 2 ? new Choices.Distributions().convert(parts[2]) : distribution));
+                parts.length > 2
+                    ? new EnumOptionConverters.Distributions().convert(parts[2])
+                    : distribution));
       } catch (IllegalArgumentException | TypeConversionException wrong) {
         throw new ParameterException(
             spec.commandLine(), "step " + step + ": " + wrong.getMessage(), wrong);
@@ -159,7 +161,7 @@ final class KvCommand implements Callable<Integer> {
   private KvTarget open() {
     KvTarget target =
         switch (system) {
-          case HALCYON -> new HalcyonTarget(endpoints, connections, Protection.of(spec));
+          case HALCYON -> new HalcyonTarget(endpoints, connections, TlsOptionsProvider.of(spec));
           case ETCD -> new EtcdTarget(endpoints, connections);
         };
     String label = measure.label();

@@ -37,7 +37,7 @@ final class MeasureOptions {
 
   @Option(
       names = {"-o", "--output"},
-      converter = Choices.Formats.class,
+      converter = EnumOptionConverters.Formats.class,
       description = "How results are printed: ${COMPLETION-CANDIDATES}.")
   private OutputFormat output = OutputFormat.TABLE;
 

@@ -52,13 +52,13 @@ final class RawCommand implements Callable<Integer> {
   @Option(
       names = "--parts",
       split = ",",
-      converter = Choices.Parts.class,
+      converter = EnumOptionConverters.Parts.class,
       description = "Any of ${COMPLETION-CANDIDATES}.")
   private List<Part> parts = List.of(Part.values());
 
   @Option(
       names = {"-o", "--output"},
-      converter = Choices.Formats.class,
+      converter = EnumOptionConverters.Formats.class,
       description = "How results are printed: ${COMPLETION-CANDIDATES}.")
   private OutputFormat output = OutputFormat.TABLE;
 

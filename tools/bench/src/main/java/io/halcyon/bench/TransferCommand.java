@@ -58,7 +58,7 @@ final class TransferCommand implements Callable<Integer> {
 
   @Option(
       names = "--target",
-      converter = Choices.TransferTargets.class,
+      converter = EnumOptionConverters.TransferTargets.class,
       description = "What to measure: ${COMPLETION-CANDIDATES}.")
   private Target system = Target.HALCYON;
 
@@ -84,7 +84,7 @@ final class TransferCommand implements Callable<Integer> {
 
   @Option(
       names = "--mode",
-      converter = Choices.Modes.class,
+      converter = EnumOptionConverters.Modes.class,
       description = "Who computes the balances: ${COMPLETION-CANDIDATES}.")
   private TransferPlan.Mode mode = TransferPlan.Mode.INTERACTIVE;
 
@@ -93,7 +93,7 @@ final class TransferCommand implements Callable<Integer> {
 
   @Option(
       names = "--isolation",
-      converter = Choices.Isolations.class,
+      converter = EnumOptionConverters.Isolations.class,
       description = "Isolation level: ${COMPLETION-CANDIDATES}.")
   private TransferPlan.Isolation isolation = TransferPlan.Isolation.SERIALIZABLE;
 
@@ -194,7 +194,7 @@ final class TransferCommand implements Callable<Integer> {
 
   private TransferTarget halcyon(TransferPlan plan) {
     try {
-      return new HalcyonTransfers(endpoints, plan, hashTag, Protection.of(spec));
+      return new HalcyonTransfers(endpoints, plan, hashTag, TlsOptionsProvider.of(spec));
     } catch (IllegalArgumentException wrong) {
       throw wrong(String.valueOf(wrong.getMessage()));
     }

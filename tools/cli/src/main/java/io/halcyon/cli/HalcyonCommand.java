@@ -7,7 +7,7 @@ import io.halcyon.cli.backup.BackupCommand;
 import io.halcyon.cli.backup.RestoreCommand;
 import io.halcyon.cli.certificate.CertificateCommand;
 import io.halcyon.cli.chaos.ChaosCommand;
-import io.halcyon.cli.chaos.OwnCommands;
+import io.halcyon.cli.chaos.InProcessCommands;
 import io.halcyon.cli.cluster.ClusterCommand;
 import io.halcyon.cli.connection.TlsOptions;
 import io.halcyon.cli.dataset.DataSetCommand;
@@ -92,7 +92,7 @@ public final class HalcyonCommand implements Runnable {
     all.put("recover", () -> RecoverCommand.line(terminal));
     all.put("cert", () -> CertificateCommand.line(terminal));
     all.put("verify", () -> VerifyCommand.line(terminal));
-    all.put("chaos", () -> new ChaosCommand(terminal, new OwnCommands(HalcyonCommand::line)));
+    all.put("chaos", () -> new ChaosCommand(terminal, new InProcessCommands(HalcyonCommand::line)));
     all.put("node", () -> new NodeCommand(terminal));
     all.put("router", () -> new RouterCommand(terminal));
     all.put("config", () -> new ConfigCommand(terminal));

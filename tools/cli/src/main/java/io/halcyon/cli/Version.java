@@ -1,6 +1,6 @@
 package io.halcyon.cli;
 
-import io.halcyon.rpc.release.Build;
+import io.halcyon.rpc.version.Build;
 import picocli.CommandLine.IVersionProvider;
 
 /// Tells which Halcyon this is.

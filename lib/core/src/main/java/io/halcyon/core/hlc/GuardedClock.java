@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe. Reading takes no lock; {@link #check} is called by one thread at a time.
 public final class GuardedClock implements PhysicalClock {
   /// The default step delay: how long a step of all clocks must last before timestamps follow it.
-  public static final Duration PATIENCE = Duration.ofMinutes(1);
+  public static final Duration STEP_DELAY = Duration.ofMinutes(1);
 
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final int SLEW_DIVISOR = 10;
@@ -49,18 +49,18 @@ public final class GuardedClock implements PhysicalClock {
   private final PhysicalClock machine;
   private final long followMillis;
   private final long toleranceMillis;
-  private final long patienceMillis;
+  private final long stepDelayMillis;
   private final AtomicReference<@Nullable Base> base = new AtomicReference<>();
   private volatile long resumeMillis = Long.MAX_VALUE;
   private volatile @Nullable Step common;
   private volatile @Nullable ClockProblem problem;
 
-  /// @param patience see {@link #PATIENCE}
-  public GuardedClock(PhysicalClock machine, ClockConfig config, Duration patience) {
+  /// @param stepDelay see {@link #STEP_DELAY}
+  public GuardedClock(PhysicalClock machine, ClockConfig config, Duration stepDelay) {
     this.machine = machine;
     this.followMillis = config.maxOffset().toMillis();
     this.toleranceMillis = config.acceptedLead().toMillis();
-    this.patienceMillis = patience.toMillis();
+    this.stepDelayMillis = stepDelay.toMillis();
   }
 
   /// Caps the time at `millis` until it is checked, so that no unchecked time is persisted. A
@@ -166,7 +166,7 @@ public final class GuardedClock implements PhysicalClock {
     if (Math.abs(wall - time) > followMillis && halfAgree(survey.times(false), wall)) {
       return OptionalLong.of(wall);
     }
-    boolean lasting = step != null && monotonic - step.sinceMillis() >= patienceMillis;
+    boolean lasting = step != null && monotonic - step.sinceMillis() >= stepDelayMillis;
     if (step != null && (Math.abs(wall - time) <= toleranceMillis || (lasting && wall > time))) {
       return OptionalLong.of(wall);
     }
@@ -231,7 +231,7 @@ public final class GuardedClock implements PhysicalClock {
         "the wall clocks of the cluster are %s its timestamps".formatted(ClockProblem.offset(step)),
         step > 0
             ? "if that is wrong, correct them at once: timestamps follow after %s and never go back"
-                .formatted(DurationText.format(Duration.ofMillis(patienceMillis)))
+                .formatted(DurationText.format(Duration.ofMillis(stepDelayMillis)))
             : "if that is wrong, correct them; otherwise timestamps run 10 % slow until they agree",
         false);
   }

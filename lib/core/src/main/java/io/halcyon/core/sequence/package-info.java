@@ -1,5 +1,5 @@
 /// The arithmetic and the stored state of SQL sequences, which routers and shard leaders share.
-/// Start at `Progression`.
+/// Start at `SequenceSpec`.
 @NullMarked
 package io.halcyon.core.sequence;
 

@@ -1,6 +1,6 @@
 package io.halcyon.core.wire;
 
-import io.halcyon.core.id.RequestBinding;
+import io.halcyon.core.id.RequestFingerprint;
 import io.halcyon.core.id.RequestId;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -39,7 +39,7 @@ public record OpRequest(
   static final int GET_HEADER = 12;
   static final int PUT_HEADER = RequestId.BYTES + 10;
   static final int DELETE_HEADER = RequestId.BYTES;
-  static final int BOUND_HEADER = RequestBinding.BYTES + 1;
+  static final int BOUND_HEADER = RequestFingerprint.BYTES + 1;
 
   /// Checks that the body is long enough for its kind, so that the accessors below cannot run out
   /// of it.
@@ -143,9 +143,9 @@ public record OpRequest(
   }
 
   /// Returns the binding of a BOUND_WRITE; null for other kinds.
-  public @Nullable RequestBinding binding() {
+  public @Nullable RequestFingerprint fingerprint() {
     return kind == OpKind.BOUND_WRITE
-        ? RequestBinding.read(ByteBuffer.wrap(buffer, bodyOffset, RequestBinding.BYTES))
+        ? RequestFingerprint.read(ByteBuffer.wrap(buffer, bodyOffset, RequestFingerprint.BYTES))
         : null;
   }
 
@@ -156,7 +156,7 @@ public record OpRequest(
     if (kind != OpKind.BOUND_WRITE) {
       return this;
     }
-    OpKind inner = OpKind.of(buffer[bodyOffset + RequestBinding.BYTES]);
+    OpKind inner = OpKind.of(buffer[bodyOffset + RequestFingerprint.BYTES]);
     if (inner != OpKind.PUT && inner != OpKind.DELETE && inner != OpKind.WRITE_CALL) {
       throw new MalformedFrameException(inner + " cannot be bound");
     }

@@ -15,7 +15,7 @@ class GuardedClockTest {
 
   private final FakeClock machine = new FakeClock();
   private final GuardedClock clock =
-      new GuardedClock(machine, ClockConfig.DEFAULT, GuardedClock.PATIENCE);
+      new GuardedClock(machine, ClockConfig.DEFAULT, GuardedClock.STEP_DELAY);
 
   /// Checks as one of three voters.
   private void check(ClockReading... others) {

@@ -3,7 +3,7 @@ package io.halcyon.core.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.core.id.RequestBinding;
+import io.halcyon.core.id.RequestFingerprint;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.testing.SeededTest;
 import java.util.ArrayList;
@@ -33,16 +33,17 @@ class FramePropertyTest {
     OpKind kind = kinds.get(random.nextInt(kinds.size()));
     byte[] body =
         switch (kind) {
-          case GET -> Bodies.get(bytes(random, 20), random.nextLong(1L << 62), random.nextInt());
+          case GET ->
+              OpBodyCodec.get(bytes(random, 20), random.nextLong(1L << 62), random.nextInt());
           case PUT ->
-              Bodies.put(
+              OpBodyCodec.put(
                   bytes(random, 20), bytes(random, 50), random.nextLong(), requestId(random));
-          case DELETE -> Bodies.delete(bytes(random, 20), requestId(random));
+          case DELETE -> OpBodyCodec.delete(bytes(random, 20), requestId(random));
           case READ_CALL, WRITE_CALL, TXN_CALL -> bytes(random, 100);
-          case FOLLOWER_READ -> Bodies.followerRead(random.nextInt(), bytes(random, 100));
+          case FOLLOWER_READ -> OpBodyCodec.followerRead(random.nextInt(), bytes(random, 100));
           case BOUND_WRITE ->
-              Bodies.bound(
-                  new RequestBinding(random.nextLong(), random.nextLong()),
+              OpBodyCodec.bound(
+                  new RequestFingerprint(random.nextLong(), random.nextLong()),
                   OpKind.WRITE_CALL,
                   new byte[100],
                   0,
@@ -125,7 +126,7 @@ class FramePropertyTest {
     RequestId id = requestId(random);
     long ttl = random.nextLong();
 
-    OpRequest put = request(OpKind.PUT, Bodies.put(key, value, ttl, id));
+    OpRequest put = request(OpKind.PUT, OpBodyCodec.put(key, value, ttl, id));
     assertThat(put.key()).isEqualTo(key);
     assertThat(put.ttlMillis()).isEqualTo(ttl);
     assertThat(put.requestId()).isEqualTo(id);
@@ -134,12 +135,12 @@ class FramePropertyTest {
                 put.buffer(), put.valueOffset(), put.valueOffset() + put.valueLength()))
         .isEqualTo(value);
 
-    OpRequest get = request(OpKind.GET, Bodies.get(key, 5, 6));
+    OpRequest get = request(OpKind.GET, OpBodyCodec.get(key, 5, 6));
     assertThat(get.key()).isEqualTo(key);
     assertThat(get.readAt()).isEqualTo(5);
     assertThat(get.maxStalenessMillis()).isEqualTo(6);
 
-    OpRequest delete = request(OpKind.DELETE, Bodies.delete(key, id));
+    OpRequest delete = request(OpKind.DELETE, OpBodyCodec.delete(key, id));
     assertThat(delete.key()).isEqualTo(key);
     assertThat(delete.requestId()).isEqualTo(id);
   }
@@ -217,7 +218,7 @@ class FramePropertyTest {
   @Test
   void framesOfOtherVersionsAndUnknownOperationsAreRefused() {
     byte[] frame =
-        requestFrame(List.of(new Sent(1, OpKind.GET, 0, 0, 0, Bodies.get(EMPTY, 0, 0))), 0);
+        requestFrame(List.of(new Sent(1, OpKind.GET, 0, 0, 0, OpBodyCodec.get(EMPTY, 0, 0))), 0);
     byte[] version = frame.clone();
     version[0] = 2;
     assertThatThrownBy(() -> readAll(version, false)).hasMessageContaining("version 2");
@@ -230,18 +231,23 @@ class FramePropertyTest {
 
   @Test
   void answersKeepTheirFields() {
-    byte[] get = Bodies.getResult(1, 2, 3, new byte[] {9});
-    assertThat(get).hasSize(Bodies.GET_RESULT_HEADER + 1);
-    assertThat(List.of(Bodies.longAt(get, 0), Bodies.longAt(get, 8), Bodies.longAt(get, 16)))
+    byte[] get = OpBodyCodec.getResult(1, 2, 3, new byte[] {9});
+    assertThat(get).hasSize(OpBodyCodec.GET_RESULT_HEADER + 1);
+    assertThat(
+            List.of(
+                OpBodyCodec.longAt(get, 0),
+                OpBodyCodec.longAt(get, 8),
+                OpBodyCodec.longAt(get, 16)))
         .containsExactly(1L, 2L, 3L);
-    assertThat(Bodies.longAt(Bodies.putResult(7), 0)).isEqualTo(7);
-    assertThat(Bodies.deleteResult(7, true)).endsWith(1).hasSize(9);
-    assertThatThrownBy(() -> Bodies.longAt(get, 18)).isInstanceOf(MalformedFrameException.class);
+    assertThat(OpBodyCodec.longAt(OpBodyCodec.putResult(7), 0)).isEqualTo(7);
+    assertThat(OpBodyCodec.deleteResult(7, true)).endsWith(1).hasSize(9);
+    assertThatThrownBy(() -> OpBodyCodec.longAt(get, 18))
+        .isInstanceOf(MalformedFrameException.class);
   }
 
   @Test
   void aKeyThatDoesNotFitItsLengthFieldIsRefused() {
-    assertThatThrownBy(() -> Bodies.put(new byte[65_536], EMPTY, 0, new RequestId(0, 0, 0)))
+    assertThatThrownBy(() -> OpBodyCodec.put(new byte[65_536], EMPTY, 0, new RequestId(0, 0, 0)))
         .isInstanceOf(IllegalArgumentException.class);
   }
 

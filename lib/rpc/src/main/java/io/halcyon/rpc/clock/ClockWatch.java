@@ -70,18 +70,18 @@ public final class ClockWatch implements AutoCloseable {
 
   /// @param clock null if the node's release does not report it
   /// @param nanos the midpoint of the round trip
-  private record Answer(String address, @Nullable ClockReading clock, long nanos) {}
+  private record NodeReading(String address, @Nullable ClockReading clock, long nanos) {}
 
   private final GuardedClock clock;
   private final Host host;
   private final Function<String, ? extends Channel> channels;
   private final ScheduledExecutorService loop;
-  private final Map<String, Answer> answers = new HashMap<>();
-  private final Set<String> underWay = new HashSet<>();
+  private final Map<String, NodeReading> readings = new HashMap<>();
+  private final Set<String> inFlight = new HashSet<>();
   private volatile @Nullable ScheduledFuture<?> ticks;
-  private volatile long heardNanos;
+  private volatile long respondedNanos;
   private volatile long failedNanos;
-  private long askedNanos;
+  private long polledNanos;
   private @Nullable ClockProblem logged;
 
   /// @param channels returns the channel for an address; throws `IllegalArgumentException` for a
@@ -96,8 +96,8 @@ public final class ClockWatch implements AutoCloseable {
     this.host = host;
     this.channels = channels;
     this.loop = loop;
-    this.heardNanos = clock.monotonicNanos();
-    this.failedNanos = heardNanos;
+    this.respondedNanos = clock.monotonicNanos();
+    this.failedNanos = respondedNanos;
   }
 
   public void start() {
@@ -106,7 +106,7 @@ public final class ClockWatch implements AutoCloseable {
 
   /// Returns how long the nodes have been polled without any response.
   public Duration silence() {
-    return Duration.ofNanos(Math.max(0, failedNanos - heardNanos));
+    return Duration.ofNanos(Math.max(0, failedNanos - respondedNanos));
   }
 
   /// Converts a reading to the protobuf form that nodes send.
@@ -133,8 +133,8 @@ public final class ClockWatch implements AutoCloseable {
     try {
       long now = clock.monotonicNanos();
       boolean doubt = !clock.checked() || clock.stepMillis() != 0;
-      if (doubt || (now - askedNanos >= ROUTINE.toNanos() && host.wantsRoutineChecks())) {
-        askedNanos = now;
+      if (doubt || (now - polledNanos >= ROUTINE.toNanos() && host.wantsRoutineChecks())) {
+        polledNanos = now;
         Set<String> addresses = new HashSet<>(host.contacts());
         host.state().getNodesList().stream()
             .filter(node ->
@@ -142,7 +142,7 @@ public final class ClockWatch implements AutoCloseable {
             .forEach(node -> addresses.add(node.getRpcAddress()));
         addresses.addAll(voters());
         addresses.remove(host.ownAddress());
-        addresses.forEach(this::ask);
+        addresses.forEach(this::poll);
       }
       check();
     } catch (RuntimeException e) {
@@ -151,7 +151,7 @@ public final class ClockWatch implements AutoCloseable {
     }
   }
 
-  private void ask(String address) {
+  private void poll(String address) {
     Channel channel;
     try {
       channel = channels.apply(address);
@@ -159,11 +159,11 @@ public final class ClockWatch implements AutoCloseable {
       log.atDebug().addKeyValue("address", address).log("address is malformed");
       return;
     }
-    if (underWay.add(address)) {
+    if (inFlight.add(address)) {
       MembershipGrpc.newStub(channel)
           .withDeadlineAfter(DEADLINE)
           .withExecutor(this::onLoop)
-          .hello(HelloRequest.getDefaultInstance(), new Question(address));
+          .hello(HelloRequest.getDefaultInstance(), new HelloObserver(address));
     }
   }
 
@@ -175,11 +175,11 @@ public final class ClockWatch implements AutoCloseable {
     }
   }
 
-  private final class Question implements StreamObserver<HelloResponse> {
+  private final class HelloObserver implements StreamObserver<HelloResponse> {
     private final String address;
     private final long sentNanos = clock.monotonicNanos();
 
-    Question(String address) {
+    HelloObserver(String address) {
       this.address = address;
     }
 
@@ -194,19 +194,20 @@ public final class ClockWatch implements AutoCloseable {
         }
         // A founding node without a cluster id serves nothing yet, but its clock counts.
       } else {
-        heardNanos = now;
+        respondedNanos = now;
       }
       if (now - sentNanos <= ROUND_TRIP_MAX.toNanos()
           && !hello.getRpcAddress().equals(host.ownAddress())) {
-        ClockRecord told = hello.getClock();
+        ClockRecord reported = hello.getClock();
         ClockReading reading =
             hello.hasClock()
-                ? new ClockReading(told.getWallMillis(), told.getTimeMillis(), told.getChecked())
+                ? new ClockReading(
+                    reported.getWallMillis(), reported.getTimeMillis(), reported.getChecked())
                 : null;
         // Key by the node's own address, because a contact may be an alias of a node in the state.
-        answers.put(
+        readings.put(
             hello.getRpcAddress(),
-            new Answer(hello.getRpcAddress(), reading, sentNanos + (now - sentNanos) / 2));
+            new NodeReading(hello.getRpcAddress(), reading, sentNanos + (now - sentNanos) / 2));
       }
       if (!clock.checked()) {
         check();
@@ -217,15 +218,15 @@ public final class ClockWatch implements AutoCloseable {
     public void onError(Throwable thrown) {
       switch (Status.fromThrowable(thrown).getCode()) {
         // Only a running server returns this status.
-        case UNIMPLEMENTED -> heardNanos = clock.monotonicNanos();
+        case UNIMPLEMENTED -> respondedNanos = clock.monotonicNanos();
         default -> failedNanos = clock.monotonicNanos();
       }
-      underWay.remove(address);
+      inFlight.remove(address);
     }
 
     @Override
     public void onCompleted() {
-      underWay.remove(address);
+      inFlight.remove(address);
     }
   }
 
@@ -245,22 +246,24 @@ public final class ClockWatch implements AutoCloseable {
     Set<String> voters = voters();
     long now = clock.monotonicNanos();
 
-    answers.values().removeIf(answer -> now - answer.nanos() > READING_AGE_MAX.toNanos());
+    readings.values().removeIf(answer -> now - answer.nanos() > READING_AGE_MAX.toNanos());
     List<ClockSurvey.Vote> votes = new ArrayList<>();
     if (!host.ownAddress().isEmpty()) {
       votes.add(new ClockSurvey.Vote(own, voters.contains(host.ownAddress()), true));
     }
-    for (Answer answer : answers.values()) {
-      ClockReading told = answer.clock();
+    for (NodeReading answer : readings.values()) {
+      ClockReading reported = answer.clock();
       boolean voter = voters.contains(answer.address());
       // A node of an earlier release reports no clock, and must not keep this process from
       // starting.
       votes.add(
-          told == null
+          reported == null
               ? new ClockSurvey.Vote(
                   new ClockReading(own.wallMillis(), 0, false), voter || voters.isEmpty(), false)
               : new ClockSurvey.Vote(
-                  told.after(TimeUnit.NANOSECONDS.toMillis(now - answer.nanos())), voter, false));
+                  reported.after(TimeUnit.NANOSECONDS.toMillis(now - answer.nanos())),
+                  voter,
+                  false));
     }
     return new ClockSurvey(votes, voters.size() / 2 + 1);
   }

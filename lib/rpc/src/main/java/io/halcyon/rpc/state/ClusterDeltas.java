@@ -8,7 +8,7 @@ import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.RingChange;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.proto.v1.ShardRecord;
-import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,7 +26,7 @@ public final class ClusterDeltas {
 
   /// Returns whether the cluster version allows deltas from this state.
   public static boolean enabled(ClusterState base) {
-    return Levels.of(base) >= Levels.SPLITS;
+    return ClusterVersions.of(base) >= ClusterVersions.SPLITS;
   }
 
   /// Returns the message that sends `next` to a process that has `known`.

@@ -28,24 +28,21 @@ public final class Tls {
   private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
   private static final String[] MEMBER_PROTOCOLS = {"TLSv1.3"};
 
-  private final RenewedCredentials credentials;
-  private final Counterpart clients;
-  private final Counterpart servers;
+  private final ReloadingKeyManager credentials;
+  private final PeerRole clients;
+  private final PeerRole servers;
   private final SSLContext peers;
   private final SSLContext accepting;
 
   private final @Nullable Login login;
 
   private Tls(
-      RenewedCredentials credentials,
-      Counterpart clients,
-      Counterpart servers,
-      @Nullable Login login) {
+      ReloadingKeyManager credentials, PeerRole clients, PeerRole servers, @Nullable Login login) {
     this.login = login;
     this.credentials = credentials;
     this.clients = clients;
     this.servers = servers;
-    this.peers = context(Counterpart.NODE);
+    this.peers = context(PeerRole.NODE);
     this.accepting = context(clients);
   }
 
@@ -53,21 +50,21 @@ public final class Tls {
   ///
   /// @throws IOException if the files are unreadable or invalid
   public static Tls node(PemFiles files) throws IOException {
-    return of(files, Counterpart.NODE_OR_ROUTER, Counterpart.NODE);
+    return of(files, PeerRole.NODE_OR_ROUTER, PeerRole.NODE);
   }
 
   /// Returns the settings of a router, which accepts clients and connects to nodes.
   ///
   /// @throws IOException if the files are unreadable or invalid
   public static Tls router(PemFiles files) throws IOException {
-    return of(files, Counterpart.CLIENT, Counterpart.NODE);
+    return of(files, PeerRole.CLIENT, PeerRole.NODE);
   }
 
   /// Returns the settings of a client, which verifies each router's host name.
   ///
   /// @throws IOException if the files are unreadable or invalid
   public static Tls client(PemFiles files) throws IOException {
-    return of(files, Counterpart.CLIENT, Counterpart.NAMED_HOST);
+    return of(files, PeerRole.CLIENT, PeerRole.NAMED_HOST);
   }
 
   /// Returns the settings of a client that also sends a user name and password with every call.
@@ -75,22 +72,21 @@ public final class Tls {
   /// @throws IOException if the files are unreadable or invalid
   public static Tls client(PemFiles files, Login login) throws IOException {
     return new Tls(
-        new RenewedCredentials(files, CHECK_EVERY, SystemClock.INSTANCE),
-        Counterpart.CLIENT,
-        Counterpart.NAMED_HOST,
+        new ReloadingKeyManager(files, CHECK_EVERY, SystemClock.INSTANCE),
+        PeerRole.CLIENT,
+        PeerRole.NAMED_HOST,
         login);
   }
 
-  private static Tls of(PemFiles files, Counterpart clients, Counterpart servers)
-      throws IOException {
+  private static Tls of(PemFiles files, PeerRole clients, PeerRole servers) throws IOException {
     return new Tls(
-        new RenewedCredentials(files, CHECK_EVERY, SystemClock.INSTANCE), clients, servers, null);
+        new ReloadingKeyManager(files, CHECK_EVERY, SystemClock.INSTANCE), clients, servers, null);
   }
 
   /// For tests, which advance the clock instead of waiting for the next reload check.
-  static Tls of(PemFiles files, Counterpart clients, Counterpart servers, PhysicalClock clock)
+  static Tls of(PemFiles files, PeerRole clients, PeerRole servers, PhysicalClock clock)
       throws IOException {
-    return new Tls(new RenewedCredentials(files, CHECK_EVERY, clock), clients, servers, null);
+    return new Tls(new ReloadingKeyManager(files, CHECK_EVERY, clock), clients, servers, null);
   }
 
   public @Nullable Login login() {
@@ -127,10 +123,10 @@ public final class Tls {
     return side(clients);
   }
 
-  private Side side(Counterpart other) {
+  private Side side(PeerRole other) {
     return new Side(
         credentials,
-        new CounterpartCheck(credentials, other),
+        new PeerTrustManager(credentials, other),
         List.of(other.isMember() ? MEMBER_PROTOCOLS : PROTOCOLS),
         other.isMember());
   }
@@ -185,12 +181,12 @@ public final class Tls {
     return accepting;
   }
 
-  private SSLContext context(Counterpart counterpart) {
+  private SSLContext context(PeerRole peerRole) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(
           new KeyManager[] {credentials},
-          new TrustManager[] {new CounterpartCheck(credentials, counterpart)},
+          new TrustManager[] {new PeerTrustManager(credentials, peerRole)},
           null);
       return context;
     } catch (GeneralSecurityException e) {

@@ -31,7 +31,7 @@ class CertificateExpiryTest {
     Path certificate = authority.issue(Subject.NODE, List.of("localhost"), Duration.ofDays(10));
     FakeClock clock = new FakeClock();
     PemFiles files = new PemFiles(bundle, certificate, directory.resolve("node.key"));
-    Tls tls = Tls.of(files, Counterpart.NODE, Counterpart.NODE, clock);
+    Tls tls = Tls.of(files, PeerRole.NODE, PeerRole.NODE, clock);
     assertThat(daysLeft(tls)).isEqualTo(10);
 
     Path renewed = directory.resolve("renewed");

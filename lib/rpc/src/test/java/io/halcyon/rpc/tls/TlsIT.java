@@ -144,7 +144,7 @@ class TlsIT {
 
   @Test
   void renewedFilesCountForTheNextConnectionAndDamagedOnesDoNot() throws IOException {
-    serve(Tls.of(files("router"), Counterpart.CLIENT, Counterpart.NODE, clock));
+    serve(Tls.of(files("router"), PeerRole.CLIENT, PeerRole.NODE, clock));
     Path before = directory.resolve("before.crt");
     Files.copy(authority.certificateFile(), before);
     assertThat(call(Tls.client(PemFiles.trusting(before)))).isEqualTo(Status.Code.OK);

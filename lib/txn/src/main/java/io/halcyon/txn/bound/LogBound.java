@@ -32,7 +32,7 @@ import io.halcyon.core.hlc.HlcTimestamp;
 ///   (S2).
 /// - The caches of term t start empty at `elected(t)`.
 ///
-/// {@link #next}, {@link #covers}, {@link #covered}, {@link #ready}, {@link #term} and {@link
+/// {@link #next}, {@link #covers}, {@link #covered}, {@link #isReady}, {@link #term} and {@link
 /// #lowWater} may be called by any thread and allocate nothing. The other methods must be called by
 /// one thread at a time.
 public final class LogBound {
@@ -104,13 +104,13 @@ public final class LogBound {
   }
 
   /// Returns whether this replica leads and has applied the first entry of its own term.
-  public boolean ready() {
+  public boolean isReady() {
     return usable != NOT_READY;
   }
 
   /// Returns the mark at or below which nothing is written in the current term.
   ///
-  /// @throws IllegalStateException if not {@link #ready}; a caller that races with a loss of
+  /// @throws IllegalStateException if not {@link #isReady}; a caller that races with a loss of
   ///   leadership uses {@link #lowWater(long)}
   public long lowWater() {
     long mark = lowWater;

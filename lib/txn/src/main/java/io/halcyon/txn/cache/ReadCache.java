@@ -10,10 +10,10 @@ public interface ReadCache {
   /// Records that `key` is about to be read at `readAt`.
   ///
   /// @param reader null for a non-transactional read
-  void note(Key key, long readAt, @Nullable Owner reader);
+  void recordRead(Key key, long readAt, @Nullable Owner reader);
 
   /// Records that all of `span` is about to be read at `readAt`.
-  void note(Span span, long readAt, @Nullable Owner reader);
+  void recordRead(Span span, long readAt, @Nullable Owner reader);
 
   /// Returns a timestamp at or above every recorded read of `key` by other transactions.
   ///

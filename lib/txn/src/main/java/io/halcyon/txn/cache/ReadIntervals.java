@@ -33,30 +33,30 @@ final class ReadIntervals {
   private record Boundary(Key key, int commonBytes) {}
 
   // Each interval ends where the next starts.
-  private final NavigableMap<Key, Latest> starts = new TreeMap<>();
+  private final NavigableMap<Key, ReadTimestamps> starts = new TreeMap<>();
   private final int intervalsMax;
-  private Latest overall = Latest.NONE;
+  private ReadTimestamps overall = ReadTimestamps.NONE;
 
   /// @param intervalsMax at least 8
   ReadIntervals(int intervalsMax) {
     this.intervalsMax = intervalsMax;
-    starts.put(new Key(new byte[0]), Latest.NONE);
+    starts.put(new Key(new byte[0]), ReadTimestamps.NONE);
   }
 
-  void note(Span span, long readAt, @Nullable Owner reader) {
+  void recordRead(Span span, long readAt, @Nullable Owner reader) {
     Key start = roundDown(span.start());
     Key end = roundUp(span.end());
     if (end != null && start.compareTo(end) >= 0) {
       return;
     }
-    overall = overall.and(readAt, reader);
+    overall = overall.merge(readAt, reader);
     starts.put(start, of(start));
     if (end != null) {
       starts.put(end, of(end));
     }
     update(
         end == null ? starts.tailMap(start) : starts.subMap(start, end),
-        reads -> reads.and(readAt, reader));
+        reads -> reads.merge(readAt, reader));
     if (starts.size() > intervalsMax) {
       shrink();
     }
@@ -64,19 +64,20 @@ final class ReadIntervals {
 
   /// See {@link ReadCache#latest}.
   long latest(Key key, Owner writer, long atLeast) {
-    return overall.at() <= atLeast ? atLeast : Math.max(atLeast, of(key).apartFrom(writer));
+    return overall.at() <= atLeast ? atLeast : Math.max(atLeast, of(key).excluding(writer));
   }
 
-  private Latest of(Key key) {
+  private ReadTimestamps of(Key key) {
     return Objects.requireNonNull(starts.floorEntry(key)).getValue();
   }
 
   /// Updates consecutive intervals, and merges those that become equal.
-  private static void update(Map<Key, Latest> intervals, Function<Latest, Latest> change) {
-    Latest previous = null;
+  private static void update(
+      Map<Key, ReadTimestamps> intervals, Function<ReadTimestamps, ReadTimestamps> change) {
+    ReadTimestamps previous = null;
     for (var all = intervals.entrySet().iterator(); all.hasNext(); ) {
-      Map.Entry<Key, Latest> interval = all.next();
-      Latest changed = change.apply(interval.getValue());
+      Map.Entry<Key, ReadTimestamps> interval = all.next();
+      ReadTimestamps changed = change.apply(interval.getValue());
       if (changed.equals(previous)) {
         all.remove();
       } else {
@@ -89,7 +90,7 @@ final class ReadIntervals {
   /// Removes about a quarter of the intervals.
   private void shrink() {
     long oldest = Math.max(0, overall.at() - AGE_MAX);
-    Latest old = new Latest(oldest, null, oldest);
+    ReadTimestamps old = new ReadTimestamps(oldest, null, oldest);
     update(starts, reads -> reads.at() <= oldest ? old : reads);
     List<Key> keys = List.copyOf(starts.keySet());
     List<Boundary> boundaries = new ArrayList<>();
@@ -101,8 +102,8 @@ final class ReadIntervals {
     boundaries.sort(Comparator.comparingInt(Boundary::commonBytes));
     while (starts.size() > intervalsMax * 3 / 4 && !boundaries.isEmpty()) {
       Key key = boundaries.removeLast().key();
-      Latest removed = Objects.requireNonNull(starts.remove(key));
-      starts.merge(Objects.requireNonNull(starts.lowerKey(key)), removed, Latest::and);
+      ReadTimestamps removed = Objects.requireNonNull(starts.remove(key));
+      starts.merge(Objects.requireNonNull(starts.lowerKey(key)), removed, ReadTimestamps::merge);
     }
   }
 

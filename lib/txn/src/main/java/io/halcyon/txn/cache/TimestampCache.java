@@ -23,16 +23,17 @@ import org.jspecify.annotations.Nullable;
 public final class TimestampCache implements ReadCache {
   private static final int INTERVALS_PER_RANGE = 16;
 
-  /// @param yet summarizes this read and all range reads recorded before it
-  private record NotedRange(Span span, long readAt, @Nullable Owner reader, Latest yet) {}
+  /// @param cumulative summarizes this read and all range reads recorded before it
+  private record RangeRead(
+      Span span, long readAt, @Nullable Owner reader, ReadTimestamps cumulative) {}
 
   private final long[] greatest;
   private final long[] greatestOfOthers;
   private final @Nullable Owner[] readers;
-  private final Deque<NotedRange> ranges = new ArrayDeque<>();
+  private final Deque<RangeRead> ranges = new ArrayDeque<>();
   private final int rangesMax;
   private final ReadIntervals older;
-  private final long mark;
+  private final long lowWaterMark;
 
   /// @param slots the number of slots for point reads; a power of two
   /// @param rangesMax the maximum number of ranges stored exactly
@@ -46,11 +47,11 @@ public final class TimestampCache implements ReadCache {
     this.readers = new Owner[slots];
     this.rangesMax = rangesMax;
     this.older = new ReadIntervals(INTERVALS_PER_RANGE * rangesMax);
-    this.mark = lowWater;
+    this.lowWaterMark = lowWater;
   }
 
   @Override
-  public synchronized void note(Key key, long readAt, @Nullable Owner reader) {
+  public synchronized void recordRead(Key key, long readAt, @Nullable Owner reader) {
     int slot = slot(key);
     Owner before = readers[slot];
     if (reader != null && reader.equals(before)) {
@@ -65,22 +66,25 @@ public final class TimestampCache implements ReadCache {
   }
 
   @Override
-  public synchronized void note(Span span, long readAt, @Nullable Owner reader) {
+  public synchronized void recordRead(Span span, long readAt, @Nullable Owner reader) {
     if (span.isPoint()) {
-      note(span.start(), readAt, reader);
+      recordRead(span.start(), readAt, reader);
       return;
     }
-    NotedRange newest = ranges.peekLast();
+    RangeRead newest = ranges.peekLast();
     long at = readAt;
     if (newest != null && newest.span.equals(span) && Objects.equals(newest.reader, reader)) {
       at = Math.max(ranges.removeLast().readAt, readAt);
     }
     ranges.addLast(
-        new NotedRange(
-            span, at, reader, (newest == null ? Latest.NONE : newest.yet).and(at, reader)));
+        new RangeRead(
+            span,
+            at,
+            reader,
+            (newest == null ? ReadTimestamps.NONE : newest.cumulative).merge(at, reader)));
     if (ranges.size() > rangesMax) {
-      NotedRange oldest = ranges.removeFirst();
-      older.note(oldest.span, oldest.readAt, oldest.reader);
+      RangeRead oldest = ranges.removeFirst();
+      older.recordRead(oldest.span, oldest.readAt, oldest.reader);
     }
   }
 
@@ -88,10 +92,10 @@ public final class TimestampCache implements ReadCache {
   public synchronized long latest(Key key, Owner writer, long atLeast) {
     int slot = slot(key);
     long ofPoints = writer.equals(readers[slot]) ? greatestOfOthers[slot] : greatest[slot];
-    long latest = Math.max(atLeast, Math.max(mark, ofPoints));
-    for (NotedRange range : ranges.reversed()) {
+    long latest = Math.max(atLeast, Math.max(lowWaterMark, ofPoints));
+    for (RangeRead range : ranges.reversed()) {
       // A transaction that has read many ranges must not scan all of them for each key it writes.
-      if (range.yet.isAtMost(latest, writer)) {
+      if (range.cumulative.isAtMost(latest, writer)) {
         break;
       }
       if (range.readAt > latest && !writer.equals(range.reader) && range.span.contains(key)) {

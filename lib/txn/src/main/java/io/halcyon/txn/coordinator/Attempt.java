@@ -31,14 +31,14 @@ final class Attempt {
   private final JoinedRows joined = new JoinedRows();
   private final HeldLocks locks = new HeldLocks();
   private final SpeculativeLocks speculative = new SpeculativeLocks();
-  private HeldRows rows = new HeldRows();
+  private TxnRowCache rows = new TxnRowCache();
   // Covers all attempts, because locks survive a restart.
   private final Set<ShardId> lockShards = new LinkedHashSet<>();
   private final Set<Key> contended = new LinkedHashSet<>();
   // Written keys that certainly have no intent of this attempt and will never get one.
-  private final Set<Key> bare = new HashSet<>();
+  private final Set<Key> withoutIntent = new HashSet<>();
 
-  private final Set<Key> presumed = new HashSet<>();
+  private final Set<Key> assumedAbsent = new HashSet<>();
   private @Nullable Key patched;
   // For spilled writes: keys below this one may have intents whose resolution has not started.
   private @Nullable Key preparedBelow;
@@ -53,8 +53,8 @@ final class Attempt {
   private boolean hasRead;
   private int restarts;
   private boolean preparing;
-  private int decisionVariants;
-  private boolean decisionOpen;
+  private int commitVariants;
+  private boolean mayStillCommit;
   private @Nullable Conflict doom;
   private boolean superseded;
 
@@ -82,13 +82,13 @@ final class Attempt {
     return new TxnId(request, coordinator, number);
   }
 
-  void rename(RequestId name) {
+  void reassignRequestId(RequestId name) {
     request = name;
   }
 
   /// Sets the anchor unless it is already set. Intents and saved locks on any shard contain the
   /// anchor, so a pinned key is replaced by a key that has only its token.
-  TxnRef anchoredAt(Key key) {
+  TxnRef ensureAnchor(Key key) {
     Key fixed = anchor == null ? new Key(StoredKey.withoutValues(key.bytes())) : anchor;
     anchor = fixed;
     return new TxnRef(id(), fixed);
@@ -116,7 +116,7 @@ final class Attempt {
     return locks;
   }
 
-  HeldRows rows() {
+  TxnRowCache rows() {
     return rows;
   }
 
@@ -126,7 +126,7 @@ final class Attempt {
 
   /// Returns a key's cached row at the snapshot, ignoring own writes; null if the shard must be
   /// queried.
-  @Nullable Row held(Key key) {
+  @Nullable Row cachedRow(Key key) {
     boolean latest = readAt == 0 && isolation == Isolation.READ_COMMITTED;
     if (readAt == 0 && !latest) {
       return null;
@@ -139,7 +139,7 @@ final class Attempt {
 
   /// Records that a key's lock no longer protects its value. The value returned with the lock now
   /// counts as a read.
-  void unlocked(Key key) {
+  void onUnlocked(Key key) {
     hasRead |= reads.lockedAt(key) != null;
     reads.unlocked(key, isolation == Isolation.SERIALIZABLE);
   }
@@ -175,7 +175,7 @@ final class Attempt {
   }
 
   /// Records the timestamp at which a lock request read its key.
-  void lockedAt(long timestamp) {
+  void recordLockTimestamp(long timestamp) {
     firstLockAt = firstLockAt == 0 ? timestamp : Math.min(firstLockAt, timestamp);
   }
 
@@ -188,17 +188,17 @@ final class Attempt {
   }
 
   /// Under `READ_COMMITTED`, starts a new snapshot that all reads share until the next call.
-  void beginsSnapshot() {
+  void beginSnapshot() {
     if (isolation == Isolation.READ_COMMITTED) {
       sharesSnapshots = true;
       readAt(givenReadAt);
     }
   }
 
-  /// See {@link Statement.SwapSnapshot}.
+  /// See {@link TxnCommand.SwapSnapshot}.
   long swapSnapshot(long to) {
     long left = readAt;
-    beginsSnapshot();
+    beginSnapshot();
     if (sharesSnapshots && to != 0) {
       readAt(to);
     }
@@ -212,15 +212,15 @@ final class Attempt {
   /// Buffers a write. The write is validated from the key's lock if the key is already locked,
   /// otherwise from the snapshot. A lock acquired later does not rule out other transactions'
   /// writes in between.
-  void write(Statement.Put put) {
+  void write(TxnCommand.Put put) {
     Key key = put.key();
     boolean bySnapshot = sharesSnapshots && !put.derived() && reads.lockedAt(key) == null;
     writes.put(key, put.value(), bySnapshot ? readAt : 0, put.keepsKey());
   }
 
   /// Requires the keys to be absent when they are written.
-  void presume(List<Key> keys) {
-    presumed.addAll(keys);
+  void assumeAbsent(List<Key> keys) {
+    assumedAbsent.addAll(keys);
   }
 
   /// Marks the write of a key as a patch.
@@ -228,20 +228,20 @@ final class Attempt {
     patched = key;
   }
 
-  /// Returns whether a command is allowed now; see {@link Statement.Patch}.
-  boolean admits(Statement statement) {
+  /// Returns whether a command is allowed now; see {@link TxnCommand.Patch}.
+  boolean allows(TxnCommand command) {
     return patched == null
-        ? !(statement instanceof Statement.Patch patch && writes.contains(patch.key()))
-        : statement instanceof Statement.Commit
-            || statement instanceof Statement.Rollback
-            || statement instanceof Statement.Restart;
+        ? !(command instanceof TxnCommand.Patch patch && writes.contains(patch.key()))
+        : command instanceof TxnCommand.Commit
+            || command instanceof TxnCommand.Rollback
+            || command instanceof TxnCommand.Restart;
   }
 
   private Write.Kind kind(Key key) {
     if (key.equals(patched)) {
       return Write.Kind.PATCH;
     }
-    return presumed.contains(key) ? Write.Kind.INSERT : Write.Kind.PUT;
+    return assumedAbsent.contains(key) ? Write.Kind.INSERT : Write.Kind.PUT;
   }
 
   boolean hasRead() {
@@ -249,7 +249,7 @@ final class Attempt {
   }
 
   /// Records that keys were read without a lock.
-  void sawSnapshot() {
+  void markRead() {
     hasRead = true;
   }
 
@@ -262,22 +262,22 @@ final class Attempt {
     return preparing;
   }
 
-  void prepares() {
+  void markPreparing() {
     preparing = true;
   }
 
   /// Records that these keys have no intents, and that no prepare for them is in flight.
-  void laysNothingOn(List<Write> refused) {
-    refused.forEach(write -> bare.add(write.key()));
+  void markWithoutIntent(List<Write> refused) {
+    refused.forEach(write -> withoutIntent.add(write.key()));
   }
 
   /// Records that writes that were to be sent with the commit request may get intents after all.
-  void mayLayOn(List<Write> prepared) {
-    prepared.forEach(write -> bare.remove(write.key()));
+  void markMayHaveIntent(List<Write> prepared) {
+    prepared.forEach(write -> withoutIntent.remove(write.key()));
   }
 
   /// Records that the spilled writes up to a key are being prepared.
-  void preparesUpTo(Key last) {
+  void markPreparedUpTo(Key last) {
     preparedBelow = last.next();
   }
 
@@ -289,45 +289,45 @@ final class Attempt {
   }
 
   /// Returns the keys that may have intents. Valid only if no writes were spilled.
-  List<Key> mayHaveLaid() {
-    return Lists.filter(writes.keys(), key -> !bare.contains(key));
+  List<Key> possibleIntentKeys() {
+    return Lists.filter(writes.keys(), key -> !withoutIntent.contains(key));
   }
 
   /// Records that a commit request is being sent. From now on the transaction may commit.
   ///
   /// @param altered whether the request differs from the previous commit request
-  void asksForDecision(boolean altered) {
-    decisionOpen = true;
-    if (decisionVariants == 0 || altered) {
-      decisionVariants++;
+  void onCommitRequested(boolean altered) {
+    mayStillCommit = true;
+    if (commitVariants == 0 || altered) {
+      commitVariants++;
     }
   }
 
   /// Records that the commit was permanently rejected, because other transactions have committed
   /// versions of keys that it read or wrote. If only one variant of the commit request was sent, no
   /// duplicate still in flight can succeed.
-  void refusedForGood() {
-    if (decisionVariants == 1) {
-      decisionOpen = false;
+  void onCommitRejected() {
+    if (commitVariants == 1) {
+      mayStillCommit = false;
     }
   }
 
   /// Records that the anchor has stored an abort.
-  void abortRecorded() {
-    decisionOpen = false;
+  void onAbortRecorded() {
+    mayStillCommit = false;
   }
 
   /// Returns whether a commit may still happen unless an abort is recorded.
-  boolean decisionOpen() {
-    return decisionOpen;
+  boolean mayStillCommit() {
+    return mayStillCommit;
   }
 
   /// Marks the attempt as failed; the next command returns the conflict.
-  void doom(Conflict conflict) {
+  void markFailed(Conflict conflict) {
     doom = conflict;
   }
 
-  @Nullable Conflict doomed() {
+  @Nullable Conflict failure() {
     return doom;
   }
 
@@ -347,18 +347,18 @@ final class Attempt {
     restarts++;
     // The old buffer may still be read to remove its intents.
     writes = new WriteBuffer();
-    bare.clear();
+    withoutIntent.clear();
     preparedBelow = null;
-    presumed.clear();
+    assumedAbsent.clear();
     patched = null;
     reads.clear();
     locks.clear();
-    rows = new HeldRows();
+    rows = new TxnRowCache();
     readAt = givenReadAt;
     hasRead = false;
     preparing = false;
-    decisionVariants = 0;
-    decisionOpen = false;
+    commitVariants = 0;
+    mayStillCommit = false;
     doom = null;
   }
 
@@ -384,7 +384,7 @@ final class Attempt {
 
   /// Returns the keys whose writes fail if another transaction has written them since they were
   /// read.
-  List<Key> basedWrites() {
+  List<Key> validatedWriteKeys() {
     List<Key> based = new ArrayList<>();
     writes
         .all()

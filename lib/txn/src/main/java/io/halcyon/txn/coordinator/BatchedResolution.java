@@ -8,25 +8,25 @@ import io.halcyon.txn.spill.BufferedWrite;
 /// Resolves the intents of a spilled attempt in the background. Two batches are in flight at a
 /// time, so that the other shards have work while the slowest finishes a batch.
 final class BatchedResolution {
-  private static final int OPEN_MAX = 2;
+  private static final int IN_FLIGHT_MAX = 2;
 
-  private final Desk desk;
+  private final CoordinatorContext context;
   private final WriteBatches batches;
   private final TxnRef txn;
   private final TxnOutcome outcome;
   private final boolean ended;
-  private final Desk.Resolved done;
-  private int open;
+  private final CoordinatorContext.CleanupCallback done;
+  private int inFlight;
 
   /// @param ended whether the transaction has ended, so that its locks are released too
   BatchedResolution(
-      Desk desk,
+      CoordinatorContext context,
       WriteBatches batches,
       TxnRef txn,
       TxnOutcome outcome,
       boolean ended,
-      Desk.Resolved done) {
-    this.desk = desk;
+      CoordinatorContext.CleanupCallback done) {
+    this.context = context;
     this.batches = batches;
     this.txn = txn;
     this.outcome = outcome;
@@ -34,19 +34,24 @@ final class BatchedResolution {
     this.done = done;
   }
 
-  void proceed(Turn turn) {
-    while (open < OPEN_MAX && batches.hasNext()) {
-      open++;
-      desk.resolve(
-          turn, txn, Lists.map(batches.next(), BufferedWrite::key), outcome, ended, this::resolved);
+  void proceed(CoordinatorStep step) {
+    while (inFlight < IN_FLIGHT_MAX && batches.hasNext()) {
+      inFlight++;
+      context.resolve(
+          step,
+          txn,
+          Lists.map(batches.next(), BufferedWrite::key),
+          outcome,
+          ended,
+          this::onBatchResolved);
     }
-    if (open == 0) {
-      done.all(turn);
+    if (inFlight == 0) {
+      done.onComplete(step);
     }
   }
 
-  private void resolved(Turn turn) {
-    open--;
-    proceed(turn);
+  private void onBatchResolved(CoordinatorStep step) {
+    inFlight--;
+    proceed(step);
   }
 }

@@ -10,33 +10,33 @@ import java.util.Map;
 /// Tracks the keys that must be unchanged for a transaction to commit, and the timestamps up to
 /// which they are already validated.
 final class CommitChecks {
-  private final Desk desk;
-  private final Statement.Commit commit;
+  private final CoordinatorContext context;
+  private final TxnCommand.Commit commit;
   // The commit's assumptions, except those already moved to the read set.
-  private final List<Check> reliedOn;
+  private final List<Check> assumptions;
 
-  CommitChecks(Desk desk, Statement.Commit commit) {
-    this.desk = desk;
+  CommitChecks(CoordinatorContext context, TxnCommand.Commit commit) {
+    this.context = context;
     this.commit = commit;
-    this.reliedOn = new ArrayList<>(commit.reliedOn());
+    this.assumptions = new ArrayList<>(commit.assumptions());
   }
 
   /// Returns the checks of keys that were read but not written, by shard.
   Map<ShardId, List<Check>> byShard() {
-    return desk.attempt().commitChecks(desk.routing(), Long.MAX_VALUE);
+    return context.attempt().commitChecks(context.routing(), Long.MAX_VALUE);
   }
 
   /// Returns the minimum commit timestamp, which is not below any version that the transaction has
   /// seen. Returns 0 if a leader's clock should decide.
-  long least() {
-    Attempt attempt = desk.attempt();
+  long minTimestamp() {
+    Attempt attempt = context.attempt();
     return attempt.readAt() == 0 ? 0 : Math.max(attempt.readAt(), attempt.locks().latest());
   }
 
   /// Advances a `READ_COMMITTED` snapshot to cover the rows locked since it was taken. The commit
   /// must not be below a version that the transaction has seen.
   void coverLocks() {
-    Attempt attempt = desk.attempt();
+    Attempt attempt = context.attempt();
     if (attempt.isolation() == Isolation.READ_COMMITTED && attempt.readAt() != 0) {
       for (List<Check> checks : byShard().values()) {
         checks.stream()
@@ -50,14 +50,14 @@ final class CommitChecks {
   /// checks on that shard must fit in one message. The checks on other shards must already hold up
   /// to the snapshot, which is not guaranteed under `READ_COMMITTED`. A lock on another shard must
   /// be verified there, so it rules this out.
-  boolean fit(ShardId anchor) {
-    if (desk.attempt().writes().isEmpty()) {
+  boolean fitInOneRequest(ShardId anchor) {
+    if (context.attempt().writes().isEmpty()) {
       return true;
     }
     Map<ShardId, List<Check>> elsewhere = byShard();
     List<Check> there = elsewhere.remove(anchor);
-    long snapshot = least();
-    return (there == null || Pieces.size(there) <= desk.config().pieceBytesMax())
+    long snapshot = minTimestamp();
+    return (there == null || RequestChunker.size(there) <= context.config().pieceBytesMax())
         && !Lists.any(
             elsewhere.values(),
             checks -> Lists.any(checks, check -> check.from() < snapshot || check.grant() != 0));
@@ -65,19 +65,19 @@ final class CommitChecks {
 
   /// Raises the commit timestamp. Assumptions that hold only up to an earlier timestamp move to the
   /// read set for validation.
-  void goUpTo(long at) {
-    for (Check relied : reliedOn) {
+  void raiseTimestamp(long at) {
+    for (Check relied : assumptions) {
       if (at > relied.from()) {
-        desk.attempt().reads().read(relied.span(), relied.from());
+        context.attempt().reads().read(relied.span(), relied.from());
       }
     }
-    reliedOn.removeIf(relied -> at > relied.from());
+    assumptions.removeIf(relied -> at > relied.from());
   }
 
   /// Returns the greatest timestamp at which no assumption needs validation.
   long notAfter() {
     long notAfter = commit.notAfter();
-    for (Check relied : reliedOn) {
+    for (Check relied : assumptions) {
       notAfter = Math.min(notAfter, relied.from());
     }
     return notAfter;
@@ -86,7 +86,7 @@ final class CommitChecks {
   /// Returns the greatest commit timestamp that the anchor may choose on its own, given that all
   /// checks hold up to `at`. Written keys stay valid at any later timestamp; keys that were only
   /// read do not.
-  long latest(long at) {
+  long maxTimestamp(long at) {
     return byShard().isEmpty() ? notAfter() : at;
   }
 }

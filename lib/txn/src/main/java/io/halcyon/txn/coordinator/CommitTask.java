@@ -4,10 +4,10 @@ import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.lock.Blocker;
+import io.halcyon.txn.participant.PushResult;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Request.Check;
 import io.halcyon.txn.participant.Response;
-import io.halcyon.txn.participant.Verdict;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Write;
@@ -39,113 +39,119 @@ import org.jspecify.annotations.Nullable;
 /// | any | `Ended` aborted | the attempt fails |
 /// | any, client gone | `Waiting` | record an abort if a commit may still happen; roll back |
 final class CommitTask {
-  private final Desk desk;
+  private final CoordinatorContext context;
   private final Pusher pusher;
   private final Refresher refresher;
-  private final Statement.Commit commit;
+  private final TxnCommand.Commit commit;
   private final CommitChecks checks;
-  private final CommitEnd end;
-  private int open;
-  private long at;
+  private final CommitFinalizer finalizer;
+  private int pendingChunks;
+  private long commitTimestamp;
   // The writes that are sent with the commit request and stored in its log entry.
-  private List<Write> along = List.of();
+  private List<Write> writesWithCommit = List.of();
   // The spilled writes that are not sent yet. More are sent when `refillAt` or fewer chunks are
   // pending.
   private @Nullable WriteBatches unsent;
   private int refillAt;
   private int moves;
-  private boolean deserted;
+  private boolean clientAbandoned;
   // Whether a prepare was retried, so that a duplicate may still arrive.
-  private boolean copies;
-  private long version;
+  private boolean mayHaveDuplicates;
+  private long routingVersion;
 
-  CommitTask(Desk desk, Pusher pusher, Refresher refresher, Statement.Commit commit) {
-    this.desk = desk;
+  CommitTask(
+      CoordinatorContext context, Pusher pusher, Refresher refresher, TxnCommand.Commit commit) {
+    this.context = context;
     this.pusher = pusher;
     this.refresher = refresher;
     this.commit = commit;
-    this.checks = new CommitChecks(desk, commit);
-    this.end = new CommitEnd(desk, commit);
+    this.checks = new CommitChecks(context, commit);
+    this.finalizer = new CommitFinalizer(context, commit);
   }
 
-  void start(Turn turn) {
-    Attempt attempt = desk.attempt();
+  void start(CoordinatorStep step) {
+    Attempt attempt = context.attempt();
     Key first = attempt.writes().first();
-    TxnRef txn = first == null ? attempt.ref() : attempt.anchoredAt(first);
+    TxnRef txn = first == null ? attempt.ref() : attempt.ensureAnchor(first);
     if (txn != null && attempt.superseded()) {
       // The request only fetches the result of the attempt that committed.
-      onePhase(turn, txn, List.of(), attempt.readAt(), List.of());
+      commitOnePhase(step, txn, List.of(), attempt.readAt(), List.of());
       return;
     }
     boolean unverified =
         attempt.locks().count() > 0 || (txn != null && refresher.defersLockedRows());
     if (attempt.writes().isEmpty() && unverified) {
-      refresher.verifyLocks(turn, unlessChanged(next -> verified(next, txn)));
+      refresher.verifyLocks(step, unlessChanged(next -> onLocksVerified(next, txn)));
     } else {
-      verified(turn, txn);
+      onLocksVerified(step, txn);
     }
   }
 
-  private Refresher.Refreshed unlessChanged(Again then) {
-    return new Refresher.Refreshed() {
+  private Refresher.RefreshCallback unlessChanged(Continuation then) {
+    return new Refresher.RefreshCallback() {
       @Override
-      public void unchanged(Turn next) {
-        then.go(next);
+      public void onUnchanged(CoordinatorStep next) {
+        then.run(next);
       }
 
       @Override
-      public void changed(Turn next, Conflict conflict) {
-        end.abandon(next, conflict);
+      public void onChanged(CoordinatorStep next, Conflict conflict) {
+        finalizer.abandon(next, conflict);
       }
     };
   }
 
   /// Continues when the locks are verified, or will be verified together with the writes.
-  private void verified(Turn turn, @Nullable TxnRef txn) {
-    Attempt attempt = desk.attempt();
+  private void onLocksVerified(CoordinatorStep step, @Nullable TxnRef txn) {
+    Attempt attempt = context.attempt();
     if (txn == null || (attempt.writes().isEmpty() && !commit.remember())) {
       // A read-only transaction commits at its snapshot and needs no transaction record.
-      desk.release(turn);
-      desk.finish(turn, new Answer.Committed(attempt.readAt(), commit.answer()));
+      context.releaseLocks(step);
+      context.finish(step, new TxnResult.Committed(attempt.readAt(), commit.answer()));
       return;
     }
     checks.coverLocks();
-    begin(turn, txn);
+    begin(step, txn);
   }
 
-  private void begin(Turn turn, TxnRef txn) {
-    Attempt attempt = desk.attempt();
-    version = desk.routing().version();
-    if (attempt.writes().hasSpilled() && !attempt.decisionOpen()) {
+  private void begin(CoordinatorStep step, TxnRef txn) {
+    Attempt attempt = context.attempt();
+    routingVersion = context.routing().version();
+    if (attempt.writes().hasSpilled() && !attempt.mayStillCommit()) {
       unsent = attempt.writes().batches(null);
-      prepare(turn, txn, List.of());
+      prepare(step, txn, List.of());
       return;
     }
-    List<List<Write>> pieces = desk.writePieces();
-    ShardId anchor = desk.routing().shardOf(txn.anchor());
+    List<List<Write>> chunks = context.writeChunks();
+    ShardId anchor = context.routing().shardOf(txn.anchor());
     boolean local =
-        pieces.isEmpty()
-            || (pieces.size() == 1
-                && desk.routing().shardOf(pieces.getFirst().getFirst().key()).equals(anchor));
-    if (local && checks.fit(anchor)) {
-      List<Write> writes = pieces.isEmpty() ? List.of() : pieces.getFirst();
-      onePhase(turn, txn, writes, writes.isEmpty() ? attempt.readAt() : checks.least(), List.of());
-    } else if (attempt.decisionOpen() && local && desk.routing().fencesByEpoch()) {
+        chunks.isEmpty()
+            || (chunks.size() == 1
+                && context.routing().shardOf(chunks.getFirst().getFirst().key()).equals(anchor));
+    if (local && checks.fitInOneRequest(anchor)) {
+      List<Write> writes = chunks.isEmpty() ? List.of() : chunks.getFirst();
+      commitOnePhase(
+          step,
+          txn,
+          writes,
+          writes.isEmpty() ? attempt.readAt() : checks.minTimestamp(),
+          List.of());
+    } else if (attempt.mayStillCommit() && local && context.routing().fencesByEpoch()) {
       // Only reads or locks have moved. All writes are sent with the commit, so none gets an
       // intent.
-      prepare(turn, txn, pieces);
-    } else if (attempt.decisionOpen()) {
+      prepare(step, txn, chunks);
+    } else if (attempt.mayStillCommit()) {
       // A one-phase commit may have succeeded before the keys were separated. Intents would then
       // write them twice.
-      end.abandon(turn, Conflict.of(Conflict.Kind.ABORTED_BY_OTHER, null, null, 0));
+      finalizer.abandon(step, Conflict.of(Conflict.Kind.ABORTED_BY_OTHER, null, null, 0));
     } else {
-      prepare(turn, txn, pieces);
+      prepare(step, txn, chunks);
     }
   }
 
-  private void onePhase(
-      Turn turn, TxnRef txn, List<Write> writes, long atLeast, List<Verdict> known) {
-    ShardId anchor = desk.routing().shardOf(txn.anchor());
+  private void commitOnePhase(
+      CoordinatorStep step, TxnRef txn, List<Write> writes, long atLeast, List<PushResult> known) {
+    ShardId anchor = context.routing().shardOf(txn.anchor());
     Map<ShardId, List<Check>> unchanged = checks.byShard();
     // Without writes the transaction commits at its snapshot, and only its response is stored.
     List<Check> here = writes.isEmpty() ? List.of() : unchanged.getOrDefault(anchor, List.of());
@@ -153,67 +159,73 @@ final class CommitTask {
     Request.CommitOnePhase request =
         new Request.CommitOnePhase(
             txn, writes, here, atLeast, mayMove, commit.answer(), known, checks.notAfter());
-    desk.attempt().asksForDecision(!known.isEmpty());
-    desk.attempt().lockShards().add(anchor);
-    decision(
-        turn,
+    context.attempt().onCommitRequested(!known.isEmpty());
+    context.attempt().lockShards().add(anchor);
+    sendDecision(
+        step,
         txn,
         request,
         (next, response) -> {
           if (response instanceof Response.MustMove move) {
-            at = move.least();
-            prepare(next, txn, desk.writePieces());
+            commitTimestamp = move.least();
+            prepare(next, txn, context.writeChunks());
           } else if (response instanceof Response.Waiting waiting) {
-            await(next, txn, waiting, then -> onePhase(then, txn, writes, atLeast, known));
+            waitForLock(
+                next, txn, waiting, then -> commitOnePhase(then, txn, writes, atLeast, known));
           } else if (response instanceof Response.Blocked blocked) {
             pusher.push(
                 next,
                 blocked,
-                (then, verdicts) -> {
-                  List<Verdict> all = new ArrayList<>(known);
-                  all.addAll(verdicts);
-                  onePhase(then, txn, writes, mayMove ? blocked.readAt() : atLeast, all);
+                (then, pushResults) -> {
+                  List<PushResult> all = new ArrayList<>(known);
+                  all.addAll(pushResults);
+                  commitOnePhase(then, txn, writes, mayMove ? blocked.readAt() : atLeast, all);
                 });
-          } else if (!end.lost(next, response)) {
-            throw Unexpected.answer(Request.CommitOnePhase.class, response);
+          } else if (!finalizer.failIfConflict(next, response)) {
+            throw UnexpectedResponse.error(Request.CommitOnePhase.class, response);
           }
         });
   }
 
   /// Sends a request that may commit the transaction to the anchor.
-  private void decision(Turn turn, TxnRef txn, Request request, Calls.Reaction otherwise) {
-    desk.calls()
+  private void sendDecision(
+      CoordinatorStep step,
+      TxnRef txn,
+      Request request,
+      PendingRequests.ResponseHandler otherwise) {
+    context
+        .requests()
         .send(
-            turn,
-            Calls.Scope.STATEMENT,
-            () -> desk.routing().shardOf(txn.anchor()),
+            step,
+            PendingRequests.Scope.COMMAND,
+            () -> context.routing().shardOf(txn.anchor()),
             request,
-            new Calls.Reaction() {
+            new PendingRequests.ResponseHandler() {
               @Override
-              public void answered(Turn next, Response response) {
+              public void answered(CoordinatorStep next, Response response) {
                 if (!(response instanceof Response.Waiting)) {
-                  pusher.waitsNoMore(next);
+                  pusher.clearWaitEdges(next);
                 }
                 if (response instanceof Response.Ended ended) {
-                  end.conclude(next, ended);
+                  finalizer.conclude(next, ended);
                 } else if (response instanceof Response.TooOld) {
-                  end.tooOld(next, txn);
+                  finalizer.onTooOld(next, txn);
                 } else {
                   otherwise.answered(next, response);
                 }
               }
 
               @Override
-              public boolean again(Turn next) {
-                end.missedAnswer();
-                if (desk.routing().fencesByEpoch() && parted(txn, request)) {
-                  regroup(next, txn);
+              public boolean retryAfterFailure(CoordinatorStep next) {
+                finalizer.markResponseMissed();
+                if (context.routing().fencesByEpoch() && isSeparatedFromAnchor(txn, request)) {
+                  fallBackToTwoPhases(next, txn);
                   return false;
                 }
                 if (request instanceof Request.Commit) {
-                  return stillTogether(next, txn);
+                  return abandonUnlessColocated(next, txn);
                 }
-                if (desk.routing().version() == version) {
+                if (context.routing().version() == routingVersion) {
                   return true;
                 }
                 // Keys that were on one shard may now be on several. If the transaction has
@@ -225,226 +237,238 @@ final class CommitTask {
   }
 
   /// Returns whether a ring change has separated a write of the commit request from its anchor.
-  private boolean parted(TxnRef txn, Request decision) {
-    ShardId anchor = desk.routing().shardOf(txn.anchor());
+  private boolean isSeparatedFromAnchor(TxnRef txn, Request decision) {
+    ShardId anchor = context.routing().shardOf(txn.anchor());
     return Lists.any(
-        decision instanceof Request.CommitOnePhase whole ? whole.writes() : along,
-        write -> !desk.routing().shardOf(write.key()).equals(anchor));
+        decision instanceof Request.CommitOnePhase whole ? whole.writes() : writesWithCommit,
+        write -> !context.routing().shardOf(write.key()).equals(anchor));
   }
 
   /// Falls back to two phases, unless the transaction was decided before the keys were separated.
   /// Shards now reject duplicates of the commit request, so the anchor's status is final.
-  private void regroup(Turn turn, TxnRef txn) {
-    desk.calls()
+  private void fallBackToTwoPhases(CoordinatorStep step, TxnRef txn) {
+    context
+        .requests()
         .send(
-            turn,
-            Calls.Scope.STATEMENT,
-            () -> desk.routing().shardOf(txn.anchor()),
+            step,
+            PendingRequests.Scope.COMMAND,
+            () -> context.routing().shardOf(txn.anchor()),
             new Request.Status(txn),
             (next, response) -> {
               if (response instanceof Response.Ended ended) {
-                end.conclude(next, ended);
+                finalizer.conclude(next, ended);
               } else if (response instanceof Response.TooOld) {
-                end.tooOld(next, txn);
+                finalizer.onTooOld(next, txn);
               } else if (response instanceof Response.NotDecided) {
-                copies = true;
-                desk.attempt().mayLayOn(along);
-                prepare(next, txn, desk.writePieces());
+                mayHaveDuplicates = true;
+                context.attempt().markMayHaveIntent(writesWithCommit);
+                prepare(next, txn, context.writeChunks());
               } else {
-                throw Unexpected.answer(Request.Status.class, response);
+                throw UnexpectedResponse.error(Request.Status.class, response);
               }
             });
   }
 
   /// Returns whether the writes sent with the commit request are still on the anchor's shard. If
   /// not, fails the attempt, so that the next attempt routes the keys again.
-  private boolean stillTogether(Turn turn, TxnRef txn) {
-    ShardId anchor = desk.routing().shardOf(txn.anchor());
-    for (Write write : along) {
-      if (!desk.routing().shardOf(write.key()).equals(anchor)) {
-        end.abandon(turn, Conflict.of(Conflict.Kind.ABORTED_BY_OTHER, null, write.key(), 0));
+  private boolean abandonUnlessColocated(CoordinatorStep step, TxnRef txn) {
+    ShardId anchor = context.routing().shardOf(txn.anchor());
+    for (Write write : writesWithCommit) {
+      if (!context.routing().shardOf(write.key()).equals(anchor)) {
+        finalizer.abandon(step, Conflict.of(Conflict.Kind.ABORTED_BY_OTHER, null, write.key(), 0));
         return false;
       }
     }
     return true;
   }
 
-  private void prepare(Turn turn, TxnRef txn, List<List<Write>> pieces) {
+  private void prepare(CoordinatorStep step, TxnRef txn, List<List<Write>> chunks) {
     // After the fallback some keys have intents, which only a prepare takes into account.
-    boolean again = desk.attempt().preparing();
-    desk.attempt().prepares();
-    at = Math.max(at, Math.max(desk.attempt().readAt(), desk.attempt().locks().latest()));
-    pieces.forEach(
-        piece -> desk.attempt().lockShards().add(desk.routing().shardOf(piece.getFirst().key())));
-    along = again ? List.of() : desk.alongWithDecision(txn, pieces);
-    desk.attempt().laysNothingOn(along);
-    List<List<Write>> prepared = new ArrayList<>(pieces);
-    prepared.remove(along);
-    open = prepared.size();
-    prepared.forEach(piece -> prepareOne(turn, txn, piece));
-    proceed(turn, txn);
+    boolean again = context.attempt().preparing();
+    context.attempt().markPreparing();
+    commitTimestamp =
+        Math.max(
+            commitTimestamp,
+            Math.max(context.attempt().readAt(), context.attempt().locks().latest()));
+    chunks.forEach(chunk ->
+        context.attempt().lockShards().add(context.routing().shardOf(chunk.getFirst().key())));
+    writesWithCommit = again ? List.of() : context.writesWithCommit(txn, chunks);
+    context.attempt().markWithoutIntent(writesWithCommit);
+    List<List<Write>> prepared = new ArrayList<>(chunks);
+    prepared.remove(writesWithCommit);
+    pendingChunks = prepared.size();
+    prepared.forEach(chunk -> prepareOne(step, txn, chunk));
+    proceed(step, txn);
   }
 
   /// Sends more spilled writes if few are pending, or refreshes if all writes are prepared.
-  private void proceed(Turn turn, TxnRef txn) {
-    if (unsent != null && open <= refillAt && unsent.hasNext()) {
+  private void proceed(CoordinatorStep step, TxnRef txn) {
+    if (unsent != null && pendingChunks <= refillAt && unsent.hasNext()) {
       List<BufferedWrite> batch = unsent.next();
-      desk.attempt().preparesUpTo(batch.getLast().key());
-      List<List<Write>> pieces = desk.pieces(batch.iterator());
-      open += pieces.size();
-      refillAt = pieces.size() / 2;
-      for (List<Write> piece : pieces) {
-        desk.attempt().lockShards().add(desk.routing().shardOf(piece.getFirst().key()));
-        prepareOne(turn, txn, piece);
+      context.attempt().markPreparedUpTo(batch.getLast().key());
+      List<List<Write>> chunks = context.chunks(batch.iterator());
+      pendingChunks += chunks.size();
+      refillAt = chunks.size() / 2;
+      for (List<Write> chunk : chunks) {
+        context.attempt().lockShards().add(context.routing().shardOf(chunk.getFirst().key()));
+        prepareOne(step, txn, chunk);
       }
-    } else if (open == 0) {
-      refresh(turn, txn);
+    } else if (pendingChunks == 0) {
+      refresh(step, txn);
     }
   }
 
-  private void prepareOne(Turn turn, TxnRef txn, List<Write> piece) {
-    desk.calls()
+  private void prepareOne(CoordinatorStep step, TxnRef txn, List<Write> chunk) {
+    context
+        .requests()
         .send(
-            turn,
-            Calls.Scope.STATEMENT,
-            () -> desk.routing().shardOf(piece.getFirst().key()),
-            new Request.Prepare(txn, piece, desk.attempt().readAt()),
-            new Calls.Reaction() {
+            step,
+            PendingRequests.Scope.COMMAND,
+            () -> context.routing().shardOf(chunk.getFirst().key()),
+            new Request.Prepare(txn, chunk, context.attempt().readAt()),
+            new PendingRequests.ResponseHandler() {
               @Override
-              public void answered(Turn next, Response response) {
-                prepared(next, txn, piece, response);
+              public void answered(CoordinatorStep next, Response response) {
+                onPrepareResponse(next, txn, chunk, response);
               }
 
               @Override
-              public boolean again(Turn next) {
-                copies = true;
-                return !moved(next, txn, piece);
+              public boolean retryAfterFailure(CoordinatorStep next) {
+                mayHaveDuplicates = true;
+                return !resendIfSplit(next, txn, chunk);
               }
             });
   }
 
   /// Splits and resends a chunk whose keys are now on several shards; returns whether it did.
-  private boolean moved(Turn turn, TxnRef txn, List<Write> piece) {
-    Collection<List<Write>> parts = Pieces.byShard(desk.routing(), piece, Write::key);
-    parts.forEach(
-        part -> desk.attempt().lockShards().add(desk.routing().shardOf(part.getFirst().key())));
+  private boolean resendIfSplit(CoordinatorStep step, TxnRef txn, List<Write> chunk) {
+    Collection<List<Write>> parts = RequestChunker.byShard(context.routing(), chunk, Write::key);
+    parts.forEach(part ->
+        context.attempt().lockShards().add(context.routing().shardOf(part.getFirst().key())));
     if (parts.size() == 1) {
       return false;
     }
-    open += parts.size() - 1;
-    parts.forEach(part -> prepareOne(turn, txn, part));
+    pendingChunks += parts.size() - 1;
+    parts.forEach(part -> prepareOne(step, txn, part));
     return true;
   }
 
-  private void prepared(Turn turn, TxnRef txn, List<Write> piece, Response response) {
+  private void onPrepareResponse(
+      CoordinatorStep step, TxnRef txn, List<Write> chunk, Response response) {
     if (!(response instanceof Response.Waiting)) {
-      pusher.waitsNoMore(turn);
+      pusher.clearWaitEdges(step);
     }
     if (response instanceof Response.Prepared prepared) {
-      at = Math.max(at, prepared.at());
-      open--;
-      proceed(turn, txn);
+      commitTimestamp = Math.max(commitTimestamp, prepared.at());
+      pendingChunks--;
+      proceed(step, txn);
     } else if (response instanceof Response.Waiting waiting) {
-      await(turn, txn, waiting, next -> prepareOne(next, txn, piece));
+      waitForLock(step, txn, waiting, next -> prepareOne(next, txn, chunk));
     } else if (response instanceof Response.Ended ended) {
-      end.conclude(turn, ended);
+      finalizer.conclude(step, ended);
     } else if (response instanceof Response.TooOld) {
-      end.tooOld(turn, txn);
+      finalizer.onTooOld(step, txn);
     } else {
-      if (!copies) {
-        desk.attempt().laysNothingOn(piece);
+      if (!mayHaveDuplicates) {
+        context.attempt().markWithoutIntent(chunk);
       }
-      if (!end.lost(turn, response)) {
-        throw Unexpected.answer(Request.Prepare.class, response);
+      if (!finalizer.failIfConflict(step, response)) {
+        throw UnexpectedResponse.error(Request.Prepare.class, response);
       }
     }
   }
 
   /// A callback that continues the commit.
-  private interface Again {
-    void go(Turn turn);
+  private interface Continuation {
+    void run(CoordinatorStep step);
   }
 
-  private void await(Turn turn, TxnRef txn, Response.Waiting waiting, Again again) {
-    if (deserted) {
-      end.withdraw(turn);
+  private void waitForLock(
+      CoordinatorStep step, TxnRef txn, Response.Waiting waiting, Continuation again) {
+    if (clientAbandoned) {
+      finalizer.rollBack(step);
       return;
     }
-    long timeout = desk.lockTimeoutMillis();
+    long timeout = context.lockTimeoutMillis();
     if (timeout > 0 && waiting.waitedMillis() >= timeout) {
       TxnRef other = waiting.blockers().stream().findFirst().map(Blocker::txn).orElse(null);
-      end.abandon(
-          turn,
+      finalizer.abandon(
+          step,
           new Conflict(
               Conflict.Kind.LOCK_TIMEOUT, other, waiting.key(), 0, waiting.waitedMillis()));
       return;
     }
-    pusher.chase(
-        turn,
+    pusher.checkDeadlock(
+        step,
         txn,
         waiting,
-        new Pusher.Chased() {
+        new Pusher.DeadlockCheckCallback() {
           @Override
-          public void again(Turn next) {
-            again.go(next);
+          public void onRetry(CoordinatorStep next) {
+            again.run(next);
           }
 
           @Override
-          public void lost(Turn next, Conflict conflict) {
-            end.abandon(next, conflict);
+          public void onConflict(CoordinatorStep next, Conflict conflict) {
+            finalizer.abandon(next, conflict);
           }
         });
   }
 
-  private void refresh(Turn turn, TxnRef txn) {
-    checks.goUpTo(at);
-    refresher.refresh(turn, at, unlessChanged(next -> decide(next, txn, true)));
+  private void refresh(CoordinatorStep step, TxnRef txn) {
+    checks.raiseTimestamp(commitTimestamp);
+    refresher.refresh(step, commitTimestamp, unlessChanged(next -> decide(next, txn, true)));
   }
 
   /// @param altered whether this commit request differs from the previous one
-  private void decide(Turn turn, TxnRef txn, boolean altered) {
-    if (at > commit.notAfter()) {
-      end.abandon(turn, Conflict.of(Conflict.Kind.TOO_LATE, null, null, at));
+  private void decide(CoordinatorStep step, TxnRef txn, boolean altered) {
+    if (commitTimestamp > commit.notAfter()) {
+      finalizer.abandon(step, Conflict.of(Conflict.Kind.TOO_LATE, null, null, commitTimestamp));
       return;
     }
-    desk.attempt().asksForDecision(altered);
-    decision(
-        turn,
+    context.attempt().onCommitRequested(altered);
+    sendDecision(
+        step,
         txn,
-        new Request.Commit(txn, at, checks.latest(at), commit.answer(), along),
+        new Request.Commit(
+            txn,
+            commitTimestamp,
+            checks.maxTimestamp(commitTimestamp),
+            commit.answer(),
+            writesWithCommit),
         (next, response) -> {
           if (response instanceof Response.Waiting waiting) {
-            await(next, txn, waiting, then -> decide(then, txn, false));
+            waitForLock(next, txn, waiting, then -> decide(then, txn, false));
             return;
           }
-          if (end.lost(next, response)) {
+          if (finalizer.failIfConflict(next, response)) {
             return;
           }
           if (!(response instanceof Response.MustMove move)) {
-            throw Unexpected.answer(Request.Commit.class, response);
+            throw UnexpectedResponse.error(Request.Commit.class, response);
           }
           moves++;
-          if (moves > desk.config().movesMax()) {
-            end.abandon(next, Conflict.of(Conflict.Kind.PUSHED, null, null, move.least()));
+          if (moves > context.config().movesMax()) {
+            finalizer.abandon(next, Conflict.of(Conflict.Kind.PUSHED, null, null, move.least()));
             return;
           }
           // Readers keep pushing during the refresh, so add a margin that grows with each move.
           long ahead = HlcTimestamp.packMillis(1L << Math.min(moves - 1, 6));
-          at = Math.max(at, move.least()) + (moves > 1 ? ahead : 0);
+          commitTimestamp = Math.max(commitTimestamp, move.least()) + (moves > 1 ? ahead : 0);
           refresh(next, txn);
         });
   }
 
-  /// Records that the client no longer waits for the result; see {@link Input.Deserted}.
-  void desert(Turn turn) {
-    if (!deserted && !desk.waitsFor().isEmpty()) {
-      end.withdraw(turn);
+  /// Records that the client no longer waits for the result; see {@link Input.ClientAbandoned}.
+  void onClientAbandoned(CoordinatorStep step) {
+    if (!clientAbandoned && !context.waitsFor().isEmpty()) {
+      finalizer.rollBack(step);
     }
-    deserted = true;
+    clientAbandoned = true;
   }
 
   /// Handles a timeout after a commit request was sent.
-  void leaveOpen(Turn turn, TxnRef txn) {
-    end.leaveOpen(turn, txn);
+  void finishAmbiguous(CoordinatorStep step, TxnRef txn) {
+    finalizer.finishAmbiguous(step, txn);
   }
 }

@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|---|
 /// | open | reads, locks, puts, savepoints | open |
 /// | open | `Commit` | ended: `Committed`, `Failed`, `Ambiguous`; or must restart |
-/// | open, committing | `Deserted`, while waiting for a lock | ended: `RolledBack` |
+/// | open, committing | `ClientAbandoned`, while waiting for a lock | ended: `RolledBack` |
 /// | open | conflict, deadlock, or abort by another party | must restart: `MustRestart` |
 /// | must restart | `Restart` | open, a new attempt with the same age and locks |
 /// | open, must restart | `Rollback` | ended: `RolledBack` |
 /// | open, must restart | idle timeout or lifetime exceeded | ended |
-/// | open, older than its lifetime | a command that [makes it a writer][#engagedBy] | ended |
-/// | ended | anything | ended; intents are resolved in the background until {@link #finished} |
+/// | open, older than its lifetime | a command that [makes it a writer][#becomesWriterWith] | ended |
+/// | ended | anything | ended; intents are resolved in the background until {@link #isFinished} |
 ///
 /// A request takes effect at most once. The client chooses the request id. Of all attempts with
 /// that id, on this or another router, at most one commits, and the others return its result.
@@ -47,30 +47,30 @@ import org.jspecify.annotations.Nullable;
 public final class Coordinator {
   /// Cleanup continues for at least this many heartbeat intervals, even with a short lifetime. By
   /// then other transactions would take it over.
-  private static final int TIDYING_BEATS = 10;
+  private static final int CLEANUP_HEARTBEATS = 10;
 
   /// The longest wait for an unresponsive shard, even with a long lifetime.
   private static final long UNANSWERED_MILLIS_MAX = 300_000;
 
   /// A transaction counts as a writer once it has buffered more than one part in this many of its
   /// write limit.
-  private static final int SMALL_PART = 64;
+  private static final int WRITER_THRESHOLD_DIVISOR = 64;
 
-  private static final long SMALL_BYTES_MAX = 4 << 20;
+  private static final long WRITER_THRESHOLD_BYTES_MAX = 4 << 20;
 
   /// Locks are not spilled to disk, either here or at the leaders.
   private static final int LOCKS_MAX = 2_000_000;
 
-  private final Desk desk;
+  private final CoordinatorContext context;
   private final Pusher pusher;
   private final Refresher refresher;
-  private long bornMillis;
-  private long saidMillis;
-  private long beatMillis;
-  private boolean idled;
-  private boolean engaged;
+  private long startMillis;
+  private long lastCommandMillis;
+  private long lastHeartbeatMillis;
+  private boolean idleTimedOut;
+  private boolean isWriter;
   // Whether the transaction is older than the lifetime of a writer.
-  private boolean aged;
+  private boolean isPastLifetime;
   private @Nullable CommitTask committing;
 
   /// @param nowMillis the router's monotonic clock
@@ -83,12 +83,12 @@ public final class Coordinator {
             start.isolation(),
             config.readSpansMax(),
             start.readAt());
-    this.desk = new Desk(config, routing, attempt);
-    this.pusher = new Pusher(desk);
-    this.refresher = new Refresher(desk, pusher);
-    this.bornMillis = nowMillis;
-    this.saidMillis = nowMillis;
-    this.beatMillis = nowMillis;
+    this.context = new CoordinatorContext(config, routing, attempt);
+    this.pusher = new Pusher(context);
+    this.refresher = new Refresher(context, pusher);
+    this.startMillis = nowMillis;
+    this.lastCommandMillis = nowMillis;
+    this.lastHeartbeatMillis = nowMillis;
   }
 
   /// The parameters of a new transaction.
@@ -110,99 +110,107 @@ public final class Coordinator {
 
   /// Processes one input and returns the effects that the caller must execute.
   public List<Effect> step(Input input, long nowMillis) {
-    Turn turn = new Turn(nowMillis);
-    boolean wasBusy = desk.busy();
+    CoordinatorStep step = new CoordinatorStep(nowMillis);
+    boolean wasBusy = context.isBusy();
     switch (input) {
-      case Input.Said said -> said(turn, said.statement());
-      case Input.Answered answered ->
-          desk.calls().answered(turn, answered.call(), answered.response());
-      case Input.Undelivered undelivered -> desk.calls().undelivered(turn, undelivered.call());
-      case Input.Outrun outrun -> outrun(outrun);
-      case Input.Deserted _ -> desert(turn);
-      case Input.Tick _ -> tick(turn);
+      case Input.CommandReceived received -> onCommand(step, received.command());
+      case Input.ResponseReceived answered ->
+          context.requests().onResponse(step, answered.call(), answered.response());
+      case Input.RequestFailed undelivered ->
+          context.requests().onFailure(step, undelivered.call());
+      case Input.Preempted preempted -> onPreempted(preempted);
+      case Input.ClientAbandoned _ -> onClientAbandoned(step);
+      case Input.Tick _ -> tick(step);
     }
-    if (wasBusy && !desk.busy()) {
-      saidMillis = nowMillis; // waiting for a result does not count as idle
+    if (wasBusy && !context.isBusy()) {
+      lastCommandMillis = nowMillis; // waiting for a result does not count as idle
     }
-    return turn.effects();
+    return step.effects();
   }
 
   /// Buffers a write without a step, if the step would only buffer it and return `Done`.
   ///
   /// @return false if nothing was done; the caller must then submit the write as a command
-  public boolean tryBuffer(Statement.Put put, long nowMillis) {
-    Attempt attempt = desk.attempt();
+  public boolean tryBuffer(TxnCommand.Put put, long nowMillis) {
+    Attempt attempt = context.attempt();
     Value value = put.value();
-    long bytes = Pieces.size(put.key()) + (value == null ? 0 : value.bytes().length);
-    boolean open = engaged && !aged && !desk.busy() && !desk.over() && attempt.doomed() == null;
+    long bytes = RequestChunker.size(put.key()) + (value == null ? 0 : value.bytes().length);
+    boolean open =
+        isWriter
+            && !isPastLifetime
+            && !context.isBusy()
+            && !context.hasEnded()
+            && attempt.failure() == null;
     boolean fits =
-        attempt.writes().count() < desk.config().writesMax()
-            && attempt.writes().bytes() + bytes <= desk.config().writeBytesMax();
-    if (!open || !fits || !attempt.admits(put)) {
+        attempt.writes().count() < context.config().writesMax()
+            && attempt.writes().bytes() + bytes <= context.config().writeBytesMax();
+    if (!open || !fits || !attempt.allows(put)) {
       return false;
     }
-    saidMillis = nowMillis;
+    lastCommandMillis = nowMillis;
     attempt.write(put);
     return true;
   }
 
   /// Returns whether nothing is left to do.
-  public boolean finished() {
-    return desk.over() && desk.calls().idle();
+  public boolean isFinished() {
+    return context.hasEnded() && context.requests().isIdle();
   }
 
   /// Returns whether the coordinator still waits for the outcome of a call.
-  public boolean awaits(long call) {
-    return desk.calls().awaits(call);
+  public boolean isPending(long call) {
+    return context.requests().isPending(call);
   }
 
   /// Returns the id of the current attempt.
   public TxnId id() {
-    return desk.attempt().id();
+    return context.attempt().id();
   }
 
   /// Returns the transaction with its anchor; null if no anchor is set yet.
   public @Nullable TxnRef ref() {
-    return desk.attempt().ref();
+    return context.attempt().ref();
   }
 
   /// Returns the anchor that a commit would use now; null if it would need none.
   public @Nullable Key anchorOfCommit() {
     TxnRef txn = ref();
-    return txn == null ? desk.attempt().writes().first() : txn.anchor();
+    return txn == null ? context.attempt().writes().first() : txn.anchor();
   }
 
   /// Returns the oldest timestamp whose versions the transaction may need; 0 if it has read
   /// nothing.
   public long oldestSnapshot() {
-    return desk.attempt().oldestReadAt();
+    return context.attempt().oldestReadAt();
   }
 
   /// Returns whether a command is the first that makes the transaction a *writer*, which is subject
   /// to the (shorter) write lifetime. That happens when shards must learn and remember the request
   /// id, or when the buffered writes need significant memory. Until then the transaction blocks no
   /// other.
-  public boolean engagedBy(Statement statement) {
-    WriteBuffer writes = desk.attempt().writes();
-    return !engaged
-        && (statement instanceof Statement.Lock
-            || (statement instanceof Statement.Prefetch prefetch && !prefetch.locks().isEmpty())
-            || statement instanceof Statement.Restart
-            || (statement instanceof Statement.Put
+  public boolean becomesWriterWith(TxnCommand command) {
+    WriteBuffer writes = context.attempt().writes();
+    return !isWriter
+        && (command instanceof TxnCommand.Lock
+            || (command instanceof TxnCommand.Prefetch prefetch && !prefetch.locks().isEmpty())
+            || command instanceof TxnCommand.Restart
+            || (command instanceof TxnCommand.Put
                 && writes.bytes()
-                    > Math.min(SMALL_BYTES_MAX, desk.config().writeBytesMax() / SMALL_PART))
-            || (statement instanceof Statement.Commit commit
+                    > Math.min(
+                        WRITER_THRESHOLD_BYTES_MAX,
+                        context.config().writeBytesMax() / WRITER_THRESHOLD_DIVISOR))
+            || (command instanceof TxnCommand.Commit commit
                 && (writes.count() > 0 || (commit.remember() && ref() != null))));
   }
 
-  /// Returns whether a command has [made the transaction a writer][#engagedBy].
-  public boolean engaged() {
-    return engaged;
+  /// Returns whether a command has [made the transaction a writer][#becomesWriterWith].
+  public boolean isWriter() {
+    return isWriter;
   }
 
   /// Returns whether the transaction is too old to lock or write.
-  public boolean aged() {
-    return aged;
+  public boolean isPastLifetime() {
+    return isPastLifetime;
   }
 
   /// Assigns a new request id and restarts the lifetime. Allowed only if no client can retry the
@@ -210,64 +218,64 @@ public final class Coordinator {
   /// transaction's, which can only push its timestamp.
   ///
   /// @throws IllegalStateException if the transaction is already a writer
-  public void rename(RequestId request, long nowMillis) {
-    if (engaged) {
+  public void reassignRequestId(RequestId request, long nowMillis) {
+    if (isWriter) {
       throw new IllegalStateException("shards may know " + id());
     }
-    desk.attempt().rename(request);
-    bornMillis = nowMillis;
-    aged = false;
+    context.attempt().reassignRequestId(request);
+    startMillis = nowMillis;
+    isPastLifetime = false;
   }
 
   /// Returns the number of restarts.
   public int restarts() {
-    return desk.attempt().restarts();
+    return context.attempt().restarts();
   }
 
   /// Returns whether the transaction has ended. Background cleanup may still be in progress.
-  public boolean over() {
-    return desk.over();
+  public boolean hasEnded() {
+    return context.hasEnded();
   }
 
   /// Returns whether a commit is in progress.
   public boolean committing() {
-    return desk.busy() && committing != null;
+    return context.isBusy() && committing != null;
   }
 
   /// Sets the timeout for later lock waits; 0 restores the configured timeout.
-  public void lockTimeout(long millis) {
-    desk.lockTimeout(millis);
+  public void setLockTimeout(long millis) {
+    context.setLockTimeout(millis);
   }
 
   /// Returns whether a commit request was sent and may still succeed. Such a commit cannot be
   /// interrupted.
-  public boolean decisionOpen() {
-    return committing() && desk.attempt().decisionOpen();
+  public boolean mayStillCommit() {
+    return committing() && context.attempt().mayStillCommit();
   }
 
   /// Returns whether another attempt of the request has committed instead of this one.
   public boolean superseded() {
-    return desk.attempt().superseded();
+    return context.attempt().superseded();
   }
 
   /// Returns this attempt's buffered write of `key`; null if there is none. A version without a
   /// value is a deletion.
   public @Nullable Version written(Key key) {
-    return desk.attempt().writes().get(key);
+    return context.attempt().writes().get(key);
   }
 
   /// Returns how many keys are written.
   public int writes() {
-    return desk.attempt().writes().count();
+    return context.attempt().writes().count();
   }
 
   /// Returns the shards of the keys that are written; all shards once writes were spilled.
   public Set<ShardId> shardsWritten() {
-    WriteBuffer writes = desk.attempt().writes();
+    WriteBuffer writes = context.attempt().writes();
     return writes.hasSpilled()
-        ? Set.copyOf(desk.routing().shardsOf(SpilledWrites.ALL_KEYS))
+        ? Set.copyOf(context.routing().shardsOf(SpilledWrites.ALL_KEYS))
         : writes.keys().stream()
-            .map(desk.routing()::shardOf)
+            .map(context.routing()::shardOf)
             .collect(Collectors.toUnmodifiableSet());
   }
 
@@ -277,349 +285,359 @@ public final class Coordinator {
   /// @param store may deliver a `Tick` between two appends
   /// @return the bytes of memory that all spilled writes still need
   public long spill(SpillStore store, SpillConfig config) {
-    return committing != null || desk.over() ? 0 : desk.attempt().writes().spill(store, config);
+    return committing != null || context.hasEnded()
+        ? 0
+        : context.attempt().writes().spill(store, config);
   }
 
   /// Returns the least key of a span that the transaction has written; null if there is none.
   public @Nullable Key firstWrittenIn(Span span) {
     // The spill files are deleted when the transaction has finished.
-    WriteBuffer writes = desk.attempt().writes();
-    return desk.over() && writes.hasSpilled() ? null : writes.firstIn(span);
+    WriteBuffer writes = context.attempt().writes();
+    return context.hasEnded() && writes.hasSpilled() ? null : writes.firstIn(span);
   }
 
   /// Returns the keys that the attempt has both read and written, which the next attempt would
   /// lock. Returns none if the attempt has more than `writesMax` writes, or if it may hold locks
   /// that other transactions wait for.
-  public List<Key> contested(int writesMax) {
-    Attempt attempt = desk.attempt();
-    return attempt.writes().count() > writesMax || attempt.mayHoldLocks(desk.routing())
+  public List<Key> contendedKeys(int writesMax) {
+    Attempt attempt = context.attempt();
+    return attempt.writes().count() > writesMax || attempt.mayHoldLocks(context.routing())
         ? List.of()
-        : attempt.basedWrites();
+        : attempt.validatedWriteKeys();
   }
 
   /// Returns how many keys are locked.
   public int locks() {
-    return Math.max(desk.attempt().reads().locks(), desk.attempt().locks().count());
+    return Math.max(context.attempt().reads().locks(), context.attempt().locks().count());
   }
 
   /// Returns the first keys that have a {@link #lockMode}.
   public List<Key> lockedKeys(int limit) {
-    return desk.attempt().locks().first(limit);
+    return context.attempt().locks().first(limit);
   }
 
   /// Returns a key's lock mode; null if the key is not locked, or if the shards do not support all
   /// modes.
   public @Nullable LockMode lockMode(Key key) {
-    return desk.attempt().locks().mode(key);
+    return context.attempt().locks().mode(key);
   }
 
   /// Returns the transactions that block the command in progress; empty if it is not blocked.
   public List<TxnRef> waitsFor() {
-    return desk.waitsFor();
+    return context.waitsFor();
   }
 
   /// Returns the key whose lock the command waits for; null if it is not blocked.
   public @Nullable Key waitsOn() {
-    return desk.waitsFor().isEmpty() ? null : desk.waitsOn();
+    return context.waitsFor().isEmpty() ? null : context.waitsOn();
   }
 
-  private void outrun(Input.Outrun outrun) {
-    Attempt attempt = desk.attempt();
-    boolean mayRestart = attempt.restarts() < desk.config().restartsMax();
-    if (mayRestart && !desk.busy() && attempt.doomed() == null) {
+  private void onPreempted(Input.Preempted preempted) {
+    Attempt attempt = context.attempt();
+    boolean mayRestart = attempt.restarts() < context.config().restartsMax();
+    if (mayRestart && !context.isBusy() && attempt.failure() == null) {
       // The anchor must not depend on whether the conflict was detected here or at a shard.
       Key first = attempt.writes().first();
-      attempt.anchoredAt(first == null ? outrun.key() : first);
-      attempt.doom(Conflict.of(Conflict.Kind.WRITE_CHANGED, outrun.by(), outrun.key(), 0));
+      attempt.ensureAnchor(first == null ? preempted.key() : first);
+      attempt.markFailed(
+          Conflict.of(Conflict.Kind.WRITE_CHANGED, preempted.by(), preempted.key(), 0));
     }
   }
 
-  private void said(Turn turn, Statement statement) {
-    if (desk.busy()) {
-      interrupt(turn, statement);
+  private void onCommand(CoordinatorStep step, TxnCommand command) {
+    if (context.isBusy()) {
+      interrupt(step, command);
       return;
     }
-    if (!desk.attempt().admits(statement)) {
-      throw new IllegalStateException("not beside a patch: " + statement);
+    if (!context.attempt().allows(command)) {
+      throw new IllegalStateException("not beside a patch: " + command);
     }
-    saidMillis = turn.millis();
-    desk.begins();
-    if (desk.over()) {
-      overAlready(turn);
+    lastCommandMillis = step.millis();
+    context.beginCommand();
+    if (context.hasEnded()) {
+      rejectAfterEnd(step);
       return;
     }
-    Conflict doom = desk.attempt().doomed();
-    boolean wayOut =
-        statement instanceof Statement.Restart || statement instanceof Statement.Rollback;
-    if (doom != null && !wayOut) {
-      desk.tell(turn, new Answer.MustRestart(doom));
+    Conflict failure = context.attempt().failure();
+    boolean restartOrRollback =
+        command instanceof TxnCommand.Restart || command instanceof TxnCommand.Rollback;
+    if (failure != null && !restartOrRollback) {
+      context.returnResult(step, new TxnResult.MustRestart(failure));
       return;
     }
-    engaged |= engagedBy(statement);
-    if (aged && engaged) {
+    isWriter |= becomesWriterWith(command);
+    if (isPastLifetime && isWriter) {
       expire(
-          turn,
+          step,
           "the transaction is too old to write or lock (router.transactions.lifetime), and was ended");
     } else {
-      perform(turn, statement);
+      execute(step, command);
     }
   }
 
   /// Handles a rollback that a closing session sends while a command is in progress. That command
   /// then returns `RolledBack`. The rollback is ignored if a commit may have happened; the commit's
   /// own result then reports the outcome.
-  private void interrupt(Turn turn, Statement statement) {
-    if (!(statement instanceof Statement.Rollback)) {
-      throw new IllegalStateException("a statement is in progress: " + statement);
+  private void interrupt(CoordinatorStep step, TxnCommand command) {
+    if (!(command instanceof TxnCommand.Rollback)) {
+      throw new IllegalStateException("a statement is in progress: " + command);
     }
-    if (!decisionOpen()) {
-      desk.calls().cancelStatement();
-      desk.undo(turn, new Answer.RolledBack());
-    }
-  }
-
-  private void desert(Turn turn) {
-    if (committing != null && desk.busy()) {
-      committing.desert(turn);
+    if (!mayStillCommit()) {
+      context.requests().cancelCommand();
+      context.rollBack(step, new TxnResult.RolledBack());
     }
   }
 
-  private void overAlready(Turn turn) {
-    Answer.Reason reason = idled ? Answer.Reason.IDLE : Answer.Reason.INVALID;
+  private void onClientAbandoned(CoordinatorStep step) {
+    if (committing != null && context.isBusy()) {
+      committing.onClientAbandoned(step);
+    }
+  }
+
+  private void rejectAfterEnd(CoordinatorStep step) {
+    TxnResult.Reason reason = idleTimedOut ? TxnResult.Reason.IDLE : TxnResult.Reason.INVALID;
     String detail =
-        idled
+        idleTimedOut
             ? "the transaction was idle for too long and was rolled back"
             : "the transaction is over";
-    desk.tell(turn, new Answer.Failed(reason, detail, null));
+    context.returnResult(step, new TxnResult.Failed(reason, detail, null));
   }
 
-  private void perform(Turn turn, Statement statement) {
-    Attempt attempt = desk.attempt();
-    switch (statement) {
-      case Statement.Get get -> get(turn, get);
-      case Statement.Scan scan -> {
+  private void execute(CoordinatorStep step, TxnCommand command) {
+    Attempt attempt = context.attempt();
+    switch (command) {
+      case TxnCommand.Get get -> get(step, get);
+      case TxnCommand.Scan scan -> {
         newSnapshot();
-        new ReadTask(desk, pusher).scan(turn, scan);
+        new ReadTask(context, pusher).scan(step, scan);
       }
-      case Statement.Ranges ranges -> {
+      case TxnCommand.Ranges ranges -> {
         newSnapshot();
-        new ReadTask(desk, pusher).ranges(turn, ranges);
+        new ReadTask(context, pusher).ranges(step, ranges);
       }
-      case Statement.Lock lock when attempt.superseded() -> {
+      case TxnCommand.Lock lock when attempt.superseded() -> {
         newSnapshot();
-        new ReadTask(desk, pusher).insteadOf(turn, lock);
+        new ReadTask(context, pusher).readInsteadOfLock(step, lock);
       }
-      case Statement.Lock _ when locks() >= LOCKS_MAX -> {
+      case TxnCommand.Lock _ when locks() >= LOCKS_MAX -> {
         String why = "a transaction may lock " + LOCKS_MAX + " keys; split it";
-        desk.undo(turn, new Answer.Failed(Answer.Reason.TOO_LARGE, why, null));
+        context.rollBack(step, new TxnResult.Failed(TxnResult.Reason.TOO_LARGE, why, null));
       }
-      case Statement.Lock lock ->
+      case TxnCommand.Lock lock ->
           new LockTask(
-                  desk,
+                  context,
                   pusher,
                   refresher,
                   lock,
                   true,
                   (next, rows, skipped) ->
-                      desk.tell(
+                      context.returnResult(
                           next,
-                          new Answer.Locked(attempt.readAt(), List.copyOf(rows.values()), skipped)))
-              .start(turn);
-      case Statement.Prefetch prefetch -> new PrefetchTask(desk).start(turn, prefetch);
-      case Statement.EndPrefetch _ -> {
-        desk.releaseSpeculative(turn);
-        desk.tell(turn, new Answer.Done());
+                          new TxnResult.Locked(
+                              attempt.readAt(), List.copyOf(rows.values()), skipped)))
+              .start(step);
+      case TxnCommand.Prefetch prefetch -> new PrefetchTask(context).start(step, prefetch);
+      case TxnCommand.EndPrefetch _ -> {
+        context.releaseSpeculative(step);
+        context.returnResult(step, new TxnResult.Done());
       }
-      case Statement.Put put -> put(turn, put);
-      case Statement.Presume presume -> {
-        attempt.presume(presume.keys());
-        desk.tell(turn, new Answer.Done());
+      case TxnCommand.Put put -> put(step, put);
+      case TxnCommand.AssumeAbsent presume -> {
+        attempt.assumeAbsent(presume.keys());
+        context.returnResult(step, new TxnResult.Done());
       }
-      case Statement.Patch patch -> {
+      case TxnCommand.Patch patch -> {
         attempt.patch(patch.key());
-        put(turn, new Statement.Put(patch.key(), patch.patch(), false, patch.patch() != null));
+        put(step, new TxnCommand.Put(patch.key(), patch.patch(), false, patch.patch() != null));
       }
-      case Statement.NewSnapshot _ -> {
-        attempt.beginsSnapshot();
-        desk.tell(turn, new Answer.Done());
+      case TxnCommand.NewSnapshot _ -> {
+        attempt.beginSnapshot();
+        context.returnResult(step, new TxnResult.Done());
       }
-      case Statement.SwapSnapshot swap ->
-          desk.tell(turn, new Answer.Rows(attempt.swapSnapshot(swap.to()), List.of(), false));
-      case Statement.Advance advance -> advance(turn, advance.to());
-      case Statement.Savepoint savepoint -> {
+      case TxnCommand.SwapSnapshot swap ->
+          context.returnResult(
+              step, new TxnResult.Rows(attempt.swapSnapshot(swap.to()), List.of(), false));
+      case TxnCommand.Advance advance -> advance(step, advance.to());
+      case TxnCommand.Savepoint savepoint -> {
         attempt.writes().savepoint(savepoint.name());
         attempt.locks().savepoint();
-        desk.tell(turn, new Answer.Done());
+        context.returnResult(step, new TxnResult.Done());
       }
-      case Statement.RollbackTo back -> rollbackTo(turn, back);
-      case Statement.ReleaseSavepoint release -> releaseSavepoint(turn, release.name());
-      case Statement.Commit commit -> {
-        desk.releaseSpeculative(turn);
-        CommitTask task = new CommitTask(desk, pusher, refresher, commit);
+      case TxnCommand.RollbackTo back -> rollbackTo(step, back);
+      case TxnCommand.ReleaseSavepoint release -> releaseSavepoint(step, release.name());
+      case TxnCommand.Commit commit -> {
+        context.releaseSpeculative(step);
+        CommitTask task = new CommitTask(context, pusher, refresher, commit);
         committing = task;
-        task.start(turn);
+        task.start(step);
       }
-      case Statement.Rollback _ -> {
-        desk.undo(turn, new Answer.RolledBack());
+      case TxnCommand.Rollback _ -> {
+        context.rollBack(step, new TxnResult.RolledBack());
       }
-      case Statement.Restart _ -> {
-        desk.releaseSpeculative(turn);
+      case TxnCommand.Restart _ -> {
+        context.releaseSpeculative(step);
         committing = null;
         if (attempt.superseded()) {
-          desk.release(turn);
+          context.releaseLocks(step);
           attempt.lockShards().clear();
         }
         attempt.restart();
-        desk.tell(turn, new Answer.Done());
+        context.returnResult(step, new TxnResult.Done());
       }
     }
   }
 
-  private void rollbackTo(Turn turn, Statement.RollbackTo back) {
-    Attempt attempt = desk.attempt();
-    desk.releaseSpeculative(turn);
+  private void rollbackTo(CoordinatorStep step, TxnCommand.RollbackTo back) {
+    Attempt attempt = context.attempt();
+    context.releaseSpeculative(step);
     int depth = attempt.writes().depthOf(back.name());
     if (!attempt.writes().rollbackTo(back.name())) {
-      noSuchSavepoint(turn, back.name());
+      noSuchSavepoint(step, back.name());
     } else if (back.unlocks()) {
       Map<Key, @Nullable LockMode> kept = attempt.locks().rollbackTo(depth);
       kept.forEach((key, mode) -> {
-        attempt.rows().unlocked(key);
+        attempt.rows().onUnlocked(key);
         if (mode == null || mode == LockMode.KEY_SHARED) {
-          attempt.unlocked(key);
+          attempt.onUnlocked(key);
         }
       });
-      new UnlockTask(desk, Calls.Scope.STATEMENT, next -> desk.tell(next, new Answer.Done()))
-          .start(turn, kept);
+      new UnlockTask(
+              context,
+              PendingRequests.Scope.COMMAND,
+              next -> context.returnResult(next, new TxnResult.Done()))
+          .start(step, kept);
     } else {
       attempt.locks().release(depth + 1);
-      desk.tell(turn, new Answer.Done());
+      context.returnResult(step, new TxnResult.Done());
     }
   }
 
-  private void releaseSavepoint(Turn turn, String name) {
-    int depth = desk.attempt().writes().depthOf(name);
-    if (desk.attempt().writes().release(name)) {
-      desk.attempt().locks().release(depth);
-      desk.tell(turn, new Answer.Done());
+  private void releaseSavepoint(CoordinatorStep step, String name) {
+    int depth = context.attempt().writes().depthOf(name);
+    if (context.attempt().writes().release(name)) {
+      context.attempt().locks().release(depth);
+      context.returnResult(step, new TxnResult.Done());
     } else {
-      noSuchSavepoint(turn, name);
+      noSuchSavepoint(step, name);
     }
   }
 
-  private void noSuchSavepoint(Turn turn, String name) {
+  private void noSuchSavepoint(CoordinatorStep step, String name) {
     String why = "savepoint \"" + name + "\" does not exist";
-    desk.tell(turn, new Answer.Failed(Answer.Reason.INVALID, why, null));
+    context.returnResult(step, new TxnResult.Failed(TxnResult.Reason.INVALID, why, null));
   }
 
   /// Under `READ_COMMITTED`, gives the command its own snapshot unless reads share one.
   private void newSnapshot() {
-    if (desk.attempt().isolation() == Isolation.READ_COMMITTED
-        && !desk.attempt().sharesSnapshots()) {
-      desk.attempt().readAt(0);
+    if (context.attempt().isolation() == Isolation.READ_COMMITTED
+        && !context.attempt().sharesSnapshots()) {
+      context.attempt().readAt(0);
     }
   }
 
-  private void advance(Turn turn, long to) {
-    Attempt attempt = desk.attempt();
-    attempt.beginsSnapshot();
+  private void advance(CoordinatorStep step, long to) {
+    Attempt attempt = context.attempt();
+    attempt.beginSnapshot();
     boolean stays = attempt.isolation() == Isolation.SNAPSHOT && attempt.hasRead();
     if (stays || attempt.readAt() == 0 || attempt.readAt() >= to) {
-      desk.tell(turn, new Answer.Done());
+      context.returnResult(step, new TxnResult.Done());
     } else {
-      refresher.advance(turn, to, false, next -> desk.tell(next, new Answer.Done()));
+      refresher.advance(step, to, false, next -> context.returnResult(next, new TxnResult.Done()));
     }
   }
 
-  private void get(Turn turn, Statement.Get get) {
+  private void get(CoordinatorStep step, TxnCommand.Get get) {
     newSnapshot();
-    Attempt attempt = desk.attempt();
-    List<Key> fought =
+    Attempt attempt = context.attempt();
+    List<Key> contended =
         Lists.filter(
             get.keys(),
             key ->
                 attempt.contended(key)
                     && attempt.writes().get(key) == null
                     && attempt.reads().lockedAt(key) == null);
-    if (fought.isEmpty()
+    if (contended.isEmpty()
         || attempt.superseded()
         || attempt.isolation() == Isolation.READ_COMMITTED) {
-      new ReadTask(desk, pusher).get(turn, get, Map.of());
+      new ReadTask(context, pusher).get(step, get, Map.of());
       return;
     }
     // An earlier attempt wrote these keys and failed. Lock them to avoid the same conflict.
-    Statement.Lock lock = new Statement.Lock(fought, LockMode.EXCLUSIVE, WaitPolicy.WAIT);
+    TxnCommand.Lock lock = new TxnCommand.Lock(contended, LockMode.EXCLUSIVE, WaitPolicy.WAIT);
     new LockTask(
-            desk,
+            context,
             pusher,
             refresher,
             lock,
             false,
             (next, rows, _) ->
-                new ReadTask(desk, pusher).get(next, get, new HashMap<Key, Row>(rows)))
-        .start(turn);
+                new ReadTask(context, pusher).get(next, get, new HashMap<Key, Row>(rows)))
+        .start(step);
   }
 
-  private void put(Turn turn, Statement.Put put) {
-    WriteBuffer writes = desk.attempt().writes();
-    desk.attempt().write(put);
-    CoordinatorConfig config = desk.config();
+  private void put(CoordinatorStep step, TxnCommand.Put put) {
+    WriteBuffer writes = context.attempt().writes();
+    context.attempt().write(put);
+    CoordinatorConfig config = context.config();
     if (writes.count() <= config.writesMax() && writes.bytes() <= config.writeBytesMax()) {
-      desk.tell(turn, new Answer.Done());
+      context.returnResult(step, new TxnResult.Done());
       return;
     }
-    desk.undo(turn, new Answer.Failed(Answer.Reason.TOO_LARGE, config.describeWriteLimits(), null));
+    context.rollBack(
+        step, new TxnResult.Failed(TxnResult.Reason.TOO_LARGE, config.describeWriteLimits(), null));
   }
 
-  private void tick(Turn turn) {
-    desk.calls().tick(turn);
-    CoordinatorConfig config = desk.config();
-    long age = turn.millis() - bornMillis;
-    long patience = Math.min(config.lifetimeMillis(), UNANSWERED_MILLIS_MAX);
-    long unanswered = turn.millis() - Math.max(saidMillis, desk.calls().progressMillis());
-    if (desk.over()) {
-      long tidying = Math.max(patience, TIDYING_BEATS * config.heartbeatMillis());
-      if (age > patience + tidying && unanswered > tidying) {
+  private void tick(CoordinatorStep step) {
+    context.requests().tick(step);
+    CoordinatorConfig config = context.config();
+    long age = step.millis() - startMillis;
+    long responseTimeout = Math.min(config.lifetimeMillis(), UNANSWERED_MILLIS_MAX);
+    long unanswered =
+        step.millis() - Math.max(lastCommandMillis, context.requests().progressMillis());
+    if (context.hasEnded()) {
+      long cleanupMillis = Math.max(responseTimeout, CLEANUP_HEARTBEATS * config.heartbeatMillis());
+      if (age > responseTimeout + cleanupMillis && unanswered > cleanupMillis) {
         // Transactions that encounter the remaining intents will resolve them.
-        desk.calls().cancelAll();
+        context.requests().cancelAll();
       }
       return;
     }
-    boolean holds = desk.attempt().preparing() || !desk.attempt().lockShards().isEmpty();
-    boolean silent = turn.millis() - saidMillis > config.idleTimeoutMillis();
+    boolean holds = context.attempt().preparing() || !context.attempt().lockShards().isEmpty();
+    boolean silent = step.millis() - lastCommandMillis > config.idleTimeoutMillis();
     // A transaction without locks or intents blocks no other, so it has no idle timeout.
-    boolean idle = silent && holds && !desk.busy();
-    aged = age > config.lifetimeMillis();
+    boolean idle = silent && holds && !context.isBusy();
+    isPastLifetime = age > config.lifetimeMillis();
     // Even in a long read-only transaction, no single command may exceed the write lifetime.
-    boolean stuck = desk.busy() && turn.millis() - saidMillis > config.lifetimeMillis();
-    if (idle || stuck || (engaged ? aged : age > config.readLifetimeMillis())) {
-      idled = idle;
-      expire(turn, config.describeLifetime(!engaged && !stuck));
+    boolean stuck = context.isBusy() && step.millis() - lastCommandMillis > config.lifetimeMillis();
+    if (idle || stuck || (isWriter ? isPastLifetime : age > config.readLifetimeMillis())) {
+      idleTimedOut = idle;
+      expire(step, config.describeLifetime(!isWriter && !stuck));
       return;
     }
-    if (desk.busy() && unanswered > patience) {
+    if (context.isBusy() && unanswered > responseTimeout) {
       expire(
-          turn,
+          step,
           "a shard has not answered for "
-              + patience / 1_000
+              + responseTimeout / 1_000
               + " s; the transaction was rolled back");
       return;
     }
-    TxnRef txn = desk.attempt().ref();
-    if (txn != null && holds && turn.millis() - beatMillis >= config.heartbeatMillis()) {
-      beatMillis = turn.millis();
-      pusher.heartbeat(turn, txn);
+    TxnRef txn = context.attempt().ref();
+    if (txn != null && holds && step.millis() - lastHeartbeatMillis >= config.heartbeatMillis()) {
+      lastHeartbeatMillis = step.millis();
+      pusher.heartbeat(step, txn);
     }
   }
 
-  private void expire(Turn turn, String why) {
-    saidMillis = turn.millis();
+  private void expire(CoordinatorStep step, String why) {
+    lastCommandMillis = step.millis();
     TxnRef txn = ref();
-    if (committing != null && txn != null && decisionOpen()) {
-      committing.leaveOpen(turn, txn);
+    if (committing != null && txn != null && mayStillCommit()) {
+      committing.finishAmbiguous(step, txn);
     } else {
-      desk.calls().cancelStatement();
-      desk.undo(turn, new Answer.Failed(Answer.Reason.TIMEOUT, why, null));
+      context.requests().cancelCommand();
+      context.rollBack(step, new TxnResult.Failed(TxnResult.Reason.TIMEOUT, why, null));
     }
   }
 }

@@ -11,7 +11,7 @@ package io.halcyon.txn.coordinator;
 /// @param patienceMillis how long a reader waits at the anchor for a decision before it pushes
 /// @param lockTimeoutMillis longest wait for a lock; 0 for no limit but the transaction's
 /// @param idleTimeoutMillis longest silence of the session while locks are held
-/// @param lifetimeMillis longest life of one that is [engaged][Coordinator#engagedBy]
+/// @param lifetimeMillis longest life of one that is [engaged][Coordinator#becomesWriterWith]
 /// @param readLifetimeMillis longest life of one that is not; each of its statements has a lifetime
 /// @param restMillis rest before something undelivered is sent again
 /// @param pieceKeysMax keys of one prepare or resolve message

@@ -9,5 +9,5 @@ public sealed interface Effect {
   record Send(long call, ShardId shard, Request request) implements Effect {}
 
   /// Returns the result of the command in progress to the session.
-  record Tell(Answer answer) implements Effect {}
+  record ReturnResult(TxnResult result) implements Effect {}
 }

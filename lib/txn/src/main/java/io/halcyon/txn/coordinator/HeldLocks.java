@@ -21,7 +21,7 @@ final class HeldLocks {
 
   private final Map<Key, Held> held = new LinkedHashMap<>();
   private final List<Undo> undo = new ArrayList<>();
-  private final List<Integer> marks = new ArrayList<>();
+  private final List<Integer> savepoints = new ArrayList<>();
   private long latest;
   // Continues across restarts, as the locks do.
   private long sequence;
@@ -33,8 +33,8 @@ final class HeldLocks {
 
   /// Records keys that are about to be requested. Even a refused command may have locked some of
   /// them.
-  void asking(Collection<Key> keys, LockMode mode) {
-    if (marks.isEmpty()) {
+  void onRequested(Collection<Key> keys, LockMode mode) {
+    if (savepoints.isEmpty()) {
       return;
     }
     for (Key key : keys) {
@@ -46,7 +46,7 @@ final class HeldLocks {
   }
 
   /// @param at the timestamp at which the key was read
-  void granted(Key key, LockMode mode, long grant, long at) {
+  void onGranted(Key key, LockMode mode, long grant, long at) {
     latest = Math.max(latest, at);
     held.merge(
         key,
@@ -86,13 +86,13 @@ final class HeldLocks {
   }
 
   void savepoint() {
-    marks.add(undo.size());
+    savepoints.add(undo.size());
   }
 
   /// Releases the savepoints at and above a depth. Their locks are kept.
   void release(int depth) {
-    marks.subList(depth, marks.size()).clear();
-    if (marks.isEmpty()) {
+    savepoints.subList(depth, savepoints.size()).clear();
+    if (savepoints.isEmpty()) {
       undo.clear();
     }
   }
@@ -102,7 +102,7 @@ final class HeldLocks {
   /// @return the keys requested since the savepoint, each with the mode to keep; null for none
   Map<Key, @Nullable LockMode> rollbackTo(int depth) {
     Map<Key, @Nullable LockMode> kept = new LinkedHashMap<>();
-    while (undo.size() > marks.get(depth)) {
+    while (undo.size() > savepoints.get(depth)) {
       Undo last = undo.removeLast();
       if (last.before == null) {
         held.remove(last.key);
@@ -118,7 +118,7 @@ final class HeldLocks {
   void clear() {
     held.clear();
     undo.clear();
-    marks.clear();
+    savepoints.clear();
     latest = 0;
   }
 }

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// the earlier reads are still valid there.
 final class LockTask {
   /// A callback that runs when the keys are locked.
-  interface Then {
-    void locked(Turn turn, Map<Key, Row> rows, List<Key> skipped);
+  interface LockCallback {
+    void onLocked(CoordinatorStep step, Map<Key, Row> rows, List<Key> skipped);
   }
 
   /// @param at the timestamp at which the key was read
@@ -37,12 +37,12 @@ final class LockTask {
   /// The maximum size of the rows of one command.
   private static final long BYTES_MAX = 16 << 20;
 
-  private final Desk desk;
+  private final CoordinatorContext context;
   private final Pusher pusher;
   private final Refresher refresher;
-  private final Statement.Lock lock;
-  private final Then then;
-  private final boolean promised;
+  private final TxnCommand.Lock lock;
+  private final LockCallback callback;
+  private final boolean required;
   // Whether a blocking request is first sent with `NOWAIT`, because the transaction holds
   // speculative locks.
   private final boolean probes;
@@ -54,71 +54,74 @@ final class LockTask {
   private final List<Key> skipped = new ArrayList<>();
   private final List<Key> absent = new ArrayList<>();
   // The chunks that are requested sequentially.
-  private final Deque<List<Key>> later = new ArrayDeque<>();
+  private final Deque<List<Key>> queuedChunks = new ArrayDeque<>();
   private long latest;
   private long bytes;
-  private int open;
+  private int pendingChunks;
 
-  /// @param promised whether the session relies on the locks; otherwise they only help to avoid a
+  /// @param required whether the session relies on the locks; otherwise they only help to avoid a
   ///   restart
   LockTask(
-      Desk desk,
+      CoordinatorContext context,
       Pusher pusher,
       Refresher refresher,
-      Statement.Lock lock,
-      boolean promised,
-      Then then) {
-    this.desk = desk;
+      TxnCommand.Lock lock,
+      boolean required,
+      LockCallback callback) {
+    this.context = context;
     this.pusher = pusher;
     this.refresher = refresher;
     this.lock = lock;
-    this.then = then;
-    this.promised = promised;
-    this.probes = lock.policy() == WaitPolicy.WAIT && !desk.attempt().speculative().isEmpty();
-    boolean modes = desk.routing().hasLockModes();
+    this.callback = callback;
+    this.required = required;
+    this.probes = lock.policy() == WaitPolicy.WAIT && !context.attempt().speculative().isEmpty();
+    boolean modes = context.routing().hasLockModes();
     LockMode coarse = lock.mode().isExclusive() ? LockMode.EXCLUSIVE : LockMode.SHARED;
     this.mode = modes ? lock.mode() : coarse;
-    this.sequence = modes && promised ? desk.attempt().locks().nextSequence() : 0;
+    this.sequence = modes && required ? context.attempt().locks().nextSequence() : 0;
   }
 
-  void start(Turn turn) {
+  void start(CoordinatorStep step) {
     if (lock.keys().isEmpty()) {
-      then.locked(turn, rows, skipped);
+      callback.onLocked(step, rows, skipped);
       return;
     }
     // A row that is only referenced is rarely on the shard that the transaction writes.
-    Key written = mode == LockMode.KEY_SHARED ? desk.attempt().writes().first() : null;
-    desk.attempt().anchoredAt(written == null ? lock.keys().getFirst() : written);
+    Key written = mode == LockMode.KEY_SHARED ? context.attempt().writes().first() : null;
+    context.attempt().ensureAnchor(written == null ? lock.keys().getFirst() : written);
     if (sequence != 0) {
-      desk.attempt().locks().asking(lock.keys(), mode);
+      context.attempt().locks().onRequested(lock.keys(), mode);
     }
     Map<ShardId, List<Key>> byShard = new LinkedHashMap<>();
     // Lock in key order, so that transactions that lock the same keys do not deadlock within a
     // shard.
     for (Key key : new TreeSet<>(lock.keys())) {
       if (!takeHeld(key)) {
-        byShard.computeIfAbsent(desk.routing().shardOf(key), _ -> new ArrayList<>()).add(key);
+        byShard.computeIfAbsent(context.routing().shardOf(key), _ -> new ArrayList<>()).add(key);
       }
     }
     if (byShard.isEmpty()) {
-      complete(turn);
+      complete(step);
       return;
     }
-    List<List<Key>> pieces = new ArrayList<>();
+    List<List<Key>> chunks = new ArrayList<>();
     byShard.forEach((shard, keys) -> {
-      desk.attempt().lockShards().add(shard);
-      pieces.addAll(Pieces.of(keys, Pieces::size, desk.config().pieceBytesMax()));
+      context.attempt().lockShards().add(shard);
+      chunks.addAll(
+          RequestChunker.split(keys, RequestChunker::size, context.config().pieceBytesMax()));
     });
-    open = pieces.size();
-    boolean few = lock.policy() == WaitPolicy.WAIT && open <= desk.config().locksInOrderMax();
-    if (few || desk.attempt().restarts() > 0) {
+    pendingChunks = chunks.size();
+    boolean few =
+        lock.policy() == WaitPolicy.WAIT && pendingChunks <= context.config().locksInOrderMax();
+    if (few || context.attempt().restarts() > 0) {
       // Locks acquired sequentially in a global order cannot deadlock. That is worth a few round
       // trips, and any number of them after a restart.
-      pieces.sort(Comparator.comparingInt(keys -> desk.routing().shardOf(keys.getFirst()).value()));
-      later.addAll(pieces);
-      send(turn, later.remove());
+      chunks.sort(
+          Comparator.comparingInt(keys -> context.routing().shardOf(keys.getFirst()).value()));
+      queuedChunks.addAll(chunks);
+      send(step, queuedChunks.remove());
     } else {
-      pieces.forEach(keys -> send(turn, keys));
+      chunks.forEach(keys -> send(step, keys));
     }
   }
 
@@ -128,8 +131,8 @@ final class LockTask {
     if (sequence == 0) {
       return false;
     }
-    Attempt attempt = desk.attempt();
-    Row row = attempt.rows().under(key, mode);
+    Attempt attempt = context.attempt();
+    Row row = attempt.rows().lockedRow(key, mode);
     if (row != null) {
       rows.put(key, row);
       return true;
@@ -138,7 +141,7 @@ final class LockTask {
     if (ahead == null) {
       return false;
     }
-    HeldRows.Held held = ahead.held();
+    TxnRowCache.CachedRow held = ahead.held();
     // A newer row in the same response must not advance the snapshot for this row.
     long at =
         attempt.readAt() == 0 || attempt.isolation() == Isolation.READ_COMMITTED
@@ -150,65 +153,67 @@ final class LockTask {
     return true;
   }
 
-  private void send(Turn turn, List<Key> keys) {
-    Attempt attempt = desk.attempt();
-    TxnRef txn = attempt.anchoredAt(keys.getFirst());
+  private void send(CoordinatorStep step, List<Key> keys) {
+    Attempt attempt = context.attempt();
+    TxnRef txn = attempt.ensureAnchor(keys.getFirst());
     long readAt = attempt.isolation() == Isolation.READ_COMMITTED ? 0 : attempt.readAt();
-    desk.calls()
+    context
+        .requests()
         .send(
-            turn,
-            Calls.Scope.STATEMENT,
-            () -> desk.routing().shardOf(keys.getFirst()),
+            step,
+            PendingRequests.Scope.COMMAND,
+            () -> context.routing().shardOf(keys.getFirst()),
             new Request.Lock(
                 txn, keys, mode, probes ? WaitPolicy.NOWAIT : lock.policy(), readAt, sequence),
-            new Calls.Reaction() {
+            new PendingRequests.ResponseHandler() {
               @Override
-              public void answered(Turn next, Response response) {
-                LockTask.this.answered(next, keys, response);
+              public void answered(CoordinatorStep next, Response response) {
+                LockTask.this.onResponse(next, keys, response);
               }
 
               @Override
-              public boolean again(Turn next) {
-                return !moved(next, keys);
+              public boolean retryAfterFailure(CoordinatorStep next) {
+                return !resendIfSplit(next, keys);
               }
             });
   }
 
   /// Splits and resends a chunk whose keys are now on several shards; returns whether it did.
-  private boolean moved(Turn turn, List<Key> keys) {
-    Collection<List<Key>> parts = Pieces.byShard(desk.routing(), keys, key -> key);
-    parts.forEach(part -> desk.attempt().lockShards().add(desk.routing().shardOf(part.getFirst())));
+  private boolean resendIfSplit(CoordinatorStep step, List<Key> keys) {
+    Collection<List<Key>> parts = RequestChunker.byShard(context.routing(), keys, key -> key);
+    parts.forEach(
+        part -> context.attempt().lockShards().add(context.routing().shardOf(part.getFirst())));
     if (parts.size() == 1) {
       return false;
     }
-    open += parts.size() - 1;
-    parts.forEach(part -> send(turn, part));
+    pendingChunks += parts.size() - 1;
+    parts.forEach(part -> send(step, part));
     return true;
   }
 
-  private void answered(Turn turn, List<Key> keys, Response response) {
+  private void onResponse(CoordinatorStep step, List<Key> keys, Response response) {
     if ((probes && response instanceof Response.LockRefused)
-        || (response instanceof Response.Waiting && !desk.attempt().speculative().isEmpty())) {
-      desk.calls().cancelStatement();
-      desk.releaseSpeculative(turn);
+        || (response instanceof Response.Waiting && !context.attempt().speculative().isEmpty())) {
+      context.requests().cancelCommand();
+      context.releaseSpeculative(step);
       // The new task has a higher sequence number, so the release does not apply to its keys.
-      new LockTask(desk, pusher, refresher, lock, promised, then).start(turn);
+      new LockTask(context, pusher, refresher, lock, required, callback).start(step);
       return;
     }
     if (!(response instanceof Response.Waiting)) {
-      pusher.waitsNoMore(turn);
+      pusher.clearWaitEdges(step);
     }
     if (response instanceof Response.Locked locked) {
       bytes += ReadTask.size(locked.rows());
     }
     if (response instanceof Response.TooLarge && keys.size() > 1) {
-      open++;
-      later.addFirst(keys.subList(keys.size() / 2, keys.size()));
-      send(turn, keys.subList(0, keys.size() / 2));
+      pendingChunks++;
+      queuedChunks.addFirst(keys.subList(keys.size() / 2, keys.size()));
+      send(step, keys.subList(0, keys.size() / 2));
     } else if (response instanceof Response.TooLarge || bytes > BYTES_MAX) {
       // As after a refused lock, the keys already locked stay locked until the transaction ends.
       String why = "the values are too many bytes; lock fewer keys at once";
-      desk.tell(turn, new Answer.Failed(Answer.Reason.INVALID, why, null));
+      context.returnResult(step, new TxnResult.Failed(TxnResult.Reason.INVALID, why, null));
     } else if (response instanceof Response.Locked locked) {
       locked
           .rows()
@@ -217,104 +222,104 @@ final class LockTask {
             grants.put(row.key(), new Grant(locked.at(), locked.grant()));
           });
       skipped.addAll(locked.skipped());
-      locked.intents().forEach(intent -> pusher.cleanIfOver(turn, intent.txn(), intent.key()));
+      locked.intents().forEach(intent -> pusher.resolveIfEnded(step, intent.txn(), intent.key()));
       latest = locked.rows().isEmpty() ? latest : Math.max(latest, locked.at());
-      open--;
-      if (open == 0) {
-        complete(turn);
-      } else if (!later.isEmpty()) {
-        send(turn, later.remove());
+      pendingChunks--;
+      if (pendingChunks == 0) {
+        complete(step);
+      } else if (!queuedChunks.isEmpty()) {
+        send(step, queuedChunks.remove());
       }
     } else if (response instanceof Response.Waiting waiting) {
-      long timeout = desk.lockTimeoutMillis();
+      long timeout = context.lockTimeoutMillis();
       if (timeout > 0 && waiting.waitedMillis() >= timeout) {
-        refuse(turn, Conflict.Kind.LOCK_TIMEOUT, waiting);
+        refuse(step, Conflict.Kind.LOCK_TIMEOUT, waiting);
         return;
       }
-      wait(turn, keys, waiting);
+      wait(step, keys, waiting);
     } else if (response instanceof Response.LockRefused refused) {
       refused.blockers().stream()
           .limit(1)
-          .forEach(first -> pusher.cleanIfOver(turn, first.txn(), refused.key()));
+          .forEach(first -> pusher.resolveIfEnded(step, first.txn(), refused.key()));
       refuse(
-          turn,
+          step,
           Conflict.Kind.LOCK_NOT_AVAILABLE,
           new Response.Waiting(refused.key(), refused.blockers(), 0));
     } else {
-      throw Unexpected.answer(Request.Lock.class, response);
+      throw UnexpectedResponse.error(Request.Lock.class, response);
     }
   }
 
-  private void wait(Turn turn, List<Key> keys, Response.Waiting waiting) {
-    TxnRef self = desk.attempt().anchoredAt(keys.getFirst());
-    pusher.chase(
-        turn,
+  private void wait(CoordinatorStep step, List<Key> keys, Response.Waiting waiting) {
+    TxnRef self = context.attempt().ensureAnchor(keys.getFirst());
+    pusher.checkDeadlock(
+        step,
         self,
         waiting,
-        new Pusher.Chased() {
+        new Pusher.DeadlockCheckCallback() {
           @Override
-          public void again(Turn next) {
+          public void onRetry(CoordinatorStep next) {
             send(next, keys);
           }
 
           @Override
-          public void lost(Turn next, Conflict conflict) {
-            desk.lose(next, conflict);
+          public void onConflict(CoordinatorStep next, Conflict conflict) {
+            context.failAttempt(next, conflict);
           }
         });
   }
 
-  private void refuse(Turn turn, Conflict.Kind kind, Response.Waiting waiting) {
+  private void refuse(CoordinatorStep step, Conflict.Kind kind, Response.Waiting waiting) {
     TxnRef other = waiting.blockers().stream().findFirst().map(Blocker::txn).orElse(null);
     Conflict conflict = new Conflict(kind, other, waiting.key(), 0, waiting.waitedMillis());
-    desk.tell(turn, new Answer.Refused(conflict));
+    context.returnResult(step, new TxnResult.Refused(conflict));
   }
 
-  private void complete(Turn turn) {
-    Attempt attempt = desk.attempt();
+  private void complete(CoordinatorStep step) {
+    Attempt attempt = context.attempt();
     // Record the grants only now: after a refused lock the transaction continues with its old
     // snapshot and without these rows.
-    grants.forEach(this::granted);
+    grants.forEach(this::recordGrant);
     long before = attempt.readAt();
     if (mode == LockMode.KEY_SHARED) {
       if (before == 0 && attempt.isolation() != Isolation.READ_COMMITTED) {
         attempt.readAt(latest);
       }
-      done(turn);
+      finish(step);
       return;
     }
     if (attempt.isolation() == Isolation.READ_COMMITTED || grants.isEmpty()) {
-      done(turn);
+      finish(step);
       return;
     }
     if (attempt.isolation() == Isolation.SNAPSHOT && attempt.hasRead() && latest > before) {
       Key changed = grants.keySet().iterator().next();
-      desk.lose(turn, Conflict.of(Conflict.Kind.WRITE_CHANGED, null, changed, latest));
+      context.failAttempt(step, Conflict.of(Conflict.Kind.WRITE_CHANGED, null, changed, latest));
       return;
     }
-    refresher.advance(turn, Math.max(before, latest), true, this::done);
+    refresher.advance(step, Math.max(before, latest), true, this::finish);
   }
 
-  private void granted(Key key, Grant grant) {
-    Attempt attempt = desk.attempt();
+  private void recordGrant(Key key, Grant grant) {
+    Attempt attempt = context.attempt();
     if (isNeedless(key)) {
       absent.add(key);
     } else if (grant.number != 0) {
-      attempt.locks().granted(key, mode, grant.number, grant.at);
-      keep(Objects.requireNonNull(rows.get(key)), grant.at);
+      attempt.locks().onGranted(key, mode, grant.number, grant.at);
+      cacheRow(Objects.requireNonNull(rows.get(key)), grant.at);
     }
     if (mode != LockMode.KEY_SHARED) {
       attempt.reads().locked(key, grant.at);
-      attempt.lockedAt(grant.at);
+      attempt.recordLockTimestamp(grant.at);
     }
   }
 
-  private void keep(Row row, long at) {
-    if (!desk.routing().keepsRows()) {
+  private void cacheRow(Row row, long at) {
+    if (!context.routing().cachesRows()) {
       return;
     }
-    Attempt attempt = desk.attempt();
-    attempt.speculative().claimed(row.key(), mode);
+    Attempt attempt = context.attempt();
+    attempt.speculative().claim(row.key(), mode);
     attempt.rows().locked(row, at, mode);
     if (mode != LockMode.KEY_SHARED && row.version().exists()) {
       attempt.reads().unchanged(row.key(), row.version().timestamp(), at);
@@ -323,7 +328,7 @@ final class LockTask {
 
   /// Returns whether a key is absent and was locked only to check its existence.
   private boolean isNeedless(Key key) {
-    Attempt attempt = desk.attempt();
+    Attempt attempt = context.attempt();
     return lock.existingOnly()
         && sequence != 0
         && !Objects.requireNonNull(rows.get(key)).version().exists()
@@ -332,19 +337,19 @@ final class LockTask {
         && attempt.reads().lockedAt(key) == null;
   }
 
-  private void done(Turn turn) {
+  private void finish(CoordinatorStep step) {
     Map<Key, @Nullable LockMode> released = new LinkedHashMap<>();
     for (Key key : absent) {
-      desk.attempt().unlocked(key);
-      if (!desk.attempt().speculative().contains(key)) {
+      context.attempt().onUnlocked(key);
+      if (!context.attempt().speculative().contains(key)) {
         released.put(key, null);
       }
     }
-    new UnlockTask(desk, Calls.Scope.BACKGROUND, _ -> {}).start(turn, released);
+    new UnlockTask(context, PendingRequests.Scope.BACKGROUND, _ -> {}).start(step, released);
     rows.replaceAll((key, row) -> {
-      Version own = desk.attempt().writes().get(key);
+      Version own = context.attempt().writes().get(key);
       return own == null ? row : new Row(key, new Version(row.version().timestamp(), own.value()));
     });
-    then.locked(turn, rows, skipped);
+    callback.onLocked(step, rows, skipped);
   }
 }

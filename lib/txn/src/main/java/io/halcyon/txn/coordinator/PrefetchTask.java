@@ -17,31 +17,32 @@ import java.util.function.Consumer;
 /// Reads and locks keys on all their shards in one round trip. It neither waits for locks nor
 /// retries. A command that needs a missed key requests it again.
 final class PrefetchTask {
-  private final Desk desk;
+  private final CoordinatorContext context;
   private final Attempt attempt;
-  private int open;
+  private int pendingRequests;
 
-  PrefetchTask(Desk desk) {
-    this.desk = desk;
-    this.attempt = desk.attempt();
+  PrefetchTask(CoordinatorContext context) {
+    this.context = context;
+    this.attempt = context.attempt();
   }
 
-  void start(Turn turn, Statement.Prefetch prefetch) {
-    if (desk.routing().keepsRows() && !attempt.superseded()) {
-      read(turn, prefetch.reads());
-      lock(turn, prefetch);
+  void start(CoordinatorStep step, TxnCommand.Prefetch prefetch) {
+    if (context.routing().cachesRows() && !attempt.superseded()) {
+      read(step, prefetch.reads());
+      lock(step, prefetch);
     }
-    finishIfDone(turn);
+    finishIfDone(step);
   }
 
-  private void read(Turn turn, List<Key> keys) {
+  private void read(CoordinatorStep step, List<Key> keys) {
     List<Key> wanted =
-        Lists.filter(keys, key -> !attempt.writes().contains(key) && attempt.held(key) == null);
-    for (List<Key> piece : pieces(wanted)) {
-      List<Span> spans = Lists.map(piece, Span::point);
+        Lists.filter(
+            keys, key -> !attempt.writes().contains(key) && attempt.cachedRow(key) == null);
+    for (List<Key> chunk : chunks(wanted)) {
+      List<Span> spans = Lists.map(chunk, Span::point);
       send(
-          turn,
-          piece,
+          step,
+          chunk,
           new Request.Read(attempt.id(), attempt.readAt(), spans, 0, false, List.of()),
           response -> {
             if (response instanceof Response.Rows rows) {
@@ -55,29 +56,29 @@ final class PrefetchTask {
     }
   }
 
-  private void lock(Turn turn, Statement.Prefetch prefetch) {
+  private void lock(CoordinatorStep step, TxnCommand.Prefetch prefetch) {
     Map<LockMode, List<Key>> byMode = new EnumMap<>(LockMode.class);
     prefetch
         .locks()
         .forEach((key, mode) -> {
           if (needsLock(key, mode)) {
-            attempt.speculative().asking(key, mode);
+            attempt.speculative().onRequested(key, mode);
             byMode.computeIfAbsent(mode, _ -> new ArrayList<>()).add(key);
           }
         });
     if (byMode.isEmpty()) {
       return;
     }
-    TxnRef txn = attempt.anchoredAt(anchor(prefetch));
+    TxnRef txn = attempt.ensureAnchor(anchor(prefetch));
     long sequence = attempt.locks().nextSequence();
     long readAt = attempt.isolation() == Isolation.READ_COMMITTED ? 0 : attempt.readAt();
     byMode.forEach((mode, keys) -> {
-      for (List<Key> piece : pieces(keys)) {
-        attempt.lockShards().add(desk.routing().shardOf(piece.getFirst()));
+      for (List<Key> chunk : chunks(keys)) {
+        attempt.lockShards().add(context.routing().shardOf(chunk.getFirst()));
         send(
-            turn,
-            piece,
-            new Request.Lock(txn, piece, mode, Request.WaitPolicy.SKIP_LOCKED, readAt, sequence),
+            step,
+            chunk,
+            new Request.Lock(txn, chunk, mode, Request.WaitPolicy.SKIP_LOCKED, readAt, sequence),
             response -> {
               if (response instanceof Response.Locked locked) {
                 attempt.speculative().granted(locked, mode);
@@ -95,7 +96,7 @@ final class PrefetchTask {
   }
 
   /// Returns a key that is likely to be written.
-  private Key anchor(Statement.Prefetch prefetch) {
+  private Key anchor(TxnCommand.Prefetch prefetch) {
     Key written = attempt.writes().first();
     if (written != null) {
       return written;
@@ -105,43 +106,46 @@ final class PrefetchTask {
         : prefetch.reads().getFirst();
   }
 
-  private List<List<Key>> pieces(List<Key> keys) {
-    List<List<Key>> pieces = new ArrayList<>();
-    for (List<Key> ofShard : Pieces.byShard(desk.routing(), keys, key -> key)) {
-      pieces.addAll(Pieces.of(ofShard, Pieces::size, desk.config().pieceBytesMax()));
+  private List<List<Key>> chunks(List<Key> keys) {
+    List<List<Key>> chunks = new ArrayList<>();
+    for (List<Key> ofShard : RequestChunker.byShard(context.routing(), keys, key -> key)) {
+      chunks.addAll(
+          RequestChunker.split(ofShard, RequestChunker::size, context.config().pieceBytesMax()));
     }
-    return pieces;
+    return chunks;
   }
 
-  private void send(Turn turn, List<Key> keys, Request request, Consumer<Response> taker) {
-    open++;
-    ShardId shard = desk.routing().shardOf(keys.getFirst());
-    desk.calls()
+  private void send(
+      CoordinatorStep step, List<Key> keys, Request request, Consumer<Response> taker) {
+    pendingRequests++;
+    ShardId shard = context.routing().shardOf(keys.getFirst());
+    context
+        .requests()
         .send(
-            turn,
-            Calls.Scope.STATEMENT,
+            step,
+            PendingRequests.Scope.COMMAND,
             () -> shard,
             request,
-            new Calls.Reaction() {
+            new PendingRequests.ResponseHandler() {
               @Override
-              public void answered(Turn next, Response response) {
+              public void answered(CoordinatorStep next, Response response) {
                 taker.accept(response);
-                open--;
+                pendingRequests--;
                 finishIfDone(next);
               }
 
               @Override
-              public boolean again(Turn next) {
-                open--;
+              public boolean retryAfterFailure(CoordinatorStep next) {
+                pendingRequests--;
                 finishIfDone(next);
                 return false;
               }
             });
   }
 
-  private void finishIfDone(Turn turn) {
-    if (open == 0) {
-      desk.tell(turn, new Answer.Done());
+  private void finishIfDone(CoordinatorStep step) {
+    if (pendingRequests == 0) {
+      context.returnResult(step, new TxnResult.Done());
     }
   }
 }

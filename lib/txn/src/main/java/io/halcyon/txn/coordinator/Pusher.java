@@ -2,9 +2,9 @@ package io.halcyon.txn.coordinator;
 
 import io.halcyon.core.id.ShardId;
 import io.halcyon.txn.lock.Blocker;
+import io.halcyon.txn.participant.PushResult;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
-import io.halcyon.txn.participant.Verdict;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnOutcome;
@@ -28,63 +28,63 @@ import java.util.function.Supplier;
 /// search, so the youngest eventually finds the cycle. An anchor reports no edges for an attempt
 /// that another party has aborted, so that attempt stops waiting.
 final class Pusher {
-  private static final int CHASE_MAX = 64;
+  private static final int DEADLOCK_SEARCH_MAX = 64;
 
   /// A transaction with this many intents in one page will probably block the next page too.
   private static final int MANY_INTENTS = 16;
 
   private static final int REMEMBERED_MAX = 8;
 
-  private final Desk desk;
-  private final List<Verdict.Above> remembered = new ArrayList<>();
+  private final CoordinatorContext context;
+  private final List<PushResult.Above> remembered = new ArrayList<>();
 
-  Pusher(Desk desk) {
-    this.desk = desk;
+  Pusher(CoordinatorContext context) {
+    this.context = context;
   }
 
   /// A callback that runs when all blocking transactions have been pushed.
-  interface Pushed {
-    void go(Turn turn, List<Verdict> verdicts);
+  interface PushCallback {
+    void onPushed(CoordinatorStep step, List<PushResult> pushResults);
   }
 
   /// Pushes the owners of intents above a read.
-  void push(Turn turn, Response.Blocked blocked, Pushed then) {
+  void push(CoordinatorStep step, Response.Blocked blocked, PushCallback then) {
     Map<TxnId, List<Response.Obstacle>> byOwner = new LinkedHashMap<>();
     blocked
         .by()
         .forEach(obstacle ->
             byOwner.computeIfAbsent(obstacle.txn().id(), _ -> new ArrayList<>()).add(obstacle));
-    List<Verdict> verdicts = new ArrayList<>();
+    List<PushResult> pushResults = new ArrayList<>();
     int expected = byOwner.size();
     byOwner
         .values()
         .forEach(obstacles -> {
           TxnRef owner = obstacles.getFirst().txn();
-          ask(
-              turn,
+          sendPush(
+              step,
               owner,
               blocked.readAt(),
-              desk.config().patienceMillis(),
+              context.config().patienceMillis(),
               (next, response) -> {
                 if (response instanceof Response.Ended ended) {
                   List<Key> keys = obstacles.stream().map(Response.Obstacle::key).toList();
-                  clean(next, owner, keys, ended.outcome());
-                  verdicts.add(verdict(owner.id(), ended.outcome()));
+                  resolveEnded(next, owner, keys, ended.outcome());
+                  pushResults.add(pushResult(owner.id(), ended.outcome()));
                 } else {
-                  Verdict.Above above = new Verdict.Above(owner.id(), blocked.readAt());
-                  verdicts.add(above);
+                  PushResult.Above above = new PushResult.Above(owner.id(), blocked.readAt());
+                  pushResults.add(above);
                   if (obstacles.size() >= MANY_INTENTS) {
                     remember(above);
                   }
                 }
-                if (verdicts.size() == expected) {
-                  then.go(next, verdicts);
+                if (pushResults.size() == expected) {
+                  then.onPushed(next, pushResults);
                 }
               });
         });
   }
 
-  private void remember(Verdict.Above above) {
+  private void remember(PushResult.Above above) {
     remembered.removeIf(earlier -> earlier.txn().equals(above.txn()));
     remembered.add(above);
     if (remembered.size() > REMEMBERED_MAX) {
@@ -94,89 +94,95 @@ final class Pusher {
 
   /// Returns the results of earlier pushes of large transactions. A shard ignores a push below its
   /// read timestamp.
-  List<Verdict> pushed() {
+  List<PushResult> earlierPushes() {
     return List.copyOf(remembered);
   }
 
-  private static Verdict verdict(TxnId owner, TxnOutcome outcome) {
+  private static PushResult pushResult(TxnId owner, TxnOutcome outcome) {
     return switch (outcome) {
-      case TxnOutcome.Committed committed -> new Verdict.Committed(owner, committed.at());
-      case TxnOutcome.Aborted _ -> new Verdict.Aborted(owner);
+      case TxnOutcome.Committed committed -> new PushResult.Committed(owner, committed.at());
+      case TxnOutcome.Aborted _ -> new PushResult.Aborted(owner);
     };
   }
 
-  private void ask(
-      Turn turn, TxnRef target, long above, long patienceMillis, Calls.Reaction reaction) {
-    desk.calls()
+  private void sendPush(
+      CoordinatorStep step,
+      TxnRef target,
+      long above,
+      long waitMillis,
+      PendingRequests.ResponseHandler handler) {
+    context
+        .requests()
         .send(
-            turn,
-            Calls.Scope.STATEMENT,
-            () -> desk.routing().shardOf(target.anchor()),
-            new Request.Push(target, above, patienceMillis),
-            reaction);
+            step,
+            PendingRequests.Scope.COMMAND,
+            () -> context.routing().shardOf(target.anchor()),
+            new Request.Push(target, above, waitMillis),
+            handler);
   }
 
   /// Resolves some keys of a transaction that its anchor reports as ended, so that other
   /// transactions need not push it again.
-  private void clean(Turn turn, TxnRef ended, List<Key> keys, TxnOutcome outcome) {
+  private void resolveEnded(
+      CoordinatorStep step, TxnRef ended, List<Key> keys, TxnOutcome outcome) {
     boolean restarts =
         outcome instanceof TxnOutcome.Aborted(TxnOutcome.Cause cause)
             && cause == TxnOutcome.Cause.COORDINATOR;
-    desk.resolve(turn, ended, keys, outcome, !restarts, _ -> {});
+    context.resolve(step, ended, keys, outcome, !restarts, _ -> {});
   }
 
   /// Removes another transaction's lock or intent from a key if that transaction has ended, without
   /// waiting. Otherwise the leftovers of a dead router would block `NOWAIT` and `SKIP LOCKED`
   /// forever.
-  void cleanIfOver(Turn turn, TxnRef other, Key key) {
+  void resolveIfEnded(CoordinatorStep step, TxnRef other, Key key) {
     sendOnce(
-        turn,
-        () -> desk.routing().shardOf(other.anchor()),
+        step,
+        () -> context.routing().shardOf(other.anchor()),
         new Request.Push(other, 0, 0),
-        (next, ended) -> clean(next, other, List.of(key), ended.outcome()));
+        (next, ended) -> resolveEnded(next, other, List.of(key), ended.outcome()));
   }
 
   /// Receives the result of a deadlock check.
-  interface Chased {
+  interface DeadlockCheckCallback {
     /// No deadlock was found; the caller requests the lock again.
-    void again(Turn turn);
+    void onRetry(CoordinatorStep step);
 
     /// The attempt is a deadlock victim or has been aborted; the caller stops waiting.
-    void lost(Turn turn, Conflict conflict);
+    void onConflict(CoordinatorStep step, Conflict conflict);
   }
 
   /// One traversal of the wait-for graph.
-  private final class Chase {
+  private final class DeadlockCheck {
     private final TxnRef self;
     private final Response.Waiting waiting;
-    private final Chased then;
-    private final Set<TxnId> asked = new HashSet<>();
-    private int open;
+    private final DeadlockCheckCallback callback;
+    private final Set<TxnId> visited = new HashSet<>();
+    private int pendingRequests;
     private boolean done;
 
-    Chase(TxnRef self, Response.Waiting waiting, Chased then) {
+    DeadlockCheck(TxnRef self, Response.Waiting waiting, DeadlockCheckCallback callback) {
       this.self = self;
       this.waiting = waiting;
-      this.then = then;
+      this.callback = callback;
     }
 
     /// @param youngest the youngest transaction on the path from this transaction to `target`
     /// @param first the direct blocker at which this path starts
-    void look(Turn turn, TxnRef target, TxnId youngest, TxnRef first) {
-      if (!asked.add(target.id()) || asked.size() > CHASE_MAX) {
+    void visit(CoordinatorStep step, TxnRef target, TxnId youngest, TxnRef first) {
+      if (!visited.add(target.id()) || visited.size() > DEADLOCK_SEARCH_MAX) {
         return;
       }
-      open++;
+      pendingRequests++;
       TxnId younger = younger(youngest, target.id());
-      ask(
-          turn,
+      sendPush(
+          step,
           target,
           0,
           0,
           (next, response) -> {
-            open--;
+            pendingRequests--;
             if (response instanceof Response.Ended ended && target.equals(first)) {
-              clean(next, target, List.of(waiting.key()), ended.outcome());
+              resolveEnded(next, target, List.of(waiting.key()), ended.outcome());
             } else if (response instanceof Response.Pending pending) {
               follow(next, pending.waitsFor(), younger, first);
             }
@@ -184,28 +190,28 @@ final class Pusher {
           });
     }
 
-    private void follow(Turn turn, List<TxnRef> edges, TxnId youngest, TxnRef first) {
+    private void follow(CoordinatorStep step, List<TxnRef> edges, TxnId youngest, TxnRef first) {
       for (TxnRef edge : edges) {
         if (!edge.id().equals(self.id())) {
-          look(turn, edge, youngest, first);
+          visit(step, edge, youngest, first);
         } else if (youngest.equals(self.id()) && !done) {
           done = true;
-          then.lost(
-              turn,
+          callback.onConflict(
+              step,
               new Conflict(
                   Conflict.Kind.DEADLOCK, first, waiting.key(), 0, waiting.waitedMillis()));
         }
       }
     }
 
-    void finish(Turn turn) {
-      if (open == 0 && !done) {
+    void finish(CoordinatorStep step) {
+      if (pendingRequests == 0 && !done) {
         done = true;
-        Conflict doom = desk.attempt().doomed();
-        if (doom == null) {
-          then.again(turn);
+        Conflict failure = context.attempt().failure();
+        if (failure == null) {
+          callback.onRetry(step);
         } else {
-          then.lost(turn, doom);
+          callback.onConflict(step, failure);
         }
       }
     }
@@ -216,82 +222,85 @@ final class Pusher {
   }
 
   /// Checks the transactions that block a lock for deadlock and for liveness.
-  void chase(Turn turn, TxnRef self, Response.Waiting waiting, Chased then) {
+  void checkDeadlock(
+      CoordinatorStep step, TxnRef self, Response.Waiting waiting, DeadlockCheckCallback then) {
     List<TxnRef> blockers = waiting.blockers().stream().map(Blocker::txn).toList();
-    desk.waitsFor(blockers);
-    desk.waitsOn(waiting.key());
-    tellAnchor(turn, self);
-    Chase chase = new Chase(self, waiting, then);
+    context.waitsFor(blockers);
+    context.waitsOn(waiting.key());
+    heartbeatAnchor(step, self);
+    DeadlockCheck chase = new DeadlockCheck(self, waiting, then);
     for (TxnRef blocker : blockers) {
-      chase.look(turn, blocker, self.id(), blocker);
+      chase.visit(step, blocker, self.id(), blocker);
     }
-    chase.finish(turn);
+    chase.finish(step);
   }
 
   /// Clears this transaction's wait-for edges after a wait has ended, so that deadlock detection no
   /// longer follows them.
-  void waitsNoMore(Turn turn) {
-    TxnRef self = desk.attempt().ref();
-    if (self != null && !desk.waitsFor().isEmpty()) {
-      desk.waitsFor(List.of());
-      tellAnchor(turn, self);
+  void clearWaitEdges(CoordinatorStep step) {
+    TxnRef self = context.attempt().ref();
+    if (self != null && !context.waitsFor().isEmpty()) {
+      context.waitsFor(List.of());
+      heartbeatAnchor(step, self);
     }
   }
 
   /// Sends a heartbeat to the anchor and to the other shards with locks.
-  void heartbeat(Turn turn, TxnRef self) {
-    desk.followMovedLocks();
-    ShardId anchor = tellAnchor(turn, self);
-    for (ShardId shard : desk.attempt().lockShards()) {
+  void heartbeat(CoordinatorStep step, TxnRef self) {
+    context.followMovedLocks();
+    ShardId anchor = heartbeatAnchor(step, self);
+    for (ShardId shard : context.attempt().lockShards()) {
       if (!shard.equals(anchor)) {
-        beat(turn, shard, new Request.Touch(self));
+        sendHeartbeat(step, shard, new Request.Touch(self));
       }
     }
   }
 
   /// Sends a heartbeat with the wait-for edges to the anchor, and returns the anchor's shard.
-  private ShardId tellAnchor(Turn turn, TxnRef self) {
-    ShardId anchor = desk.routing().shardOf(self.anchor());
-    beat(turn, anchor, new Request.Heartbeat(self, desk.waitsFor()));
+  private ShardId heartbeatAnchor(CoordinatorStep step, TxnRef self) {
+    ShardId anchor = context.routing().shardOf(self.anchor());
+    sendHeartbeat(step, anchor, new Request.Heartbeat(self, context.waitsFor()));
     return anchor;
   }
 
-  private void beat(Turn turn, ShardId shard, Request request) {
+  private void sendHeartbeat(CoordinatorStep step, ShardId shard, Request request) {
     sendOnce(
-        turn,
+        step,
         () -> shard,
         request,
         (_, ended) -> {
-          if (ended.txn().id().equals(desk.attempt().id())
+          if (ended.txn().id().equals(context.attempt().id())
               && ended.outcome() instanceof TxnOutcome.Aborted(TxnOutcome.Cause cause)) {
             if (cause == TxnOutcome.Cause.SUPERSEDED) {
-              desk.attempt().supersede();
+              context.attempt().supersede();
             }
-            desk.attempt().doom(Conflict.of(Conflict.Kind.ABORTED_BY_OTHER, null, null, 0));
+            context
+                .attempt()
+                .markFailed(Conflict.of(Conflict.Kind.ABORTED_BY_OTHER, null, null, 0));
           }
         });
   }
 
   /// Sends a background request without retries. The caller sends a new one soon enough.
   private void sendOnce(
-      Turn turn,
+      CoordinatorStep step,
       Supplier<ShardId> route,
       Request request,
-      BiConsumer<Turn, Response.Ended> ifEnded) {
-    Calls.Reaction reaction =
-        new Calls.Reaction() {
+      BiConsumer<CoordinatorStep, Response.Ended> ifEnded) {
+    PendingRequests.ResponseHandler handler =
+        new PendingRequests.ResponseHandler() {
           @Override
-          public void answered(Turn next, Response response) {
+          public void answered(CoordinatorStep next, Response response) {
             if (response instanceof Response.Ended ended) {
               ifEnded.accept(next, ended);
             }
           }
 
           @Override
-          public boolean again(Turn next) {
+          public boolean retryAfterFailure(CoordinatorStep next) {
             return false;
           }
         };
-    desk.calls().send(turn, Calls.Scope.BACKGROUND, route, request, reaction);
+    context.requests().send(step, PendingRequests.Scope.BACKGROUND, route, request, handler);
   }
 }

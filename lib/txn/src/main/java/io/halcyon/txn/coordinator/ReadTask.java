@@ -2,9 +2,9 @@ package io.halcyon.txn.coordinator;
 
 import io.halcyon.core.id.ShardId;
 import io.halcyon.txn.participant.IndexJoin;
+import io.halcyon.txn.participant.PushResult;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
-import io.halcyon.txn.participant.Verdict;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
@@ -36,23 +36,23 @@ final class ReadTask {
   /// Longer pages are not cached, because they would evict rows that are read again.
   private static final int SCANNED_ROWS_KEPT_MAX = 64;
 
-  private final Desk desk;
+  private final CoordinatorContext context;
   private final Pusher pusher;
   // In arrival order, so the rows form sorted runs.
   private final Map<Key, Row> found = new LinkedHashMap<>();
-  private final Deque<Piece> unsent = new ArrayDeque<>();
+  private final Deque<ShardRead> unsent = new ArrayDeque<>();
   // For the current scan: the span that each shard has not returned yet.
   private Map<ShardId, @Nullable Span> rests = new LinkedHashMap<>();
   // For the current scan: the result so far, and the number of shard rows consumed for it.
   private final List<Row> scanned = new ArrayList<>();
   private long consumed;
   // For a multi-range read: the spans that shards have not returned yet.
-  private final List<Span> untold = new ArrayList<>();
+  private final List<Span> unreadSpans = new ArrayList<>();
   private long bytesMax = Long.MAX_VALUE;
   private long bytes;
-  private int open;
-  private long version;
-  private Then begin = _ -> {};
+  private int pendingRequests;
+  private long routingVersion;
+  private Continuation restart = _ -> {};
   private boolean asLocked;
   private @Nullable IndexJoin join;
   // The rows that were returned with the index entries of the previous command.
@@ -60,89 +60,90 @@ final class ReadTask {
   // Responses that are held until the snapshot is chosen.
   private final List<Provisional> provisional = new ArrayList<>();
 
-  private record Provisional(Piece piece, Response response) {
+  private record Provisional(ShardRead piece, Response response) {
     long readAt() {
       return switch (response) {
         case Response.Rows rows -> rows.readAt();
         case Response.Blocked blocked -> blocked.readAt();
-        default -> throw Unexpected.answer(Request.Read.class, response);
+        default -> throw UnexpectedResponse.error(Request.Read.class, response);
       };
     }
   }
 
   /// One request to one shard.
-  private record Piece(ShardId shard, List<Span> spans, int limit, int limitEach, boolean reverse) {
+  private record ShardRead(
+      ShardId shard, List<Span> spans, int limit, int limitEach, boolean reverse) {
     /// Creates a request for keys or for one range.
-    Piece(ShardId shard, List<Span> spans, int limit, boolean reverse) {
+    ShardRead(ShardId shard, List<Span> spans, int limit, boolean reverse) {
       this(shard, spans, limit, 0, reverse);
     }
   }
 
-  ReadTask(Desk desk, Pusher pusher) {
-    this.desk = desk;
+  ReadTask(CoordinatorContext context, Pusher pusher) {
+    this.context = context;
     this.pusher = pusher;
   }
 
   /// Reads keys.
   ///
   /// @param locked rows that were just read under a lock
-  void get(Turn turn, Statement.Get get, Map<Key, Row> locked) {
-    begins(next -> get(next, get, locked));
+  void get(CoordinatorStep step, TxnCommand.Get get, Map<Key, Row> locked) {
+    reset(next -> get(next, get, locked));
     List<Key> keys = get.keys();
     bytesMax = get.bytesMax();
     join = get.join();
     found.putAll(joined);
     // The caller of an unvalidated read relies on its timestamp, and a cached row provides none.
     boolean needsSnapshot =
-        get.validation() == Statement.Validation.NEVER && desk.attempt().readAt() == 0;
+        get.validation() == TxnCommand.Validation.NEVER && context.attempt().readAt() == 0;
     Map<ShardId, List<Span>> byShard = new LinkedHashMap<>();
     for (Key key : keys) {
-      if (desk.attempt().writes().get(key) != null
+      if (context.attempt().writes().get(key) != null
           || locked.containsKey(key)
           || joined.containsKey(key)) {
         continue;
       }
-      Row held = needsSnapshot ? null : desk.attempt().held(key);
+      Row held = needsSnapshot ? null : context.attempt().cachedRow(key);
       if (held != null && bytes + size(held) <= bytesMax) {
         bytes += size(held);
         found.put(key, held);
       } else {
         byShard
-            .computeIfAbsent(desk.routing().shardOf(key), _ -> new ArrayList<>())
+            .computeIfAbsent(context.routing().shardOf(key), _ -> new ArrayList<>())
             .add(Span.point(key));
       }
     }
     found.putAll(locked);
     byShard.forEach((shard, spans) ->
-        Pieces.of(spans, Pieces::size, desk.config().pieceBytesMax())
-            .forEach(piece -> unsent.add(new Piece(shard, piece, 0, false))));
-    sendNext(turn, next -> answerGet(next, get));
+        RequestChunker.split(spans, RequestChunker::size, context.config().pieceBytesMax())
+            .forEach(piece -> unsent.add(new ShardRead(shard, piece, 0, false))));
+    sendNext(step, next -> completeGet(next, get));
   }
 
   /// Executes a lock command as a plain read, for an attempt that cannot commit.
-  void insteadOf(Turn turn, Statement.Lock lock) {
+  void readInsteadOfLock(CoordinatorStep step, TxnCommand.Lock lock) {
     asLocked = true;
-    get(turn, new Statement.Get(lock.keys().stream().distinct().toList()), Map.of());
+    get(step, new TxnCommand.Get(lock.keys().stream().distinct().toList()), Map.of());
   }
 
-  private void begins(Then from) {
-    begin = from;
-    version = desk.routing().version();
+  private void reset(Continuation from) {
+    restart = from;
+    routingVersion = context.routing().version();
     found.clear();
     scanned.clear();
     consumed = 0;
     unsent.clear();
     provisional.clear();
-    joined = desk.attempt().joined().take(desk.attempt().readAt());
+    joined = context.attempt().joined().take(context.attempt().readAt());
     bytes = 0;
-    open = 0;
+    pendingRequests = 0;
   }
 
-  private void answerGet(Turn turn, Statement.Get get) {
-    long at = desk.attempt().readAt();
+  private void completeGet(CoordinatorStep step, TxnCommand.Get get) {
+    long at = context.attempt().readAt();
     List<Row> rows = new ArrayList<>();
     for (Key key : get.keys()) {
-      Version own = desk.attempt().writes().get(key);
+      Version own = context.attempt().writes().get(key);
       Row row = found.get(key);
       if (own != null) {
         rows.add(new Row(key, new Version(at, own.value())));
@@ -150,55 +151,59 @@ final class ReadTask {
         rows.add(row == null ? new Row(key, Version.ABSENT) : row);
       }
       if (own == null
-          && get.validation() != Statement.Validation.NEVER
-          && desk.attempt().reads().lockedAt(key) == null) {
-        read(Span.point(key), get.validation() == Statement.Validation.ALWAYS);
+          && get.validation() != TxnCommand.Validation.NEVER
+          && context.attempt().reads().lockedAt(key) == null) {
+        read(Span.point(key), get.validation() == TxnCommand.Validation.ALWAYS);
       }
     }
-    desk.tell(turn, asLocked ? new Answer.Locked(at, rows, List.of()) : new Answer.Rows(at, rows));
+    context.returnResult(
+        step, asLocked ? new TxnResult.Locked(at, rows, List.of()) : new TxnResult.Rows(at, rows));
   }
 
   private void read(Span span, boolean validated) {
-    desk.attempt().sawSnapshot();
-    if (validated || desk.attempt().isolation() == Isolation.SERIALIZABLE) {
-      desk.attempt().reads().read(span, desk.attempt().readAt());
+    context.attempt().markRead();
+    if (validated || context.attempt().isolation() == Isolation.SERIALIZABLE) {
+      context.attempt().reads().read(span, context.attempt().readAt());
     }
   }
 
   /// Scans a range that may span many shards. Each shard is first asked for slightly more than its
   /// share of the rows. A shard is queried again while its remaining rows could sort before the
   /// last result row.
-  void scan(Turn turn, Statement.Scan scan) {
-    begins(next -> scan(next, scan));
+  void scan(CoordinatorStep step, TxnCommand.Scan scan) {
+    reset(next -> scan(next, scan));
     Map<ShardId, @Nullable Span> rest = new LinkedHashMap<>();
-    Collection<ShardId> shards = desk.routing().shardsOf(scan.span());
+    Collection<ShardId> shards = context.routing().shardsOf(scan.span());
     int wanted = ShardScans.firstLimit(scan.limit(), shards.size());
     join = ShardScans.join(scan.join(), scan.limit(), shards.size());
     for (ShardId shard : shards) {
       rest.put(shard, null);
-      unsent.add(piece(shard, scan.span(), wanted, scan.reverse()));
+      unsent.add(shardRead(shard, scan.span(), wanted, scan.reverse()));
     }
-    scanOn(turn, scan, scan.span(), rest);
+    continueScan(step, scan, scan.span(), rest);
   }
 
   /// Raises the row limit by the rows that the transaction has deleted. Only nearby deletions are
   /// counted, not all those of a long range for each page. Where deletions are dense, each round
   /// reads about as many rows as all earlier rounds together.
-  private Piece piece(ShardId shard, Span span, int rows, boolean reverse) {
+  private ShardRead shardRead(ShardId shard, Span span, int rows, boolean reverse) {
     long near =
-        (long) rows + ShardScans.ROWS_SPARE + Math.min(consumed + found.size(), WRITES_COUNTED_MAX);
-    int deleted = desk.attempt().writes().deletedIn(span, reverse, near);
+        (long) rows + ShardScans.EXTRA_ROWS + Math.min(consumed + found.size(), WRITES_COUNTED_MAX);
+    int deleted = context.attempt().writes().deletedIn(span, reverse, near);
     int limit = (int) Math.min(Integer.MAX_VALUE, (long) rows + deleted);
-    return new Piece(shard, List.of(span), limit, reverse);
+    return new ShardRead(shard, List.of(span), limit, reverse);
   }
 
   /// @param unmerged the part of the span whose rows are not in the result yet
-  private void scanOn(
-      Turn turn, Statement.Scan scan, Span unmerged, Map<ShardId, @Nullable Span> rest) {
+  private void continueScan(
+      CoordinatorStep step,
+      TxnCommand.Scan scan,
+      Span unmerged,
+      Map<ShardId, @Nullable Span> rest) {
     unsent.forEach(piece -> rest.put(piece.shard(), null));
     rests = rest;
     sendNext(
-        turn,
+        step,
         next -> {
           Span covered = ShardScans.covered(scan, rest.values());
           Span part =
@@ -209,7 +214,7 @@ final class ReadTask {
           boolean enough =
               cut || scanned.size() >= scan.limit() || fitting(scanned, scan) < scanned.size();
           if (enough || covered.equals(scan.span())) {
-            answerScan(next, scan, covered, scanned, cut);
+            completeScan(next, scan, covered, scanned, cut);
             return;
           }
           // Otherwise a scan would keep all the rows that the transaction has deleted in memory.
@@ -218,15 +223,15 @@ final class ReadTask {
           found.keySet().removeIf(part::contains);
           consumed += before - found.size();
           rest.forEach((shard, left) -> {
-            if (left != null && !toldFurther(left, covered, scan)) {
-              unsent.add(piece(shard, left, scan.limit(), scan.reverse()));
+            if (left != null && !isAheadOfFrontier(left, covered, scan)) {
+              unsent.add(shardRead(shard, left, scan.limit(), scan.reverse()));
             }
           });
-          scanOn(next, scan, behind(scan.span(), covered, scan.reverse()), rest);
+          continueScan(next, scan, remainder(scan.span(), covered, scan.reverse()), rest);
         });
   }
 
-  private static boolean toldFurther(Span left, Span covered, Statement.Scan scan) {
+  private static boolean isAheadOfFrontier(Span left, Span covered, TxnCommand.Scan scan) {
     // Only the shards that hold back the merge frontier are queried again.
     return scan.reverse()
         ? left.end() != null && !left.end().equals(covered.start())
@@ -234,13 +239,13 @@ final class ReadTask {
   }
 
   /// Adds the rows of a span to the result; returns whether the byte limit cut them short.
-  private boolean merge(Span covered, Statement.Scan scan) {
+  private boolean merge(Span covered, TxnCommand.Scan scan) {
     List<Row> rows = ShardScans.merged(found.values(), covered, scan.reverse());
-    Attempt attempt = desk.attempt();
+    Attempt attempt = context.attempt();
     WriteBuffer.Overlaid overlaid =
         attempt
             .writes()
-            .over(
+            .overlay(
                 rows,
                 covered,
                 attempt.readAt(),
@@ -248,11 +253,15 @@ final class ReadTask {
                 scan.limit() - scanned.size(),
                 scan.bytesMax());
     scanned.addAll(overlaid.rows());
-    return overlaid.cut();
+    return overlaid.truncated();
   }
 
-  private void answerScan(
-      Turn turn, Statement.Scan scan, Span covered, List<Row> rows, boolean incomplete) {
+  private void completeScan(
+      CoordinatorStep step,
+      TxnCommand.Scan scan,
+      Span covered,
+      List<Row> rows,
+      boolean incomplete) {
     int fitting = fitting(rows, scan);
     List<Row> cut = rows.subList(0, Math.min(fitting, scan.limit()));
     boolean early = incomplete || fitting < Math.min(rows.size(), scan.limit());
@@ -261,11 +270,11 @@ final class ReadTask {
       seen = upTo(covered, cut.getLast().key(), scan.reverse());
     }
     read(seen, scan.validated());
-    desk.tell(turn, new Answer.Rows(desk.attempt().readAt(), cut, early));
+    context.returnResult(step, new TxnResult.Rows(context.attempt().readAt(), cut, early));
   }
 
   /// Returns how many of the rows fit within the scan's byte limit, at least one.
-  private static int fitting(List<Row> rows, Statement.Scan scan) {
+  private static int fitting(List<Row> rows, TxnCommand.Scan scan) {
     long bytes = 0;
     for (int i = 0; i < rows.size(); i++) {
       bytes += size(rows.get(i));
@@ -278,15 +287,15 @@ final class ReadTask {
 
   static long size(Row row) {
     Value value = row.version().value();
-    return Pieces.size(row.key()) + (value == null ? 0L : value.bytes().length);
+    return RequestChunker.size(row.key()) + (value == null ? 0L : value.bytes().length);
   }
 
   /// Reads ranges that may be on different shards. Each shard is queried once, for its share of the
   /// row limit.
-  void ranges(Turn turn, Statement.Ranges ranges) {
-    begins(next -> ranges(next, ranges));
-    untold.clear();
-    WriteBuffer writes = desk.attempt().writes();
+  void ranges(CoordinatorStep step, TxnCommand.Ranges ranges) {
+    reset(next -> ranges(next, ranges));
+    unreadSpans.clear();
+    WriteBuffer writes = context.attempt().writes();
     Map<ShardId, List<Span>> byShard = new LinkedHashMap<>();
     int deleted = 0;
     for (Span span : ranges.spans()) {
@@ -296,7 +305,7 @@ final class ReadTask {
                 ? Integer.MAX_VALUE
                 : Math.max(deleted, writes.deletedIn(span, false, WRITES_COUNTED_MAX));
       }
-      for (ShardId shard : desk.routing().shardsOf(span)) {
+      for (ShardId shard : context.routing().shardsOf(span)) {
         byShard.computeIfAbsent(shard, _ -> new ArrayList<>()).add(span);
       }
     }
@@ -304,35 +313,35 @@ final class ReadTask {
     join =
         ShardScans.join(ranges.join(), ranges.limit(), asked / Math.max(1, ranges.spans().size()));
     int each = (int) Math.min(Integer.MAX_VALUE, (long) ranges.limitEach() + deleted);
-    long pieceBytesMax = desk.routing().boundsRanges() ? desk.config().pieceBytesMax() : 0;
+    long pieceBytesMax = context.routing().boundsRanges() ? context.config().pieceBytesMax() : 0;
     byShard.forEach((shard, spans) -> {
-      for (List<Span> piece : Pieces.of(spans, Pieces::size, pieceBytesMax)) {
+      for (List<Span> piece : RequestChunker.split(spans, RequestChunker::size, pieceBytesMax)) {
         long limit = Math.ceilDiv((long) ranges.limit() * piece.size(), ranges.spans().size());
-        unsent.add(new Piece(shard, piece, (int) limit, each, ranges.reverse()));
+        unsent.add(new ShardRead(shard, piece, (int) limit, each, ranges.reverse()));
       }
     });
-    sendNext(turn, next -> answerRanges(next, ranges));
+    sendNext(step, next -> completeRanges(next, ranges));
   }
 
-  private void answerRanges(Turn turn, Statement.Ranges ranges) {
-    long at = desk.attempt().readAt();
-    WriteBuffer writes = desk.attempt().writes();
-    NavigableMap<Key, Row> told = new TreeMap<>();
+  private void completeRanges(CoordinatorStep step, TxnCommand.Ranges ranges) {
+    long at = context.attempt().readAt();
+    WriteBuffer writes = context.attempt().writes();
+    NavigableMap<Key, Row> received = new TreeMap<>();
     found.forEach((key, row) -> {
       if (row.version().exists()) {
-        told.put(key, row);
+        received.put(key, row);
       }
     });
     // For each range, by start key: the part that at least one shard has not returned.
     NavigableMap<Key, @Nullable Span> left = new TreeMap<>();
     ranges.spans().forEach(span -> left.put(span.start(), null));
-    for (Span rest : untold) {
+    for (Span rest : unreadSpans) {
       left.merge(left.floorKey(rest.start()), rest, Span::hull);
     }
     List<Row> rows = new ArrayList<>();
     List<Span> rest = new ArrayList<>();
     // Spilled writes may exceed the size of one result.
-    long ownBytesLeft = writes.hasSpilled() ? desk.config().pieceBytesMax() : Long.MAX_VALUE;
+    long ownBytesLeft = writes.hasSpilled() ? context.config().pieceBytesMax() : Long.MAX_VALUE;
     for (Span span : ranges.spans()) {
       Span unread = left.get(span.start());
       if (span.equals(unread) || ownBytesLeft < 0) {
@@ -340,17 +349,17 @@ final class ReadTask {
         continue;
       }
       Span read = unread == null ? span : span.without(unread);
-      List<Row> of = within(told, read);
+      List<Row> of = within(received, read);
       of = ranges.reverse() ? of.reversed() : of;
       WriteBuffer.Overlaid overlaid =
-          writes.over(of, read, at, ranges.reverse(), ranges.limitEach(), ownBytesLeft);
+          writes.overlay(of, read, at, ranges.reverse(), ranges.limitEach(), ownBytesLeft);
       ownBytesLeft -= writes.hasSpilled() ? Math.max(0, size(overlaid.rows()) - size(of)) : 0;
       of = overlaid.rows();
       if (of.size() == ranges.limitEach()) {
         read = upTo(read, of.getLast().key(), ranges.reverse());
-      } else if (overlaid.cut()) {
+      } else if (overlaid.truncated()) {
         read = upTo(read, of.getLast().key(), ranges.reverse());
-        rest.add(behind(span, read, ranges.reverse()));
+        rest.add(remainder(span, read, ranges.reverse()));
         ownBytesLeft = -1;
       } else if (unread != null) {
         rest.add(unread);
@@ -358,7 +367,7 @@ final class ReadTask {
       rows.addAll(of);
       read(read, ranges.validated());
     }
-    desk.tell(turn, new Answer.Rows(at, rows, false, rest));
+    context.returnResult(step, new TxnResult.Rows(at, rows, false, rest));
   }
 
   private static List<Row> within(NavigableMap<Key, Row> rows, Span span) {
@@ -373,56 +382,61 @@ final class ReadTask {
   }
 
   /// Returns the part of a span that follows the part that was read.
-  private static Span behind(Span span, Span read, boolean reverse) {
+  private static Span remainder(Span span, Span read, boolean reverse) {
     return reverse
         ? new Span(span.start(), read.start())
         : new Span(Objects.requireNonNull(read.end()), span.end());
   }
 
   /// A callback that runs when all requests have been answered.
-  private interface Then {
-    void go(Turn turn);
+  private interface Continuation {
+    void run(CoordinatorStep step);
   }
 
-  private void sendNext(Turn turn, Then then) {
-    if (!desk.busy()) {
+  private void sendNext(CoordinatorStep step, Continuation then) {
+    if (!context.isBusy()) {
       return; // the command has already completed
     }
-    if (beginsAnew(turn)) {
+    if (restartIfKeysMoved(step)) {
       return;
     }
     if (unsent.isEmpty()) {
-      if (open == 0) {
-        then.go(turn);
+      if (pendingRequests == 0) {
+        then.run(step);
       }
       return;
     }
-    boolean unassigned = desk.attempt().readAt() == 0;
-    if (unassigned && (unsent.size() == 1 || !desk.routing().readsInOneRound())) {
-      if (open == 0) {
-        send(turn, unsent.remove(), pusher.pushed(), false, then);
+    boolean unassigned = context.attempt().readAt() == 0;
+    if (unassigned && (unsent.size() == 1 || !context.routing().readsInOneRound())) {
+      if (pendingRequests == 0) {
+        send(step, unsent.remove(), pusher.earlierPushes(), false, then);
       }
       return;
     }
     while (!unsent.isEmpty()) {
-      send(turn, unsent.remove(), pusher.pushed(), unassigned, then);
+      send(step, unsent.remove(), pusher.earlierPushes(), unassigned, then);
     }
   }
 
   /// Restarts the read if keys have moved, because parts read before and after a move cannot be
   /// combined.
-  private boolean beginsAnew(Turn turn) {
-    if (desk.routing().version() == version) {
+  private boolean restartIfKeysMoved(CoordinatorStep step) {
+    if (context.routing().version() == routingVersion) {
       return false;
     }
-    desk.calls().cancelStatement();
-    begin.go(turn);
+    context.requests().cancelCommand();
+    restart.run(step);
     return true;
   }
 
-  private void send(Turn turn, Piece piece, List<Verdict> known, boolean provisionally, Then then) {
-    open++;
-    Attempt attempt = desk.attempt();
+  private void send(
+      CoordinatorStep step,
+      ShardRead piece,
+      List<PushResult> known,
+      boolean provisionally,
+      Continuation then) {
+    pendingRequests++;
+    Attempt attempt = context.attempt();
     Request.Read read =
         new Request.Read(
             attempt.id(),
@@ -433,109 +447,116 @@ final class ReadTask {
             known,
             piece.limitEach(),
             provisionally,
-            desk.routing().readsInOneRound() ? join : null);
-    desk.calls()
+            context.routing().readsInOneRound() ? join : null);
+    context
+        .requests()
         .send(
-            turn,
-            Calls.Scope.STATEMENT,
+            step,
+            PendingRequests.Scope.COMMAND,
             () -> piece.shard(),
             read,
-            new Calls.Reaction() {
+            new PendingRequests.ResponseHandler() {
               @Override
-              public void answered(Turn next, Response response) {
-                open--;
+              public void answered(CoordinatorStep next, Response response) {
+                pendingRequests--;
                 if (!provisionally) {
-                  take(next, piece, known, response, then);
+                  onResponse(next, piece, known, response, then);
                   return;
                 }
                 provisional.add(new Provisional(piece, response));
-                if (open == 0 || attempt.readAt() != 0) {
+                if (pendingRequests == 0 || attempt.readAt() != 0) {
                   chooseSnapshot(next, then);
                 }
               }
 
               @Override
-              public boolean again(Turn next) {
-                if (beginsAnew(next)) {
+              public boolean retryAfterFailure(CoordinatorStep next) {
+                if (restartIfKeysMoved(next)) {
                   return false;
                 }
                 // Only a chosen snapshot is protected from garbage collection during an outage.
                 if (!provisional.isEmpty()) {
                   chooseSnapshot(next, then);
                 }
-                return desk.busy();
+                return context.isBusy();
               }
             });
   }
 
   /// Accepts the provisional responses that are valid at the snapshot, and queries the other shards
   /// again.
-  private void chooseSnapshot(Turn turn, Then then) {
-    Attempt attempt = desk.attempt();
+  private void chooseSnapshot(CoordinatorStep step, Continuation then) {
+    Attempt attempt = context.attempt();
     if (attempt.readAt() == 0) {
       attempt.readAt(provisional.stream().mapToLong(Provisional::readAt).min().orElseThrow());
     }
     long at = attempt.readAt();
-    for (int i = 0; i < provisional.size() && desk.busy(); i++) {
-      Piece piece = provisional.get(i).piece();
+    for (int i = 0; i < provisional.size() && context.isBusy(); i++) {
+      ShardRead piece = provisional.get(i).piece();
       switch (provisional.get(i).response()) {
-        case Response.Rows rows when rows.holdsAt(at) -> takeRows(turn, piece, rows);
+        case Response.Rows rows when rows.holdsAt(at) -> onRows(step, piece, rows);
         case Response.Blocked blocked ->
-            take(turn, piece, pusher.pushed(), new Response.Blocked(at, blocked.by()), then);
+            onResponse(
+                step, piece, pusher.earlierPushes(), new Response.Blocked(at, blocked.by()), then);
         default -> unsent.add(piece);
       }
     }
     provisional.clear();
-    sendNext(turn, then);
+    sendNext(step, then);
   }
 
-  private void takeRows(Turn turn, Piece piece, Response.Rows rows) {
+  private void onRows(CoordinatorStep step, ShardRead piece, Response.Rows rows) {
     rows.rows().forEach(row -> found.put(row.key(), row));
-    desk.attempt().joined().add(rows.joined(), desk.attempt().readAt());
+    context.attempt().joined().add(rows.joined(), context.attempt().readAt());
     boolean keys = piece.limit() == 0;
-    if (desk.routing().keepsRows() && (keys || rows.rows().size() <= SCANNED_ROWS_KEPT_MAX)) {
-      desk.attempt().rows().read(rows.rows(), desk.attempt().readAt());
+    if (context.routing().cachesRows() && (keys || rows.rows().size() <= SCANNED_ROWS_KEPT_MAX)) {
+      context.attempt().rows().read(rows.rows(), context.attempt().readAt());
     }
     if (!rows.rest().isEmpty() && keys) {
       // The response was full, so request the remaining keys from the same shard.
-      unsent.add(new Piece(piece.shard(), rows.rest(), 0, false));
+      unsent.add(new ShardRead(piece.shard(), rows.rest(), 0, false));
     } else if (piece.limitEach() > 0) {
-      untold.addAll(rows.rest());
+      unreadSpans.addAll(rows.rest());
     } else if (!rows.rest().isEmpty()) {
       rests.put(piece.shard(), rows.rest().getFirst());
     }
     bytes += keys ? size(rows.rows()) : 0;
     if (bytes > bytesMax) {
-      desk.tell(
-          turn,
-          new Answer.Failed(
-              Answer.Reason.INVALID,
+      context.returnResult(
+          step,
+          new TxnResult.Failed(
+              TxnResult.Reason.INVALID,
               "the values exceed " + bytesMax + " bytes; get fewer keys at once",
               null));
     }
   }
 
-  private void take(Turn turn, Piece piece, List<Verdict> known, Response response, Then then) {
+  private void onResponse(
+      CoordinatorStep step,
+      ShardRead piece,
+      List<PushResult> known,
+      Response response,
+      Continuation then) {
     if (response instanceof Response.Rows rows) {
-      desk.attempt().readAt(rows.readAt());
-      takeRows(turn, piece, rows);
-      sendNext(turn, then);
+      context.attempt().readAt(rows.readAt());
+      onRows(step, piece, rows);
+      sendNext(step, then);
     } else if (response instanceof Response.Blocked blocked) {
       // The first leader's read timestamp becomes the snapshot, even if its read was blocked.
-      desk.attempt().readAt(blocked.readAt());
-      open++;
+      context.attempt().readAt(blocked.readAt());
+      pendingRequests++;
       pusher.push(
-          turn,
+          step,
           blocked,
-          (next, verdicts) -> {
-            open--;
-            List<Verdict> all = new ArrayList<>(known);
-            all.addAll(verdicts);
+          (next, pushResults) -> {
+            pendingRequests--;
+            List<PushResult> all = new ArrayList<>(known);
+            all.addAll(pushResults);
             send(next, piece, all, false, then);
             sendNext(next, then);
           });
     } else {
-      throw Unexpected.answer(Request.Read.class, response);
+      throw UnexpectedResponse.error(Request.Read.class, response);
     }
   }
 

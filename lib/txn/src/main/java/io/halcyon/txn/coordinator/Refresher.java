@@ -1,10 +1,10 @@
 package io.halcyon.txn.coordinator;
 
 import io.halcyon.core.id.ShardId;
+import io.halcyon.txn.participant.PushResult;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Request.Check;
 import io.halcyon.txn.participant.Response;
-import io.halcyon.txn.participant.Verdict;
 import io.halcyon.txn.record.Key;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,92 +17,98 @@ import java.util.function.Supplier;
 /// Validates that a transaction's reads and locked keys are unchanged up to a later timestamp.
 final class Refresher {
   /// Receives the result of a refresh.
-  interface Refreshed {
-    void unchanged(Turn turn);
+  interface RefreshCallback {
+    void onUnchanged(CoordinatorStep step);
 
-    void changed(Turn turn, Conflict conflict);
+    void onChanged(CoordinatorStep step, Conflict conflict);
   }
 
   /// The maximum number of checks in one message.
   private static final int CHECKS_MAX = 4_096;
 
-  private final Desk desk;
+  private final CoordinatorContext context;
   private final Pusher pusher;
 
-  Refresher(Desk desk, Pusher pusher) {
-    this.desk = desk;
+  Refresher(CoordinatorContext context, Pusher pusher) {
+    this.context = context;
     this.pusher = pusher;
   }
 
   /// Refreshes for a commit. Written keys are validated by their writes, and the other locks are
   /// verified.
-  void refresh(Turn turn, long upTo, Refreshed then) {
-    refresh(turn, upTo, () -> desk.attempt().commitChecks(desk.routing(), upTo), Set.of(), then);
+  void refresh(CoordinatorStep step, long upTo, RefreshCallback then) {
+    refresh(
+        step, upTo, () -> context.attempt().commitChecks(context.routing(), upTo), Set.of(), then);
   }
 
   /// Verifies that all locks are still held, for a transaction that writes nothing.
-  void verifyLocks(Turn turn, Refreshed then) {
-    Attempt attempt = desk.attempt();
+  void verifyLocks(CoordinatorStep step, RefreshCallback then) {
+    Attempt attempt = context.attempt();
     // Otherwise no key has to be unchanged beyond its read timestamp.
     long upTo = defersLockedRows() ? attempt.readAt() : 0;
-    refresh(turn, upTo, then);
+    refresh(step, upTo, then);
   }
 
   /// Returns whether a lock advances the snapshot without validating the rows that are already
   /// locked. Those rows can change only if their lock is lost, and the commit detects that.
   boolean defersLockedRows() {
-    return desk.routing().keepsRows() && desk.attempt().isolation() == Isolation.SERIALIZABLE;
+    return context.routing().cachesRows()
+        && context.attempt().isolation() == Isolation.SERIALIZABLE;
   }
 
   /// @param due supplies the checks; called again if keys move
   /// @param skipped the keys that `due` leaves for the commit to validate
   private void refresh(
-      Turn turn,
+      CoordinatorStep step,
       long upTo,
       Supplier<Map<ShardId, List<Check>>> due,
       Set<Key> skipped,
-      Refreshed then) {
+      RefreshCallback then) {
     Map<ShardId, List<Check>> checks = due.get();
     if (checks.isEmpty()) {
-      desk.attempt().reads().refreshed(upTo, skipped::contains);
-      then.unchanged(turn);
+      context.attempt().reads().refreshed(upTo, skipped::contains);
+      then.onUnchanged(step);
       return;
     }
-    Map<ShardId, List<List<Check>>> pieces = new LinkedHashMap<>();
+    Map<ShardId, List<List<Check>>> chunks = new LinkedHashMap<>();
     int count = 0;
     for (Map.Entry<ShardId, List<Check>> ofShard : checks.entrySet()) {
       List<List<Check>> split =
-          Pieces.of(ofShard.getValue(), Pieces::size, desk.config().pieceBytesMax(), CHECKS_MAX);
-      pieces.put(ofShard.getKey(), split);
+          RequestChunker.split(
+              ofShard.getValue(),
+              RequestChunker::size,
+              context.config().pieceBytesMax(),
+              CHECKS_MAX);
+      chunks.put(ofShard.getKey(), split);
       count += split.size();
     }
     Run run = new Run(upTo, count, then, due, skipped);
-    pieces.forEach(
-        (shard, split) -> split.forEach(piece -> run.send(turn, shard, piece, List.of())));
+    chunks.forEach(
+        (shard, split) -> split.forEach(chunk -> run.send(step, shard, chunk, List.of())));
   }
 
   /// Advances the snapshot and calls `then`, or fails the attempt if a read has changed.
   ///
   /// @param byLock whether the transaction has just acquired a lock that others may be waiting for
-  void advance(Turn turn, long to, boolean byLock, Consumer<Turn> then) {
-    Attempt attempt = desk.attempt();
+  void advance(CoordinatorStep step, long to, boolean byLock, Consumer<CoordinatorStep> then) {
+    Attempt attempt = context.attempt();
     boolean defers = byLock && defersLockedRows();
     if (defers && to == attempt.readAt()) {
-      then.accept(turn);
+      then.accept(step);
       return;
     }
     Set<Key> skipped = defers ? attempt.reads().protectedBy(attempt.locks()) : Set.of();
     refresh(
-        turn,
+        step,
         to,
-        () -> attempt.reads().checks(desk.routing(), to, skipped::contains),
+        () -> attempt.reads().checks(context.routing(), to, skipped::contains),
         skipped,
-        new Refreshed() {
+        new RefreshCallback() {
           @Override
-          public void unchanged(Turn next) {
+          public void onUnchanged(CoordinatorStep next) {
             attempt
                 .rows()
-                .advanced(
+                .onSnapshotAdvanced(
                     attempt.readAt(),
                     to,
                     key ->
@@ -113,95 +119,100 @@ final class Refresher {
           }
 
           @Override
-          public void changed(Turn next, Conflict conflict) {
-            desk.lose(next, conflict);
+          public void onChanged(CoordinatorStep next, Conflict conflict) {
+            context.failAttempt(next, conflict);
           }
         });
   }
 
   private final class Run {
     private final long upTo;
-    private final Refreshed then;
+    private final RefreshCallback callback;
     private final Supplier<Map<ShardId, List<Check>>> due;
     private final Set<Key> skipped;
-    private final long version = desk.routing().version();
-    private int open;
+    private final long routingVersion = context.routing().version();
+    private int pendingRequests;
     private boolean failed;
 
     Run(
         long upTo,
-        int open,
-        Refreshed then,
+        int pendingRequests,
+        RefreshCallback callback,
         Supplier<Map<ShardId, List<Check>>> due,
         Set<Key> skipped) {
       this.skipped = skipped;
       this.upTo = upTo;
-      this.open = open;
-      this.then = then;
+      this.pendingRequests = pendingRequests;
+      this.callback = callback;
       this.due = due;
     }
 
-    void send(Turn turn, ShardId shard, List<Check> checks, List<Verdict> known) {
-      desk.calls()
+    void send(CoordinatorStep step, ShardId shard, List<Check> checks, List<PushResult> known) {
+      context
+          .requests()
           .send(
-              turn,
-              Calls.Scope.STATEMENT,
+              step,
+              PendingRequests.Scope.COMMAND,
               () -> shard,
-              new Request.Refresh(desk.attempt().id(), checks, upTo, known),
-              new Calls.Reaction() {
+              new Request.Refresh(context.attempt().id(), checks, upTo, known),
+              new PendingRequests.ResponseHandler() {
                 @Override
-                public void answered(Turn next, Response response) {
-                  Run.this.answered(next, shard, checks, known, response);
+                public void answered(CoordinatorStep next, Response response) {
+                  Run.this.onResponse(next, shard, checks, known, response);
                 }
 
                 @Override
-                public boolean again(Turn next) {
-                  return !beginsAnew(next);
+                public boolean retryAfterFailure(CoordinatorStep next) {
+                  return !restartIfKeysMoved(next);
                 }
               });
     }
 
     /// Restarts the refresh on the new shards if keys have moved. The command has no other requests
     /// in flight.
-    private boolean beginsAnew(Turn turn) {
-      if (desk.routing().version() == version) {
+    private boolean restartIfKeysMoved(CoordinatorStep step) {
+      if (context.routing().version() == routingVersion) {
         return false;
       }
-      desk.calls().cancelStatement();
-      refresh(turn, upTo, due, skipped, then);
+      context.requests().cancelCommand();
+      refresh(step, upTo, due, skipped, callback);
       return true;
     }
 
-    private void answered(
-        Turn turn, ShardId shard, List<Check> checks, List<Verdict> known, Response response) {
-      if (failed || beginsAnew(turn)) {
+    private void onResponse(
+        CoordinatorStep step,
+        ShardId shard,
+        List<Check> checks,
+        List<PushResult> known,
+        Response response) {
+      if (failed || restartIfKeysMoved(step)) {
         return;
       }
       if (response instanceof Response.Done) {
-        open--;
-        if (open == 0) {
-          desk.attempt().reads().refreshed(upTo, skipped::contains);
-          then.unchanged(turn);
+        pendingRequests--;
+        if (pendingRequests == 0) {
+          context.attempt().reads().refreshed(upTo, skipped::contains);
+          callback.onUnchanged(step);
         }
       } else if (response instanceof Response.Changed changed) {
         failed = true;
-        then.changed(
-            turn,
+        callback.onChanged(
+            step,
             Conflict.of(Conflict.Kind.READ_CHANGED, changed.by(), changed.key(), changed.at()));
       } else if (response instanceof Response.LockLost(Key key)) {
         failed = true;
-        then.changed(turn, Conflict.of(Conflict.Kind.LOCK_LOST, null, key, 0));
+        callback.onChanged(step, Conflict.of(Conflict.Kind.LOCK_LOST, null, key, 0));
       } else if (response instanceof Response.Blocked blocked) {
         pusher.push(
-            turn,
+            step,
             blocked,
-            (next, verdicts) -> {
-              List<Verdict> all = new ArrayList<>(known);
-              all.addAll(verdicts);
+            (next, pushResults) -> {
+              List<PushResult> all = new ArrayList<>(known);
+              all.addAll(pushResults);
               send(next, shard, checks, all);
             });
       } else {
-        throw Unexpected.answer(Request.Refresh.class, response);
+        throw UnexpectedResponse.error(Request.Refresh.class, response);
       }
     }
   }

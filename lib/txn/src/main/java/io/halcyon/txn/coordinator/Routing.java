@@ -46,7 +46,7 @@ public interface Routing {
 
   /// Returns whether transactions cache the rows that they have read or locked, and defer the
   /// validation of locked rows to the commit. Requires {@link #hasLockModes}.
-  default boolean keepsRows() {
+  default boolean cachesRows() {
     return false;
   }
 

@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 final class ShardScans {
   /// Each shard is asked for at least this many rows beyond its share, so that short scans take one
   /// round trip.
-  static final int ROWS_SPARE = 32;
+  static final int EXTRA_ROWS = 32;
 
   private ShardScans() {}
 
   /// Returns the row limit of the first request to each shard.
   static int firstLimit(int limit, int shards) {
     long share = limit / Math.max(1, shards);
-    return (int) Math.min(limit, share + share / 4 + ROWS_SPARE);
+    return (int) Math.min(limit, share + share / 4 + EXTRA_ROWS);
   }
 
   /// Returns the index join for each shard. A shard with more than its share of the entries cannot
@@ -35,7 +35,7 @@ final class ShardScans {
   /// Returns the part of the span that every shard has read.
   ///
   /// @param rests each shard's unread span; null for none
-  static Span covered(Statement.Scan scan, Collection<@Nullable Span> rests) {
+  static Span covered(TxnCommand.Scan scan, Collection<@Nullable Span> rests) {
     Key start = scan.span().start();
     Key end = scan.span().end();
     for (Span left : rests) {

@@ -62,7 +62,7 @@ public final class SnapshotReader {
     /// Returns the result; null if a coordinator must repeat the read.
     ///
     /// @param responses one for each request; null for a request that failed
-    public Answer.@Nullable Rows finish(List<@Nullable Response> responses) {
+    public TxnResult.@Nullable Rows finish(List<@Nullable Response> responses) {
       List<Response.Rows> pages = new ArrayList<>(responses.size());
       long least = readAt;
       for (Response response : responses) {
@@ -78,7 +78,7 @@ public final class SnapshotReader {
         return null;
       }
       pages.forEach(page -> joined.add(page.joined(), readAt));
-      return new Answer.Rows(readAt, rows);
+      return new TxnResult.Rows(readAt, rows);
     }
   }
 
@@ -88,21 +88,21 @@ public final class SnapshotReader {
   }
 
   /// Begins a read; returns null if it needs a coordinator.
-  public @Nullable Round start(Statement statement) {
+  public @Nullable Round start(TxnCommand command) {
     Map<Key, Row> known = joined.take(readAt);
-    return switch (statement) {
-      case Statement.Get get -> get(get, known);
-      case Statement.Scan scan -> scan(scan);
+    return switch (command) {
+      case TxnCommand.Get get -> get(get, known);
+      case TxnCommand.Scan scan -> scan(scan);
       default -> null;
     };
   }
 
-  private @Nullable Round get(Statement.Get get, Map<Key, Row> known) {
+  private @Nullable Round get(TxnCommand.Get get, Map<Key, Row> known) {
     Map<ShardId, List<Span>> byShard = new LinkedHashMap<>();
     long bytes = 0;
     for (Key key : get.keys()) {
       if (!known.containsKey(key)) {
-        bytes += Pieces.size(key);
+        bytes += RequestChunker.size(key);
         byShard.computeIfAbsent(routing.shardOf(key), _ -> new ArrayList<>()).add(Span.point(key));
       }
     }
@@ -125,7 +125,7 @@ public final class SnapshotReader {
     return Lists.map(keys, key -> Objects.requireNonNull(found.get(key)));
   }
 
-  private @Nullable Round scan(Statement.Scan scan) {
+  private @Nullable Round scan(TxnCommand.Scan scan) {
     Map<ShardId, List<Span>> byShard = new LinkedHashMap<>();
     routing.shardsOf(scan.span()).forEach(shard -> byShard.put(shard, List.of(scan.span())));
     List<Effect.Send> sends =
@@ -137,7 +137,7 @@ public final class SnapshotReader {
     return sends == null ? null : new Round(sends, pages -> range(scan, pages), scan.bytesMax());
   }
 
-  private static @Nullable List<Row> range(Statement.Scan scan, List<Response.Rows> pages) {
+  private static @Nullable List<Row> range(TxnCommand.Scan scan, List<Response.Rows> pages) {
     List<Row> found = new ArrayList<>();
     List<@Nullable Span> rests = new ArrayList<>();
     for (Response.Rows page : pages) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class SpeculativeLocks {
   private static final long BYTES_MAX = 1 << 20;
 
-  record Granted(HeldRows.Held held, long grant) {}
+  record Granted(TxnRowCache.CachedRow held, long grant) {}
 
   // Includes requests without a response, because the shard may have granted them.
   private final Map<Key, LockMode> unclaimed = new LinkedHashMap<>();
@@ -35,13 +35,13 @@ final class SpeculativeLocks {
     return unclaimed.containsKey(key);
   }
 
-  void asking(Key key, LockMode mode) {
+  void onRequested(Key key, LockMode mode) {
     unclaimed.put(key, mode);
   }
 
   void granted(Response.Locked locked, LockMode mode) {
     for (Row row : locked.rows()) {
-      HeldRows.Held held = new HeldRows.Held(row, locked.at(), mode);
+      TxnRowCache.CachedRow held = new TxnRowCache.CachedRow(row, locked.at(), mode);
       if (!held.expires() && bytes + held.bytes() <= BYTES_MAX) {
         bytes += held.bytes();
         granted.put(row.key(), new Granted(held, locked.grant()));
@@ -56,7 +56,7 @@ final class SpeculativeLocks {
   }
 
   /// Records that the transaction now holds a key in this mode as a regular lock.
-  void claimed(Key key, LockMode mode) {
+  void claim(Key key, LockMode mode) {
     LockMode asked = unclaimed.get(key);
     if (asked != null && mode.covers(asked)) {
       unclaimed.remove(key);

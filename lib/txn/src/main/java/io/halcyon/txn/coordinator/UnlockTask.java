@@ -16,47 +16,52 @@ import org.jspecify.annotations.Nullable;
 final class UnlockTask {
   private record Group(ShardId shard, @Nullable LockMode keep) {}
 
-  private final Desk desk;
-  private final Calls.Scope scope;
-  private final Consumer<Turn> then;
-  private int open;
+  private final CoordinatorContext context;
+  private final PendingRequests.Scope scope;
+  private final Consumer<CoordinatorStep> then;
+  private int pendingRequests;
 
   /// @param then runs when every shard has responded
-  UnlockTask(Desk desk, Calls.Scope scope, Consumer<Turn> then) {
-    this.desk = desk;
+  UnlockTask(
+      CoordinatorContext context, PendingRequests.Scope scope, Consumer<CoordinatorStep> then) {
+    this.context = context;
     this.scope = scope;
     this.then = then;
   }
 
   /// @param kept each key with the mode to keep; null for none
-  void start(Turn turn, Map<Key, @Nullable LockMode> kept) {
-    TxnRef txn = desk.attempt().ref();
+  void start(CoordinatorStep step, Map<Key, @Nullable LockMode> kept) {
+    TxnRef txn = context.attempt().ref();
     if (txn == null || kept.isEmpty()) {
-      then.accept(turn);
+      then.accept(step);
       return;
     }
     // A lock that is moving to another shard right now is missed, and is held for longer.
     Map<Group, List<Key>> groups = new LinkedHashMap<>();
     kept.forEach((key, keep) ->
         groups
-            .computeIfAbsent(new Group(desk.routing().shardOf(key), keep), _ -> new ArrayList<>())
+            .computeIfAbsent(
+                new Group(context.routing().shardOf(key), keep), _ -> new ArrayList<>())
             .add(key));
-    long sequence = desk.attempt().locks().nextSequence();
+    long sequence = context.attempt().locks().nextSequence();
     groups.forEach((group, keys) -> {
-      for (List<Key> piece :
-          Pieces.of(
-              keys, Pieces::size, desk.config().pieceBytesMax(), desk.config().pieceKeysMax())) {
-        open++;
-        Request unlock = new Request.Unlock(txn, piece, group.keep, sequence);
-        desk.calls().send(turn, scope, group::shard, unlock, (next, _) -> answered(next));
+      for (List<Key> chunk :
+          RequestChunker.split(
+              keys,
+              RequestChunker::size,
+              context.config().pieceBytesMax(),
+              context.config().pieceKeysMax())) {
+        pendingRequests++;
+        Request unlock = new Request.Unlock(txn, chunk, group.keep, sequence);
+        context.requests().send(step, scope, group::shard, unlock, (next, _) -> onResponse(next));
       }
     });
   }
 
-  private void answered(Turn turn) {
-    open--;
-    if (open == 0) {
-      then.accept(turn);
+  private void onResponse(CoordinatorStep step) {
+    pendingRequests--;
+    if (pendingRequests == 0) {
+      then.accept(step);
     }
   }
 }

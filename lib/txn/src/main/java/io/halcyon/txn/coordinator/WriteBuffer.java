@@ -28,14 +28,14 @@ import org.jspecify.annotations.Nullable;
 /// A reused name hides the older savepoint.
 final class WriteBuffer {
   /// @param generation the generation of the writes after the savepoint
-  private record Mark(String name, long generation, int count, long bytes) {}
+  private record Savepoint(String name, long generation, int count, long bytes) {}
 
   private record Undo(Key key, long generation) {}
 
   private final NavigableMap<Key, BufferedWrite> writes = new TreeMap<>();
   // The undo log of the writes in memory.
   private final List<Undo> undo = new ArrayList<>();
-  private final List<Mark> marks = new ArrayList<>();
+  private final List<Savepoint> savepoints = new ArrayList<>();
   private @Nullable SpilledWrites spilled;
   private long generation;
   private int count;
@@ -54,10 +54,11 @@ final class WriteBuffer {
       count++;
     } else {
       bytes -= before.bytes();
-      BufferedWrite restorable = marks.isEmpty() ? null : before.before(marks.getLast().generation);
+      BufferedWrite restorable =
+          savepoints.isEmpty() ? null : before.before(savepoints.getLast().generation);
       writes.put(key, write.after(before).withOlder(restorable));
     }
-    if (!marks.isEmpty()) {
+    if (!savepoints.isEmpty()) {
       undo.add(new Undo(key, generation));
     }
   }
@@ -68,7 +69,7 @@ final class WriteBuffer {
   long spill(SpillStore store, SpillConfig config) {
     SpilledWrites target = spilled == null ? new SpilledWrites(store, config) : spilled;
     if (!writes.isEmpty()) {
-      target.add(writes.values(), new TreeSet<>(Lists.map(marks, Mark::generation)));
+      target.add(writes.values(), new TreeSet<>(Lists.map(savepoints, Savepoint::generation)));
       spilled = target;
       writes.clear();
       undo.clear();
@@ -90,7 +91,7 @@ final class WriteBuffer {
 
   void savepoint(String name) {
     generation++;
-    marks.add(new Mark(name, generation, count, bytes));
+    savepoints.add(new Savepoint(name, generation, count, bytes));
   }
 
   /// @return false if there is no such savepoint
@@ -99,7 +100,7 @@ final class WriteBuffer {
     if (at < 0) {
       return false;
     }
-    Mark mark = marks.get(at);
+    Savepoint mark = savepoints.get(at);
     while (!undo.isEmpty() && undo.getLast().generation >= mark.generation) {
       writes.computeIfPresent(undo.removeLast().key, (_, write) -> write.before(mark.generation));
     }
@@ -109,7 +110,7 @@ final class WriteBuffer {
     }
     count = mark.count;
     bytes = mark.bytes;
-    marks.subList(at + 1, marks.size()).clear();
+    savepoints.subList(at + 1, savepoints.size()).clear();
     return true;
   }
 
@@ -119,8 +120,8 @@ final class WriteBuffer {
     if (at < 0) {
       return false;
     }
-    marks.subList(at, marks.size()).clear();
-    if (marks.isEmpty()) {
+    savepoints.subList(at, savepoints.size()).clear();
+    if (savepoints.isEmpty()) {
       undo.clear();
     }
     return true;
@@ -128,8 +129,8 @@ final class WriteBuffer {
 
   /// Returns the number of savepoints older than the named one; -1 if there is no such savepoint.
   int depthOf(String name) {
-    for (int i = marks.size() - 1; i >= 0; i--) {
-      if (marks.get(i).name.equals(name)) {
+    for (int i = savepoints.size() - 1; i >= 0; i--) {
+      if (savepoints.get(i).name.equals(name)) {
         return i;
       }
     }
@@ -227,8 +228,8 @@ final class WriteBuffer {
 
   /// Rows overlaid with the transaction's own writes.
   ///
-  /// @param cut whether the byte limit cut the rows short; there is then at least one row
-  record Overlaid(List<Row> rows, boolean cut) {}
+  /// @param truncated whether the byte limit cut the rows short; there is then at least one row
+  record Overlaid(List<Row> rows, boolean truncated) {}
 
   /// Returns the first `limit` rows of `covered`, overlaid with the transaction's own writes.
   /// Writes beyond these rows are not examined, because a range is read in many pages.
@@ -236,7 +237,8 @@ final class WriteBuffer {
   /// @param rows all rows that the shards have in the span, in scan order
   /// @param at the timestamp to report for own writes
   /// @param bytesMax the result ends once the own writes in it exceed this size
-  Overlaid over(List<Row> rows, Span covered, long at, boolean reverse, int limit, long bytesMax) {
+  Overlaid overlay(
+      List<Row> rows, Span covered, long at, boolean reverse, int limit, long bytesMax) {
     Comparator<Key> order = reverse ? Comparator.reverseOrder() : Comparator.naturalOrder();
     List<Row> merged = new ArrayList<>();
     int next = 0;

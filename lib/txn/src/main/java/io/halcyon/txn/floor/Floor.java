@@ -28,16 +28,16 @@ import org.jspecify.annotations.Nullable;
 /// A node that rejoins creates a new floor. A response never mixes two member sets, because its
 /// session ended with the old set.
 ///
-/// Thread-safe. {@link #heard}, {@link #floor} and {@link #passed} take no lock and allocate
+/// Thread-safe. {@link #recordClock}, {@link #floor} and {@link #passed} take no lock and allocate
 /// nothing. {@link #join} and {@link #leave} are rare and copy the set. Correctness requires all
 /// state to be volatile: a member that adds a joining node and *then* reads its clock for the reply
 /// thereby reports every c that passed the floor without that node.
 public final class Floor {
-  private record Slot(Incarnation member, AtomicLong heard) {
+  private record Slot(Incarnation member, AtomicLong clock) {
     void raise(long hlc) {
-      long known = heard.get();
-      while (known < hlc && !heard.compareAndSet(known, hlc)) {
-        known = heard.get();
+      long known = clock.get();
+      while (known < hlc && !clock.compareAndSet(known, hlc)) {
+        known = clock.get();
       }
     }
   }
@@ -73,7 +73,7 @@ public final class Floor {
   /// Records that a node's clock has reached `hlc`, whichever incarnation reported it. A node's
   /// clock never goes back, even across restarts (C3), so the value holds for every incarnation
   /// that can still serve.
-  public void heardOf(NodeId node, long hlc) {
+  public void recordNodeClock(NodeId node, long hlc) {
     for (Slot slot : others) {
       if (slot.member().node().equals(node)) {
         slot.raise(hlc);
@@ -82,7 +82,7 @@ public final class Floor {
   }
 
   /// Records that a member's clock has reached `hlc`. Unknown members are ignored.
-  public void heard(Incarnation member, long hlc) {
+  public void recordClock(Incarnation member, long hlc) {
     Slot known = find(member);
     if (known != null) {
       known.raise(hlc);
@@ -93,7 +93,7 @@ public final class Floor {
   public long floor() {
     long least = Long.MAX_VALUE;
     for (Slot slot : others) {
-      least = Math.min(least, slot.heard.get());
+      least = Math.min(least, slot.clock.get());
     }
     return least;
   }
@@ -121,7 +121,7 @@ public final class Floor {
   public Set<Incarnation> lagging(long ts) {
     Set<Incarnation> lagging = new HashSet<>();
     for (Slot slot : others) {
-      if (slot.heard.get() < ts) {
+      if (slot.clock.get() < ts) {
         lagging.add(slot.member);
       }
     }

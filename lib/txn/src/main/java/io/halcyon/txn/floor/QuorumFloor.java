@@ -42,7 +42,7 @@ public final class QuorumFloor {
   }
 
   /// Records that a node's clock has reached `hlc`.
-  public synchronized void heard(NodeId node, long hlc) {
+  public synchronized void recordClock(NodeId node, long hlc) {
     clocks.merge(node, hlc, Math::max);
   }
 
@@ -73,7 +73,7 @@ public final class QuorumFloor {
   ///
   /// @param ownHlc read before this call
   public synchronized long floor(long ownHlc) {
-    noteOwnClock(ownHlc);
+    recordOwnClock(ownHlc);
     if (grantors.enabled()) {
       floor = Math.max(floor, grantors.quorumValue(this::covered));
     }
@@ -82,7 +82,7 @@ public final class QuorumFloor {
 
   /// Returns the other grantors and holders that are not known to have reached `timestamp`.
   public synchronized Set<NodeId> lagging(long timestamp, long ownHlc) {
-    noteOwnClock(ownHlc);
+    recordOwnClock(ownHlc);
     Set<NodeId> lagging = new TreeSet<>();
     List<NodeId> checked = List.of();
     for (NodeId grantor : grantors.all()) {
@@ -104,8 +104,8 @@ public final class QuorumFloor {
     return lagging;
   }
 
-  private void noteOwnClock(long ownHlc) {
-    heard(self, ownHlc);
+  private void recordOwnClock(long ownHlc) {
+    recordClock(self, ownHlc);
     if (ownHolders != null) {
       reported(self, ownHlc, ownHolders);
     }

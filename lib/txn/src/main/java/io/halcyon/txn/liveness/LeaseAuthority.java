@@ -44,13 +44,13 @@ import java.util.function.Function;
 ///
 /// Thread-safe.
 public final class LeaseAuthority {
-  private static final int LEASES_IF_HEARD = 3;
+  private static final int LEASES_IF_REACHABLE = 3;
 
   private final long waitNanos;
   private final Map<Incarnation, Long> renewedAtNanos = new HashMap<>();
   private final Set<Incarnation> declaring = new HashSet<>();
   private boolean leading;
-  private boolean looked;
+  private boolean checkedInTerm;
   private long electedNanos;
   private long grantedNanos;
   private boolean counted;
@@ -75,7 +75,7 @@ public final class LeaseAuthority {
   public synchronized void leadershipGained(long lastEntryNanos, long nowNanos) {
     leadershipLost();
     leading = true;
-    looked = false;
+    checkedInTerm = false;
     electedNanos = nowNanos;
     grantedNanos = counted && countedNanos - lastEntryNanos > 0 ? countedNanos : lastEntryNanos;
   }
@@ -110,37 +110,39 @@ public final class LeaseAuthority {
   /// Otherwise {@link #expired} need not be called. This check is cheap.
   public synchronized boolean overdue(long nowNanos) {
     return leading
-        && (!looked || renewedAtNanos.values().stream().anyMatch(at -> nowNanos - at >= waitNanos));
+        && (!checkedInTerm
+            || renewedAtNanos.values().stream().anyMatch(at -> nowNanos - at >= waitNanos));
   }
 
   /// Returns the `members`, including joining ones, that may be declared down. Their requests are
   /// refused from now on, because the declaration may already be in flight. They are returned again
   /// until they are no longer members.
   ///
-  /// @param vitality estimates a member's health; no result affects safety. Members that are not
-  ///   dead get a full lease from the election to find the new leader. Members whose clocks still
-  ///   arrive get several leases, because they are probably short of CPU, and rejoining would make
-  ///   that worse
+  /// @param health estimates a member's health; no result affects safety. Members that are not dead
+  ///   get a full lease from the election to find the new leader. Members whose clocks still arrive
+  ///   get several leases, because they are probably short of CPU, and rejoining would make that
+  ///   worse
   public synchronized List<Incarnation> expired(
-      Collection<Incarnation> members, Function<Incarnation, Vitality> vitality, long nowNanos) {
+      Collection<Incarnation> members, Function<Incarnation, MemberHealth> health, long nowNanos) {
     declaring.retainAll(members);
     if (!leading) {
       return List.of();
     }
     // Any member at the time of the election may hold a lease from a previous leader.
-    long unknownSince = looked ? nowNanos : grantedNanos;
-    looked = true;
+    long unknownSince = checkedInTerm ? nowNanos : grantedNanos;
+    checkedInTerm = true;
     members.forEach(member -> renewedAtNanos.putIfAbsent(member, unknownSince));
     List<Incarnation> expired = new ArrayList<>();
     for (Incarnation member : members) {
       long since = renewedAtNanos.getOrDefault(member, unknownSince);
       boolean over = nowNanos - since >= waitNanos && nowNanos - grantedNanos >= waitNanos;
       boolean hadTime =
-          switch (vitality.apply(member)) {
+          switch (health.apply(member)) {
             case DEAD -> true;
             case SILENT -> nowNanos - electedNanos >= waitNanos;
             case HEARD ->
-                Math.min(nowNanos - since, nowNanos - electedNanos) >= LEASES_IF_HEARD * waitNanos;
+                Math.min(nowNanos - since, nowNanos - electedNanos)
+                    >= LEASES_IF_REACHABLE * waitNanos;
           };
       if ((over && hadTime) || declaring.contains(member)) {
         declaring.add(member);

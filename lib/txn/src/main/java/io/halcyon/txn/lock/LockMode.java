@@ -19,7 +19,7 @@ public enum LockMode {
   EXCLUSIVE;
 
   /// Returns whether two transactions may hold a key in these modes at the same time.
-  public boolean admits(LockMode other) {
+  public boolean isCompatibleWith(LockMode other) {
     return switch (this) {
       case KEY_SHARED -> other != EXCLUSIVE;
       case SHARED -> other == KEY_SHARED || other == SHARED;

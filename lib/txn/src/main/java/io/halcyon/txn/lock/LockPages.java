@@ -73,7 +73,7 @@ public final class LockPages {
     out.writeLong(lock.ageMillis());
     out.writeLong(lock.sequence());
     out.writeByte(lock.grants().ranges().size());
-    for (Grants.Range range : lock.grants().ranges()) {
+    for (GrantHistory.Range range : lock.grants().ranges()) {
       out.writeLong(range.first());
       out.writeLong(range.last());
     }
@@ -116,11 +116,11 @@ public final class LockPages {
     SavedLock.State state = STATES.get(in.readUnsignedByte());
     long ageMillis = in.readLong();
     long sequence = in.readLong();
-    List<Grants.Range> ranges = new ArrayList<>();
+    List<GrantHistory.Range> ranges = new ArrayList<>();
     for (int left = in.readUnsignedByte(); left > 0; left--) {
-      ranges.add(new Grants.Range(in.readLong(), in.readLong()));
+      ranges.add(new GrantHistory.Range(in.readLong(), in.readLong()));
     }
-    return new SavedLock(key, txn, mode, state, ageMillis, sequence, new Grants(ranges));
+    return new SavedLock(key, txn, mode, state, ageMillis, sequence, new GrantHistory(ranges));
   }
 
   private static Key readKey(DataInputStream in) throws IOException {

@@ -59,28 +59,28 @@ public final class LockTable {
     private TxnRef txn;
     private LockMode mode;
     private final long sinceMillis;
-    private long askedMillis;
-    private long untilMillis;
+    private long requestedMillis;
+    private long deadlineMillis;
     // 0 for a restored lock that its owner has not yet requested from this table.
     private long grant;
-    private Grants earlier = Grants.NONE;
+    private GrantHistory earlier = GrantHistory.NONE;
     // The sequence number of the last command that requested the lock.
     private long sequence;
 
-    Claim(TxnRef txn, LockMode mode, long nowMillis, long untilMillis) {
+    Claim(TxnRef txn, LockMode mode, long nowMillis, long deadlineMillis) {
       this.txn = txn;
       this.mode = mode;
       this.sinceMillis = nowMillis;
-      this.askedMillis = nowMillis;
-      this.untilMillis = untilMillis;
+      this.requestedMillis = nowMillis;
+      this.deadlineMillis = deadlineMillis;
     }
 
-    void asked(TxnRef by, long nowMillis, long until) {
+    void renew(TxnRef by, long nowMillis, long until) {
       // A late duplicate from an earlier attempt must not let that attempt's release remove the
       // lock.
       txn = by.id().attempt() < txn.id().attempt() ? txn : by;
-      askedMillis = nowMillis;
-      untilMillis = until;
+      requestedMillis = nowMillis;
+      deadlineMillis = until;
     }
   }
 
@@ -116,14 +116,14 @@ public final class LockTable {
   }
 
   /// The keys that one owner holds or waits for.
-  private static final class Owned {
+  private static final class OwnerLocks {
     private final Set<Key> keys = new LinkedHashSet<>();
     // The keys with a queue position or a deadline, which can expire while the owner is alive.
     private final Set<Key> timed = new LinkedHashSet<>();
-    private long heardMillis;
+    private long heartbeatMillis;
 
-    Owned(long nowMillis) {
-      heardMillis = nowMillis;
+    OwnerLocks(long nowMillis) {
+      heartbeatMillis = nowMillis;
     }
   }
 
@@ -132,7 +132,7 @@ public final class LockTable {
 
   private final Map<Key, Entry> entries = new HashMap<>();
   // In arrival order, so that iteration is deterministic.
-  private final Map<Owner, Owned> byOwner = new LinkedHashMap<>();
+  private final Map<Owner, OwnerLocks> byOwner = new LinkedHashMap<>();
   private long bytes;
 
   private long lastGrant;
@@ -161,24 +161,24 @@ public final class LockTable {
     Owner owning = owner.id().owner();
     Claim held = entry.holders.get(owning);
     if (held != null && held.mode.covers(mode)) {
-      held.asked(owner, nowMillis, untilMillis);
+      held.renew(owner, nowMillis, untilMillis);
       held.grant = held.grant == 0 ? ++lastGrant : held.grant;
-      index(owning, key, entry, nowMillis).heardMillis = nowMillis;
+      index(owning, key, entry, nowMillis).heartbeatMillis = nowMillis;
       return List.of();
     }
     Claim waiting = entry.waiting(owning);
     List<Blocker> blockers = blockers(entry, owning, mode, nowMillis);
     if (blockers.isEmpty()) {
       if (waiting != null) {
-        waiting.asked(owner, nowMillis, untilMillis);
+        waiting.renew(owner, nowMillis, untilMillis);
       }
       Claim claim = waiting == null ? new Claim(owner, mode, nowMillis, untilMillis) : waiting;
       grant(entry, owning, claim, mode);
-      index(owning, key, entry, nowMillis).heardMillis = nowMillis;
+      index(owning, key, entry, nowMillis).heartbeatMillis = nowMillis;
       return List.of();
     }
     if (waiting != null) {
-      waiting.asked(owner, nowMillis, untilMillis);
+      waiting.renew(owner, nowMillis, untilMillis);
       waiting.mode = mode.covers(waiting.mode) ? mode : waiting.mode;
     } else if (mayQueue) {
       (held == null ? entry.queue : entry.upgrades)
@@ -190,11 +190,11 @@ public final class LockTable {
     return blockers;
   }
 
-  private Owned index(Owner owner, Key key, Entry entry, long nowMillis) {
-    Owned owned = byOwner.computeIfAbsent(owner, _ -> new Owned(nowMillis));
+  private OwnerLocks index(Owner owner, Key key, Entry entry, long nowMillis) {
+    OwnerLocks owned = byOwner.computeIfAbsent(owner, _ -> new OwnerLocks(nowMillis));
     owned.keys.add(key);
     Claim held = entry.holders.get(owner);
-    if (held == null || held.untilMillis != Long.MAX_VALUE || entry.waiting(owner) != null) {
+    if (held == null || held.deadlineMillis != Long.MAX_VALUE || entry.waiting(owner) != null) {
       owned.timed.add(key);
     } else {
       owned.timed.remove(key);
@@ -229,7 +229,7 @@ public final class LockTable {
   }
 
   /// Records the sequence number of the command that requested a key, for {@link #unlock}.
-  public void askedBy(Owner owner, Key key, long sequence) {
+  public void recordSequence(Owner owner, Key key, long sequence) {
     Entry entry = entries.get(key);
     if (entry == null) {
       return;
@@ -279,7 +279,7 @@ public final class LockTable {
   private static List<Blocker> blockers(Entry entry, Owner owning, LockMode mode, long nowMillis) {
     List<Blocker> found = new ArrayList<>();
     entry.holders.forEach((holder, claim) -> {
-      if (!holder.equals(owning) && !claim.mode.admits(mode)) {
+      if (!holder.equals(owning) && !claim.mode.isCompatibleWith(mode)) {
         found.add(new Blocker(claim.txn, claim.mode, false, nowMillis - claim.sinceMillis));
       }
     });
@@ -291,7 +291,7 @@ public final class LockTable {
     if (held != null) {
       before(entry.upgrades.headMap(owning), mode, nowMillis, found);
       // Waiting behind an upgrade that waits for this holder would be a needless deadlock.
-      found.removeIf(upgrade -> !upgrade.mode().admits(held.mode));
+      found.removeIf(upgrade -> !upgrade.mode().isCompatibleWith(held.mode));
     } else if (entry.upgrades.containsKey(owning)) {
       before(entry.upgrades.headMap(owning), mode, nowMillis, found);
     } else {
@@ -304,7 +304,7 @@ public final class LockTable {
   private static void before(
       Map<Owner, Claim> queued, LockMode mode, long nowMillis, List<Blocker> found) {
     for (Claim claim : queued.values()) {
-      if (!claim.mode.admits(mode) && claim.untilMillis >= nowMillis) {
+      if (!claim.mode.isCompatibleWith(mode) && claim.deadlineMillis >= nowMillis) {
         found.add(new Blocker(claim.txn, claim.mode, true, nowMillis - claim.sinceMillis));
       }
     }
@@ -330,7 +330,7 @@ public final class LockTable {
   public Set<Key> release(TxnId attempt) {
     Owner owner = attempt.owner();
     Set<Key> moved = new LinkedHashSet<>();
-    Owned owned = byOwner.get(owner);
+    OwnerLocks owned = byOwner.get(owner);
     if (owned == null) {
       return moved;
     }
@@ -369,7 +369,7 @@ public final class LockTable {
 
   /// Drops an owner's lock unless other transactions share it or wait for it. The intent replaces
   /// the lock until it is [adopted][#adopt].
-  public void leaveToIntent(Owner owner, Key key) {
+  public void replaceWithIntent(Owner owner, Key key) {
     Entry entry = entries.get(key);
     if (entry != null
         && entry.holders.size() == 1
@@ -384,9 +384,9 @@ public final class LockTable {
   /// Extends an owner's locks after a heartbeat. Its queue positions are not extended, because it
   /// may have abandoned them.
   public void touch(Owner owner, long nowMillis) {
-    Owned owned = byOwner.get(owner);
+    OwnerLocks owned = byOwner.get(owner);
     if (owned != null) {
-      owned.heardMillis = nowMillis;
+      owned.heartbeatMillis = nowMillis;
     }
   }
 
@@ -398,7 +398,7 @@ public final class LockTable {
     List<Map.Entry<Owner, Key>> places = new ArrayList<>();
     List<Map.Entry<Owner, Key>> locks = new ArrayList<>();
     byOwner.forEach((owner, owned) -> {
-      boolean silent = owned.heardMillis < heldBefore;
+      boolean silent = owned.heartbeatMillis < heldBefore;
       for (Key key : silent ? owned.keys : owned.timed) {
         Entry entry = entries.get(key);
         if (entry != null) {
@@ -406,7 +406,7 @@ public final class LockTable {
             places.add(Map.entry(owner, key));
           }
           Claim held = entry.holders.get(owner);
-          if (held != null && (silent || held.untilMillis < nowMillis)) {
+          if (held != null && (silent || held.deadlineMillis < nowMillis)) {
             locks.add(Map.entry(owner, key));
           }
         }
@@ -419,7 +419,7 @@ public final class LockTable {
   }
 
   private static boolean stale(@Nullable Claim claim, long before, long nowMillis) {
-    return claim != null && (claim.askedMillis < before || claim.untilMillis < nowMillis);
+    return claim != null && (claim.requestedMillis < before || claim.deadlineMillis < nowMillis);
   }
 
   private void leave(Owner owner, Key key, boolean place, Set<Key> moved) {
@@ -440,7 +440,7 @@ public final class LockTable {
   }
 
   private void forget(Owner owner, Key key) {
-    Owned owned = byOwner.get(owner);
+    OwnerLocks owned = byOwner.get(owner);
     if (owned != null) {
       owned.timed.remove(key);
       if (owned.keys.remove(key) && owned.keys.isEmpty()) {
@@ -470,8 +470,8 @@ public final class LockTable {
       Claim claim = entry.claims(state).get(owner);
       // A claim with a deadline belongs to a single operation, whose call ends with its
       // participant.
-      if (claim != null && claim.untilMillis == Long.MAX_VALUE) {
-        Grants grants =
+      if (claim != null && claim.deadlineMillis == Long.MAX_VALUE) {
+        GrantHistory grants =
             claim.grant == 0 ? claim.earlier : claim.earlier.with(claim.grant, lastGrant);
         long age = nowMillis - claim.sinceMillis;
         saved.add(new SavedLock(key, claim.txn, claim.mode, state, age, claim.sequence, grants));
@@ -500,14 +500,14 @@ public final class LockTable {
       boolean stays = owned.test(key);
       for (SavedLock.State state : SavedLock.State.values()) {
         for (Claim claim : List.copyOf(entry.claims(state).values())) {
-          claim.askedMillis = nowMillis;
-          if (!stays || claim.untilMillis != Long.MAX_VALUE) {
+          claim.requestedMillis = nowMillis;
+          if (!stays || claim.deadlineMillis != Long.MAX_VALUE) {
             leave(claim.txn.id().owner(), key, state != SavedLock.State.HELD, new HashSet<>());
           }
         }
       }
     }
-    byOwner.values().forEach(each -> each.heardMillis = nowMillis);
+    byOwner.values().forEach(each -> each.heartbeatMillis = nowMillis);
   }
 
   private Entry newEntry(Key key) {

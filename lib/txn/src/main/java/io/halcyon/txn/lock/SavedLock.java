@@ -9,7 +9,13 @@ import io.halcyon.txn.record.TxnRef;
 ///   value
 /// @param sequence the sequence number of the owner's last command that requested it
 public record SavedLock(
-    Key key, TxnRef txn, LockMode mode, State state, long ageMillis, long sequence, Grants grants) {
+    Key key,
+    TxnRef txn,
+    LockMode mode,
+    State state,
+    long ageMillis,
+    long sequence,
+    GrantHistory grants) {
   /// Whether the owner holds the lock or waits for it.
   public enum State {
     HELD,

@@ -26,7 +26,7 @@ public record MoveRecord(long id, int attempt, Phase phase, long epoch) {
   }
 
   /// Returns the session in which the target accepts records.
-  public Session session() {
-    return new Session(id, attempt);
+  public MoveSession session() {
+    return new MoveSession(id, attempt);
   }
 }

@@ -32,13 +32,13 @@ import io.halcyon.txn.movement.MoveRecord.Phase;
 public final class Movement {
   private MoveRecord record;
   private Step next;
-  private boolean givenUp;
+  private boolean isCancelled;
 
   /// @param record the replicated record
-  /// @param giveUp whether to cancel the move, if that is still possible
-  public Movement(MoveRecord record, boolean giveUp) {
+  /// @param cancel whether to cancel the move, if that is still possible
+  public Movement(MoveRecord record, boolean cancel) {
     this.record = record;
-    this.givenUp = giveUp;
+    this.isCancelled = cancel;
     this.next = new Step.Write(record.takenOver());
   }
 
@@ -52,14 +52,14 @@ public final class Movement {
   }
 
   /// Returns whether the move is being cancelled.
-  public boolean givenUp() {
-    return givenUp;
+  public boolean isCancelled() {
+    return isCancelled;
   }
 
   /// Cancels the move, unless the handover has already begun.
-  public void giveUp() {
-    if (!givenUp && record.phase() == Phase.COPYING) {
-      givenUp = true;
+  public void cancel() {
+    if (!isCancelled && record.phase() == Phase.COPYING) {
+      isCancelled = true;
       next = new Step.Write(record.takenOver());
     }
   }
@@ -78,7 +78,7 @@ public final class Movement {
             yield begun(takenOver);
           }
           case Step.Admit _ -> admitted(yes, ringEpoch);
-          case Step.ClearTarget _ -> givenUp ? new Step.Finish(false) : new Step.Follow();
+          case Step.ClearTarget _ -> isCancelled ? new Step.Finish(false) : new Step.Follow();
           case Step.Follow _ -> new Step.Copy(record.session());
           case Step.Copy copy ->
               yes ? new Step.Write(record.next(Phase.HANDING_OVER, ringEpoch + 1)) : copy;

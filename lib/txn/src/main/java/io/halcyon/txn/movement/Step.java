@@ -6,28 +6,28 @@ public sealed interface Step {
   record Write(MoveRecord record) implements Step {}
 
   /// The target admits a session, or reports that it already owns the tokens.
-  record Admit(Session session) implements Step {}
+  record Admit(MoveSession session) implements Step {}
 
   /// The target deletes the records left by an earlier attempt. If the driver knows that the source
   /// still tracks all changes to them, they are kept and {@link Follow} resumes from there
   /// (docs/internals/rebalancing.md#moving-tokens).
-  record ClearTarget(Session session) implements Step {}
+  record ClearTarget(MoveSession session) implements Step {}
 
   /// A replica of the source starts tracking which records are written.
   record Follow() implements Step {}
 
   /// The target copies records for a while.
-  record Copy(Session session) implements Step {}
+  record Copy(MoveSession session) implements Step {}
 
   /// The source gives up the tokens, and reports the highest timestamp at which it may have served
   /// them.
   record Release(long epoch) implements Step {}
 
   /// The target copies the remaining changes.
-  record Drain(Session session, long epoch) implements Step {}
+  record Drain(MoveSession session, long epoch) implements Step {}
 
   /// The target owns the tokens, and writes above everything that the source has served.
-  record Install(Session session, long epoch) implements Step {}
+  record Install(MoveSession session, long epoch) implements Step {}
 
   /// The source regains the tokens. The target does not own them, and never will in this attempt.
   record Restore(long epoch) implements Step {}

@@ -2,8 +2,8 @@
 /// token at overlapping times).
 ///
 /// {@link io.halcyon.txn.movement.Movement} orders the steps for the system shard's leader. A
-/// shard's leader checks each step against {@link io.halcyon.txn.movement.Tenure}, so that a
-/// delayed step from a replaced driver does no harm. This package does not depend on stores,
+/// shard's leader checks each step against {@link io.halcyon.txn.movement.OwnershipFence}, so that
+/// a delayed step from a replaced driver does no harm. This package does not depend on stores,
 /// networks or threads. Start with `Movement`.
 @NullMarked
 package io.halcyon.txn.movement;

@@ -11,11 +11,13 @@ import org.jspecify.annotations.Nullable;
 /// A read of the shard's state that runs outside the participant's step. The host runs it on any
 /// thread and returns it with `Input.ReadDone`.
 public final class AsyncRead {
-  private final Function<ShardState, Consumer<Turn>> read;
-  private final BiConsumer<Turn, Failure> refused;
-  private volatile @Nullable Consumer<Turn> completion;
+  private final Function<ShardState, Consumer<ParticipantStep>> read;
+  private final BiConsumer<ParticipantStep, Failure> refused;
+  private volatile @Nullable Consumer<ParticipantStep> completion;
 
-  private AsyncRead(Function<ShardState, Consumer<Turn>> read, BiConsumer<Turn, Failure> refused) {
+  private AsyncRead(
+      Function<ShardState, Consumer<ParticipantStep>> read,
+      BiConsumer<ParticipantStep, Failure> refused) {
     this.read = read;
     this.refused = refused;
   }
@@ -24,22 +26,23 @@ public final class AsyncRead {
   /// @param done receives the result in a later step
   /// @param refused is called instead if the read is below the GC horizon
   static <T> void start(
-      Turn turn,
+      ParticipantStep step,
       Function<ShardState, T> read,
-      BiConsumer<Turn, T> done,
-      BiConsumer<Turn, Failure> refused) {
-    Function<ShardState, Consumer<Turn>> bound =
+      BiConsumer<ParticipantStep, T> done,
+      BiConsumer<ParticipantStep, Failure> refused) {
+    Function<ShardState, Consumer<ParticipantStep>> bound =
         state -> {
           T result = read.apply(state);
           return later -> done.accept(later, result);
         };
-    turn.add(new Effect.Read(new AsyncRead(bound, refused)));
+    step.add(new Effect.Read(new AsyncRead(bound, refused)));
   }
 
   /// Starts a read that cannot fall below the GC horizon.
-  static <T> void start(Turn turn, Function<ShardState, T> read, BiConsumer<Turn, T> done) {
+  static <T> void start(
+      ParticipantStep step, Function<ShardState, T> read, BiConsumer<ParticipantStep, T> done) {
     start(
-        turn,
+        step,
         read,
         done,
         (_, failure) -> {
@@ -57,16 +60,16 @@ public final class AsyncRead {
   /// Defers the failure to the completing step, as if the read had run there.
   public void fail(RuntimeException failure) {
     completion =
-        turn -> {
+        step -> {
           if (!(failure instanceof HalcyonException e
               && e.failure() instanceof Failure.OutOfRange)) {
             throw failure;
           }
-          refused.accept(turn, e.failure());
+          refused.accept(step, e.failure());
         };
   }
 
-  void complete(Turn turn) {
-    Objects.requireNonNull(completion, "the read has not run").accept(turn);
+  void complete(ParticipantStep step) {
+    Objects.requireNonNull(completion, "the read has not run").accept(step);
   }
 }

@@ -15,13 +15,13 @@ final class Call {
   final long sinceMillis;
 
   /// The deadline after which the sender no longer waits for the response.
-  final long untilMillis;
+  final long deadlineMillis;
 
   /// The read timestamp; 0 until it is assigned.
   long readAt;
 
   /// Whether the read has been recorded in the timestamp cache at `readAt`.
-  boolean noted;
+  boolean readRecorded;
 
   /// The key whose lock the call waits for.
   @Nullable Key lock;
@@ -31,9 +31,9 @@ final class Call {
 
   /// The time of the last evaluation. For a call that waits for a lock, this is when the lock last
   /// changed hands.
-  long triedMillis;
+  long evaluatedMillis;
 
-  /// Whether the call has waited for another transaction's lock or write since `triedMillis`.
+  /// Whether the call has waited for another transaction's lock or write since `evaluatedMillis`.
   boolean blocked;
 
   private long blockedMillis;
@@ -41,24 +41,24 @@ final class Call {
   /// The records prefetched for the call; null if there are none.
   @Nullable Prefetched prefetched;
 
-  Call(Input.Asked asked, long sinceMillis) {
-    this.id = asked.call();
-    this.request = asked.request();
+  Call(Input.RequestReceived received, long sinceMillis) {
+    this.id = received.call();
+    this.request = received.request();
     this.sinceMillis = sinceMillis;
-    this.untilMillis = asked.untilMillis();
+    this.deadlineMillis = received.deadlineMillis();
   }
 
   /// Begins an evaluation, which ends any wait.
-  void evaluating(long nowMillis) {
+  void beginEvaluation(long nowMillis) {
     blockedMillis = lockWaitMillis(nowMillis);
     blocked = false;
     lock = null;
-    triedMillis = nowMillis;
+    evaluatedMillis = nowMillis;
   }
 
   /// Returns the total time that the call has waited for other transactions.
   long lockWaitMillis(long nowMillis) {
-    return blockedMillis + (blocked ? nowMillis - triedMillis : 0);
+    return blockedMillis + (blocked ? nowMillis - evaluatedMillis : 0);
   }
 
   void dropPrefetched() {

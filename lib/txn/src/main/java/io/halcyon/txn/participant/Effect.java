@@ -7,8 +7,9 @@ import java.util.List;
 /// An action that the participant's host must execute, in list order.
 public sealed interface Effect {
   /// Merge `latest` into the node's HLC, replicate the changes in one entry of this term, and then
-  /// report `Landed`. Several proposals may share an entry. If the HLC rejects `latest` as too far
-  /// ahead, report `Landed(false)` immediately. The entry's bound must be at or above `latest`.
+  /// report `ProposalCompleted`. Several proposals may share an entry. If the HLC rejects `latest`
+  /// as too far ahead, report `ProposalCompleted(false)` immediately. The entry's bound must be at
+  /// or above `latest`.
   record Propose(long proposal, List<Change> changes, long latest) implements Effect {
     public Propose {
       changes = List.copyOf(changes);

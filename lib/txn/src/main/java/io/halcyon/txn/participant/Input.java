@@ -5,11 +5,11 @@ public sealed interface Input {
   /// A request has arrived.
   ///
   /// @param call identifies the request in `Effect.Reply`; unique within the term
-  /// @param untilMillis the sender's deadline on the node's monotonic clock, at which the request's
-  ///   locks and queue positions expire. `Long.MAX_VALUE` for a coordinator, which releases them
-  ///   itself
-  record Asked(long call, Request request, long untilMillis) implements Input {
-    public Asked(long call, Request request) {
+  /// @param deadlineMillis the sender's deadline on the node's monotonic clock, at which the
+  ///   request's locks and queue positions expire. `Long.MAX_VALUE` for a coordinator, which
+  ///   releases them itself
+  record RequestReceived(long call, Request request, long deadlineMillis) implements Input {
+    public RequestReceived(long call, Request request) {
       this(call, request, Long.MAX_VALUE);
     }
   }
@@ -17,7 +17,7 @@ public sealed interface Input {
   /// A proposal has completed: its changes are applied, or certainly never will be.
   ///
   /// @param proposal see `Effect.Propose`
-  record Landed(long proposal, boolean applied) implements Input {}
+  record ProposalCompleted(long proposal, boolean applied) implements Input {}
 
   /// An `Effect.Read` has run, or failed.
   record ReadDone(AsyncRead read) implements Input {}

@@ -7,5 +7,5 @@ import io.halcyon.txn.record.TxnRef;
 /// @param preparedAt the lowest timestamp of its intents
 /// @param intents the number of intents; an estimate for a bulk transaction that spans a leader
 ///   change
-/// @param heardMillis the time of its coordinator's last message, on the node's monotonic clock
-public record IntentHolder(TxnRef txn, long preparedAt, long intents, long heardMillis) {}
+/// @param heartbeatMillis the time of its coordinator's last message, on the node's monotonic clock
+public record IntentHolder(TxnRef txn, long preparedAt, long intents, long heartbeatMillis) {}

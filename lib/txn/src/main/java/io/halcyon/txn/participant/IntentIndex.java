@@ -47,7 +47,7 @@ public final class IntentIndex {
     // The transaction commits above this timestamp, if at all.
     private long pushedTo;
     private long preparedAt = Long.MAX_VALUE;
-    private long heardMillis;
+    private long heartbeatMillis;
 
     private Entry(TxnRef txn) {
       this.txn = txn;
@@ -101,7 +101,7 @@ public final class IntentIndex {
 
   private Entry entry(TxnRef txn, long preparedAt, long nowMillis) {
     Entry entry = byTxn.computeIfAbsent(txn.id(), _ -> new Entry(txn));
-    entry.heardMillis = nowMillis;
+    entry.heartbeatMillis = nowMillis;
     if (preparedAt < entry.preparedAt) {
       uncount(entry);
       entry.preparedAt = preparedAt;
@@ -172,7 +172,7 @@ public final class IntentIndex {
   }
 
   /// Returns the intents that were not removed since {@link #watch}, and ends the watch.
-  List<Intent> stillThere(List<Intent> read) {
+  List<Intent> stillPresent(List<Intent> read) {
     Set<Key> removed = Objects.requireNonNull(removedSinceWatch);
     removedSinceWatch = null;
     return Lists.filter(read, intent -> !removed.contains(intent.key()));
@@ -188,10 +188,10 @@ public final class IntentIndex {
 
   /// Records a reader's pushes of bulk transactions, so that each is pushed once per scan and not
   /// once per page.
-  synchronized void learn(List<Verdict> told) {
-    for (Verdict verdict : told) {
-      Entry entry = byTxn.get(verdict.txn());
-      if (entry != null && entry.bulk && verdict instanceof Verdict.Above above) {
+  synchronized void recordPushes(List<PushResult> known) {
+    for (PushResult pushResult : known) {
+      Entry entry = byTxn.get(pushResult.txn());
+      if (entry != null && entry.bulk && pushResult instanceof PushResult.Above above) {
         entry.pushedTo = Math.max(entry.pushedTo, above.pushedTo());
       }
     }
@@ -199,16 +199,16 @@ public final class IntentIndex {
 
   /// Returns the coordinator's push results, followed by the results for bulk transactions that
   /// decide a read at `readAt`.
-  synchronized List<Verdict> verdicts(List<Verdict> told, long readAt) {
+  synchronized List<PushResult> pushResults(List<PushResult> known, long readAt) {
     if (bulk.isEmpty()) {
-      return told;
+      return known;
     }
-    List<Verdict> all = new ArrayList<>(told);
+    List<PushResult> all = new ArrayList<>(known);
     for (Entry entry : bulk) {
       if (entry.outcome != null) {
-        all.add(IntentVerdicts.verdict(entry.txn.id(), entry.outcome));
+        all.add(IntentVisibility.pushResult(entry.txn.id(), entry.outcome));
       } else if (entry.pushedTo >= readAt) {
-        all.add(new Verdict.Above(entry.txn.id(), entry.pushedTo));
+        all.add(new PushResult.Above(entry.txn.id(), entry.pushedTo));
       }
     }
     return all;
@@ -236,7 +236,7 @@ public final class IntentIndex {
   }
 
   /// Records a request that shows that its transaction's coordinator is alive.
-  synchronized void heard(Request request, long nowMillis) {
+  synchronized void recordActivity(Request request, long nowMillis) {
     TxnRef txn =
         switch (request) {
           case Request.Prepare prepare -> prepare.txn();
@@ -246,7 +246,7 @@ public final class IntentIndex {
         };
     Entry entry = txn == null ? null : byTxn.get(txn.id());
     if (entry != null) {
-      entry.heardMillis = nowMillis;
+      entry.heartbeatMillis = nowMillis;
     }
   }
 
@@ -286,7 +286,7 @@ public final class IntentIndex {
                 entry.txn,
                 entry.preparedAt,
                 entry.bulk ? Math.max(1, entry.added - entry.removed) : entry.keys.size(),
-                entry.heardMillis))
+                entry.heartbeatMillis))
         .toList();
   }
 

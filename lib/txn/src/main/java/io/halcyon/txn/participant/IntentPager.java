@@ -13,7 +13,7 @@ import java.util.function.BiConsumer;
 /// It first indexes the intents of earlier terms. It then resolves the intents of each bulk
 /// transaction whose outcome is known. Its position belongs to no call, so no timeout resets it.
 final class IntentPager {
-  private final Scene scene;
+  private final ParticipantContext context;
   private final IntentIndex index;
   private final Resolver resolver;
   private final int pageKeys;
@@ -22,16 +22,16 @@ final class IntentPager {
   private boolean stalled;
   private long pages;
 
-  IntentPager(Scene scene, Resolver resolver) {
-    this.scene = scene;
-    this.index = scene.intents();
+  IntentPager(ParticipantContext context, Resolver resolver) {
+    this.context = context;
+    this.index = context.intents();
     this.resolver = resolver;
-    this.pageKeys = scene.state().limits().pageKeys();
+    this.pageKeys = context.state().limits().pageKeys();
   }
 
   /// Indexes the first page in the term's first step if that page is in memory. Usually there are
   /// no further pages.
-  void begin(Turn turn) {
+  void begin(ParticipantStep step) {
     if (begun) {
       return;
     }
@@ -39,10 +39,10 @@ final class IntentPager {
     try {
       IntentPage page =
           IntentPage.read(
-              scene.state().stored(), Objects.requireNonNull(index.unscanned()), pageKeys);
-      index.scanned(page.intents(), page.resume(), turn.millis());
+              context.state().stored(), Objects.requireNonNull(index.unscanned()), pageKeys);
+      index.scanned(page.intents(), page.resume(), step.millis());
     } catch (WouldBlockException _) {
-      advance(turn);
+      advance(step);
     }
   }
 
@@ -52,14 +52,14 @@ final class IntentPager {
   }
 
   /// Starts the next page, unless one is in progress.
-  void advance(Turn turn) {
+  void advance(ParticipantStep step) {
     if (running || stalled || (index.unscanned() == null && index.resolving().isEmpty())) {
       return;
     }
     Span unscanned = index.unscanned();
     if (unscanned != null) {
       read(
-          turn,
+          step,
           unscanned,
           (later, page) -> {
             running = false;
@@ -71,31 +71,31 @@ final class IntentPager {
     if (!due.isEmpty()) {
       IntentIndex.Entry entry = due.get((int) (pages++ % due.size()));
       long added = entry.added;
-      read(turn, entry.spans.first(), (later, page) -> resolve(later, entry, added, page));
+      read(step, entry.spans.first(), (later, page) -> resolve(later, entry, added, page));
     }
   }
 
-  private void read(Turn turn, Span span, BiConsumer<Turn, IntentPage> then) {
+  private void read(ParticipantStep step, Span span, BiConsumer<ParticipantStep, IntentPage> then) {
     running = true;
     index.watch();
     AsyncRead.start(
-        turn,
+        step,
         state -> IntentPage.read(state, span, pageKeys),
         (later, page) ->
-            then.accept(later, new IntentPage(index.stillThere(page.intents()), page.resume())));
+            then.accept(later, new IntentPage(index.stillPresent(page.intents()), page.resume())));
   }
 
   /// @param added the entry's count before the page was read; if it grows, the page may lack
   ///   intents
-  private void resolve(Turn turn, IntentIndex.Entry entry, long added, IntentPage page) {
+  private void resolve(ParticipantStep step, IntentIndex.Entry entry, long added, IntentPage page) {
     List<Intent> own =
         Lists.filter(page.intents(), intent -> intent.txn().id().equals(entry.txn.id()));
     List<Intent> free = new ArrayList<>();
     List<Intent> busy = new ArrayList<>();
-    own.forEach(intent -> (scene.flights().busy(intent.key()) ? busy : free).add(intent));
+    own.forEach(intent -> (context.inFlight().isBusy(intent.key()) ? busy : free).add(intent));
     // A resolution that another call has proposed may still fail to apply.
     Key resume = busy.isEmpty() ? page.resume() : busy.getFirst().key();
-    Flights.Landing done =
+    InFlightProposals.CompletionCallback done =
         (_, applied) -> {
           running = false;
           stalled = !applied || (free.isEmpty() && !busy.isEmpty());
@@ -104,9 +104,9 @@ final class IntentPager {
           }
         };
     if (free.isEmpty()) {
-      done.landed(turn, true);
+      done.onCompleted(step, true);
     } else {
-      resolver.resolvePage(turn, entry.txn, Objects.requireNonNull(entry.outcome), free, done);
+      resolver.resolvePage(step, entry.txn, Objects.requireNonNull(entry.outcome), free, done);
     }
   }
 }

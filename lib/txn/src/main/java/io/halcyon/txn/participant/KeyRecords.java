@@ -27,10 +27,10 @@ record KeyRecords(
   /// Specifies which records of a key to read.
   ///
   /// @param after the least timestamp for which later writes are looked up
-  record Wanted(Key key, boolean mayHaveIntent, long after, boolean value) {}
+  record Lookup(Key key, boolean mayHaveIntent, long after, boolean value) {}
 
   /// @param keepValue false if too many bytes are already cached
-  static KeyRecords read(ShardState state, Request request, Wanted wanted, boolean keepValue) {
+  static KeyRecords read(ShardState state, Request request, Lookup wanted, boolean keepValue) {
     Key key = wanted.key();
     Intent stored = wanted.mayHaveIntent() ? state.intent(key) : null;
     Intent intent =

@@ -22,7 +22,7 @@ public final class MergedScan {
         new RowReader.Admitted(
             read,
             readAt,
-            index.verdicts(List.of(), readAt),
+            index.pushResults(List.of(), readAt),
             intents == null ? Map.of() : Map.of(span, intents));
   }
 

@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 /// Owned by the shard's evaluation thread; not thread-safe.
 public final class Participant {
   /// The deduplication horizon advances in this many steps per retry window.
-  private static final int FORGET_STEPS = 8;
+  private static final int HORIZON_STEPS = 8;
 
   /// The maximum factor by which the interval between `Waiting` responses grows.
   private static final int REPORT_STEPS = 4;
@@ -58,20 +58,20 @@ public final class Participant {
   private static final int RENEWAL_TICKS = 5;
 
   private final ParticipantConfig config;
-  private final TurnState state;
+  private final EvaluationState state;
   private final IntentIndex intents;
   private final Prefetched.Registry prefetches = new Prefetched.Registry();
-  private final Flights flights = new Flights();
-  private final Parking parking = new Parking();
+  private final InFlightProposals inFlight = new InFlightProposals();
+  private final WaitQueue waitQueue = new WaitQueue();
   private final LockTable locks;
-  private final Anchor anchor;
+  private final TxnRecordManager txnRecords;
   private final Reader reader;
   private final Writer writer;
   private final SequenceAllocator sequences;
   private final Resolver resolver;
   private final Validator validator;
   private final IntentPager pager;
-  private boolean forgetting;
+  private boolean advancingHorizon;
   private long protectedFromMillis = Long.MAX_VALUE;
   private long renewing;
   private long renewedMillis;
@@ -91,33 +91,35 @@ public final class Participant {
     this.locks = locks;
     this.config = config;
     this.intents = new IntentIndex(state.limits().indexedKeys());
-    this.state = new TurnState(state, intents);
-    Scene scene =
-        new Scene(bound, this.state, intents, cache, flights, locks, new RecentWriters(), patcher);
-    this.anchor = new Anchor(scene, config);
-    this.resolver = new Resolver(scene, this::unlocked);
-    this.validator = new Validator(scene);
-    this.pager = new IntentPager(scene, resolver);
-    this.reader = new Reader(scene, resolver, validator, locator);
-    this.writer = new Writer(scene, anchor, reader, validator, this::unlocked);
-    this.sequences = new SequenceAllocator(scene, anchor, writer, this::unlocked);
+    this.state = new EvaluationState(state, intents);
+    ParticipantContext context =
+        new ParticipantContext(
+            bound, this.state, intents, cache, inFlight, locks, new RecentWriters(), patcher);
+    this.txnRecords = new TxnRecordManager(context, config);
+    this.resolver = new Resolver(context, this::wakeLockWaiters);
+    this.validator = new Validator(context);
+    this.pager = new IntentPager(context, resolver);
+    this.reader = new Reader(context, resolver, validator, locator);
+    this.writer = new Writer(context, txnRecords, reader, validator, this::wakeLockWaiters);
+    this.sequences = new SequenceAllocator(context, txnRecords, writer, this::wakeLockWaiters);
   }
 
   /// Processes one input and returns the effects that the host must execute.
-  public List<Effect> step(Input input, Now now) {
-    Turn turn = new Turn(now);
-    pager.begin(turn);
-    for (Input next = input; next != null; next = turn.nextFollowUp()) {
+  public List<Effect> step(Input input, StepTime now) {
+    ParticipantStep step = new ParticipantStep(now);
+    pager.begin(step);
+    for (Input next = input; next != null; next = step.nextFollowUp()) {
       switch (next) {
-        case Input.Asked asked -> asked(turn, new Call(asked, now.monotonicMillis()));
-        case Input.Landed landed -> landed(turn, landed);
-        case Input.ReadDone done -> done.read().complete(turn);
-        case Input.BoundMoved _ -> evaluate(turn, parking.boundMoved());
-        case Input.Tick _ -> tick(turn);
+        case Input.RequestReceived received ->
+            onRequest(step, new Call(received, now.monotonicMillis()));
+        case Input.ProposalCompleted completed -> onProposalCompleted(step, completed);
+        case Input.ReadDone done -> done.read().complete(step);
+        case Input.BoundMoved _ -> evaluate(step, waitQueue.takeBoundWaiters());
+        case Input.Tick _ -> tick(step);
       }
     }
-    pager.advance(turn);
-    return turn.effects();
+    pager.advance(step);
+    return step.effects();
   }
 
   /// Returns the index of the shard's intents. The first step starts loading it.
@@ -126,14 +128,14 @@ public final class Participant {
   }
 
   /// Returns the greatest timestamp up to `wanted` that may be closed now. If the host closes it,
-  /// it must call {@link #closed}.
-  public long closable(long wanted) {
-    return Math.min(wanted, flights.least() - 1);
+  /// it must call {@link #closeTimestamp}.
+  public long maxClosableTimestamp(long wanted) {
+    return Math.min(wanted, inFlight.minTimestamp() - 1);
   }
 
   /// Closes a timestamp: nothing is written or prepared at or below `timestamp` from now on.
-  public void closed(long timestamp) {
-    writer.closed(timestamp);
+  public void closeTimestamp(long timestamp) {
+    writer.closeTimestamp(timestamp);
   }
 
   /// Keeps the deduplication horizon from passing requests created at or after a time: their
@@ -144,13 +146,13 @@ public final class Participant {
 
   /// Returns whether any call is waiting.
   public boolean hasWaiters() {
-    return !parking.isEmpty();
+    return !waitQueue.isEmpty();
   }
 
   /// Returns whether a call waits for in-flight changes, so that the host should not delay
   /// proposals.
-  public boolean awaitsLanding() {
-    return parking.awaitsLanding(key -> flights.busy(key) && flights.resolving(key) == null);
+  public boolean awaitsProposal() {
+    return waitQueue.awaitsProposal(key -> inFlight.isBusy(key) && inFlight.resolving(key) == null);
   }
 
   /// Returns whether a sequence would skip values if the participant ended now.
@@ -168,225 +170,229 @@ public final class Participant {
     return locks.holders();
   }
 
-  private void asked(Turn turn, Call call) {
-    intents.heard(call.request, turn.millis());
-    if (Footprint.keysOf(call.request).size() > state.limits().inlineKeys()) {
-      parking.park(call, prefetch(turn, call));
+  private void onRequest(ParticipantStep step, Call call) {
+    intents.recordActivity(call.request, step.millis());
+    if (RequestKeys.keysOf(call.request).size() > state.limits().inlineKeys()) {
+      waitQueue.park(call, prefetch(step, call));
     } else {
-      evaluate(turn, call);
+      evaluate(step, call);
     }
   }
 
-  private void evaluate(Turn turn, Collection<Call> calls) {
-    calls.forEach(call -> evaluate(turn, call));
+  private void evaluate(ParticipantStep step, Collection<Call> calls) {
+    calls.forEach(call -> evaluate(step, call));
   }
 
-  private void evaluate(Turn turn, Call call) {
-    call.evaluating(turn.millis());
-    Wait wait;
+  private void evaluate(ParticipantStep step, Call call) {
+    call.beginEvaluation(step.millis());
+    WaitReason wait;
     try {
-      wait = state.evaluating(call, () -> attemptOrPrefetch(turn, call));
+      wait = state.evaluating(call, () -> dispatchOrPrefetch(step, call));
     } catch (HalcyonException e) {
       if (!(e.failure() instanceof Failure.OutOfRange)) {
         throw e; // the store has failed, which ends the term
       }
       // Every evaluation reads before it proposes or responds, so the call has had no effect.
-      turn.refuse(call, e.failure());
+      step.refuse(call, e.failure());
       return;
     }
-    if (wait.settled()) {
+    if (wait.isSettled()) {
       call.dropPrefetched();
     }
-    if (wait instanceof Wait.ForBound bound) {
-      renew(turn, bound.readAt());
+    if (wait instanceof WaitReason.ForBound bound) {
+      renewBound(step, bound.readAt());
     }
-    if (wait instanceof Wait.ForLock lock) {
+    if (wait instanceof WaitReason.ForLock lock) {
       call.lock = lock.key();
     }
     // A key whose write is being replicated is still locked in effect.
     call.blocked =
-        wait instanceof Wait.ForLock
-            || (wait instanceof Wait.ForKey && locker(call.request) != null);
-    parking.park(call, wait);
+        wait instanceof WaitReason.ForLock
+            || (wait instanceof WaitReason.ForKey && locker(call.request) != null);
+    waitQueue.park(call, wait);
   }
 
-  private Wait attemptOrPrefetch(Turn turn, Call call) {
+  private WaitReason dispatchOrPrefetch(ParticipantStep step, Call call) {
     try {
-      return attempt(turn, call);
+      return dispatch(step, call);
     } catch (WouldBlockException _) {
       return call.prefetched != null && call.prefetched.isComplete()
-          ? state.stored().blocking(() -> attempt(turn, call))
-          : prefetch(turn, call);
+          ? state.stored().blocking(() -> dispatch(step, call))
+          : prefetch(step, call);
     }
   }
 
   /// Reads a call's records outside the step, and then evaluates the call.
-  private Wait prefetch(Turn turn, Call call) {
+  private WaitReason prefetch(ParticipantStep step, Call call) {
     if (call.prefetched == null) {
       call.prefetched = new Prefetched(prefetches, call.request);
     }
     call.prefetched.fetch(
-        turn,
+        step,
         intents,
-        writer.looksBackTo(turn, call),
+        writer.lookbackTimestamp(step, call),
         later -> {
-          if (parking.prefetched(call)) {
+          if (waitQueue.takePrefetchWaiter(call)) {
             evaluate(later, call);
           }
         });
-    return new Wait.ForPrefetch();
+    return new WaitReason.ForPrefetch();
   }
 
   /// Brings the stored state of the keys that a request locks up to date.
-  private Wait clearFor(Turn turn, Request request) {
-    Wait wait = resolver.clearFor(turn, request);
-    return wait.settled() ? sequences.writeBackFor(turn, request) : wait;
+  private WaitReason clearFor(ParticipantStep step, Request request) {
+    WaitReason wait = resolver.clearFor(step, request);
+    return wait.isSettled() ? sequences.writeBackFor(step, request) : wait;
   }
 
-  private Wait attempt(Turn turn, Call call) {
-    Wait cleared = locker(call.request) == null ? Turn.SETTLED : clearFor(turn, call.request);
-    if (!cleared.settled()) {
+  private WaitReason dispatch(ParticipantStep step, Call call) {
+    WaitReason cleared =
+        locker(call.request) == null ? ParticipantStep.SETTLED : clearFor(step, call.request);
+    if (!cleared.isSettled()) {
       return cleared;
     }
     return switch (call.request) {
-      case Request.Read read -> reader.read(turn, call, read);
-      case Request.Refresh refresh -> reader.refresh(turn, call, refresh);
-      case Request.Lock lock -> writer.lock(turn, call, lock);
-      case Request.Prepare prepare -> writer.prepare(turn, call, prepare);
-      case Request.CommitOnePhase commit -> writer.commit(turn, call, commit);
-      case Request.Apply apply -> writer.apply(turn, call, apply);
-      case Request.NextValues next -> sequences.next(turn, call, next);
-      case Request.Push push -> anchor.push(turn, call, push);
-      case Request.Commit commit -> writer.decide(turn, call, commit);
-      case Request.Abort abort -> anchor.abort(turn, call, abort.txn(), abort.cause());
-      case Request.Heartbeat heartbeat -> anchor.heartbeat(turn, call, heartbeat);
-      case Request.Forget forget -> anchor.forget(turn, call, forget);
-      case Request.Status status -> anchor.status(turn, call, status);
+      case Request.Read read -> reader.read(step, call, read);
+      case Request.Refresh refresh -> reader.refresh(step, call, refresh);
+      case Request.Lock lock -> writer.lock(step, call, lock);
+      case Request.Prepare prepare -> writer.prepare(step, call, prepare);
+      case Request.CommitOnePhase commit -> writer.commit(step, call, commit);
+      case Request.Apply apply -> writer.apply(step, call, apply);
+      case Request.NextValues next -> sequences.next(step, call, next);
+      case Request.Push push -> txnRecords.push(step, call, push);
+      case Request.Commit commit -> writer.decide(step, call, commit);
+      case Request.Abort abort -> txnRecords.abort(step, call, abort.txn(), abort.cause());
+      case Request.Heartbeat heartbeat -> txnRecords.heartbeat(step, call, heartbeat);
+      case Request.Forget forget -> txnRecords.forget(step, call, forget);
+      case Request.Status status -> txnRecords.status(step, call, status);
       case Request.Resolve resolve -> {
-        anchor.over(resolve.txn());
-        yield resolver.resolve(turn, call, resolve);
+        txnRecords.stopTracking(resolve.txn());
+        yield resolver.resolve(step, call, resolve);
       }
-      case Request.Release release -> release(turn, call, release);
-      case Request.Unlock unlock -> unlock(turn, call, unlock);
+      case Request.Release release -> release(step, call, release);
+      case Request.Unlock unlock -> unlock(step, call, unlock);
       case Request.Touch touch -> {
-        locks.touch(touch.txn().id().owner(), turn.millis());
-        yield turn.reply(call, new Response.Done(), 0);
+        locks.touch(touch.txn().id().owner(), step.millis());
+        yield step.reply(call, new Response.Done(), 0);
       }
     };
   }
 
   /// Requests one bound renewal for all waiting calls, and repeats it only after a timeout.
-  private void renew(Turn turn, long readAt) {
-    boolean late = turn.millis() - renewedMillis > RENEWAL_TICKS * config.tickMillis();
+  private void renewBound(ParticipantStep step, long readAt) {
+    boolean late = step.millis() - renewedMillis > RENEWAL_TICKS * config.tickMillis();
     if (readAt > renewing || late) {
       renewing = Math.max(renewing, readAt);
-      renewedMillis = turn.millis();
-      turn.add(new Effect.RenewBound(renewing));
+      renewedMillis = step.millis();
+      step.add(new Effect.RenewBound(renewing));
     }
   }
 
-  private Wait release(Turn turn, Call call, Request.Release release) {
+  private WaitReason release(ParticipantStep step, Call call, Request.Release release) {
     TxnId attempt = release.txn().id();
-    return released(turn, call, locks.release(attempt), parked -> locksFor(parked, attempt));
+    return onReleased(
+        step, call, locks.release(attempt), parked -> requestsLocksFor(parked, attempt));
   }
 
-  private Wait unlock(Turn turn, Call call, Request.Unlock unlock) {
+  private WaitReason unlock(ParticipantStep step, Call call, Request.Unlock unlock) {
     TxnId attempt = unlock.txn().id();
     Set<Key> moved = locks.unlock(attempt.owner(), unlock.keys(), unlock.keep(), unlock.sequence());
-    return released(
-        turn,
+    return onReleased(
+        step,
         call,
         moved,
         parked ->
-            locksFor(parked, attempt)
+            requestsLocksFor(parked, attempt)
                 && ((Request.Lock) parked.request).sequence() < unlock.sequence());
   }
 
   /// @param abandoned whether the coordinator has abandoned a waiting `Lock` call
-  private Wait released(Turn turn, Call call, Set<Key> moved, Predicate<Call> abandoned) {
-    turn.reply(call, new Response.Done(), 0);
+  private WaitReason onReleased(
+      ParticipantStep step, Call call, Set<Key> moved, Predicate<Call> abandoned) {
+    step.reply(call, new Response.Done(), 0);
     // If these calls were re-evaluated, they would acquire locks that are held until they expire.
-    for (Call left : parking.withdraw(moved, abandoned)) {
+    for (Call left : waitQueue.withdraw(moved, abandoned)) {
       Key first = ((Request.Lock) left.request).keys().getFirst();
-      turn.reply(left, new Response.Waiting(first, List.of(), 0), 0);
+      step.reply(left, new Response.Waiting(first, List.of(), 0), 0);
     }
-    unlocked(turn, moved);
-    return Turn.SETTLED;
+    wakeLockWaiters(step, moved);
+    return ParticipantStep.SETTLED;
   }
 
   /// Returns whether a call requests locks for an attempt, or for an earlier attempt of the same
   /// owner.
-  private static boolean locksFor(Call call, TxnId attempt) {
+  private static boolean requestsLocksFor(Call call, TxnId attempt) {
     return call.request instanceof Request.Lock lock
         && lock.txn().id().owner().equals(attempt.owner())
         && lock.txn().id().attempt() <= attempt.attempt();
   }
 
-  private void landed(Turn turn, Input.Landed landed) {
-    Flights.Flight flight = flights.land(landed.proposal());
-    if (flight == null) {
+  private void onProposalCompleted(ParticipantStep step, Input.ProposalCompleted completed) {
+    InFlightProposals.Proposal proposal = inFlight.complete(completed.proposal());
+    if (proposal == null) {
       return;
     }
-    prefetches.landed(flight);
+    prefetches.invalidate(proposal);
     pager.wake();
-    flight.landing().landed(turn, landed.applied());
+    proposal.callback().onCompleted(step, completed.applied());
     List<Call> next = new ArrayList<>();
-    flight.keys().forEach(key -> next.addAll(parking.landed(key)));
-    if (flight.decision() != null) {
-      next.addAll(parking.decided(flight.decision()));
+    proposal.keys().forEach(key -> next.addAll(waitQueue.takeKeyWaiters(key)));
+    if (proposal.decision() != null) {
+      next.addAll(waitQueue.takeDecisionWaiters(proposal.decision()));
     }
-    evaluate(turn, next);
-    unlocked(turn, flight.keys());
+    evaluate(step, next);
+    wakeLockWaiters(step, proposal.keys());
   }
 
   /// Re-evaluates the calls that wait for locks on these keys.
-  private void unlocked(Turn turn, Collection<Key> keys) {
-    keys.forEach(key -> evaluate(turn, parking.unlocked(key)));
+  private void wakeLockWaiters(ParticipantStep step, Collection<Key> keys) {
+    keys.forEach(key -> evaluate(step, waitQueue.takeLockWaiters(key)));
   }
 
-  private void tick(Turn turn) {
-    long now = turn.millis();
+  private void tick(ParticipantStep step) {
+    long now = step.millis();
     if (now - expiredMillis >= config.keepPlaceMillis() / 4) {
       expiredMillis = now;
       validator.expire(now);
-      sequences.expire(turn, now - config.heartbeatTimeoutMillis());
+      sequences.expire(step, now - config.heartbeatTimeoutMillis());
       pager.wake();
-      unlocked(
-          turn,
+      wakeLockWaiters(
+          step,
           locks.expire(now - config.keepPlaceMillis(), now - config.heartbeatTimeoutMillis(), now));
     }
-    for (Call call : parking.waitingForLockSince(now - config.reportWaitMillis())) {
-      report(turn, call);
+    for (Call call : waitQueue.takeLockWaitersSince(now - config.reportWaitMillis())) {
+      reportBlockers(step, call);
     }
-    evaluate(turn, parking.waitingForOutcome());
+    evaluate(step, waitQueue.takeOutcomeWaiters());
     if (now - renewedMillis > RENEWAL_TICKS * config.tickMillis()) {
-      evaluate(turn, parking.boundMoved());
+      evaluate(step, waitQueue.takeBoundWaiters());
     }
-    forget(turn);
+    advanceHorizon(step);
   }
 
   /// Advances the deduplication horizon, so that outcomes older than the retry window can be
   /// dropped.
-  private void forget(Turn turn) {
+  private void advanceHorizon(ParticipantStep step) {
     long window = config.retryWindowMillis();
-    long before = Math.min(HlcTimestamp.millisOf(turn.hlc()) - window, protectedFromMillis);
-    if (forgetting || before - state.forgottenBeforeMillis() < Math.max(1, window / FORGET_STEPS)) {
+    long before = Math.min(HlcTimestamp.millisOf(step.hlc()) - window, protectedFromMillis);
+    if (advancingHorizon
+        || before - state.deduplicationHorizonMillis() < Math.max(1, window / HORIZON_STEPS)) {
       return;
     }
-    forgetting = true;
-    flights.propose(
-        turn,
+    advancingHorizon = true;
+    inFlight.propose(
+        step,
         List.of(new Change.ForgetBefore(before)),
         List.of(),
         0,
         null,
-        (_, _) -> forgetting = false);
+        (_, _) -> advancingHorizon = false);
   }
 
   /// Reports a waiting call's blockers to its coordinator; the call keeps its queue position. The
   /// interval grows with the wait, because the coordinator queries all blockers after each report.
   /// A queue that advances is not deadlocked, so it uses the longest interval.
-  private void report(Turn turn, Call call) {
+  private void reportBlockers(ParticipantStep step, Call call) {
     Key key = call.lock;
     TxnRef owner = locker(call.request);
     if (key == null || owner == null) {
@@ -394,22 +400,22 @@ public final class Participant {
     }
     long since = locks.waitingSince(owner, key, call.sinceMillis);
     long least = config.reportWaitMillis();
-    boolean moves = turn.millis() - call.triedMillis < least;
+    boolean moves = step.millis() - call.evaluatedMillis < least;
     long most = REPORT_STEPS * least;
     long pause = moves ? most : Math.clamp(2 * (call.sinceMillis - since), least, most);
-    if (turn.millis() - call.sinceMillis < pause) {
-      parking.park(call, new Wait.ForLock(key));
+    if (step.millis() - call.sinceMillis < pause) {
+      waitQueue.park(call, new WaitReason.ForLock(key));
       return;
     }
     List<Blocker> blockers;
     try {
-      blockers = state.evaluating(call, () -> writer.blockers(turn, owner, key, call.mode));
+      blockers = state.evaluating(call, () -> writer.blockers(step, owner, key, call.mode));
     } catch (WouldBlockException _) {
-      parking.park(call, prefetch(turn, call));
+      waitQueue.park(call, prefetch(step, call));
       return;
     }
-    long waited = turn.millis() - since;
-    turn.reply(call, new Response.Waiting(key, blockers, waited), 0);
+    long waited = step.millis() - since;
+    step.reply(call, new Response.Waiting(key, blockers, waited), 0);
   }
 
   private static @Nullable TxnRef locker(Request request) {

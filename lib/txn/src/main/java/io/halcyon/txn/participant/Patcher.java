@@ -11,12 +11,12 @@ public interface Patcher {
 
   /// Returns the response that a commit stores for a patched value, in place of its own response;
   /// null for none. A patch with such a response must be on the anchor's shard.
-  default @Nullable Value answer(Value patched, Value patch) {
+  default @Nullable Value response(Value patched, Value patch) {
     return null;
   }
 
   /// Returns whether a value may be deleted without being read first.
-  default boolean goesAlone(Value stored) {
+  default boolean allowsBlindDelete(Value stored) {
     return true;
   }
 }

@@ -32,17 +32,17 @@ final class Prefetched {
     private final Map<Key, Set<Prefetched>> byKey = new HashMap<>();
     private final Map<RequestId, Set<Prefetched>> byRequest = new HashMap<>();
 
-    void landed(Flights.Flight flight) {
+    void invalidate(InFlightProposals.Proposal proposal) {
       if (byKey.isEmpty() && byRequest.isEmpty()) {
         return;
       }
-      for (Key key : flight.keys()) {
+      for (Key key : proposal.keys()) {
         for (Prefetched stale : byKey.getOrDefault(key, Set.of())) {
           stale.keys.remove(key);
           stale.changedKeys.add(key);
         }
       }
-      for (Prefetched stale : byRequest.getOrDefault(flight.decision(), Set.of())) {
+      for (Prefetched stale : byRequest.getOrDefault(proposal.decision(), Set.of())) {
         stale.decision = null;
         stale.decisionChanged = true;
       }
@@ -51,7 +51,7 @@ final class Prefetched {
 
   private final Registry registry;
   private final Request request;
-  private final List<Key> footprint;
+  private final List<Key> requestKeys;
   private final @Nullable TxnRef txn;
   private final Map<Key, KeyRecords> keys = new HashMap<>();
   private @Nullable Decision decision;
@@ -62,16 +62,16 @@ final class Prefetched {
   Prefetched(Registry registry, Request request) {
     this.registry = registry;
     this.request = request;
-    this.footprint = Footprint.keysOf(request);
-    this.txn = Footprint.decisionOf(request);
-    footprint.forEach(key -> register(registry.byKey, key));
+    this.requestKeys = RequestKeys.keysOf(request);
+    this.txn = RequestKeys.decisionOf(request);
+    requestKeys.forEach(key -> register(registry.byKey, key));
     if (txn != null) {
       register(registry.byRequest, txn.id().request());
     }
   }
 
   void close() {
-    footprint.forEach(key -> unregister(registry.byKey, key));
+    requestKeys.forEach(key -> unregister(registry.byKey, key));
     if (txn != null) {
       unregister(registry.byRequest, txn.id().request());
     }
@@ -94,29 +94,30 @@ final class Prefetched {
   }
 
   boolean isComplete() {
-    return (txn == null || decision != null) && keys.keySet().containsAll(footprint);
+    return (txn == null || decision != null) && keys.keySet().containsAll(requestKeys);
   }
 
   /// Reads the missing records.
   ///
   /// @param after a timestamp below every timestamp at which the call may write, and not above one
   ///   at which it locks
-  void fetch(Turn turn, IntentIndex intents, long after, Consumer<Turn> then) {
-    List<Write> writes = Footprint.writesOf(request);
-    List<KeyRecords.Wanted> missing = new ArrayList<>();
-    for (int i = 0; i < footprint.size(); i++) {
-      Key key = footprint.get(i);
+  void fetch(
+      ParticipantStep step, IntentIndex intents, long after, Consumer<ParticipantStep> then) {
+    List<Write> writes = RequestKeys.writesOf(request);
+    List<KeyRecords.Lookup> missing = new ArrayList<>();
+    for (int i = 0; i < requestKeys.size(); i++) {
+      Key key = requestKeys.get(i);
       if (!keys.containsKey(key)) {
         long basis = writes.isEmpty() ? Write.BLIND : writes.get(i).basis();
         long from = basis == Write.BLIND ? after : Math.min(after, basis);
         boolean value = writes.isEmpty() || writes.get(i).kind() != Write.Kind.PUT;
-        missing.add(new KeyRecords.Wanted(key, intents.mayHold(key), from, value));
+        missing.add(new KeyRecords.Lookup(key, intents.mayHold(key), from, value));
       }
     }
     changedKeys.clear();
     decisionChanged = false;
     AsyncRead.start(
-        turn,
+        step,
         state -> read(state, missing),
         (later, fetched) -> {
           keys.putAll(fetched.keys());
@@ -126,10 +127,10 @@ final class Prefetched {
         });
   }
 
-  private Fetched read(ShardState state, List<KeyRecords.Wanted> missing) {
+  private Fetched read(ShardState state, List<KeyRecords.Lookup> missing) {
     Map<Key, KeyRecords> found = HashMap.newHashMap(missing.size());
     long bytes = 0;
-    for (KeyRecords.Wanted wanted : missing) {
+    for (KeyRecords.Lookup wanted : missing) {
       KeyRecords records = KeyRecords.read(state, request, wanted, bytes < VALUE_BYTES_MAX);
       bytes += records.valueBytes();
       found.put(wanted.key(), records);

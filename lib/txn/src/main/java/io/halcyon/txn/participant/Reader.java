@@ -28,92 +28,95 @@ import org.jspecify.annotations.Nullable;
 final class Reader {
   /// Beyond this many ranges, neighbours in one index are recorded as a single range, which is
   /// cheaper.
-  private static final int NOTED_APART_MAX = 32;
+  private static final int SEPARATE_RANGES_MAX = 32;
 
   /// Entries that exceed this size are not joined, so that entries and rows fit in one message.
   private static final long JOINED_ENTRY_BYTES_MAX = 256 << 10;
 
-  private final Scene scene;
+  private final ParticipantContext context;
   private final RowLocator locator;
   private final Validator validator;
   private final Resolver resolver;
   private long keysPinnedUpTo;
 
-  Reader(Scene scene, Resolver resolver, Validator validator, RowLocator locator) {
+  Reader(ParticipantContext context, Resolver resolver, Validator validator, RowLocator locator) {
     this.locator = locator;
     this.validator = validator;
-    this.scene = scene;
+    this.context = context;
     this.resolver = resolver;
   }
 
-  Wait read(Turn turn, Call call, Request.Read read) {
+  WaitReason read(ParticipantStep step, Call call, Request.Read read) {
     if (call.readAt == 0) {
-      call.readAt = read.readAt() == 0 ? turn.hlc() : read.readAt();
+      call.readAt = read.readAt() == 0 ? step.hlc() : read.readAt();
     }
     long readAt = call.readAt;
     TxnId own = read.reader();
-    Wait wait = admit(call, read.spans(), readAt, own == null ? null : own.owner());
-    if (!wait.settled()) {
+    WaitReason wait = admit(call, read.spans(), readAt, own == null ? null : own.owner());
+    if (!wait.isSettled()) {
       return wait;
     }
-    scene.intents().learn(read.known());
-    fetch(turn, call, read, (later, found) -> join(later, call, read, found));
-    return Turn.SETTLED;
+    context.intents().recordPushes(read.known());
+    fetch(step, call, read, (later, found) -> join(later, call, read, found));
+    return ParticipantStep.SETTLED;
   }
 
   /// Executes an admitted read, and delivers its result in this step or a later one.
   private void fetch(
-      Turn turn, Call call, Request.Read read, BiConsumer<Turn, RowReader.Result> then) {
+      ParticipantStep step,
+      Call call,
+      Request.Read read,
+      BiConsumer<ParticipantStep, RowReader.Result> then) {
     long readAt = call.readAt;
     TxnId own = read.reader();
     Map<Span, Span> intents = new HashMap<>();
     for (Span span : read.spans()) {
-      Span part = scene.intents().narrow(span, readAt, own);
+      Span part = context.intents().narrow(span, readAt, own);
       if (part != null) {
         intents.put(span, part);
       }
     }
     var admitted =
         new RowReader.Admitted(
-            read, readAt, scene.intents().verdicts(read.known(), readAt), intents);
-    BiConsumer<Turn, RowReader.Result> done =
+            read, readAt, context.intents().pushResults(read.known(), readAt), intents);
+    BiConsumer<ParticipantStep, RowReader.Result> done =
         (later, found) -> {
           found
               .decidedHere()
-              .forEach(
-                  (txn, decided) -> resolver.settle(later, txn, decided.outcome(), decided.keys()));
+              .forEach((txn, decided) ->
+                  resolver.resolveDecided(later, txn, decided.outcome(), decided.keys()));
           then.accept(later, found);
         };
     RowReader.Result result;
     try {
-      result = inTurn(admitted);
+      result = tryInline(admitted);
     } catch (HalcyonException e) {
       // The GC horizon may pass the read timestamp between reading the entries and their rows.
       if (!(e.failure() instanceof Failure.OutOfRange)) {
         throw e;
       }
-      turn.refuse(call, e.failure());
+      step.refuse(call, e.failure());
       return;
     }
     if (result == null) {
       AsyncRead.start(
-          turn,
+          step,
           snapshot -> new RowReader(snapshot, admitted).read(),
           done,
           (later, failure) -> later.refuse(call, failure));
     } else {
-      done.accept(turn, result);
+      done.accept(step, result);
     }
   }
 
   /// Returns null if the read is long, or needs a snapshot or the disk.
-  private RowReader.@Nullable Result inTurn(RowReader.Admitted admitted) {
-    if (admitted.read().spans().size() > scene.state().limits().inlineKeys()
-        || Lists.any(admitted.intents().values(), scene.intents()::isResolving)) {
+  private RowReader.@Nullable Result tryInline(RowReader.Admitted admitted) {
+    if (admitted.read().spans().size() > context.state().limits().inlineKeys()
+        || Lists.any(admitted.intents().values(), context.intents()::isResolving)) {
       return null;
     }
     try {
-      return new RowReader(scene.state().stored(), admitted).read();
+      return new RowReader(context.state().stored(), admitted).read();
     } catch (WouldBlockException _) {
       return null;
     }
@@ -122,26 +125,26 @@ final class Reader {
   /// Adds the rows of an index join, if there is one, and responds. The rows come from a second
   /// read at the same timestamp, which never waits or pushes. The coordinator requests any omitted
   /// rows.
-  private void join(Turn turn, Call call, Request.Read read, RowReader.Result found) {
+  private void join(ParticipantStep step, Call call, Request.Read read, RowReader.Result found) {
     if (!(found.response() instanceof Response.Rows entries)) {
-      turn.reply(call, found.response(), found.shown());
+      step.reply(call, found.response(), found.shown());
       return;
     }
     List<Span> points = joinable(read.join(), entries);
     if (points.isEmpty()) {
-      turn.reply(call, answer(read, entries, List.of(), found.shown()), found.shown());
+      step.reply(call, response(read, entries, List.of(), found.shown()), found.shown());
       return;
     }
     TxnId own = read.reader();
-    note(points, call.readAt, own == null ? null : own.owner());
+    recordRead(points, call.readAt, own == null ? null : own.owner());
     fetch(
-        turn,
+        step,
         call,
         new Request.Read(own, call.readAt, points, 0, false, read.known()),
         (later, rows) -> {
           List<Row> joined = rows.response() instanceof Response.Rows all ? all.rows() : List.of();
           long shown = Math.max(found.shown(), rows.shown());
-          later.reply(call, answer(read, entries, joined, shown), shown);
+          later.reply(call, response(read, entries, joined, shown), shown);
         });
   }
 
@@ -156,32 +159,34 @@ final class Reader {
     List<Row> first = present.subList(0, Math.min(present.size(), join.rowsMax()));
     return Lists.filter(
         Lists.map(locator.ownedRows(join.mapping(), first), Span::point),
-        point -> scene.flights().busy(point, entries.readAt()) == null);
+        point -> context.inFlight().firstBusyKey(point, entries.readAt()) == null);
   }
 
-  private static Response.Rows answer(
+  private static Response.Rows response(
       Request.Read read, Response.Rows rows, List<Row> joined, long shown) {
     return new Response.Rows(
         rows.readAt(), rows.rows(), rows.rest(), joined, read.provisional() ? shown : 0);
   }
 
   /// Records a read in the timestamp cache and returns the reason why it must wait, if any.
-  Wait admit(Call call, List<Span> spans, long readAt, @Nullable Owner by) {
-    if (!call.noted) {
-      note(spans, readAt, by);
-      call.noted = true;
+  WaitReason admit(Call call, List<Span> spans, long readAt, @Nullable Owner by) {
+    if (!call.readRecorded) {
+      recordRead(spans, readAt, by);
+      call.readRecorded = true;
     }
     for (Span span : spans) {
-      Key busy = scene.flights().busy(span, readAt);
+      Key busy = context.inFlight().firstBusyKey(span, readAt);
       if (busy != null) {
-        return new Wait.ForKey(busy);
+        return new WaitReason.ForKey(busy);
       }
     }
-    return scene.bound().covers(readAt) ? Turn.SETTLED : new Wait.ForBound(readAt);
+    return context.bound().covers(readAt)
+        ? ParticipantStep.SETTLED
+        : new WaitReason.ForBound(readAt);
   }
 
   /// Like {@link #admit}, for the spans that a transaction has read or locked.
-  Wait admitChecks(Call call, List<Check> checks, long upTo, Owner by) {
+  WaitReason admitChecks(Call call, List<Check> checks, long upTo, Owner by) {
     List<Span> spans = new ArrayList<>(checks.size());
     for (Check check : checks) {
       if (check.keyOnly()) {
@@ -197,7 +202,7 @@ final class Reader {
   /// Returns the greatest timestamp at which other transactions have verified a `KEY_SHARED` lock
   /// on the key, but at least `above`.
   long pinnedUpTo(Key key, Owner writer, long above) {
-    return keysPinnedUpTo <= above ? above : scene.cache().latest(pin(key), writer, above);
+    return keysPinnedUpTo <= above ? above : context.cache().latest(pin(key), writer, above);
   }
 
   /// Returns the timestamp cache key for a row's identity, as opposed to its value. It sorts below
@@ -212,45 +217,47 @@ final class Reader {
   }
 
   /// Records a read, so that later writes of other transactions get higher timestamps.
-  void note(List<Span> spans, long readAt, @Nullable Owner by) {
+  void recordRead(List<Span> spans, long readAt, @Nullable Owner by) {
     List<Span> ranges = Lists.filter(spans, span -> !span.isPoint());
-    if (ranges.size() <= NOTED_APART_MAX) {
-      spans.forEach(span -> scene.cache().note(span, readAt, by));
+    if (ranges.size() <= SEPARATE_RANGES_MAX) {
+      spans.forEach(span -> context.cache().recordRead(span, readAt, by));
       return;
     }
-    spans.stream().filter(Span::isPoint).forEach(span -> scene.cache().note(span, readAt, by));
+    spans.stream()
+        .filter(Span::isPoint)
+        .forEach(span -> context.cache().recordRead(span, readAt, by));
     Span hull = ranges.getFirst();
     for (Span range : ranges) {
       int common = Arrays.mismatch(hull.start().bytes(), range.start().bytes());
       if (common >= 0 && common < StoredKey.SQL_PREFIX_BYTES) {
-        scene.cache().note(hull, readAt, by);
+        context.cache().recordRead(hull, readAt, by);
         hull = range;
       } else {
         hull = hull.hull(range);
       }
     }
-    scene.cache().note(hull, readAt, by);
+    context.cache().recordRead(hull, readAt, by);
   }
 
-  Wait refresh(Turn turn, Call call, Request.Refresh refresh) {
+  WaitReason refresh(ParticipantStep step, Call call, Request.Refresh refresh) {
     Owner by = refresh.txn().owner();
-    Wait wait = admitChecks(call, refresh.checks(), refresh.upTo(), by);
-    if (!wait.settled()) {
+    WaitReason wait = admitChecks(call, refresh.checks(), refresh.upTo(), by);
+    if (!wait.isSettled()) {
       return wait;
     }
     if (Lists.any(refresh.checks(), check -> check.grant() != 0)) {
       // Confirming a lock is a read at the current time, which a deposed leader must not serve.
-      call.readAt = call.readAt == 0 ? turn.hlc() : call.readAt;
-      if (!scene.bound().covers(call.readAt)) {
-        return new Wait.ForBound(call.readAt);
+      call.readAt = call.readAt == 0 ? step.hlc() : call.readAt;
+      if (!context.bound().covers(call.readAt)) {
+        return new WaitReason.ForBound(call.readAt);
       }
     }
-    validator.validate(turn, call, refresh, later -> later.reply(call, new Response.Done(), 0));
-    return Turn.SETTLED;
+    validator.validate(step, call, refresh, later -> later.reply(call, new Response.Done(), 0));
+    return ParticipantStep.SETTLED;
   }
 
   /// Returns the timestamp that a conflict response depends on.
-  static long shownBy(Response response) {
+  static long exposedTimestamp(Response response) {
     if (response instanceof Response.Changed changed) {
       return changed.at();
     }

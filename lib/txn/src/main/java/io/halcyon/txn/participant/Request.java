@@ -1,6 +1,6 @@
 package io.halcyon.txn.participant;
 
-import io.halcyon.core.sequence.Progression;
+import io.halcyon.core.sequence.SequenceSpec;
 import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
@@ -68,7 +68,7 @@ public sealed interface Request {
       List<Span> spans,
       int limit,
       boolean reverse,
-      List<Verdict> known,
+      List<PushResult> known,
       int limitEach,
       boolean provisional,
       @Nullable IndexJoin join)
@@ -85,7 +85,7 @@ public sealed interface Request {
         List<Span> spans,
         int limit,
         boolean reverse,
-        List<Verdict> known,
+        List<PushResult> known,
         int limitEach) {
       this(reader, readAt, spans, limit, reverse, known, limitEach, false, null);
     }
@@ -97,7 +97,7 @@ public sealed interface Request {
         List<Span> spans,
         int limit,
         boolean reverse,
-        List<Verdict> known) {
+        List<PushResult> known) {
       this(reader, readAt, spans, limit, reverse, known, 0);
     }
   }
@@ -167,7 +167,7 @@ public sealed interface Request {
       long atLeast,
       boolean mayMove,
       Value answer,
-      List<Verdict> known,
+      List<PushResult> known,
       long notAfter)
       implements Request {
     public CommitOnePhase {
@@ -184,7 +184,7 @@ public sealed interface Request {
         long atLeast,
         boolean mayMove,
         Value answer,
-        List<Verdict> known) {
+        List<PushResult> known) {
       this(txn, writes, checks, atLeast, mayMove, answer, known, Long.MAX_VALUE);
     }
   }
@@ -209,7 +209,7 @@ public sealed interface Request {
   /// must retry with a new request id.
   ///
   /// @param count the number of values; 0 only reads the state
-  record NextValues(TxnRef txn, Progression progression, long count) implements Request {}
+  record NextValues(TxnRef txn, SequenceSpec spec, long count) implements Request {}
 
   /// The logic of an `Apply`. The host creates it, and the leader evaluates it (S2).
   interface Operation {
@@ -237,7 +237,8 @@ public sealed interface Request {
   /// Validates that reads are unchanged up to `upTo`, and forces later writes above that timestamp.
   ///
   /// Responses: `Done`, `Changed`, `Blocked`, `LockLost`.
-  record Refresh(TxnId txn, List<Check> checks, long upTo, List<Verdict> known) implements Request {
+  record Refresh(TxnId txn, List<Check> checks, long upTo, List<PushResult> known)
+      implements Request {
     public Refresh {
       checks = List.copyOf(checks);
       known = List.copyOf(known);

@@ -19,33 +19,33 @@ import org.jspecify.annotations.Nullable;
 final class Resolver {
   private static final long PART_BYTES = 1 << 20;
 
-  private final Scene scene;
-  private final Unlocked unlocked;
+  private final ParticipantContext context;
+  private final UnlockListener unlockListener;
 
-  Resolver(Scene scene, Unlocked unlocked) {
-    this.scene = scene;
-    this.unlocked = unlocked;
+  Resolver(ParticipantContext context, UnlockListener unlockListener) {
+    this.context = context;
+    this.unlockListener = unlockListener;
   }
 
-  Wait resolve(Turn turn, Call call, Request.Resolve resolve) {
-    scene.intents().decided(resolve.txn().id(), resolve.outcome());
+  WaitReason resolve(ParticipantStep step, Call call, Request.Resolve resolve) {
+    context.intents().decided(resolve.txn().id(), resolve.outcome());
     for (Key key : resolve.keys()) {
-      if (scene.flights().busy(key)) {
-        return new Wait.ForKey(key);
+      if (context.inFlight().isBusy(key)) {
+        return new WaitReason.ForKey(key);
       }
     }
     List<Part> parts = parts(resolve);
     if (parts.isEmpty()) {
-      Set<Key> released = over(resolve);
-      turn.reply(call, new Response.Done(), 0);
-      unlocked.unlocked(turn, released);
-      return Turn.SETTLED;
+      Set<Key> released = releaseLocksIfEnded(resolve);
+      step.reply(call, new Response.Done(), 0);
+      unlockListener.onUnlocked(step, released);
+      return ParticipantStep.SETTLED;
     }
 
     int[] open = {parts.size()};
     for (Part part : parts) {
       propose(
-          turn,
+          step,
           resolve,
           part,
           (then, applied) -> {
@@ -56,32 +56,32 @@ final class Resolver {
             }
             open[0]--;
             if (open[0] == 0) {
-              Set<Key> released = over(resolve);
+              Set<Key> released = releaseLocksIfEnded(resolve);
               then.reply(call, new Response.Done(), 0);
-              unlocked.unlocked(then, released);
+              unlockListener.onUnlocked(then, released);
             }
           });
     }
     if (resolve.over() && resolve.outcome() instanceof TxnOutcome.Committed) {
-      handOn(turn, resolve, parts);
+      releaseLocksEarly(step, resolve, parts);
     }
-    return Turn.SETTLED;
+    return ParticipantStep.SETTLED;
   }
 
   /// Releases a committed transaction's locks before its versions are applied. The next holder
   /// reads the in-flight versions meanwhile, and only its own write waits
   /// (docs/internals/two-phase-commit.md#locks).
-  private void handOn(Turn turn, Request.Resolve resolve, List<Part> parts) {
+  private void releaseLocksEarly(ParticipantStep step, Request.Resolve resolve, List<Part> parts) {
     for (Part part : parts) {
       for (Change change : part.changes()) {
         // Only the store can decide whether a value has expired.
         if (change instanceof Change.PutVersion(Key key, long at, Value value)
             && (value == null || value.expiresAtMillis() == 0)) {
-          scene.flights().resolves(key, new Version(at, value));
+          context.inFlight().markResolving(key, new Version(at, value));
         }
       }
     }
-    unlocked.unlocked(turn, over(resolve));
+    unlockListener.onUnlocked(step, releaseLocksIfEnded(resolve));
   }
 
   /// The keys and changes of one proposal.
@@ -96,7 +96,7 @@ final class Resolver {
     long bytes = 0;
     for (Key key : resolve.keys()) {
       int before = changes.size();
-      changes(changes, resolve, key, scene.state().intent(key));
+      changes(changes, resolve, key, context.state().intent(key));
       keys.add(key);
       bytes += bytes(changes.subList(before, changes.size()));
       if (bytes >= PART_BYTES) {
@@ -122,7 +122,11 @@ final class Resolver {
     return bytes;
   }
 
-  private void propose(Turn turn, Request.Resolve resolve, Part part, Flights.Landing landing) {
+  private void propose(
+      ParticipantStep step,
+      Request.Resolve resolve,
+      Part part,
+      InFlightProposals.CompletionCallback callback) {
     TxnId txn = resolve.txn().id();
     long at = resolve.outcome() instanceof TxnOutcome.Committed committed ? committed.at() : 0;
     List<Key> removed = new ArrayList<>();
@@ -131,82 +135,89 @@ final class Resolver {
         removed.add(key);
       }
     }
-    scene
-        .flights()
+    context
+        .inFlight()
         .propose(
-            turn,
+            step,
             part.changes(),
             part.keys(),
             at,
             null,
             (then, applied) -> {
               if (applied) {
-                scene.intents().removed(txn, removed);
+                context.intents().removed(txn, removed);
               }
-              landing.landed(then, applied);
+              callback.onCompleted(then, applied);
             });
-    if (scene.intents().isBulk(txn) && scene.intents().unscanned() == null) {
+    if (context.intents().isBulk(txn) && context.intents().unscanned() == null) {
       // A bulk transaction always has a page in flight, so a scan would wait for all its pages.
-      scene.flights().admitReads(part.keys());
+      context.inFlight().admitReads(part.keys());
     } else if (at > 0) {
-      removed.forEach(key -> scene.writers().wrote(key, at, resolve.txn()));
+      removed.forEach(key -> context.writers().wrote(key, at, resolve.txn()));
     }
   }
 
   /// Resolves stored intents of one transaction, whose keys have no changes in flight.
   void resolvePage(
-      Turn turn, TxnRef txn, TxnOutcome outcome, List<Intent> intents, Flights.Landing landing) {
+      ParticipantStep step,
+      TxnRef txn,
+      TxnOutcome outcome,
+      List<Intent> intents,
+      InFlightProposals.CompletionCallback callback) {
     Request.Resolve resolve = new Request.Resolve(txn, List.of(), outcome, true);
     List<Change> changes = new ArrayList<>();
     intents.forEach(intent -> changes(changes, resolve, intent.key(), intent));
     propose(
-        turn,
+        step,
         resolve,
         new Part(Lists.map(intents, Intent::key), changes),
         (then, applied) -> {
-          landing.landed(then, applied);
-          unlocked.unlocked(then, over(resolve));
+          callback.onCompleted(then, applied);
+          unlockListener.onUnlocked(then, releaseLocksIfEnded(resolve));
         });
   }
 
   /// Resolves intents whose transaction record a read has found in this shard. Possibly no other
   /// request will ever resolve them.
-  void settle(Turn turn, TxnRef txn, TxnOutcome outcome, List<Key> keys) {
-    scene.intents().decided(txn.id(), outcome);
-    List<Key> free = Lists.filter(keys, key -> !scene.flights().busy(key));
-    if (!free.isEmpty() && !scene.intents().isBulk(txn.id())) {
-      turn.followUp(new Input.Asked(Call.INTERNAL, new Request.Resolve(txn, free, outcome, false)));
+  void resolveDecided(ParticipantStep step, TxnRef txn, TxnOutcome outcome, List<Key> keys) {
+    context.intents().decided(txn.id(), outcome);
+    List<Key> free = Lists.filter(keys, key -> !context.inFlight().isBusy(key));
+    if (!free.isEmpty() && !context.intents().isBulk(txn.id())) {
+      step.followUp(
+          new Input.RequestReceived(Call.INTERNAL, new Request.Resolve(txn, free, outcome, false)));
     }
   }
 
   /// Resolves, ahead of the pager, the intents of ended bulk transactions on the keys that a call
   /// wants to lock. Otherwise the call would push and resolve them one by one.
-  Wait clearFor(Turn turn, Request request) {
-    for (IntentIndex.Entry ended : scene.intents().resolving()) {
+  WaitReason clearFor(ParticipantStep step, Request request) {
+    for (IntentIndex.Entry ended : context.intents().resolving()) {
       List<Key> held =
           Lists.filter(
-              Footprint.keysOf(request), key -> ended.spans.contains(key) && holds(ended.txn, key));
+              RequestKeys.keysOf(request),
+              key -> ended.spans.contains(key) && holds(ended.txn, key));
       if (!held.isEmpty()) {
         TxnOutcome outcome = Objects.requireNonNull(ended.outcome);
-        turn.followUp(
-            new Input.Asked(Call.INTERNAL, new Request.Resolve(ended.txn, held, outcome, true)));
-        return new Wait.ForKey(held.getFirst());
+        step.followUp(
+            new Input.RequestReceived(
+                Call.INTERNAL, new Request.Resolve(ended.txn, held, outcome, true)));
+        return new WaitReason.ForKey(held.getFirst());
       }
     }
-    return Turn.SETTLED;
+    return ParticipantStep.SETTLED;
   }
 
   private boolean holds(TxnRef txn, Key key) {
-    Intent intent = scene.state().intent(key);
+    Intent intent = context.state().intent(key);
     return intent != null && intent.txn().id().equals(txn.id());
   }
 
   /// Releases the attempt's locks if it no longer needs them. An aborted attempt needs none,
   /// regardless of the sender: one of its delayed requests may have acquired locks after it
   /// released them.
-  private Set<Key> over(Request.Resolve resolve) {
+  private Set<Key> releaseLocksIfEnded(Request.Resolve resolve) {
     boolean needless = resolve.over() || resolve.outcome() instanceof TxnOutcome.Aborted;
-    return needless ? scene.locks().release(resolve.txn().id()) : Set.of();
+    return needless ? context.locks().release(resolve.txn().id()) : Set.of();
   }
 
   private void changes(
@@ -219,8 +230,8 @@ final class Resolver {
       }
       changes.add(new Change.RemoveIntent(key));
     }
-    boolean worthKnowing = !scene.tooOld(resolve.txn());
-    if (worthKnowing && (found || scene.state().resolved(txn, key) == null)) {
+    boolean worthKnowing = !context.isTooOld(resolve.txn());
+    if (worthKnowing && (found || context.state().resolved(txn, key) == null)) {
       // Also for keys without an intent, so that a prepare still in flight does not write one.
       changes.add(new Change.RememberResolved(txn, key, resolve.outcome()));
     }

@@ -33,16 +33,17 @@ final class RowReader {
   /// A read, with the participant's knowledge of intents at the time of admission.
   ///
   /// @param intents for each span that may hold intents, the part that may hold them
-  record Admitted(Request.Read read, long readAt, List<Verdict> known, Map<Span, Span> intents) {}
+  record Admitted(
+      Request.Read read, long readAt, List<PushResult> known, Map<Span, Span> intents) {}
 
   /// @param shown the greatest timestamp that the response depends on
-  record Result(Response response, long shown, Map<TxnRef, IntentVerdicts.Decided> decidedHere) {}
+  record Result(Response response, long shown, Map<TxnRef, IntentVisibility.Decided> decidedHere) {}
 
   private final ShardState state;
   private final Request.Read read;
   private final long readAt;
   private final Map<Span, Span> intents;
-  private final IntentVerdicts verdicts;
+  private final IntentVisibility visibility;
   private final List<Row> rows = new ArrayList<>();
   private final List<Span> unread = new ArrayList<>();
   private long shown;
@@ -54,7 +55,7 @@ final class RowReader {
     this.read = admitted.read();
     this.readAt = admitted.readAt();
     this.intents = admitted.intents();
-    this.verdicts = new IntentVerdicts(state, read.reader(), readAt, admitted.known());
+    this.visibility = new IntentVisibility(state, read.reader(), readAt, admitted.known());
   }
 
   Result read() {
@@ -71,10 +72,10 @@ final class RowReader {
         left -= range(span, withIntents, left);
       }
     }
-    Response blocked = verdicts.blocked();
+    Response blocked = visibility.blocked();
     return blocked == null
-        ? new Result(new Response.Rows(readAt, rows, unread), shown, verdicts.decidedHere())
-        : new Result(blocked, 0, verdicts.decidedHere());
+        ? new Result(new Response.Rows(readAt, rows, unread), shown, visibility.decidedHere())
+        : new Result(blocked, 0, visibility.decidedHere());
   }
 
   private void add(Row row) {
@@ -86,7 +87,9 @@ final class RowReader {
   private void point(Key key, boolean mayHaveIntent) {
     Version stored = state.at(key, readAt, mayHaveIntent);
     Intent intent = mayHaveIntent ? state.intent(key) : null;
-    add(new Row(key, intent == null ? stored : later(stored, intent, verdicts.visibleAt(intent))));
+    add(
+        new Row(
+            key, intent == null ? stored : later(stored, intent, visibility.visibleAt(intent))));
   }
 
   private static Version later(Version stored, Intent intent, long committedAt) {
@@ -153,7 +156,7 @@ final class RowReader {
   }
 
   private void overlay(Map<Key, Row> merged, Intent intent) {
-    long committedAt = verdicts.visibleAt(intent);
+    long committedAt = visibility.visibleAt(intent);
     if (committedAt == 0) {
       return;
     }

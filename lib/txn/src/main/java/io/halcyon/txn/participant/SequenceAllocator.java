@@ -3,7 +3,7 @@ package io.halcyon.txn.participant;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.sequence.Progression;
+import io.halcyon.core.sequence.SequenceSpec;
 import io.halcyon.core.sequence.SequenceState;
 import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Key;
@@ -40,10 +40,10 @@ final class SequenceAllocator {
   private static final long REMAINDER_PARTS = 16;
 
   private static final int SEQUENCES_MAX = 4_096;
-  private static final int ANSWERS_MAX = 4_096;
+  private static final int RESPONSES_MAX = 4_096;
 
   /// The last write of a sequence's key.
-  private record Logged(Progression progression, Owner writer, long at) {}
+  private record Logged(SequenceSpec spec, Owner writer, long at) {}
 
   /// A sequence in recent use.
   private static final class Counter {
@@ -59,139 +59,143 @@ final class SequenceAllocator {
       this.state = state;
     }
 
-    void took(Progression.Run run, long nowMillis) {
+    void took(SequenceSpec.Run run, long nowMillis) {
       state = run.after();
       calls++;
       usedMillis = nowMillis;
     }
   }
 
-  private final Scene scene;
-  private final Anchor anchor;
+  private final ParticipantContext context;
+  private final TxnRecordManager txnRecords;
   private final Writer writer;
-  private final Unlocked unlocked;
+  private final UnlockListener unlockListener;
   private final Map<Key, Counter> counters = new LinkedHashMap<>();
   // The responses served from memory, so that a retried request skips no values.
-  private final SequencedMap<RequestId, Version> answers = new LinkedHashMap<>();
+  private final SequencedMap<RequestId, Version> responses = new LinkedHashMap<>();
 
-  SequenceAllocator(Scene scene, Anchor anchor, Writer writer, Unlocked unlocked) {
-    this.scene = scene;
-    this.anchor = anchor;
+  SequenceAllocator(
+      ParticipantContext context,
+      TxnRecordManager txnRecords,
+      Writer writer,
+      UnlockListener unlockListener) {
+    this.context = context;
+    this.txnRecords = txnRecords;
     this.writer = writer;
-    this.unlocked = unlocked;
+    this.unlockListener = unlockListener;
   }
 
   boolean hasValuesAhead() {
     return Lists.any(counters.values(), counter -> counter.ahead > 0);
   }
 
-  Wait next(Turn turn, Call call, Request.NextValues next) {
-    Wait wait = evaluate(turn, call, next);
-    if (wait.settled()) {
-      unlocked.unlocked(turn, scene.locks().release(next.txn().id()));
+  WaitReason next(ParticipantStep step, Call call, Request.NextValues next) {
+    WaitReason wait = evaluate(step, call, next);
+    if (wait.isSettled()) {
+      unlockListener.onUnlocked(step, context.locks().release(next.txn().id()));
     }
     return wait;
   }
 
-  private Wait evaluate(Turn turn, Call call, Request.NextValues next) {
+  private WaitReason evaluate(ParticipantStep step, Call call, Request.NextValues next) {
     TxnRef txn = next.txn();
     Key key = txn.anchor();
-    if (scene.flights().busy(key)) {
-      return new Wait.ForKey(key);
+    if (context.inFlight().isBusy(key)) {
+      return new WaitReason.ForKey(key);
     }
-    Version earlier = answers.get(txn.id().request());
+    Version earlier = responses.get(txn.id().request());
     if (earlier != null) {
-      return reply(turn, call, key, earlier);
+      return reply(step, call, key, earlier);
     }
-    if (anchor.decided(txn)
+    if (txnRecords.decided(txn)
         instanceof Response.Ended(_, TxnOutcome.Committed(long at), Value before)) {
-      return reply(turn, call, key, new Version(at, before));
+      return reply(step, call, key, new Version(at, before));
     }
     Counter counter = counters.get(key);
     if (counter == null || !covers(counter, next)) {
-      return fromStore(turn, call, next);
+      return fromStore(step, call, next);
     }
-    if (!isCurrent(turn, call)) {
-      return new Wait.ForBound(call.readAt);
+    if (!isCurrent(step, call)) {
+      return new WaitReason.ForBound(call.readAt);
     }
     Version before = new Version(counter.logged.at, stored(counter.state));
     if (next.count() > 0) {
-      counter.took(next.progression().take(counter.state, next.count()), turn.millis());
+      counter.took(next.spec().take(counter.state, next.count()), step.millis());
       counter.ahead -= next.count();
-      answers.put(txn.id().request(), before);
-      if (answers.size() > ANSWERS_MAX) {
-        answers.pollFirstEntry();
+      responses.put(txn.id().request(), before);
+      if (responses.size() > RESPONSES_MAX) {
+        responses.pollFirstEntry();
       }
     }
-    return reply(turn, call, key, before);
+    return reply(step, call, key, before);
   }
 
   private static boolean covers(Counter counter, Request.NextValues next) {
-    return counter.ahead >= Math.max(1, next.count())
-        && counter.logged.progression.equals(next.progression());
+    return counter.ahead >= Math.max(1, next.count()) && counter.logged.spec.equals(next.spec());
   }
 
   /// A response without a log entry is a read at the current time, which a deposed leader must not
   /// serve.
-  private boolean isCurrent(Turn turn, Call call) {
-    call.readAt = call.readAt == 0 ? turn.hlc() : call.readAt;
-    return scene.bound().covers(call.readAt);
+  private boolean isCurrent(ParticipantStep step, Call call) {
+    call.readAt = call.readAt == 0 ? step.hlc() : call.readAt;
+    return context.bound().covers(call.readAt);
   }
 
-  private Wait fromStore(Turn turn, Call call, Request.NextValues next) {
+  private WaitReason fromStore(ParticipantStep step, Call call, Request.NextValues next) {
     TxnRef txn = next.txn();
     Key key = txn.anchor();
-    Wait ended = writer.ended(turn, call, txn);
+    WaitReason ended = writer.respondIfDecided(step, call, txn);
     if (ended != null) {
       return ended;
     }
-    Wait wait = writer.lockAll(turn, call, txn, List.of(new Write(key, null, Write.BLIND)));
-    if (!wait.settled()) {
+    WaitReason wait = writer.lockAll(step, call, txn, List.of(new Write(key, null, Write.BLIND)));
+    if (!wait.isSettled()) {
       return wait;
     }
-    Version newest = scene.state().newest(key);
+    Version newest = context.state().newest(key);
     Value value = newest.value();
     if (value != null && value.bytes().length < SequenceState.BYTES) {
-      turn.refuse(call, new Failure.Invalid("key " + key + " does not hold a sequence"));
-      return Turn.SETTLED;
+      step.refuse(call, new Failure.Invalid("key " + key + " does not hold a sequence"));
+      return ParticipantStep.SETTLED;
     }
     Counter counter = counters.get(key);
     SequenceState before =
         counter != null && counter.ahead > 0
             ? counter.state
-            : next.progression().state(value == null ? null : value.bytes());
-    if (next.progression().take(before, next.count()).count() > 0) {
-      return log(turn, call, next, before);
+            : next.spec().state(value == null ? null : value.bytes());
+    if (next.spec().take(before, next.count()).count() > 0) {
+      return log(step, call, next, before);
     }
-    return isCurrent(turn, call)
+    return isCurrent(step, call)
         ? reply(
-            turn, call, key, new Version(value == null ? 0 : newest.timestamp(), stored(before)))
-        : new Wait.ForBound(call.readAt);
+            step, call, key, new Version(value == null ? 0 : newest.timestamp(), stored(before)))
+        : new WaitReason.ForBound(call.readAt);
   }
 
-  private Wait log(Turn turn, Call call, Request.NextValues next, SequenceState before) {
+  private WaitReason log(
+      ParticipantStep step, Call call, Request.NextValues next, SequenceState before) {
     TxnId txn = next.txn().id();
     Key key = next.txn().anchor();
-    long at = writer.timestamp(turn, txn.owner(), List.of(new Write(key, null, Write.BLIND)), 0);
+    long at = writer.timestamp(step, txn.owner(), List.of(new Write(key, null, Write.BLIND)), 0);
     if (at == Long.MAX_VALUE) {
-      return turn.drop(call);
+      return step.drop(call);
     }
-    Progression progression = next.progression();
-    Logged logged = new Logged(progression, txn.owner(), at);
+    SequenceSpec spec = next.spec();
+    Logged logged = new Logged(spec, txn.owner(), at);
     Counter counter = counters.getOrDefault(key, new Counter(logged, before));
     counter.logged = logged;
-    counter.took(progression.take(before, next.count()), turn.millis());
+    counter.took(spec.take(before, next.count()), step.millis());
     counter.ahead = ahead(counter, next.count());
     if (counters.size() < SEQUENCES_MAX) {
       counters.put(key, counter);
     }
-    Value bound = stored(progression.take(counter.state, counter.ahead).after());
+    Value bound = stored(spec.take(counter.state, counter.ahead).after());
     Value answer = stored(before);
     List<Change> changes =
         List.of(
             new Change.PutVersion(key, at, bound),
             new Change.RememberRequest(txn.request(), key, new RequestOutcome(txn, at, answer)));
-    Flights.Landing landing =
+    InFlightProposals.CompletionCallback callback =
         (then, applied) -> {
           if (applied) {
             reply(then, call, key, new Version(at, answer));
@@ -200,8 +204,8 @@ final class SequenceAllocator {
             then.drop(call);
           }
         };
-    scene.flights().propose(turn, changes, List.of(key), at, txn.request(), landing);
-    return Turn.SETTLED;
+    context.inFlight().propose(step, changes, List.of(key), at, txn.request(), callback);
+    return ParticipantStep.SETTLED;
   }
 
   /// Returns how many values to log ahead: about twice as many as the sequence has just served.
@@ -209,46 +213,48 @@ final class SequenceAllocator {
     if (counter.calls <= EXACT_CALLS || count > AHEAD_MAX) {
       return 0;
     }
-    long remaining = counter.logged.progression.valuesAfter(counter.state.last());
+    long remaining = counter.logged.spec.valuesAfter(counter.state.last());
     return Math.min(Math.min(AHEAD_MAX, 2 * counter.calls * count), remaining / REMAINDER_PARTS);
   }
 
   /// Makes the stored state exact for a request that locks or writes it.
-  Wait writeBackFor(Turn turn, Request request) {
+  WaitReason writeBackFor(ParticipantStep step, Request request) {
     if (counters.isEmpty() || request instanceof Request.NextValues) {
-      return Turn.SETTLED;
+      return ParticipantStep.SETTLED;
     }
-    for (Key key : Footprint.keysOf(request)) {
+    for (Key key : RequestKeys.keysOf(request)) {
       Counter counter = counters.get(key);
       if (counter != null && counter.ahead > 0) {
-        writeBack(turn, key, counter);
-        if (scene.flights().busy(key)) {
-          return new Wait.ForKey(key);
+        writeBack(step, key, counter);
+        if (context.inFlight().isBusy(key)) {
+          return new WaitReason.ForKey(key);
         }
       }
     }
-    return Turn.SETTLED;
+    return ParticipantStep.SETTLED;
   }
 
   /// Writes back and forgets the sequences that were last used before a time.
-  void expire(Turn turn, long beforeMillis) {
+  void expire(ParticipantStep step, long beforeMillis) {
     counters.forEach((key, counter) -> {
       if (counter.usedMillis < beforeMillis && counter.ahead > 0) {
-        writeBack(turn, key, counter);
+        writeBack(step, key, counter);
       }
     });
     counters.values().removeIf(counter -> counter.usedMillis < beforeMillis && counter.ahead == 0);
   }
 
-  private void writeBack(Turn turn, Key key, Counter counter) {
-    if (scene.flights().busy(key)) {
+  private void writeBack(ParticipantStep step, Key key, Counter counter) {
+    if (context.inFlight().isBusy(key)) {
       return;
     }
     counter.ahead = 0;
-    long least = writer.leastTimestamp(Math.max(turn.hlc(), counter.logged.at + 1));
+    long least = writer.leastTimestamp(Math.max(step.hlc(), counter.logged.at + 1));
     if (least != Long.MAX_VALUE) {
-      long at = scene.cache().latest(key, counter.logged.writer, least - 1) + 1;
-      scene.flights().proposeVersion(turn, new Change.PutVersion(key, at, stored(counter.state)));
+      long at = context.cache().latest(key, counter.logged.writer, least - 1) + 1;
+      context
+          .inFlight()
+          .proposeVersion(step, new Change.PutVersion(key, at, stored(counter.state)));
     }
   }
 
@@ -256,8 +262,8 @@ final class SequenceAllocator {
     return new Value(state.toBytes(), 0);
   }
 
-  private static Wait reply(Turn turn, Call call, Key key, Version before) {
+  private static WaitReason reply(ParticipantStep step, Call call, Key key, Version before) {
     long at = before.timestamp();
-    return turn.reply(call, new Response.Rows(at, List.of(new Row(key, before)), List.of()), at);
+    return step.reply(call, new Response.Rows(at, List.of(new Row(key, before)), List.of()), at);
   }
 }

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// The participant's view of a shard's replicated state, which contains exactly the applied
 /// entries.
 ///
-/// It includes every proposal that the host has reported as applied with `Landed`. Inside
-/// `Participant.step` a read may throw {@link WouldBlockException}; inside {@link AsyncRead#run} it
-/// blocks instead.
+/// It includes every proposal that the host has reported as applied with `ProposalCompleted`.
+/// Inside `Participant.step` a read may throw {@link WouldBlockException}; inside {@link
+/// AsyncRead#run} it blocks instead.
 public interface ShardState {
   /// Returns the version of `key` at `readAt`; {@link Version#ABSENT} if there is none. A deleted
   /// key has the timestamp of its deletion or, if that is unknown, any later timestamp. The floor
@@ -70,7 +70,7 @@ public interface ShardState {
 
   /// Returns the deduplication horizon, set by {@link io.halcyon.txn.record.Change.ForgetBefore};
   /// initially 0.
-  long forgottenBeforeMillis();
+  long deduplicationHorizonMillis();
 
   default PageLimits limits() {
     return PageLimits.DEFAULT;

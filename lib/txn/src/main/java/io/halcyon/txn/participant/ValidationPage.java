@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A bounded part of a validation. It uses only the shard state, so it can run within a step or on
 /// a snapshot.
-record ValidationPage(TxnId own, long upTo, List<Verdict> known, List<Item> items) {
+record ValidationPage(TxnId own, long upTo, List<PushResult> known, List<Item> items) {
   /// A span that must be unchanged above `from`.
   ///
   /// @param intents the part of the span that may hold other transactions' intents
@@ -25,24 +25,24 @@ record ValidationPage(TxnId own, long upTo, List<Verdict> known, List<Item> item
   }
 
   Result run(ShardState state) {
-    IntentVerdicts verdicts = new IntentVerdicts(state, own, upTo, known);
+    IntentVisibility visibility = new IntentVisibility(state, own, upTo, known);
     int finished = 0;
     Span rest = null;
     while (finished < items.size() && rest == null) {
       Item item = items.get(finished);
       Result one =
-          item.span().isPoint() ? point(state, verdicts, item) : range(state, verdicts, item);
+          item.span().isPoint() ? point(state, visibility, item) : range(state, visibility, item);
       if (one.failure() != null) {
         return one;
       }
       finished += one.finished();
       rest = one.rest();
     }
-    Response blocked = verdicts.blocked();
+    Response blocked = visibility.blocked();
     return blocked == null ? new Result(finished, rest, null) : Result.failed(blocked);
   }
 
-  private Result point(ShardState state, IntentVerdicts verdicts, Item item) {
+  private Result point(ShardState state, IntentVisibility visibility, Item item) {
     Key key = item.span().start();
     long last = state.lastWriteAfter(key, item.from());
     if (last > upTo) {
@@ -52,10 +52,10 @@ record ValidationPage(TxnId own, long upTo, List<Verdict> known, List<Item> item
       return Result.failed(new Response.Changed(key, last, null));
     }
     Intent intent = item.intents() == null ? null : state.intent(key);
-    return byIntents(verdicts, item, intent == null ? List.of() : List.of(intent), null);
+    return byIntents(visibility, item, intent == null ? List.of() : List.of(intent), null);
   }
 
-  private Result range(ShardState state, IntentVerdicts verdicts, Item item) {
+  private Result range(ShardState state, IntentVisibility visibility, Item item) {
     Span span = item.span();
     int keysMax = state.limits().pageKeys();
     ShardState.Changes changes = state.changed(span, item.from(), upTo, keysMax);
@@ -66,18 +66,18 @@ record ValidationPage(TxnId own, long upTo, List<Verdict> known, List<Item> item
     Span withIntents =
         KeySpans.intersection(item.intents(), rest == null ? span : span.without(rest));
     if (withIntents == null) {
-      return byIntents(verdicts, item, List.of(), rest);
+      return byIntents(visibility, item, List.of(), rest);
     }
     IntentPage page = IntentPage.read(state, withIntents, keysMax);
     Key resume = page.resume();
     return byIntents(
-        verdicts, item, page.intents(), resume == null ? rest : new Span(resume, span.end()));
+        visibility, item, page.intents(), resume == null ? rest : new Span(resume, span.end()));
   }
 
   private static Result byIntents(
-      IntentVerdicts verdicts, Item item, List<Intent> intents, @Nullable Span rest) {
+      IntentVisibility visibility, Item item, List<Intent> intents, @Nullable Span rest) {
     for (Intent intent : intents) {
-      long committedAt = verdicts.visibleAt(intent);
+      long committedAt = visibility.visibleAt(intent);
       if (committedAt > item.from()) {
         return Result.failed(new Response.Changed(intent.key(), committedAt, intent.txn()));
       }

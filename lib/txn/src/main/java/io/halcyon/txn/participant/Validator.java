@@ -30,21 +30,21 @@ final class Validator {
 
   /// Receives the result, in the same step or a later one.
   interface Listener {
-    void unchanged(Turn turn);
+    void onUnchanged(ParticipantStep step);
 
     /// The validation has failed, and the call has already received the failure.
-    default void failed(Turn turn) {}
+    default void onFailed(ParticipantStep step) {}
   }
 
-  private record Name(TxnId txn, List<Check> checks) {}
+  private record ValidationKey(TxnId txn, List<Check> checks) {}
 
   private record Waiter(Call call, Listener listener) {}
 
   private static final class Validation {
-    private final Name name;
+    private final ValidationKey name;
     private final long upTo;
     private final List<Waiter> waiters = new ArrayList<>(1);
-    private List<Verdict> known = List.of();
+    private List<PushResult> known = List.of();
     private int pages;
     private int next;
     // The remainder of the next check; null if that check was not started.
@@ -52,7 +52,7 @@ final class Validator {
     private Response.@Nullable Changed changed;
     private long usedMillis;
 
-    Validation(Name name, long upTo) {
+    Validation(ValidationKey name, long upTo) {
       this.name = name;
       this.upTo = upTo;
     }
@@ -66,42 +66,44 @@ final class Validator {
     }
   }
 
-  private final Scene scene;
-  private final Map<Name, Validation> running = new HashMap<>();
-  private final Map<Name, Validation> idle = new LinkedHashMap<>();
+  private final ParticipantContext context;
+  private final Map<ValidationKey, Validation> running = new HashMap<>();
+  private final Map<ValidationKey, Validation> idle = new LinkedHashMap<>();
 
-  Validator(Scene scene) {
-    this.scene = scene;
+  Validator(ParticipantContext context) {
+    this.context = context;
   }
 
   /// Validates the checks up to `upTo`. On failure, responds to the call with `LockLost`, `Changed`
   /// or `Blocked`.
   ///
   /// @return whether the validation continues asynchronously and will call the listener later
-  boolean validate(Turn turn, Call call, Request.Refresh what, Listener listener) {
+  boolean validate(ParticipantStep step, Call call, Request.Refresh what, Listener listener) {
     Waiter waiter = new Waiter(call, listener);
     for (Check check : what.checks()) {
       Key key = check.span().start();
-      if (check.grant() != 0 && !scene.locks().heldSince(what.txn().owner(), key, check.grant())) {
-        tell(turn, waiter, new Response.LockLost(key));
+      if (check.grant() != 0
+          && !context.locks().heldSince(what.txn().owner(), key, check.grant())) {
+        notifyWaiter(step, waiter, new Response.LockLost(key));
         return false;
       }
     }
     Validation validation = find(what);
     validation.known = what.known();
-    scene.intents().learn(what.known());
+    context.intents().recordPushes(what.known());
     validation.waiters.add(waiter);
     if (validation.isOver()) {
-      finish(turn, validation, validation.changed);
+      finish(step, validation, validation.changed);
     } else if (validation.waiters.size() == 1) {
-      begin(turn, validation);
+      begin(step, validation);
     }
     return !validation.waiters.isEmpty();
   }
 
   private Validation find(Request.Refresh what) {
-    Name name =
-        new Name(what.txn(), Lists.filter(what.checks(), check -> check.from() < what.upTo()));
+    ValidationKey name =
+        new ValidationKey(
+            what.txn(), Lists.filter(what.checks(), check -> check.from() < what.upTo()));
     boolean none = name.checks().isEmpty() || (running.isEmpty() && idle.isEmpty());
     Validation earlier = none ? null : running.getOrDefault(name, idle.get(name));
     return earlier != null && earlier.answers(what.upTo())
@@ -109,23 +111,24 @@ final class Validator {
         : new Validation(name, what.upTo());
   }
 
-  private void begin(Turn turn, Validation validation) {
-    ValidationPage.Result first = inTurn(nextPage(validation));
-    if (first == null || !take(turn, validation, first)) {
+  private void begin(ParticipantStep step, Validation validation) {
+    ValidationPage.Result first = tryInline(nextPage(validation));
+    if (first == null || !onPage(step, validation, first)) {
       idle.remove(validation.name);
       running.put(validation.name, validation);
-      goOn(turn, validation);
+      continueAsync(step, validation);
     }
   }
 
   /// Returns null if the page needs a snapshot or the disk, or is below the GC horizon.
-  private ValidationPage.@Nullable Result inTurn(ValidationPage page) {
+  private ValidationPage.@Nullable Result tryInline(ValidationPage page) {
     if (Lists.any(
-        page.items(), item -> item.intents() != null && scene.intents().isResolving(item.span()))) {
+        page.items(),
+        item -> item.intents() != null && context.intents().isResolving(item.span()))) {
       return null;
     }
     try {
-      return page.run(scene.state().stored());
+      return page.run(context.state().stored());
     } catch (WouldBlockException _) {
       return null;
     } catch (HalcyonException e) {
@@ -136,22 +139,22 @@ final class Validator {
     }
   }
 
-  private void goOn(Turn turn, Validation validation) {
+  private void continueAsync(ParticipantStep step, Validation validation) {
     AsyncRead.start(
-        turn,
+        step,
         nextPage(validation)::run,
         (later, result) -> {
-          if (take(later, validation, result)) {
-            keep(later, validation);
+          if (onPage(later, validation, result)) {
+            cacheIdle(later, validation);
           } else {
-            goOn(later, validation);
+            continueAsync(later, validation);
           }
         },
         (later, failure) -> {
           running.remove(validation.name, validation);
           for (Waiter waiter : validation.waiters) {
             later.refuse(waiter.call(), failure);
-            waiter.listener().failed(later);
+            waiter.listener().onFailed(later);
           }
         });
   }
@@ -159,25 +162,29 @@ final class Validator {
   private ValidationPage nextPage(Validation validation) {
     TxnId own = validation.name.txn();
     List<Check> checks = validation.name.checks();
-    int end = Math.min(checks.size(), validation.next + scene.state().limits().inlineKeys());
+    int end = Math.min(checks.size(), validation.next + context.state().limits().inlineKeys());
     List<ValidationPage.Item> items = new ArrayList<>();
     for (Check check : checks.subList(validation.next, end)) {
       Span span = items.isEmpty() && validation.rest != null ? validation.rest : check.span();
       items.add(
           new ValidationPage.Item(
-              span, check.from(), scene.intents().narrow(span, validation.upTo, own)));
+              span, check.from(), context.intents().narrow(span, validation.upTo, own)));
     }
     return new ValidationPage(
-        own, validation.upTo, scene.intents().verdicts(validation.known, validation.upTo), items);
+        own,
+        validation.upTo,
+        context.intents().pushResults(validation.known, validation.upTo),
+        items);
   }
 
   /// Processes a page's result, and returns whether the waiters have been notified.
-  private boolean take(Turn turn, Validation validation, ValidationPage.Result result) {
+  private boolean onPage(
+      ParticipantStep step, Validation validation, ValidationPage.Result result) {
     validation.pages++;
     Response failure = result.failure();
     if (failure instanceof Response.Changed(Key key, long at, TxnRef by)) {
       validation.changed =
-          new Response.Changed(key, at, by == null ? scene.writers().writer(key, at) : by);
+          new Response.Changed(key, at, by == null ? context.writers().writer(key, at) : by);
       failure = validation.changed;
     } else if (failure == null) {
       validation.next += result.finished();
@@ -186,30 +193,32 @@ final class Validator {
         return false;
       }
     }
-    finish(turn, validation, failure);
+    finish(step, validation, failure);
     return true;
   }
 
-  private static void finish(Turn turn, Validation validation, @Nullable Response failure) {
+  private static void finish(
+      ParticipantStep step, Validation validation, @Nullable Response failure) {
     List<Waiter> waiters = List.copyOf(validation.waiters);
     validation.waiters.clear();
-    waiters.forEach(waiter -> tell(turn, waiter, failure));
+    waiters.forEach(waiter -> notifyWaiter(step, waiter, failure));
   }
 
-  private static void tell(Turn turn, Waiter waiter, @Nullable Response failure) {
+  private static void notifyWaiter(
+      ParticipantStep step, Waiter waiter, @Nullable Response failure) {
     if (failure == null) {
-      waiter.listener().unchanged(turn);
+      waiter.listener().onUnchanged(step);
     } else {
-      turn.reply(waiter.call(), failure, Reader.shownBy(failure));
-      waiter.listener().failed(turn);
+      step.reply(waiter.call(), failure, Reader.exposedTimestamp(failure));
+      waiter.listener().onFailed(step);
     }
   }
 
   /// Caches the validation, because the response may be lost or late. If the cache is full, evicts
   /// the validation that is cheapest to repeat.
-  private void keep(Turn turn, Validation validation) {
+  private void cacheIdle(ParticipantStep step, Validation validation) {
     running.remove(validation.name, validation);
-    validation.usedMillis = turn.millis();
+    validation.usedMillis = step.millis();
     idle.put(validation.name, validation);
     if (idle.size() > IDLE_MAX) {
       idle.remove(Collections.min(idle.values(), Comparator.comparingInt(kept -> kept.pages)).name);

@@ -44,7 +44,7 @@ class LogBoundPropertyTest {
   private static void agrees(LogBound rule, List<Entry> log, long term, int appliedAtElection) {
     int first = firstOf(log, term, appliedAtElection);
     boolean ready = term != 0 && first >= 0;
-    assertThat(rule.ready()).isEqualTo(ready);
+    assertThat(rule.isReady()).isEqualTo(ready);
     assertThat(rule.term()).isEqualTo(term);
     if (!ready) {
       assertThat(rule.covers(1)).isFalse();

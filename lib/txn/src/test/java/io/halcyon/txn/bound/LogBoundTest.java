@@ -27,12 +27,12 @@ class LogBoundTest {
     bound.applied(1, 100);
     bound.elected(2);
     bound.applied(1, 200);
-    assertThat(bound.ready()).isFalse();
+    assertThat(bound.isReady()).isFalse();
     assertThat(bound.covers(50)).isFalse();
     assertThat(bound.lowWater(2)).isEqualTo(Long.MAX_VALUE);
     assertThatThrownBy(bound::lowWater).isInstanceOf(IllegalStateException.class);
     bound.applied(2, 150);
-    assertThat(bound.ready()).isTrue();
+    assertThat(bound.isReady()).isTrue();
   }
 
   @Test
@@ -87,7 +87,7 @@ class LogBoundTest {
     bound.applied(3, 500);
     bound.elected(2);
     bound.applied(3, 600);
-    assertThat(bound.ready()).isFalse();
+    assertThat(bound.isReady()).isFalse();
     assertThat(bound.covers(1)).isFalse();
   }
 

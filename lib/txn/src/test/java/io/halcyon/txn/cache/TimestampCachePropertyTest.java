@@ -29,7 +29,7 @@ class TimestampCachePropertyTest {
       Span span = random.nextBoolean() ? Span.point(start) : new Span(start, key(random));
       Owner reader = random.nextBoolean() ? OWN : OTHER;
       long at = random.nextLong(1_000);
-      cache.note(span, at, reader);
+      cache.recordRead(span, at, reader);
       all.add(new Noted(span, at, reader));
 
       Key written = key(random);
@@ -57,25 +57,25 @@ class TimestampCachePropertyTest {
   void aTransactionIsNotPushedByItsOwnReads() {
     TimestampCache cache = new TimestampCache(64, 4, 5);
     Key key = Key.of("k");
-    cache.note(key, 100, OWN);
+    cache.recordRead(key, 100, OWN);
 
     assertThat(cache.latest(key, OWN, 0)).isEqualTo(5);
     assertThat(cache.latest(key, OTHER, 0)).isEqualTo(100);
 
-    cache.note(key, 90, OTHER);
+    cache.recordRead(key, 90, OTHER);
     assertThat(cache.latest(key, OWN, 0)).isEqualTo(90);
 
-    cache.note(key, 100, null);
+    cache.recordRead(key, 100, null);
     assertThat(cache.latest(key, OWN, 0)).isEqualTo(100);
   }
 
   @Test
   void aRangeThatFallsOutPushesOnlyItsOwnKeys() {
     TimestampCache cache = new TimestampCache(64, 1, 0);
-    cache.note(new Span(Key.of("a"), Key.of("b")), 70, OTHER);
+    cache.recordRead(new Span(Key.of("a"), Key.of("b")), 70, OTHER);
     assertThat(cache.latest(Key.of("z"), OWN, 0)).isZero();
 
-    cache.note(new Span(Key.of("c"), Key.of("d")), 60, OTHER);
+    cache.recordRead(new Span(Key.of("c"), Key.of("d")), 60, OTHER);
 
     assertThat(cache.latest(Key.of("z"), OWN, 0)).isZero();
     assertThat(cache.latest(Key.of("a1"), OWN, 0)).isEqualTo(70);
@@ -86,7 +86,7 @@ class TimestampCachePropertyTest {
     TimestampCache cache = new TimestampCache(64, 8, 0);
     for (int i = 1; i <= 10_000; i++) {
       String row = (i % 2 == 0 ? "a/" : "c/") + (i * 7919 % 10_007);
-      cache.note(new Span(Key.of(row), Key.of(row + "!")), i, OTHER);
+      cache.recordRead(new Span(Key.of(row), Key.of(row + "!")), i, OTHER);
     }
 
     assertThat(cache.latest(Key.of("b/1"), OWN, 0)).isZero();

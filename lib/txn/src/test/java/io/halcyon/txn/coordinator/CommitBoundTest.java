@@ -31,11 +31,11 @@ class CommitBoundTest {
     txn.say(put("a2", "mine"));
     read("a2");
 
-    Answer answer = txn.say(new Statement.Commit(Value.EMPTY, false, readAt, List.of()));
+    TxnResult result = txn.say(new TxnCommand.Commit(Value.EMPTY, false, readAt, List.of()));
 
-    assertThat(answer)
+    assertThat(result)
         .isInstanceOfSatisfying(
-            Answer.MustRestart.class,
+            TxnResult.MustRestart.class,
             restart -> assertThat(restart.conflict().kind()).isEqualTo(Conflict.Kind.TOO_LATE));
     assertThat(read("a2")).containsExactly("a2=-");
   }
@@ -48,11 +48,11 @@ class CommitBoundTest {
     txn.say(put("b2", "mine"));
     read("b2");
 
-    Answer answer = txn.say(new Statement.Commit(Value.EMPTY, false, readAt, List.of()));
+    TxnResult result = txn.say(new TxnCommand.Commit(Value.EMPTY, false, readAt, List.of()));
 
-    assertThat(answer)
+    assertThat(result)
         .isInstanceOfSatisfying(
-            Answer.MustRestart.class,
+            TxnResult.MustRestart.class,
             restart -> assertThat(restart.conflict().kind()).isEqualTo(Conflict.Kind.TOO_LATE));
     assertThat(read("a2", "b2")).containsExactly("a2=-", "b2=-");
   }
@@ -64,12 +64,12 @@ class CommitBoundTest {
     txn.say(put("a2", "mine"));
     txn.say(put("b2", "mine"));
 
-    assertThat(txn.say(new Statement.Commit(Value.EMPTY, false, readAt + (1L << 40), List.of())))
-        .isInstanceOf(Answer.Committed.class);
+    assertThat(txn.say(new TxnCommand.Commit(Value.EMPTY, false, readAt + (1L << 40), List.of())))
+        .isInstanceOf(TxnResult.Committed.class);
   }
 
-  private static Statement reliesOn(String key, long until) {
-    return new Statement.Commit(
+  private static TxnCommand reliesOn(String key, long until) {
+    return new TxnCommand.Commit(
         Value.EMPTY, false, Long.MAX_VALUE, List.of(new Check(Span.point(Key.of(key)), until)));
   }
 
@@ -83,7 +83,7 @@ class CommitBoundTest {
       txn.say(put(beside, "mine"));
       read("a2");
 
-      assertThat(txn.say(reliesOn("c1", readAt))).isInstanceOf(Answer.Committed.class);
+      assertThat(txn.say(reliesOn("c1", readAt))).isInstanceOf(TxnResult.Committed.class);
       assertThat(read("a2", beside)).containsExactly("a2=mine", beside + "=mine");
     }
   }
@@ -98,7 +98,7 @@ class CommitBoundTest {
 
     assertThat(txn.say(reliesOn("c1", readAt)))
         .isInstanceOfSatisfying(
-            Answer.MustRestart.class,
+            TxnResult.MustRestart.class,
             restart -> assertThat(restart.conflict().kind()).isEqualTo(Conflict.Kind.READ_CHANGED));
     assertThat(read("a2")).containsExactly("a2=-");
   }
@@ -107,11 +107,11 @@ class CommitBoundTest {
   void aReadThatIsNeverValidatedMayHaveChanged() {
     cluster.put("a1", "old");
     Session txn = cluster.begin(Isolation.SERIALIZABLE);
-    txn.say(new Statement.Get(List.of(Key.of("a1")), Long.MAX_VALUE, Statement.Validation.NEVER));
+    txn.say(new TxnCommand.Get(List.of(Key.of("a1")), Long.MAX_VALUE, TxnCommand.Validation.NEVER));
     txn.say(put("b1", "mine"));
     cluster.put("a1", "new");
     read("b1");
-    assertThat(txn.say(commit())).isInstanceOf(Answer.Committed.class);
+    assertThat(txn.say(commit())).isInstanceOf(TxnResult.Committed.class);
   }
 
   @Test
@@ -125,27 +125,28 @@ class CommitBoundTest {
     snapshot.say(get("a1"));
     outdated.say(get("a2"));
     cluster.put("a2", "new");
-    long now = cluster.begin(Isolation.SNAPSHOT).say(get("a2"), Answer.Rows.class).readAt();
+    long now = cluster.begin(Isolation.SNAPSHOT).say(get("a2"), TxnResult.Rows.class).readAt();
 
-    serializable.say(new Statement.Advance(now));
-    assertThat(serializable.say(get("a2"), Answer.Rows.class).readAt()).isEqualTo(now);
-    snapshot.say(new Statement.Advance(now));
-    assertThat(snapshot.say(get("a2"), Answer.Rows.class).readAt()).isLessThan(now);
-    assertThat(outdated.say(new Statement.Advance(now))).isInstanceOf(Answer.MustRestart.class);
+    serializable.say(new TxnCommand.Advance(now));
+    assertThat(serializable.say(get("a2"), TxnResult.Rows.class).readAt()).isEqualTo(now);
+    snapshot.say(new TxnCommand.Advance(now));
+    assertThat(snapshot.say(get("a2"), TxnResult.Rows.class).readAt()).isLessThan(now);
+    assertThat(outdated.say(new TxnCommand.Advance(now))).isInstanceOf(TxnResult.MustRestart.class);
   }
 
   @Test
   void aValidatedReadIsCheckedUnderASnapshotToo() {
     cluster.put("a1", "old");
     Session txn = cluster.begin(Isolation.SNAPSHOT);
-    txn.say(new Statement.Get(List.of(Key.of("a1")), Long.MAX_VALUE, Statement.Validation.ALWAYS));
+    txn.say(
+        new TxnCommand.Get(List.of(Key.of("a1")), Long.MAX_VALUE, TxnCommand.Validation.ALWAYS));
     txn.say(put("b1", "mine"));
     cluster.put("a1", "new");
     read("b1");
 
     assertThat(txn.say(commit()))
         .isInstanceOfSatisfying(
-            Answer.MustRestart.class,
+            TxnResult.MustRestart.class,
             restart -> assertThat(restart.conflict().kind()).isEqualTo(Conflict.Kind.READ_CHANGED));
   }
 }

@@ -48,9 +48,9 @@ class CoordinatorBoundsTest {
         .toList();
   }
 
-  private static List<String> keys(@Nullable Answer answer) {
-    assertThat(answer).isInstanceOf(Answer.Rows.class);
-    return answer instanceof Answer.Rows rows
+  private static List<String> keys(@Nullable TxnResult result) {
+    assertThat(result).isInstanceOf(TxnResult.Rows.class);
+    return result instanceof TxnResult.Rows rows
         ? rows.rows().stream().map(row -> row.key().toString()).toList()
         : List.of();
   }
@@ -58,18 +58,18 @@ class CoordinatorBoundsTest {
   @Test
   void longKeysAreReadLockedAndCheckedInPieces() {
     Session txn = cluster.begin(Isolation.SERIALIZABLE);
-    txn.say(new Statement.Get(longKeys("a", 45)));
+    txn.say(new TxnCommand.Get(longKeys("a", 45)));
     // A point's span has two keys.
     assertThat(txn.sent(Request.Read.class)).isEqualTo(12);
-    txn.say(new Statement.Lock(longKeys("b", 25), LockMode.EXCLUSIVE, WaitPolicy.WAIT));
+    txn.say(new TxnCommand.Lock(longKeys("b", 25), LockMode.EXCLUSIVE, WaitPolicy.WAIT));
     assertThat(txn.sent(Request.Lock.class)).isEqualTo(3);
     Session reader = cluster.begin(Isolation.SERIALIZABLE);
-    reader.say(new Statement.Get(List.of(Key.of("c1"))));
+    reader.say(new TxnCommand.Get(List.of(Key.of("c1"))));
     txn.say(put("c1", "x"));
     txn.say(put("b1", "x"));
     int before = txn.sent(Request.Refresh.class);
 
-    assertThat(txn.say(commit())).isInstanceOf(Answer.Committed.class);
+    assertThat(txn.say(commit())).isInstanceOf(TxnResult.Committed.class);
 
     assertThat(txn.sent(Request.Refresh.class) - before).isGreaterThan(12);
   }
@@ -77,10 +77,10 @@ class CoordinatorBoundsTest {
   @Test
   void aCommitWithMoreChecksThanFitGoesInTwoPhases() {
     Session txn = cluster.begin(Isolation.SERIALIZABLE);
-    txn.say(new Statement.Get(longKeys("a", 45)));
+    txn.say(new TxnCommand.Get(longKeys("a", 45)));
     txn.say(put("a", "x"));
 
-    assertThat(txn.say(commit())).isInstanceOf(Answer.Committed.class);
+    assertThat(txn.say(commit())).isInstanceOf(TxnResult.Committed.class);
 
     assertThat(txn.sent(Request.CommitOnePhase.class)).isZero();
     assertThat(txn.sent(Request.Commit.class)).isEqualTo(1);
@@ -93,12 +93,13 @@ class CoordinatorBoundsTest {
     Session txn = cluster.begin(Isolation.SERIALIZABLE);
     List<Key> both = List.of(Key.of("a1"), Key.of("b1"));
 
-    assertThat(txn.say(new Statement.Get(both, 20)))
+    assertThat(txn.say(new TxnCommand.Get(both, 20)))
         .isInstanceOfSatisfying(
-            Answer.Failed.class, f -> assertThat(f.reason()).isEqualTo(Answer.Reason.INVALID));
+            TxnResult.Failed.class,
+            f -> assertThat(f.reason()).isEqualTo(TxnResult.Reason.INVALID));
 
-    assertThat(keys(txn.say(new Statement.Get(both, 24)))).containsExactly("a1", "b1");
-    assertThat(txn.say(commit())).isInstanceOf(Answer.Committed.class);
+    assertThat(keys(txn.say(new TxnCommand.Get(both, 24)))).containsExactly("a1", "b1");
+    assertThat(txn.say(commit())).isInstanceOf(TxnResult.Committed.class);
   }
 
   @Test
@@ -108,38 +109,38 @@ class CoordinatorBoundsTest {
     cluster.put("c1", "0123456789");
     Session txn = cluster.begin(Isolation.SERIALIZABLE);
 
-    Answer two = txn.say(new Statement.Scan(ALL, 10, false, 24));
+    TxnResult two = txn.say(new TxnCommand.Scan(ALL, 10, false, 24));
     assertThat(keys(two)).containsExactly("a1", "b1");
     assertThat(cut(two)).isTrue();
-    Answer one = txn.say(new Statement.Scan(ALL, 10, true, 1));
+    TxnResult one = txn.say(new TxnCommand.Scan(ALL, 10, true, 1));
     assertThat(keys(one)).containsExactly("c1");
     assertThat(cut(one)).isTrue();
-    Answer all = txn.say(new Statement.Scan(ALL, 10, false, 36));
+    TxnResult all = txn.say(new TxnCommand.Scan(ALL, 10, false, 36));
     assertThat(keys(all)).containsExactly("a1", "b1", "c1");
     assertThat(cut(all)).isFalse();
   }
 
-  private static boolean cut(@Nullable Answer answer) {
-    assertThat(answer).isInstanceOf(Answer.Rows.class);
-    return answer instanceof Answer.Rows rows && rows.cut();
+  private static boolean cut(@Nullable TxnResult result) {
+    assertThat(result).isInstanceOf(TxnResult.Rows.class);
+    return result instanceof TxnResult.Rows rows && rows.truncated();
   }
 
   @Test
   void aScanOfASingleAbsentKeyIsEmpty() {
     Session txn = cluster.begin(Isolation.SERIALIZABLE);
 
-    assertThat(keys(txn.say(new Statement.Scan(Span.point(Key.of("a1")), 10, false)))).isEmpty();
+    assertThat(keys(txn.say(new TxnCommand.Scan(Span.point(Key.of("a1")), 10, false)))).isEmpty();
   }
 
   @Test
   void silenceEndsATransactionOnlyIfItHoldsLocks() {
     cluster.put("a1", "x");
     Session reader = cluster.begin(Isolation.SERIALIZABLE);
-    reader.say(new Statement.Get(List.of(Key.of("a1"))));
+    reader.say(new TxnCommand.Get(List.of(Key.of("a1"))));
 
     cluster.pass(CoordinatorConfig.DEFAULT.idleTimeoutMillis() + 1_000);
 
-    assertThat(keys(reader.say(new Statement.Get(List.of(Key.of("a1")))))).containsExactly("a1");
+    assertThat(keys(reader.say(new TxnCommand.Get(List.of(Key.of("a1")))))).containsExactly("a1");
   }
 
   @Test
@@ -150,11 +151,11 @@ class CoordinatorBoundsTest {
     cluster.shardOf("b1").hold();
     assertThat(txn.say(commit())).isNull();
 
-    assertThat(txn.say(new Statement.Rollback())).isEqualTo(new Answer.RolledBack());
+    assertThat(txn.say(new TxnCommand.Rollback())).isEqualTo(new TxnResult.RolledBack());
 
     cluster.shardOf("b1").land();
     cluster.pass(100);
     assertThat(cluster.intentCount()).isZero();
-    assertThat(txn.coordinator().finished()).isTrue();
+    assertThat(txn.coordinator().isFinished()).isTrue();
   }
 }

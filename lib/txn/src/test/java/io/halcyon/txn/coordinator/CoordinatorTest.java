@@ -23,8 +23,8 @@ class CoordinatorTest {
   private static final Span ALL = new Span(Key.of("a"), Key.of("d"));
   private final FakeCluster cluster = new FakeCluster();
 
-  private static Statement lock(String... keys) {
-    return new Statement.Lock(
+  private static TxnCommand lock(String... keys) {
+    return new TxnCommand.Lock(
         List.of(keys).stream().map(Key::of).toList(), LockMode.EXCLUSIVE, WaitPolicy.WAIT);
   }
 
@@ -40,12 +40,12 @@ class CoordinatorTest {
     Session txn = cluster.begin(Isolation.SERIALIZABLE);
     txn.say(put("a1", "new"));
     txn.say(put("c1", "made"));
-    txn.say(new Statement.Put(Key.of("b1"), null));
+    txn.say(new TxnCommand.Put(Key.of("b1"), null));
 
     assertThat(rows(txn.say(get("a1", "b1", "a2")))).containsExactly("a1=new", "b1=-", "a2=kept");
-    assertThat(rows(txn.say(new Statement.Scan(ALL, 10, false))))
+    assertThat(rows(txn.say(new TxnCommand.Scan(ALL, 10, false))))
         .containsExactly("a1=new", "a2=kept", "c1=made");
-    assertThat(rows(txn.say(new Statement.Scan(ALL, 2, true))))
+    assertThat(rows(txn.say(new TxnCommand.Scan(ALL, 2, true))))
         .containsExactly("c1=made", "a2=kept");
     assertThat(read("a1", "b1", "c1")).containsExactly("a1=old", "b1=gone", "c1=-");
   }
@@ -59,12 +59,12 @@ class CoordinatorTest {
     }
     Session txn = cluster.begin(Isolation.SERIALIZABLE);
     for (int i = 0; i < 4; i++) {
-      txn.say(new Statement.Put(Key.of("a" + i), null));
+      txn.say(new TxnCommand.Put(Key.of("a" + i), null));
     }
 
-    assertThat(rows(txn.say(new Statement.Scan(ALL, 3, false))))
+    assertThat(rows(txn.say(new TxnCommand.Scan(ALL, 3, false))))
         .containsExactly("a4=x", "b0=x", "b1=x");
-    assertThat(rows(txn.say(new Statement.Scan(ALL, 2, true)))).containsExactly("c4=x", "c3=x");
+    assertThat(rows(txn.say(new TxnCommand.Scan(ALL, 2, true)))).containsExactly("c4=x", "c3=x");
   }
 
   @Test
@@ -73,11 +73,11 @@ class CoordinatorTest {
     txn.say(put("a1", "x"));
     txn.say(put("a2", "y"));
 
-    assertThat(txn.say(commit())).isInstanceOf(Answer.Committed.class);
+    assertThat(txn.say(commit())).isInstanceOf(TxnResult.Committed.class);
 
     assertThat(txn.sent(Request.CommitOnePhase.class)).isEqualTo(1);
     assertThat(txn.sentInAll()).isEqualTo(1);
-    assertThat(txn.coordinator().finished()).isTrue();
+    assertThat(txn.coordinator().isFinished()).isTrue();
   }
 
   @Test
@@ -87,12 +87,12 @@ class CoordinatorTest {
     txn.say(put("a1", "x"));
     txn.say(put("b1", "y"));
 
-    assertThat(txn.say(commit())).isInstanceOf(Answer.Committed.class);
+    assertThat(txn.say(commit())).isInstanceOf(TxnResult.Committed.class);
 
     assertThat(read("a1", "b1")).containsExactly("a1=x", "b1=y");
     assertThat(cluster.intentCount()).isZero();
     assertThat(cluster.recordCount()).isZero();
-    assertThat(txn.coordinator().finished()).isTrue();
+    assertThat(txn.coordinator().isFinished()).isTrue();
   }
 
   @Test
@@ -100,29 +100,30 @@ class CoordinatorTest {
     cluster.put("a1", "old");
     Session txn = cluster.begin(Isolation.SERIALIZABLE);
     txn.say(put("a1", "first"));
-    txn.say(new Statement.Savepoint("s"));
+    txn.say(new TxnCommand.Savepoint("s"));
     txn.say(put("a1", "second"));
     txn.say(put("b1", "second"));
     txn.say(lock("c1"));
-    txn.say(new Statement.Savepoint("t"));
+    txn.say(new TxnCommand.Savepoint("t"));
 
-    assertThat(txn.say(new Statement.RollbackTo("s"))).isEqualTo(new Answer.Done());
+    assertThat(txn.say(new TxnCommand.RollbackTo("s"))).isEqualTo(new TxnResult.Done());
 
     assertThat(rows(txn.say(get("a1", "b1")))).containsExactly("a1=first", "b1=-");
-    assertThat(txn.say(new Statement.RollbackTo("t")))
+    assertThat(txn.say(new TxnCommand.RollbackTo("t")))
         .isInstanceOfSatisfying(
-            Answer.Failed.class, f -> assertThat(f.reason()).isEqualTo(Answer.Reason.INVALID));
+            TxnResult.Failed.class,
+            f -> assertThat(f.reason()).isEqualTo(TxnResult.Reason.INVALID));
     Session other = cluster.begin(Isolation.SERIALIZABLE);
     assertThat(
             other.say(
-                new Statement.Lock(List.of(Key.of("c1")), LockMode.SHARED, WaitPolicy.NOWAIT)))
+                new TxnCommand.Lock(List.of(Key.of("c1")), LockMode.SHARED, WaitPolicy.NOWAIT)))
         .isInstanceOfSatisfying(
-            Answer.Refused.class,
+            TxnResult.Refused.class,
             refused -> {
               assertThat(refused.conflict().other()).isEqualTo(txn.coordinator().ref());
               assertThat(refused.conflict().explain()).contains("c1");
             });
-    assertThat(txn.say(commit())).isInstanceOf(Answer.Committed.class);
+    assertThat(txn.say(commit())).isInstanceOf(TxnResult.Committed.class);
     assertThat(read("a1", "b1")).containsExactly("a1=first", "b1=-");
   }
 
@@ -134,7 +135,7 @@ class CoordinatorTest {
     writer.say(put("a1", "new"));
 
     assertThat(read("a1")).containsExactly("a1=old");
-    assertThat(writer.say(commit())).isInstanceOf(Answer.Committed.class);
+    assertThat(writer.say(commit())).isInstanceOf(TxnResult.Committed.class);
     assertThat(read("a1")).containsExactly("a1=new");
   }
 
@@ -146,22 +147,22 @@ class CoordinatorTest {
     two.say(get("a1", "b1"));
     one.say(put("a1", "x"));
     two.say(put("b1", "y"));
-    assertThat(one.say(commit())).isInstanceOf(Answer.Committed.class);
+    assertThat(one.say(commit())).isInstanceOf(TxnResult.Committed.class);
 
     assertThat(two.say(commit()))
         .isInstanceOfSatisfying(
-            Answer.MustRestart.class,
+            TxnResult.MustRestart.class,
             restart -> {
               assertThat(restart.conflict().kind()).isEqualTo(Conflict.Kind.READ_CHANGED);
               assertThat(restart.conflict().key()).isEqualTo(Key.of("a1"));
               assertThat(restart.conflict().other()).isEqualTo(one.coordinator().ref());
             });
 
-    assertThat(two.say(get("a1"))).as("nothing goes on").isInstanceOf(Answer.MustRestart.class);
-    two.say(new Statement.Restart());
+    assertThat(two.say(get("a1"))).as("nothing goes on").isInstanceOf(TxnResult.MustRestart.class);
+    two.say(new TxnCommand.Restart());
     assertThat(rows(two.say(get("a1", "b1")))).containsExactly("a1=x", "b1=-");
     two.say(put("b1", "y"));
-    assertThat(two.say(commit())).isInstanceOf(Answer.Committed.class);
+    assertThat(two.say(commit())).isInstanceOf(TxnResult.Committed.class);
   }
 
   @Test
@@ -176,11 +177,11 @@ class CoordinatorTest {
     two.say(put("b1", "y"));
     three.say(put("a1", "z"));
 
-    assertThat(one.say(commit())).isInstanceOf(Answer.Committed.class);
-    assertThat(two.say(commit())).isInstanceOf(Answer.Committed.class);
+    assertThat(one.say(commit())).isInstanceOf(TxnResult.Committed.class);
+    assertThat(two.say(commit())).isInstanceOf(TxnResult.Committed.class);
     assertThat(three.say(commit()))
         .isInstanceOfSatisfying(
-            Answer.MustRestart.class,
+            TxnResult.MustRestart.class,
             r -> assertThat(r.conflict().kind()).isEqualTo(Conflict.Kind.WRITE_CHANGED));
   }
 
@@ -199,29 +200,29 @@ class CoordinatorTest {
   @Test
   void readsShareASnapshotUntilTheNextIsAskedFor() {
     Session txn = cluster.begin(Isolation.READ_COMMITTED);
-    txn.say(new Statement.NewSnapshot());
+    txn.say(new TxnCommand.NewSnapshot());
     assertThat(rows(txn.say(get("a1")))).containsExactly("a1=-");
     cluster.put("b1", "x");
     assertThat(rows(txn.say(get("b1")))).containsExactly("b1=-");
 
-    txn.say(new Statement.NewSnapshot());
+    txn.say(new TxnCommand.NewSnapshot());
 
     assertThat(rows(txn.say(get("b1")))).containsExactly("b1=x");
     txn.say(put("b1", "based on x"));
-    assertThat(txn.say(commit())).isInstanceOf(Answer.Committed.class);
+    assertThat(txn.say(commit())).isInstanceOf(TxnResult.Committed.class);
   }
 
   @Test
   void aWriteThatGoesByASharedSnapshotLosesToAChangeSince() {
     Session txn = cluster.begin(Isolation.READ_COMMITTED);
-    txn.say(new Statement.NewSnapshot());
+    txn.say(new TxnCommand.NewSnapshot());
     txn.say(get("a1"));
     txn.say(put("a1", "1"));
     cluster.put("a1", "another's");
-    txn.say(new Statement.NewSnapshot());
+    txn.say(new TxnCommand.NewSnapshot());
     txn.say(get("b1"));
 
-    assertThat(txn.say(commit())).isInstanceOf(Answer.MustRestart.class);
+    assertThat(txn.say(commit())).isInstanceOf(TxnResult.MustRestart.class);
     assertThat(read("a1")).containsExactly("a1=another's");
   }
 
@@ -231,11 +232,11 @@ class CoordinatorTest {
     txn.say(get("b1"));
     cluster.put("a1", "new");
 
-    Answer locked = txn.say(lock("a1"));
+    TxnResult locked = txn.say(lock("a1"));
 
-    assertThat(locked).isInstanceOf(Answer.Locked.class);
+    assertThat(locked).isInstanceOf(TxnResult.Locked.class);
     txn.say(put("a1", "newer"));
-    assertThat(txn.say(commit())).as("b1 is unchanged").isInstanceOf(Answer.Committed.class);
+    assertThat(txn.say(commit())).as("b1 is unchanged").isInstanceOf(TxnResult.Committed.class);
   }
 
   @Test
@@ -247,7 +248,7 @@ class CoordinatorTest {
     cluster.put("a1", "2");
     txn.say(put("a1", "based on 1"));
 
-    assertThat(txn.say(commit())).isInstanceOf(Answer.MustRestart.class);
+    assertThat(txn.say(commit())).isInstanceOf(TxnResult.MustRestart.class);
     assertThat(read("a1")).containsExactly("a1=2");
   }
 
@@ -264,7 +265,7 @@ class CoordinatorTest {
 
     assertThat(younger.last())
         .isInstanceOfSatisfying(
-            Answer.MustRestart.class,
+            TxnResult.MustRestart.class,
             restart -> {
               Conflict conflict = restart.conflict();
               assertThat(conflict.kind()).isEqualTo(Conflict.Kind.DEADLOCK);
@@ -272,7 +273,7 @@ class CoordinatorTest {
               assertThat(conflict.key()).isEqualTo(Key.of("a1"));
               assertThat(conflict.explain()).contains("deadlock", "a1");
             });
-    assertThat(older.last()).isInstanceOf(Answer.Locked.class);
+    assertThat(older.last()).isInstanceOf(TxnResult.Locked.class);
   }
 
   @Test
@@ -281,8 +282,8 @@ class CoordinatorTest {
     Session waiter = cluster.begin(Isolation.SERIALIZABLE);
     assertThat(waiter.say(lock("a1"))).isNull();
 
-    assertThat(waiter.say(new Statement.Rollback())).isEqualTo(new Answer.RolledBack());
-    assertThat(waiter.coordinator().finished()).isTrue();
+    assertThat(waiter.say(new TxnCommand.Rollback())).isEqualTo(new TxnResult.RolledBack());
+    assertThat(waiter.coordinator().isFinished()).isTrue();
   }
 
   @Test
@@ -297,7 +298,7 @@ class CoordinatorTest {
     holder.say(commit());
     cluster.pass(10);
 
-    assertThat(waiter.last()).isInstanceOf(Answer.Locked.class);
+    assertThat(waiter.last()).isInstanceOf(TxnResult.Locked.class);
   }
 
   @Test
@@ -311,11 +312,11 @@ class CoordinatorTest {
 
     holder.say(commit());
     cluster.pass(10);
-    assertThat(older.last()).isInstanceOf(Answer.Locked.class);
+    assertThat(older.last()).isInstanceOf(TxnResult.Locked.class);
     older.say(commit());
     cluster.pass(10);
 
-    assertThat(younger.last()).isInstanceOf(Answer.Locked.class);
+    assertThat(younger.last()).isInstanceOf(TxnResult.Locked.class);
   }
 
   @Test
@@ -330,10 +331,10 @@ class CoordinatorTest {
       session.say(put("b1", "by " + session.coordinator().id().coordinator()));
     }
 
-    Answer one = first.say(new Statement.Commit(value("answer 1"), true));
-    Answer two = second.say(new Statement.Commit(value("answer 2"), true));
+    TxnResult one = first.say(new TxnCommand.Commit(value("answer 1"), true));
+    TxnResult two = second.say(new TxnCommand.Commit(value("answer 2"), true));
 
-    assertThat(one).isInstanceOf(Answer.Committed.class);
+    assertThat(one).isInstanceOf(TxnResult.Committed.class);
     assertThat(two).as("the first answer, not its own").isEqualTo(one);
     assertThat(read("a1", "b1")).containsExactly("a1=by 256", "b1=by 256");
     assertThat(cluster.intentCount()).isZero();
@@ -345,12 +346,12 @@ class CoordinatorTest {
     Key anchor = Key.of("a1");
     Session refused = cluster.begin(Isolation.SERIALIZABLE, request, anchor, 1 << 8);
     refused.say(get("a1"));
-    Answer answer = refused.say(new Statement.Commit(value("condition failed"), true));
+    TxnResult result = refused.say(new TxnCommand.Commit(value("condition failed"), true));
 
     Session late = cluster.begin(Isolation.SERIALIZABLE, request, anchor, 2 << 8);
     late.say(put("a1", "too late"));
 
-    assertThat(late.say(new Statement.Commit(value("done"), true))).isEqualTo(answer);
+    assertThat(late.say(new TxnCommand.Commit(value("done"), true))).isEqualTo(result);
     assertThat(read("a1")).containsExactly("a1=-");
   }
 
@@ -378,14 +379,14 @@ class CoordinatorTest {
     FakeCluster narrow = new FakeCluster(small);
     Session txn = narrow.begin(Isolation.SERIALIZABLE);
     for (int i = 0; i < 3; i++) {
-      assertThat(txn.say(put("a" + i, "x"))).isEqualTo(new Answer.Done());
+      assertThat(txn.say(put("a" + i, "x"))).isEqualTo(new TxnResult.Done());
     }
 
     assertThat(txn.say(put("a9", "x")))
         .isInstanceOfSatisfying(
-            Answer.Failed.class,
+            TxnResult.Failed.class,
             failed -> {
-              assertThat(failed.reason()).isEqualTo(Answer.Reason.TOO_LARGE);
+              assertThat(failed.reason()).isEqualTo(TxnResult.Reason.TOO_LARGE);
               assertThat(failed.detail()).contains("3 keys");
             });
   }
@@ -402,7 +403,7 @@ class CoordinatorTest {
       txn.say(put("a" + i, "x"));
     }
 
-    assertThat(txn.say(commit())).isInstanceOf(Answer.Committed.class);
+    assertThat(txn.say(commit())).isInstanceOf(TxnResult.Committed.class);
     assertThat(txn.sent(Request.Prepare.class)).isEqualTo(25);
     assertThat(wide.intentCount()).isZero();
   }
@@ -414,10 +415,10 @@ class CoordinatorTest {
     cluster.pass(CoordinatorConfig.DEFAULT.idleTimeoutMillis() + 100);
 
     assertThat(cluster.begin(Isolation.SERIALIZABLE).say(lock("a1")))
-        .isInstanceOf(Answer.Locked.class);
+        .isInstanceOf(TxnResult.Locked.class);
     assertThat(idle.say(commit()))
         .isInstanceOfSatisfying(
-            Answer.Failed.class, f -> assertThat(f.reason()).isEqualTo(Answer.Reason.IDLE));
+            TxnResult.Failed.class, f -> assertThat(f.reason()).isEqualTo(TxnResult.Reason.IDLE));
   }
 
   @Test
@@ -434,7 +435,7 @@ class CoordinatorTest {
 
     assertThat(waiter.last())
         .isInstanceOfSatisfying(
-            Answer.Refused.class,
+            TxnResult.Refused.class,
             r -> assertThat(r.conflict().kind()).isEqualTo(Conflict.Kind.LOCK_TIMEOUT));
   }
 
@@ -449,7 +450,7 @@ class CoordinatorTest {
       fresh.put("c1", "0");
       Session victim = fresh.begin(Isolation.SERIALIZABLE);
       victim.dieAfter(sends);
-      for (Statement statement :
+      for (TxnCommand command :
           List.of(
               get("a1", "b1"),
               lock("c1"),
@@ -458,11 +459,11 @@ class CoordinatorTest {
               put("c1", "1"),
               commit())) {
         if (!victim.dead()) {
-          victim.say(statement);
+          victim.say(command);
         }
       }
       died = victim.dead();
-      boolean told = victim.last() instanceof Answer.Committed;
+      boolean told = victim.last() instanceof TxnResult.Committed;
       fresh.pass(20);
 
       Session other = fresh.begin(Isolation.SERIALIZABLE);
@@ -472,7 +473,7 @@ class CoordinatorTest {
       assertThat(other.last())
           .as("died after " + sends + " sends")
           .isInstanceOfSatisfying(
-              Answer.Locked.class,
+              TxnResult.Locked.class,
               locked -> {
                 long ones =
                     locked.rows().stream()

@@ -23,14 +23,14 @@ class DesertedCommitTest {
 
   private final FakeCluster cluster = new FakeCluster();
 
-  private static Statement lock(WaitPolicy policy, String... keys) {
-    return new Statement.Lock(
+  private static TxnCommand lock(WaitPolicy policy, String... keys) {
+    return new TxnCommand.Lock(
         Arrays.stream(keys).map(Key::of).toList(), LockMode.EXCLUSIVE, policy);
   }
 
   private Session holding(String key) {
     Session holder = cluster.begin(Isolation.SERIALIZABLE);
-    holder.say(lock(WaitPolicy.WAIT, key), Answer.Locked.class);
+    holder.say(lock(WaitPolicy.WAIT, key), TxnResult.Locked.class);
     return holder;
   }
 
@@ -66,7 +66,7 @@ class DesertedCommitTest {
   private void assertFreeWith(String value, String other) {
     assertThat(cluster.intentCount()).isZero();
     Session next = cluster.begin(Isolation.SERIALIZABLE);
-    assertThat(next.say(lock(WaitPolicy.NOWAIT, "a1", other))).isInstanceOf(Answer.Locked.class);
+    assertThat(next.say(lock(WaitPolicy.NOWAIT, "a1", other))).isInstanceOf(TxnResult.Locked.class);
     assertThat(rows(next.say(get("a1", other))))
         .containsExactlyElementsOf(List.of("a1=" + value, other + "=" + value));
   }
@@ -82,8 +82,8 @@ class DesertedCommitTest {
     txn.desert();
     cluster.pass(afterMillis == 0 ? 50 : 0);
 
-    assertThat(txn.last()).isEqualTo(new Answer.RolledBack());
-    holder.say(new Statement.Rollback());
+    assertThat(txn.last()).isEqualTo(new TxnResult.RolledBack());
+    holder.say(new TxnCommand.Rollback());
     cluster.pass(50);
     assertFreeWith("-", other);
   }
@@ -98,7 +98,7 @@ class DesertedCommitTest {
     cluster.shardOf(slow).land();
     cluster.pass(50);
 
-    assertThat(txn.last()).isInstanceOf(Answer.Committed.class);
+    assertThat(txn.last()).isInstanceOf(TxnResult.Committed.class);
     assertFreeWith("x", other);
   }
 
@@ -108,13 +108,13 @@ class DesertedCommitTest {
     Session txn = committing(cluster.begin(Isolation.SERIALIZABLE), "b1");
     cluster.pass(100);
     cluster.shardOf("a1").hold();
-    holder.say(new Statement.Rollback());
+    holder.say(new TxnCommand.Rollback());
 
     txn.desert();
     cluster.shardOf("a1").land();
     cluster.pass(50);
 
-    assertThat(txn.last()).isInstanceOf(Answer.Committed.class);
+    assertThat(txn.last()).isInstanceOf(TxnResult.Committed.class);
     assertFreeWith("x", "b1");
   }
 
@@ -126,8 +126,8 @@ class DesertedCommitTest {
 
     cluster.pass(LIFETIME_MILLIS + 50);
 
-    assertThat(txn.last()).isInstanceOf(Answer.Ambiguous.class);
-    holder.say(new Statement.Rollback());
+    assertThat(txn.last()).isInstanceOf(TxnResult.Ambiguous.class);
+    holder.say(new TxnCommand.Rollback());
     assertFreeWith("-", other);
   }
 
@@ -136,7 +136,7 @@ class DesertedCommitTest {
     cluster.shardOf("a1").hold();
     Session txn = committing(shortLived(), "b1");
     cluster.pass(3 * LIFETIME_MILLIS);
-    assertThat(txn.last()).isInstanceOf(Answer.Ambiguous.class);
+    assertThat(txn.last()).isInstanceOf(TxnResult.Ambiguous.class);
 
     cluster.shardOf("a1").land();
     cluster.pass(50);

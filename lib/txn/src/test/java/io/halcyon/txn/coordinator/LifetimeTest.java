@@ -33,7 +33,7 @@ class LifetimeTest {
 
     assertThat(txn.last())
         .isInstanceOfSatisfying(
-            Answer.Ambiguous.class, a -> assertThat(a.txn().anchor()).isEqualTo(Key.of("a1")));
+            TxnResult.Ambiguous.class, a -> assertThat(a.txn().anchor()).isEqualTo(Key.of("a1")));
   }
 
   @Test
@@ -43,8 +43,8 @@ class LifetimeTest {
             new CoordinatorConfig(
                 100, 1_000, 10, 1, 100, 10, 0, 3_600_000, 3_600_000, 3_600_000, 10, 100, 10_000, 4,
                 4, 2));
-    Statement lock =
-        new Statement.Lock(List.of(Key.of("b1")), LockMode.EXCLUSIVE, Request.WaitPolicy.WAIT);
+    TxnCommand lock =
+        new TxnCommand.Lock(List.of(Key.of("b1")), LockMode.EXCLUSIVE, Request.WaitPolicy.WAIT);
     Session holder = patient.begin(Isolation.SERIALIZABLE);
     Session waiter = patient.begin(Isolation.SERIALIZABLE);
     Session unanswered = patient.begin(Isolation.SERIALIZABLE);
@@ -56,7 +56,7 @@ class LifetimeTest {
 
     patient.pass(301_000);
 
-    assertThat(unanswered.last()).isInstanceOf(Answer.Ambiguous.class);
+    assertThat(unanswered.last()).isInstanceOf(TxnResult.Ambiguous.class);
     assertThat(waiter.last()).isNull();
   }
 
@@ -74,6 +74,7 @@ class LifetimeTest {
 
     assertThat(txn.last())
         .isInstanceOfSatisfying(
-            Answer.Failed.class, f -> assertThat(f.reason()).isEqualTo(Answer.Reason.TIMEOUT));
+            TxnResult.Failed.class,
+            f -> assertThat(f.reason()).isEqualTo(TxnResult.Reason.TIMEOUT));
   }
 }

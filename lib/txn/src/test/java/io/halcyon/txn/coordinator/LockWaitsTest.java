@@ -27,8 +27,8 @@ class LockWaitsTest {
     holder.say(lock(WaitPolicy.WAIT, "b1"));
   }
 
-  private static Statement lock(WaitPolicy policy, String... keys) {
-    return new Statement.Lock(Stream.of(keys).map(Key::of).toList(), LockMode.EXCLUSIVE, policy);
+  private static TxnCommand lock(WaitPolicy policy, String... keys) {
+    return new TxnCommand.Lock(Stream.of(keys).map(Key::of).toList(), LockMode.EXCLUSIVE, policy);
   }
 
   private Session waiter(long lockTimeoutMillis, long idleTimeoutMillis) {
@@ -64,23 +64,23 @@ class LockWaitsTest {
     txn.say(get("c1"));
     cluster.pass(10);
     cluster.put("a1", "new");
-    txn.say(lock(WaitPolicy.NOWAIT, "a1", "b1"), Answer.Refused.class);
+    txn.say(lock(WaitPolicy.NOWAIT, "a1", "b1"), TxnResult.Refused.class);
 
     assertThat(rows(txn.say(get("a1")))).containsExactly("a1=old");
     txn.say(put("a1", "old and mine"));
-    assertThat(txn.say(commit())).isInstanceOf(Answer.MustRestart.class);
+    assertThat(txn.say(commit())).isInstanceOf(TxnResult.MustRestart.class);
   }
 
   @Test
   void whoHasGivenUpWaitingIsInNobodysWay() {
     Session hasty = waiter(100, 60_000);
     cluster.pass(300);
-    assertThat(hasty.last()).isInstanceOf(Answer.Refused.class);
+    assertThat(hasty.last()).isInstanceOf(TxnResult.Refused.class);
     holder.say(commit());
     cluster.pass(10_000);
 
     assertThat(cluster.begin(Isolation.SERIALIZABLE).say(lock(WaitPolicy.NOWAIT, "b1")))
-        .isInstanceOf(Answer.Locked.class);
+        .isInstanceOf(TxnResult.Locked.class);
   }
 
   @Test
@@ -90,7 +90,7 @@ class LockWaitsTest {
     holder.say(commit());
     cluster.pass(100);
 
-    assertThat(waiter.last()).isInstanceOf(Answer.Locked.class);
-    assertThat(waiter.say(put("b1", "x"))).isInstanceOf(Answer.Done.class);
+    assertThat(waiter.last()).isInstanceOf(TxnResult.Locked.class);
+    assertThat(waiter.say(put("b1", "x"))).isInstanceOf(TxnResult.Done.class);
   }
 }

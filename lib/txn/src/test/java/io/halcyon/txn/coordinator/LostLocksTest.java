@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A commit verifies its locks. Keys that begin with different letters are on different shards.
 class LostLocksTest {
-  private static Statement lock(String key, LockMode mode) {
-    return new Statement.Lock(List.of(Key.of(key)), mode, WaitPolicy.NOWAIT);
+  private static TxnCommand lock(String key, LockMode mode) {
+    return new TxnCommand.Lock(List.of(Key.of(key)), mode, WaitPolicy.NOWAIT);
   }
 
   private static FakeCluster cluster() {
@@ -35,8 +35,8 @@ class LostLocksTest {
       for (LockMode mode : LockMode.values()) {
         FakeCluster cluster = cluster();
         Session txn = cluster.begin(isolation);
-        txn.say(lock(written.startsWith("a") ? "a2" : "b1", mode), Answer.Locked.class);
-        txn.say(lock("b1", mode), Answer.Locked.class);
+        txn.say(lock(written.startsWith("a") ? "a2" : "b1", mode), TxnResult.Locked.class);
+        txn.say(lock("b1", mode), TxnResult.Locked.class);
         written
             .lines()
             .flatMap(keys -> Arrays.stream(keys.split(" ")))
@@ -44,7 +44,7 @@ class LostLocksTest {
 
         cluster.shardOf("b1").elect();
 
-        assertThat(txn.say(commit(), Answer.MustRestart.class).conflict().kind())
+        assertThat(txn.say(commit(), TxnResult.MustRestart.class).conflict().kind())
             .as("%s %s", isolation, mode)
             .isEqualTo(Conflict.Kind.LOCK_LOST);
         assertThat(cluster.intentCount()).isZero();
@@ -57,26 +57,26 @@ class LostLocksTest {
     FakeCluster cluster = cluster();
     Session txn = cluster.begin(Isolation.READ_COMMITTED);
     txn.say(put("a1", "mine"));
-    txn.say(new Statement.Savepoint("s"));
-    txn.say(lock("b1", LockMode.EXCLUSIVE), Answer.Locked.class);
-    txn.say(new Statement.RollbackTo("s", true), Answer.Done.class);
+    txn.say(new TxnCommand.Savepoint("s"));
+    txn.say(lock("b1", LockMode.EXCLUSIVE), TxnResult.Locked.class);
+    txn.say(new TxnCommand.RollbackTo("s", true), TxnResult.Done.class);
 
     cluster.put("b1", "other");
 
-    assertThat(txn.say(commit())).isInstanceOf(Answer.Committed.class);
+    assertThat(txn.say(commit())).isInstanceOf(TxnResult.Committed.class);
   }
 
   @Test
   void whatAReleasedLockHasShownStaysReadIfSerializable() {
     FakeCluster cluster = cluster();
     Session txn = cluster.begin(Isolation.SERIALIZABLE);
-    txn.say(new Statement.Savepoint("s"));
-    txn.say(lock("b1", LockMode.EXCLUSIVE), Answer.Locked.class);
-    txn.say(new Statement.RollbackTo("s", true), Answer.Done.class);
+    txn.say(new TxnCommand.Savepoint("s"));
+    txn.say(lock("b1", LockMode.EXCLUSIVE), TxnResult.Locked.class);
+    txn.say(new TxnCommand.RollbackTo("s", true), TxnResult.Done.class);
 
     cluster.put("b1", "other");
     txn.say(put("b1", "mine"));
 
-    assertThat(txn.say(commit())).isInstanceOf(Answer.MustRestart.class);
+    assertThat(txn.say(commit())).isInstanceOf(TxnResult.MustRestart.class);
   }
 }

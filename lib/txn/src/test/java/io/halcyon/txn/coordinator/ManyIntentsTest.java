@@ -49,7 +49,7 @@ class ManyIntentsTest {
 
   @Test
   void longKeysAreResolvedInSeveralMessages() {
-    writing("a", 1_000, LONG, "x").say(commit(), Answer.Committed.class);
+    writing("a", 1_000, LONG, "x").say(commit(), TxnResult.Committed.class);
     cluster.pass(100);
     assertThat(cluster.intentCount()).isZero();
   }
@@ -63,7 +63,7 @@ class ManyIntentsTest {
     List<String> expected = IntStream.range(0, 2 * count).mapToObj(i -> key(i, "")).toList();
 
     Session reader = cluster.begin(Isolation.SERIALIZABLE);
-    assertThat(reader.say(new Statement.Scan(OF_B, 1_000, reverse), Answer.Rows.class).rows())
+    assertThat(reader.say(new TxnCommand.Scan(OF_B, 1_000, reverse), TxnResult.Rows.class).rows())
         .extracting(row -> row.key().toString())
         .isEqualTo(reverse ? expected.reversed() : expected);
   }
@@ -72,10 +72,10 @@ class ManyIntentsTest {
   void aReadIsToldOfSomeThatAreInItsWayAtATime() {
     int count = 1_000;
     Session before = cluster.begin(Isolation.SERIALIZABLE);
-    before.say(new Statement.Scan(OF_B, 10, false));
+    before.say(new TxnCommand.Scan(OF_B, 10, false));
     decide(writing("a" + LONG, count, "", "x"));
 
-    before.say(new Statement.Advance(cluster.shardOf("a").now()), Answer.MustRestart.class);
+    before.say(new TxnCommand.Advance(cluster.shardOf("a").now()), TxnResult.MustRestart.class);
     String[] keys = IntStream.range(0, count).mapToObj(i -> key(2 * i, "")).toArray(String[]::new);
     assertThat(rows(cluster.begin(Isolation.SERIALIZABLE).say(get(keys))))
         .allMatch(row -> row.endsWith("=x"));
@@ -85,10 +85,10 @@ class ManyIntentsTest {
   void rowsThatAreTooLargeForOneAnswerAreLockedInSeveral() {
     List<String> keys = IntStream.range(0, 7).mapToObj(i -> key(i, "")).toList();
     keys.forEach(key -> cluster.put(key, "v".repeat(1_000_000)));
-    Statement lock =
-        new Statement.Lock(
+    TxnCommand lock =
+        new TxnCommand.Lock(
             keys.stream().map(Key::of).toList(), LockMode.EXCLUSIVE, Request.WaitPolicy.WAIT);
-    assertThat(cluster.begin(Isolation.SERIALIZABLE).say(lock, Answer.Locked.class).rows())
+    assertThat(cluster.begin(Isolation.SERIALIZABLE).say(lock, TxnResult.Locked.class).rows())
         .hasSameSizeAs(keys);
   }
 
@@ -96,14 +96,14 @@ class ManyIntentsTest {
   @EnumSource(names = {"NOWAIT", "SKIP_LOCKED"})
   void whoDoesNotWaitGetsPastTheDead(WaitPolicy policy) {
     decide(writing("a", 1, "", "x"));
-    Statement lock = new Statement.Lock(List.of(Key.of(key(0, ""))), LockMode.EXCLUSIVE, policy);
+    TxnCommand lock = new TxnCommand.Lock(List.of(Key.of(key(0, ""))), LockMode.EXCLUSIVE, policy);
     cluster.pass(10_000);
     Session first = cluster.begin(Isolation.SERIALIZABLE);
     first.say(lock);
-    first.say(new Statement.Rollback());
+    first.say(new TxnCommand.Rollback());
     cluster.pass(100);
 
-    assertThat(cluster.begin(Isolation.SERIALIZABLE).say(lock, Answer.Locked.class).rows())
+    assertThat(cluster.begin(Isolation.SERIALIZABLE).say(lock, TxnResult.Locked.class).rows())
         .hasSize(1);
   }
 }

@@ -41,9 +41,9 @@ class ManyPiecesTest {
 
     cluster.shardOf("b").land();
     cluster.pass(50);
-    assertThat(txn.last()).isInstanceOf(Answer.Committed.class);
+    assertThat(txn.last()).isInstanceOf(TxnResult.Committed.class);
     assertThat(txn.sent(Request.Prepare.class)).isEqualTo(PIECES + 1);
-    assertThat(txn.coordinator().finished()).isTrue();
+    assertThat(txn.coordinator().isFinished()).isTrue();
     assertThat(cluster.intentCount()).isZero();
   }
 
@@ -53,14 +53,14 @@ class ManyPiecesTest {
     cluster.shardOf("b").hold();
     txn.say(commit());
 
-    assertThat(txn.say(new Statement.Rollback())).isEqualTo(new Answer.RolledBack());
+    assertThat(txn.say(new TxnCommand.Rollback())).isEqualTo(new TxnResult.RolledBack());
     assertThat(txn.sent(Request.Resolve.class)).isEqualTo(AHEAD + 1);
-    assertThat(txn.coordinator().finished()).isFalse();
+    assertThat(txn.coordinator().isFinished()).isFalse();
 
     cluster.shardOf("b").land();
     cluster.pass(50);
     assertThat(txn.sent(Request.Prepare.class)).isEqualTo(AHEAD + 1);
-    assertThat(txn.coordinator().finished()).isTrue();
+    assertThat(txn.coordinator().isFinished()).isTrue();
     assertThat(cluster.intentCount()).isZero();
     assertThat(rows(cluster.begin(Isolation.SERIALIZABLE).say(get("b0")))).containsExactly("b0=-");
   }

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 /// The router turns to a newer ring while a statement is under way, none of whose calls is refused.
 class MovingRingTest {
   private static final List<ShardId> SHARDS = List.of(new ShardId(1), new ShardId(2));
-  private static final Statement SCAN =
-      new Statement.Scan(new Span(Key.of("a"), Key.of("z")), 10, false);
+  private static final TxnCommand SCAN =
+      new TxnCommand.Scan(new Span(Key.of("a"), Key.of("z")), 10, false);
   private static final Response EMPTY = new Response.Rows(5, List.of(), List.of());
 
   private static final Key MOVING = Key.of("m");
@@ -71,14 +71,14 @@ class MovingRingTest {
           0);
   private final Deque<Effect> effects = new ArrayDeque<>();
 
-  private void say(Statement statement) {
+  private void say(TxnCommand command) {
     effects.clear();
-    effects.addAll(txn.step(new Input.Said(statement), 0));
+    effects.addAll(txn.step(new Input.CommandReceived(command), 0));
   }
 
   private void answer(Response response) {
     Effect.Send send = (Effect.Send) effects.remove();
-    effects.addAll(txn.step(new Input.Answered(send.call(), response), 0));
+    effects.addAll(txn.step(new Input.ResponseReceived(send.call(), response), 0));
   }
 
   private void assertAllAreAskedAgain(Class<? extends Request> kind) {
@@ -100,13 +100,13 @@ class MovingRingTest {
   @Test
   void heartbeatsAndTheReleaseFollowALockToItsNewShard() {
     List<Key> keys = List.of(Key.of("a"), MOVING);
-    say(new Statement.Lock(keys, LockMode.EXCLUSIVE, Request.WaitPolicy.WAIT));
+    say(new TxnCommand.Lock(keys, LockMode.EXCLUSIVE, Request.WaitPolicy.WAIT));
     List<Row> rows = keys.stream().map(key -> new Row(key, Version.ABSENT)).toList();
     answer(new Response.Locked(5, rows, List.of(), List.of(), 7));
     version++;
 
     assertThat(shardsAsked(txn.step(new Input.Tick(), 1_000))).isEqualTo(SHARDS);
-    assertThat(shardsAsked(txn.step(new Input.Said(new Statement.Rollback()), 1_000)))
+    assertThat(shardsAsked(txn.step(new Input.CommandReceived(new TxnCommand.Rollback()), 1_000)))
         .isEqualTo(SHARDS);
   }
 
@@ -116,7 +116,7 @@ class MovingRingTest {
     say(FakeCluster.commit());
     Effect.Send commit = (Effect.Send) effects.remove();
     version++;
-    effects.addAll(txn.step(new Input.Undelivered(commit.call()), 0));
+    effects.addAll(txn.step(new Input.RequestFailed(commit.call()), 0));
     return ((Request.CommitOnePhase) commit.request()).txn();
   }
 
@@ -145,8 +145,8 @@ class MovingRingTest {
     assertThat(effects)
         .singleElement()
         .isInstanceOfSatisfying(
-            Effect.Tell.class,
-            told -> assertThat(told.answer()).isInstanceOf(Answer.Committed.class));
+            Effect.ReturnResult.class,
+            told -> assertThat(told.result()).isInstanceOf(TxnResult.Committed.class));
   }
 
   @Test
@@ -159,10 +159,10 @@ class MovingRingTest {
 
   @Test
   void aReleaseThatASplitOvertakesReachesTheChild() {
-    say(new Statement.Lock(List.of(MOVING), LockMode.EXCLUSIVE, Request.WaitPolicy.WAIT));
+    say(new TxnCommand.Lock(List.of(MOVING), LockMode.EXCLUSIVE, Request.WaitPolicy.WAIT));
     answer(
         new Response.Locked(5, List.of(new Row(MOVING, Version.ABSENT)), List.of(), List.of(), 7));
-    say(new Statement.Rollback());
+    say(new TxnCommand.Rollback());
     version++;
 
     answer(new Response.Done());

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 /// Provisional reads and index joins. `a1` and `a2` are index entries of the rows `a8` and `b8`.
 class OneRoundReadsTest {
   private static final IndexJoin JOIN = new IndexJoin(Value.EMPTY, 10);
-  private static final Statement ENTRIES =
-      new Statement.Scan(
+  private static final TxnCommand ENTRIES =
+      new TxnCommand.Scan(
           new Span(Key.of("a1"), Key.of("a3")), 10, false, Long.MAX_VALUE, false, false, JOIN);
 
   private final FakeCluster cluster = new FakeCluster();
@@ -34,14 +34,14 @@ class OneRoundReadsTest {
     cluster.put("b8", "old");
   }
 
-  private static Statement get(String... keys) {
-    return new Statement.Get(Stream.of(keys).map(Key::of).toList());
+  private static TxnCommand get(String... keys) {
+    return new TxnCommand.Get(Stream.of(keys).map(Key::of).toList());
   }
 
   private static void assertReads(
       FakeCluster.Session session, String key, String value, int requests) {
     int before = session.sent(Request.Read.class);
-    assertThat(session.say(get(key), Answer.Rows.class).rows().getFirst().version().value())
+    assertThat(session.say(get(key), TxnResult.Rows.class).rows().getFirst().version().value())
         .isEqualTo(FakeCluster.value(value));
     assertThat(session.sent(Request.Read.class) - before).isEqualTo(requests);
   }
@@ -54,15 +54,15 @@ class OneRoundReadsTest {
     assertReads(txn, "a8", "old", 0);
     assertReads(txn, "b8", "old", 1);
     cluster.put("c1", "pushes the commit");
-    txn.say(new Statement.Put(Key.of("c1"), null));
+    txn.say(new TxnCommand.Put(Key.of("c1"), null));
 
-    assertThat(txn.say(FakeCluster.commit())).isInstanceOf(Answer.MustRestart.class);
+    assertThat(txn.say(FakeCluster.commit())).isInstanceOf(TxnResult.MustRestart.class);
   }
 
   @Test
   void ownWritesAndNewSnapshotsComeBeforeJoinedRows() {
     cluster.readInOneRound();
-    txn.say(new Statement.Put(Key.of("a8"), FakeCluster.value("own")));
+    txn.say(new TxnCommand.Put(Key.of("a8"), FakeCluster.value("own")));
     txn.say(ENTRIES);
     assertReads(txn, "a8", "own", 0);
 
@@ -77,7 +77,7 @@ class OneRoundReadsTest {
     cluster.readInOneRound();
     cluster.shardOf("a8").hold();
     cluster.put("a8", "new");
-    txn.say(ENTRIES, Answer.Rows.class);
+    txn.say(ENTRIES, TxnResult.Rows.class);
     cluster.shardOf("a8").land();
 
     assertReads(txn, "a8", "new", 1);
@@ -88,8 +88,8 @@ class OneRoundReadsTest {
     cluster.readInOneRound();
     FakeCluster.Session writer =
         cluster.begin(Isolation.SERIALIZABLE, new RequestId(8, 1, 10_000), Key.of("c1"), 1);
-    writer.say(new Statement.Put(Key.of("c1"), FakeCluster.value("anchor")));
-    writer.say(new Statement.Put(Key.of("a8"), FakeCluster.value("new")));
+    writer.say(new TxnCommand.Put(Key.of("c1"), FakeCluster.value("anchor")));
+    writer.say(new TxnCommand.Put(Key.of("a8"), FakeCluster.value("new")));
     writer.dieBefore(Request.Resolve.class);
     writer.say(FakeCluster.commit());
     assertThat(cluster.intentCount()).isOne();
@@ -106,7 +106,7 @@ class OneRoundReadsTest {
     cluster.shardOf("c1").pass(100);
     ahead.state().apply(new Change.PutVersion(Key.of("b8"), ahead.now(), FakeCluster.value("new")));
 
-    Answer.Rows rows = txn.say(get("a8", "b8", "c1"), Answer.Rows.class);
+    TxnResult.Rows rows = txn.say(get("a8", "b8", "c1"), TxnResult.Rows.class);
 
     assertThat(rows.rows().get(1).version().value()).isEqualTo(FakeCluster.value("old"));
     assertThat(txn.sent(Request.Read.class)).isEqualTo(4);

@@ -28,8 +28,8 @@ class RangesTest {
     return new Span(Key.of(start), Key.of(end));
   }
 
-  private static Statement.Ranges ranges(int limit, int each, boolean reverse, Span... spans) {
-    return new Statement.Ranges(List.of(spans), limit, each, reverse, false);
+  private static TxnCommand.Ranges ranges(int limit, int each, boolean reverse, Span... spans) {
+    return new TxnCommand.Ranges(List.of(spans), limit, each, reverse, false);
   }
 
   private void put10(String shard) {
@@ -75,8 +75,8 @@ class RangesTest {
     put10("a");
     put10("b");
     Session txn = cluster.begin(Isolation.SERIALIZABLE);
-    txn.say(new Statement.Put(Key.of("a9"), null));
-    txn.say(new Statement.Put(Key.of("a8"), null));
+    txn.say(new TxnCommand.Put(Key.of("a9"), null));
+    txn.say(new TxnCommand.Put(Key.of("a8"), null));
     txn.say(put("b95", "own"));
 
     assertThat(rows(txn.say(ranges(100, 2, true, span("b5", "b99"), span("a5", "a99")))))
@@ -84,7 +84,7 @@ class RangesTest {
   }
 
   /// Commits after having read the first two rows of two ranges, and after somebody has written.
-  private @Nullable Answer commitAfter(String written) {
+  private @Nullable TxnResult commitAfter(String written) {
     Session txn = cluster.begin(Isolation.SERIALIZABLE);
     txn.say(ranges(100, 2, false, span("a0", "a4"), span("a5", "a9")));
     txn.say(put("c1", "x"));
@@ -98,10 +98,10 @@ class RangesTest {
   void whatWasReadMustNotChangeAndWhatWasLeftMay() {
     put10("a");
 
-    assertThat(commitAfter("a7")).isInstanceOf(Answer.Committed.class);
-    assertThat(commitAfter("a3")).isInstanceOf(Answer.Committed.class);
-    assertThat(commitAfter("a55")).isInstanceOf(Answer.MustRestart.class);
-    assertThat(commitAfter("a1")).isInstanceOf(Answer.MustRestart.class);
+    assertThat(commitAfter("a7")).isInstanceOf(TxnResult.Committed.class);
+    assertThat(commitAfter("a3")).isInstanceOf(TxnResult.Committed.class);
+    assertThat(commitAfter("a55")).isInstanceOf(TxnResult.MustRestart.class);
+    assertThat(commitAfter("a1")).isInstanceOf(TxnResult.MustRestart.class);
   }
 
   @SeededTest(runs = 300)
@@ -115,7 +115,7 @@ class RangesTest {
         txn.spill();
       }
       Key key = Key.of(key(random));
-      txn.say(random.nextBoolean() ? put(key.toString(), "own") : new Statement.Put(key, null));
+      txn.say(random.nextBoolean() ? put(key.toString(), "own") : new TxnCommand.Put(key, null));
     }
     boolean reverse = random.nextBoolean();
     int each = random.nextBoolean() ? ALL : random.nextInt(1, 4);
@@ -123,16 +123,16 @@ class RangesTest {
     left = reverse ? left.reversed() : left;
     List<String> expected = new ArrayList<>();
     for (Span span : left) {
-      expected.addAll(rows(txn.say(new Statement.Scan(span, each, reverse))));
+      expected.addAll(rows(txn.say(new TxnCommand.Scan(span, each, reverse))));
     }
 
     List<String> found = new ArrayList<>();
     while (!left.isEmpty()) {
       // With a limit of each range, all at once: what is left of one counts anew.
       int limit = each == ALL ? random.nextInt(1, 10) : 1_000;
-      Answer answer = txn.say(new Statement.Ranges(left, limit, each, reverse, false));
-      found.addAll(rows(answer));
-      left = answer instanceof Answer.Rows rows ? rows.rest() : List.of();
+      TxnResult result = txn.say(new TxnCommand.Ranges(left, limit, each, reverse, false));
+      found.addAll(rows(result));
+      left = result instanceof TxnResult.Rows rows ? rows.rest() : List.of();
     }
     assertThat(found).containsExactlyInAnyOrderElementsOf(expected);
     if (each != ALL) {

@@ -22,18 +22,18 @@ class ReadCommittedCommitTest {
   private final FakeCluster cluster = new FakeCluster();
   private final Session txn = cluster.begin(Isolation.READ_COMMITTED);
 
-  private static Statement validated(String key) {
-    return new Statement.Get(List.of(Key.of(key)), Long.MAX_VALUE, Statement.Validation.ALWAYS);
+  private static TxnCommand validated(String key) {
+    return new TxnCommand.Get(List.of(Key.of(key)), Long.MAX_VALUE, TxnCommand.Validation.ALWAYS);
   }
 
-  private static Statement lock(String key, LockMode mode) {
-    return new Statement.Lock(List.of(Key.of(key)), mode, WaitPolicy.WAIT);
+  private static TxnCommand lock(String key, LockMode mode) {
+    return new TxnCommand.Lock(List.of(Key.of(key)), mode, WaitPolicy.WAIT);
   }
 
   /// Begins a statement, and has its snapshot taken.
   private long statement() {
     cluster.pass(10);
-    txn.say(new Statement.NewSnapshot());
+    txn.say(new TxnCommand.NewSnapshot());
     return readAt(txn.say(get("a9")));
   }
 
@@ -45,7 +45,7 @@ class ReadCommittedCommitTest {
     cluster.put(key, "other");
     statement();
     txn.say(put("a1", "mine"));
-    assertThat(txn.say(commit())).isInstanceOf(Answer.MustRestart.class);
+    assertThat(txn.say(commit())).isInstanceOf(TxnResult.MustRestart.class);
   }
 
   @Test
@@ -54,9 +54,9 @@ class ReadCommittedCommitTest {
     statement();
     cluster.pass(10);
     cluster.put("b1", "parent");
-    Answer.Locked locked = txn.say(lock("b1", LockMode.SHARED), Answer.Locked.class);
+    TxnResult.Locked locked = txn.say(lock("b1", LockMode.SHARED), TxnResult.Locked.class);
     txn.say(put("a1", "child"));
-    assertThat(txn.say(commit(), Answer.Committed.class).at())
+    assertThat(txn.say(commit(), TxnResult.Committed.class).at())
         .isGreaterThanOrEqualTo(locked.rows().getFirst().version().timestamp());
   }
 
@@ -68,20 +68,20 @@ class ReadCommittedCommitTest {
     cluster.put("a1", "other");
     statement();
     txn.say(lock("a1", LockMode.EXCLUSIVE));
-    assertThat(txn.say(commit())).isInstanceOf(Answer.MustRestart.class);
+    assertThat(txn.say(commit())).isInstanceOf(TxnResult.MustRestart.class);
   }
 
   @Test
   void aWriteThatWasUndoneIsNotHeldAgainstALockedOne() {
     statement();
-    txn.say(new Statement.Savepoint("s"));
+    txn.say(new TxnCommand.Savepoint("s"));
     txn.say(get("a1"));
     txn.say(put("a1", "mine"));
-    txn.say(new Statement.RollbackTo("s"));
+    txn.say(new TxnCommand.RollbackTo("s"));
     cluster.put("a1", "other");
     statement();
     txn.say(lock("a1", LockMode.EXCLUSIVE));
     txn.say(put("a1", "other and mine"));
-    assertThat(txn.say(commit())).isInstanceOf(Answer.Committed.class);
+    assertThat(txn.say(commit())).isInstanceOf(TxnResult.Committed.class);
   }
 }

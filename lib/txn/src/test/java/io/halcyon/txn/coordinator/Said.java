@@ -15,19 +15,19 @@ import org.jspecify.annotations.Nullable;
 final class Said {
   private Said() {}
 
-  static Statement put(String key, String text) {
-    return new Statement.Put(Key.of(key), value(text));
+  static TxnCommand put(String key, String text) {
+    return new TxnCommand.Put(Key.of(key), value(text));
   }
 
-  static Statement get(String... keys) {
-    return new Statement.Get(List.of(keys).stream().map(Key::of).toList());
+  static TxnCommand get(String... keys) {
+    return new TxnCommand.Get(List.of(keys).stream().map(Key::of).toList());
   }
 
   /// Returns rows as `key=value`, `-` for absent.
-  static List<String> rows(@Nullable Answer answer) {
-    assertThat(answer).isInstanceOf(Answer.Rows.class);
+  static List<String> rows(@Nullable TxnResult result) {
+    assertThat(result).isInstanceOf(TxnResult.Rows.class);
     List<String> texts = new ArrayList<>();
-    if (answer instanceof Answer.Rows rows) {
+    if (result instanceof TxnResult.Rows rows) {
       for (Row row : rows.rows()) {
         Value value = row.version().value();
         texts.add(
@@ -39,8 +39,8 @@ final class Said {
     return texts;
   }
 
-  static long readAt(@Nullable Answer answer) {
-    assertThat(answer).isInstanceOf(Answer.Rows.class);
-    return answer instanceof Answer.Rows rows ? rows.readAt() : 0;
+  static long readAt(@Nullable TxnResult result) {
+    assertThat(result).isInstanceOf(TxnResult.Rows.class);
+    return result instanceof TxnResult.Rows rows ? rows.readAt() : 0;
   }
 }

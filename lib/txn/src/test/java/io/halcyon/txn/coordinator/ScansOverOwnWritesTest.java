@@ -30,7 +30,7 @@ class ScansOverOwnWritesTest {
     for (int row = 0; row < rows; row++) {
       write(loader, key(row, rows), "stored");
     }
-    loader.say(FakeCluster.commit(), Answer.Committed.class);
+    loader.say(FakeCluster.commit(), TxnResult.Committed.class);
     return cluster.begin(Isolation.SERIALIZABLE);
   }
 
@@ -44,7 +44,7 @@ class ScansOverOwnWritesTest {
   }
 
   private void delete(Session txn, String key) {
-    txn.say(new Statement.Put(Key.of(key), null));
+    txn.say(new TxnCommand.Put(Key.of(key), null));
     model.remove(key);
   }
 
@@ -52,7 +52,8 @@ class ScansOverOwnWritesTest {
     List<String> seen = new ArrayList<>();
     Span left = ALL;
     while (true) {
-      Answer.Rows page = txn.say(new Statement.Scan(left, limit, reverse), Answer.Rows.class);
+      TxnResult.Rows page =
+          txn.say(new TxnCommand.Scan(left, limit, reverse), TxnResult.Rows.class);
       seen.addAll(rows(page));
       if (page.rows().size() < limit) {
         break;
@@ -106,7 +107,7 @@ class ScansOverOwnWritesTest {
       delete(txn, key(row, ROWS));
     }
 
-    assertThat(rows(txn.say(new Statement.Scan(ALL, 1, false)))).containsExactly("c02999=stored");
+    assertThat(rows(txn.say(new TxnCommand.Scan(ALL, 1, false)))).containsExactly("c02999=stored");
     assertThat(txn.sent(Request.Read.class)).isLessThan(12);
   }
 }

@@ -98,7 +98,7 @@ class SpilledBufferPropertyTest {
             .map(each -> new Row(each.key, new Version(1, each.value)))
             .toList();
     boolean reverse = random.nextBoolean();
-    assertThat(writes.over(List.of(), span, 1, reverse, KEYS, Long.MAX_VALUE).rows())
+    assertThat(writes.overlay(List.of(), span, 1, reverse, KEYS, Long.MAX_VALUE).rows())
         .isEqualTo(reverse ? rows.reversed() : rows);
   }
 

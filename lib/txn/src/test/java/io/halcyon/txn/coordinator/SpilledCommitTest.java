@@ -34,7 +34,7 @@ class SpilledCommitTest {
 
   private Session large(String value) {
     Session txn = cluster.begin(Isolation.READ_COMMITTED);
-    txn.say(new Statement.NewSnapshot());
+    txn.say(new TxnCommand.NewSnapshot());
     txn.say(Said.get("a"));
     for (int i = 0; i < KEYS; i++) {
       txn.say(put(key(i * 7 % KEYS), value));
@@ -48,14 +48,14 @@ class SpilledCommitTest {
   private Session locking(int row) {
     Session holder = cluster.begin(Isolation.SERIALIZABLE);
     holder.say(
-        new Statement.Lock(List.of(Key.of(key(row))), LockMode.EXCLUSIVE, Request.WaitPolicy.WAIT),
-        Answer.Locked.class);
+        new TxnCommand.Lock(List.of(Key.of(key(row))), LockMode.EXCLUSIVE, Request.WaitPolicy.WAIT),
+        TxnResult.Locked.class);
     return holder;
   }
 
   private List<String> stored() {
     Session reader = cluster.begin(Isolation.SNAPSHOT);
-    reader.say(new Statement.Scan(ALL, 2 * KEYS, false));
+    reader.say(new TxnCommand.Scan(ALL, 2 * KEYS, false));
     cluster.pass(200);
     return rows(reader.last());
   }
@@ -64,11 +64,11 @@ class SpilledCommitTest {
   void eachWriteIsPreparedAndResolvedOnce() {
     Session txn = large("x");
 
-    txn.say(commit(), Answer.Committed.class);
+    txn.say(commit(), TxnResult.Committed.class);
 
     assertThat(txn.sent(Request.Prepare.class)).isEqualTo(9);
     assertThat(txn.sent(Request.Resolve.class)).isEqualTo(9);
-    assertThat(txn.coordinator().finished()).isTrue();
+    assertThat(txn.coordinator().isFinished()).isTrue();
     assertThat(cluster.intentCount()).isZero();
     assertThat(cluster.recordCount()).isZero();
     assertThat(stored()).hasSize(KEYS);
@@ -79,8 +79,8 @@ class SpilledCommitTest {
     Session txn = large("x");
     cluster.put(key(250), "other");
 
-    txn.say(commit(), Answer.MustRestart.class);
-    txn.say(new Statement.Rollback(), Answer.RolledBack.class);
+    txn.say(commit(), TxnResult.MustRestart.class);
+    txn.say(new TxnCommand.Rollback(), TxnResult.RolledBack.class);
 
     assertThat(txn.sent(Request.Prepare.class)).isEqualTo(3);
     assertThat(txn.sent(Request.Resolve.class)).isEqualTo(3);
@@ -96,10 +96,10 @@ class SpilledCommitTest {
     assertThat(txn.say(commit())).isNull();
     cluster.pass(200);
     assertThat(cluster.intentCount()).isEqualTo(400);
-    holder.say(new Statement.Rollback());
+    holder.say(new TxnCommand.Rollback());
     cluster.pass(200);
 
-    assertThat(txn.last()).isInstanceOf(Answer.Committed.class);
+    assertThat(txn.last()).isInstanceOf(TxnResult.Committed.class);
     assertThat(stored()).hasSize(KEYS);
   }
 
@@ -111,7 +111,7 @@ class SpilledCommitTest {
     Session reader = cluster.begin(Isolation.SNAPSHOT);
 
     for (int row = 0; row < 250; row += 50) {
-      reader.say(new Statement.Scan(new Span(Key.of(key(row)), Key.of(key(row + 50))), 50, false));
+      reader.say(new TxnCommand.Scan(new Span(Key.of(key(row)), Key.of(key(row + 50))), 50, false));
       cluster.pass(50);
       assertThat(rows(reader.last())).isEmpty();
     }
@@ -139,22 +139,23 @@ class SpilledCommitTest {
     List<Row> all = new ArrayList<>();
 
     for (List<Span> left = List.of(ALL); !left.isEmpty(); ) {
-      Answer.Rows page =
+      TxnResult.Rows page =
           txn.say(
-              new Statement.Ranges(left, 100, Integer.MAX_VALUE, reverse, false),
-              Answer.Rows.class);
+              new TxnCommand.Ranges(left, 100, Integer.MAX_VALUE, reverse, false),
+              TxnResult.Rows.class);
       assertThat(page.rows()).hasSizeBetween(1, 300);
       all.addAll(page.rows());
       left = page.rest();
     }
-    Answer.Rows scan = txn.say(new Statement.Scan(ALL, KEYS, reverse, 10_000), Answer.Rows.class);
+    TxnResult.Rows scan =
+        txn.say(new TxnCommand.Scan(ALL, KEYS, reverse, 10_000), TxnResult.Rows.class);
 
     assertThat((reverse ? all.reversed() : all).stream().map(Row::key))
         .hasSize(KEYS)
         .isSorted()
         .doesNotHaveDuplicates();
     assertThat(scan.rows()).isEqualTo(all.subList(0, 2));
-    assertThat(scan.cut()).isTrue();
+    assertThat(scan.truncated()).isTrue();
   }
 
   /// Each pass over the files takes about 70 reads.
@@ -177,19 +178,19 @@ class SpilledCommitTest {
 
   @Test
   void theFastPathBuffersOnlyWhatAStepWouldAccept() {
-    Statement.Put put = new Statement.Put(Key.of("a1"), FakeCluster.value("x"));
+    TxnCommand.Put put = new TxnCommand.Put(Key.of("a1"), FakeCluster.value("x"));
     Session txn = locking(0);
     assertThat(txn.coordinator().tryBuffer(put, 0)).isTrue();
     assertThat(rows(txn.say(Said.get("a1")))).containsExactly("a1=x");
 
     Value large = new Value(new byte[1 << 20], 0);
     int accepted = 0;
-    while (txn.coordinator().tryBuffer(new Statement.Put(Key.of("b" + accepted), large), 0)) {
+    while (txn.coordinator().tryBuffer(new TxnCommand.Put(Key.of("b" + accepted), large), 0)) {
       accepted++;
     }
 
     assertThat(accepted).isEqualTo(255);
-    txn.say(new Statement.Put(Key.of("c"), large), Answer.Failed.class);
+    txn.say(new TxnCommand.Put(Key.of("c"), large), TxnResult.Failed.class);
     assertThat(txn.coordinator().tryBuffer(put, 0)).isFalse();
   }
 }

@@ -27,15 +27,16 @@ class UnreadKeysTest {
 
   private Session inserting(Isolation isolation, String... keys) {
     Session txn = cluster.begin(isolation);
-    txn.say(new Statement.Presume(Stream.of(keys).map(Key::of).toList()), Answer.Done.class);
+    txn.say(
+        new TxnCommand.AssumeAbsent(Stream.of(keys).map(Key::of).toList()), TxnResult.Done.class);
     Stream.of(keys).forEach(key -> txn.say(put(key, "new")));
     return txn;
   }
 
   private void delete(String key) {
     Session txn = cluster.begin(Isolation.SERIALIZABLE);
-    txn.say(new Statement.Put(Key.of(key), null));
-    txn.say(commit(), Answer.Committed.class);
+    txn.say(new TxnCommand.Put(Key.of(key), null));
+    txn.say(commit(), TxnResult.Committed.class);
   }
 
   private List<String> stored(String... keys) {
@@ -48,7 +49,7 @@ class UnreadKeysTest {
     cluster.put("a2", "old");
     delete("a2");
     Session txn = inserting(isolation, "a1", "a2");
-    txn.say(commit(), Answer.Committed.class);
+    txn.say(commit(), TxnResult.Committed.class);
     assertThat(txn.sentInAll()).isOne();
     assertThat(stored("a1", "a2")).containsExactly("a1=new", "a2=new");
   }
@@ -58,7 +59,7 @@ class UnreadKeysTest {
   void aKeyThatIsTakenFailsTheCommitInWhicheverPhase(String first, String second, String taken) {
     cluster.put(taken, "old");
     Session txn = inserting(Isolation.READ_COMMITTED, first, second);
-    assertThat(txn.say(commit(), Answer.MustRestart.class).conflict().key())
+    assertThat(txn.say(commit(), TxnResult.MustRestart.class).conflict().key())
         .isEqualTo(Key.of(taken));
     assertThat(stored(first, second))
         .contains(taken + "=old")
@@ -71,7 +72,7 @@ class UnreadKeysTest {
   void theLoserHasItsAbortRecorded() {
     cluster.put("a1", "old");
     Session txn = inserting(Isolation.SERIALIZABLE, "a1");
-    txn.say(commit(), Answer.MustRestart.class);
+    txn.say(commit(), TxnResult.MustRestart.class);
     assertThat(txn.sent(Request.Abort.class)).isOne();
   }
 
@@ -81,19 +82,19 @@ class UnreadKeysTest {
     Session txn = cluster.begin(Isolation.SERIALIZABLE);
     assertThat(rows(txn.say(get("a1")))).containsExactly("a1=old");
     delete("a1");
-    txn.say(new Statement.Presume(List.of(Key.of("a1"))));
+    txn.say(new TxnCommand.AssumeAbsent(List.of(Key.of("a1"))));
     txn.say(put("a1", "new"));
-    txn.say(commit(), Answer.MustRestart.class);
+    txn.say(commit(), TxnResult.MustRestart.class);
   }
 
   @Test
   void theNextAttemptPresumesNothing() {
     cluster.put("a1", "old");
     Session txn = inserting(Isolation.SERIALIZABLE, "a1");
-    txn.say(commit(), Answer.MustRestart.class);
-    txn.say(new Statement.Restart());
+    txn.say(commit(), TxnResult.MustRestart.class);
+    txn.say(new TxnCommand.Restart());
     txn.say(put("a1", "over"));
-    txn.say(commit(), Answer.Committed.class);
+    txn.say(commit(), TxnResult.Committed.class);
     assertThat(stored("a1")).containsExactly("a1=over");
   }
 
@@ -101,7 +102,8 @@ class UnreadKeysTest {
     Session txn = cluster.begin(Isolation.SERIALIZABLE);
     Stream.of(others).forEach(other -> txn.say(put(other, "new")));
     txn.say(
-        new Statement.Patch(Key.of(key), patch == null ? null : value(patch)), Answer.Done.class);
+        new TxnCommand.Patch(Key.of(key), patch == null ? null : value(patch)),
+        TxnResult.Done.class);
     return txn;
   }
 
@@ -109,27 +111,27 @@ class UnreadKeysTest {
   void aPatchIsOfWhatIsThereAtItsCommit() {
     cluster.put("a1", "old");
     Session first = patching("a1", "+1");
-    patching("a1", "+2").say(commit(), Answer.Committed.class);
-    first.say(commit(), Answer.Committed.class);
+    patching("a1", "+2").say(commit(), TxnResult.Committed.class);
+    first.say(commit(), TxnResult.Committed.class);
     assertThat(first.sentInAll()).isOne();
     assertThat(stored("a1")).containsExactly("a1=old+2+1");
-    patching("a1", null).say(commit(), Answer.Committed.class);
+    patching("a1", null).say(commit(), TxnResult.Committed.class);
     assertThat(stored("a1")).containsExactly("a1=-");
   }
 
   @Test
   void soItIsInAnIntent() {
     cluster.put("b1", "old");
-    patching("b1", "+1", "a1").say(commit(), Answer.Committed.class);
+    patching("b1", "+1", "a1").say(commit(), TxnResult.Committed.class);
     assertThat(stored("a1", "b1")).containsExactly("a1=new", "b1=old+1");
   }
 
   @Test
   void aPatchOfNothingOrOneThatDoesNotFitLoses() {
-    patching("a1", "+1").say(commit(), Answer.MustRestart.class);
-    patching("a3", null).say(commit(), Answer.MustRestart.class);
+    patching("a1", "+1").say(commit(), TxnResult.MustRestart.class);
+    patching("a3", null).say(commit(), TxnResult.MustRestart.class);
     cluster.put("a2", "old");
-    patching("a2", "").say(commit(), Answer.MustRestart.class);
+    patching("a2", "").say(commit(), TxnResult.MustRestart.class);
     assertThat(stored("a1", "a2")).containsExactly("a1=-", "a2=old");
   }
 

@@ -52,7 +52,7 @@ class WritesWithDecisionTest {
   void onlyTheOtherShardsPrepareAndResolve() {
     Session txn = transfer(cluster);
 
-    assertThat(txn.say(commit())).isInstanceOf(Answer.Committed.class);
+    assertThat(txn.say(commit())).isInstanceOf(TxnResult.Committed.class);
 
     assertThat(txn.sent(Request.Prepare.class)).isEqualTo(1);
     assertThat(txn.sent(Request.Resolve.class)).isEqualTo(1);
@@ -65,7 +65,7 @@ class WritesWithDecisionTest {
     cluster.ofFirstLevel();
     Session txn = transfer(cluster);
 
-    assertThat(txn.say(commit())).isInstanceOf(Answer.Committed.class);
+    assertThat(txn.say(commit())).isInstanceOf(TxnResult.Committed.class);
 
     assertThat(txn.sent(Request.Prepare.class)).isEqualTo(2);
     assertThat(read()).containsExactly("a1=x", "b1=y");
@@ -78,7 +78,7 @@ class WritesWithDecisionTest {
 
     assertThat(txn.say(commit()))
         .isInstanceOfSatisfying(
-            Answer.MustRestart.class,
+            TxnResult.MustRestart.class,
             lost -> assertThat(lost.conflict().kind()).isEqualTo(Conflict.Kind.WRITE_CHANGED));
 
     assertThat(read()).containsExactly("a1=another's", "b1=-");
@@ -88,14 +88,14 @@ class WritesWithDecisionTest {
   @Test
   void aDecisionWaitsForTheLocksOfOthers() {
     Session holder = cluster.begin(Isolation.SERIALIZABLE);
-    holder.say(new Statement.Lock(List.of(KEY), LockMode.EXCLUSIVE, Request.WaitPolicy.WAIT));
+    holder.say(new TxnCommand.Lock(List.of(KEY), LockMode.EXCLUSIVE, Request.WaitPolicy.WAIT));
     Session txn = transfer(cluster);
     assertThat(txn.say(commit())).isNull();
 
     holder.say(commit());
     cluster.pass(50);
 
-    assertThat(txn.last()).isInstanceOf(Answer.Committed.class);
+    assertThat(txn.last()).isInstanceOf(TxnResult.Committed.class);
     assertThat(read()).containsExactly("a1=x", "b1=y");
   }
 

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
-import io.halcyon.txn.coordinator.Answer;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.CoordinatorConfig;
 import io.halcyon.txn.coordinator.Effect;
 import io.halcyon.txn.coordinator.Input;
 import io.halcyon.txn.coordinator.Isolation;
 import io.halcyon.txn.coordinator.Routing;
-import io.halcyon.txn.coordinator.Statement;
+import io.halcyon.txn.coordinator.TxnCommand;
+import io.halcyon.txn.coordinator.TxnResult;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
@@ -33,7 +33,7 @@ public final class FakeCluster implements Routing {
   /// One transaction and what its session has been answered.
   public final class Session {
     private final Coordinator coordinator;
-    private final List<Answer> answers = new ArrayList<>();
+    private final List<TxnResult> answers = new ArrayList<>();
     private final Map<Class<?>, Integer> sent = new LinkedHashMap<>();
     private int sendsLeft = Integer.MAX_VALUE;
     private int rowsReceived;
@@ -46,16 +46,16 @@ public final class FakeCluster implements Routing {
     }
 
     /// Says something and lets the cluster work until nothing moves without time.
-    public @Nullable Answer say(Statement statement) {
+    public @Nullable TxnResult say(TxnCommand command) {
       int before = answers.size();
-      run(coordinator.step(new Input.Said(statement), millis));
+      run(coordinator.step(new Input.CommandReceived(command), millis));
       settle();
       return answers.size() > before ? answers.getLast() : null;
     }
 
     /// Says something that must get an answer of that `kind` without time, and returns it.
-    public <A extends Answer> A say(Statement statement, Class<A> kind) {
-      return kind.cast(Objects.requireNonNull(say(statement), "no answer"));
+    public <A extends TxnResult> A say(TxnCommand command, Class<A> kind) {
+      return kind.cast(Objects.requireNonNull(say(command), "no answer"));
     }
 
     /// Spills its writes, in small blocks and for batches of 100.
@@ -69,12 +69,12 @@ public final class FakeCluster implements Routing {
 
     /// Stops waiting for its commit.
     public void desert() {
-      run(coordinator.step(new Input.Deserted(), millis));
+      run(coordinator.step(new Input.ClientAbandoned(), millis));
       settle();
     }
 
     /// Returns the last answer; null if there is none.
-    public @Nullable Answer last() {
+    public @Nullable TxnResult last() {
       return answers.isEmpty() ? null : answers.getLast();
     }
 
@@ -116,7 +116,7 @@ public final class FakeCluster implements Routing {
           return;
         }
         switch (effect) {
-          case Effect.Tell tell -> answers.add(tell.answer());
+          case Effect.ReturnResult returned -> answers.add(returned.result());
           case Effect.Send send -> {
             if (sendsLeft == 0 || send.request().getClass() == fatal) {
               dead = true;
@@ -199,7 +199,7 @@ public final class FakeCluster implements Routing {
   /// Commits one write outside of any other transaction.
   public void put(String key, String value) {
     Session session = begin(Isolation.SERIALIZABLE);
-    session.say(new Statement.Put(Key.of(key), value(value)));
+    session.say(new TxnCommand.Put(Key.of(key), value(value)));
     session.say(commit());
   }
 
@@ -207,8 +207,8 @@ public final class FakeCluster implements Routing {
     return new Value(text.getBytes(StandardCharsets.UTF_8), 0);
   }
 
-  public static Statement commit() {
-    return new Statement.Commit(Value.EMPTY, false);
+  public static TxnCommand commit() {
+    return new TxnCommand.Commit(Value.EMPTY, false);
   }
 
   /// Lets time pass, and everything happen that comes of it.
@@ -247,7 +247,7 @@ public final class FakeCluster implements Routing {
             if (response instanceof Response.Rows rows) {
               caller.session.rowsReceived += rows.rows().size();
             }
-            Input answered = new Input.Answered(caller.call, response);
+            Input answered = new Input.ResponseReceived(caller.call, response);
             caller.session.run(caller.session.coordinator.step(answered, millis));
           }
         }
@@ -313,7 +313,7 @@ public final class FakeCluster implements Routing {
   }
 
   @Override
-  public boolean keepsRows() {
+  public boolean cachesRows() {
     return keepsRows;
   }
 

@@ -7,11 +7,11 @@ import io.halcyon.txn.cache.TimestampCache;
 import io.halcyon.txn.lock.LockTable;
 import io.halcyon.txn.participant.Effect;
 import io.halcyon.txn.participant.Input;
-import io.halcyon.txn.participant.Now;
 import io.halcyon.txn.participant.Participant;
 import io.halcyon.txn.participant.ParticipantConfig;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
+import io.halcyon.txn.participant.StepTime;
 import io.halcyon.txn.participant.TermBound;
 import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Key;
@@ -78,7 +78,7 @@ public final class FakeShard {
   /// Asks for somebody who gives up after `patienceMillis`.
   public long ask(Request request, long patienceMillis) {
     calls++;
-    step(new Input.Asked(calls, request, millis + patienceMillis));
+    step(new Input.RequestReceived(calls, request, millis + patienceMillis));
     return calls;
   }
 
@@ -166,7 +166,7 @@ public final class FakeShard {
   }
 
   private void step(Input input) {
-    for (Effect effect : participant().step(input, new Now(now(), millis))) {
+    for (Effect effect : participant().step(input, new StepTime(now(), millis))) {
       switch (effect) {
         case Effect.Propose propose -> {
           if (holding) {
@@ -205,7 +205,7 @@ public final class FakeShard {
     observe(propose.latest());
     propose.changes().forEach(state::apply);
     bound.applied(term, bound.next(propose.latest(), millis));
-    step(new Input.Landed(propose.proposal(), true));
+    step(new Input.ProposalCompleted(propose.proposal(), true));
   }
 
   /// An entry's value is the key of its row, which is on its shard if they begin alike.

@@ -133,7 +133,7 @@ public final class FakeState implements ShardState {
   }
 
   @Override
-  public long forgottenBeforeMillis() {
+  public long deduplicationHorizonMillis() {
     return forgottenBefore;
   }
 

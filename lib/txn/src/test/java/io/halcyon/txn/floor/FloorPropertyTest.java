@@ -31,7 +31,7 @@ class FloorPropertyTest {
           model.remove(member);
         }
         default -> {
-          floor.heard(member, hlc);
+          floor.recordClock(member, hlc);
           model.computeIfPresent(member, (_, known) -> Math.max(known, hlc));
         }
       }

@@ -29,7 +29,7 @@ class FloorTest {
     floor.join(OTHER, 50);
     floor.join(THIRD, 70);
     assertThat(floor.floor()).isEqualTo(50);
-    floor.heard(OTHER, 90);
+    floor.recordClock(OTHER, 90);
     assertThat(floor.floor()).isEqualTo(70);
     assertThat(floor.lagging(80)).containsExactly(THIRD);
   }
@@ -57,7 +57,7 @@ class FloorTest {
   void aMemberIsOneIncarnationOfANode() {
     Incarnation restarted = new Incarnation(OTHER.node(), 2);
     floor.join(OTHER, 50);
-    floor.heard(restarted, 90);
+    floor.recordClock(restarted, 90);
     assertThat(floor.floor()).isEqualTo(50);
     floor.join(restarted, 60);
     floor.leave(OTHER);
@@ -67,14 +67,14 @@ class FloorTest {
   @Test
   void whatWasHeardNeverGoesBack() {
     floor.join(OTHER, 50);
-    floor.heard(OTHER, 40);
+    floor.recordClock(OTHER, 40);
     floor.join(OTHER, 30);
     assertThat(floor.floor()).isEqualTo(50);
   }
 
   @Test
   void unknownMembersAndOneselfAreIgnored() {
-    floor.heard(OTHER, 40);
+    floor.recordClock(OTHER, 40);
     floor.join(SELF, 10);
     assertThat(floor.floor()).isEqualTo(Long.MAX_VALUE);
   }

@@ -15,11 +15,11 @@ class LeaseAuthorityTest {
   private final LeaseAuthority authority = new LeaseAuthority(100, 10);
 
   private List<Incarnation> expired(List<Incarnation> members, long nowNanos) {
-    return authority.expired(members, _ -> Vitality.SILENT, nowNanos);
+    return authority.expired(members, _ -> MemberHealth.SILENT, nowNanos);
   }
 
-  private static Vitality secondIsDead(Incarnation member) {
-    return member.equals(SECOND) ? Vitality.DEAD : Vitality.SILENT;
+  private static MemberHealth secondIsDead(Incarnation member) {
+    return member.equals(SECOND) ? MemberHealth.DEAD : MemberHealth.SILENT;
   }
 
   @Test
@@ -27,9 +27,9 @@ class LeaseAuthorityTest {
     authority.leadershipGained(1_000, 1_000);
     assertThat(authority.renewed(FIRST, 1_000)).isTrue();
     assertThat(authority.renewed(SECOND, 1_000)).isTrue();
-    assertThat(authority.expired(BOTH, _ -> Vitality.HEARD, 1_329)).isEmpty();
+    assertThat(authority.expired(BOTH, _ -> MemberHealth.HEARD, 1_329)).isEmpty();
     assertThat(authority.renewed(FIRST, 1_329)).isTrue();
-    assertThat(authority.expired(BOTH, _ -> Vitality.HEARD, 1_330)).containsExactly(SECOND);
+    assertThat(authority.expired(BOTH, _ -> MemberHealth.HEARD, 1_330)).containsExactly(SECOND);
     assertThat(expired(List.of(FIRST), 1_439)).containsExactly(FIRST);
   }
 
@@ -126,8 +126,9 @@ class LeaseAuthorityTest {
     assertThat(authority.expired(BOTH, LeaseAuthorityTest::secondIsDead, 1_150))
         .containsExactly(SECOND);
     assertThat(authority.renewed(FIRST, 1_160)).isTrue();
-    assertThat(authority.expired(List.of(FIRST), _ -> Vitality.DEAD, 1_269)).isEmpty();
-    assertThat(authority.expired(List.of(FIRST), _ -> Vitality.DEAD, 1_270)).containsExactly(FIRST);
+    assertThat(authority.expired(List.of(FIRST), _ -> MemberHealth.DEAD, 1_269)).isEmpty();
+    assertThat(authority.expired(List.of(FIRST), _ -> MemberHealth.DEAD, 1_270))
+        .containsExactly(FIRST);
   }
 
   @Test
@@ -136,7 +137,8 @@ class LeaseAuthorityTest {
     authority.renewed(FIRST, 1_080);
     authority.leadershipLost();
     authority.leadershipGained(1_010, 1_085);
-    assertThat(authority.expired(BOTH, _ -> Vitality.DEAD, 1_189)).isEmpty();
-    assertThat(authority.expired(BOTH, _ -> Vitality.DEAD, 1_190)).containsExactly(FIRST, SECOND);
+    assertThat(authority.expired(BOTH, _ -> MemberHealth.DEAD, 1_189)).isEmpty();
+    assertThat(authority.expired(BOTH, _ -> MemberHealth.DEAD, 1_190))
+        .containsExactly(FIRST, SECOND);
   }
 }

@@ -50,7 +50,7 @@ class LeasePropertyTest {
       Event event = events.remove();
       event.action().run();
       long authorityNow = (long) (event.at() * authorityRate);
-      if (!authority.expired(List.of(member), _ -> Vitality.DEAD, authorityNow).isEmpty()) {
+      if (!authority.expired(List.of(member), _ -> MemberHealth.DEAD, authorityNow).isEmpty()) {
         assertThat(holder.valid((long) (event.at() * holderRate))).isFalse();
       }
     }

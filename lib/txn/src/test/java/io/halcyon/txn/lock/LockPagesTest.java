@@ -27,7 +27,8 @@ class LockPagesTest {
               """
                   .replaceAll("\\s", ""));
 
-  private static SavedLock lock(String key, LockMode mode, SavedLock.State state, Grants grants) {
+  private static SavedLock lock(
+      String key, LockMode mode, SavedLock.State state, GrantHistory grants) {
     var txn = new TxnRef(new TxnId(new RequestId(1, 2, 3), 4, 5), Key.of("a"));
     return new SavedLock(Key.of(key), txn, mode, state, 6, 7, grants);
   }
@@ -36,10 +37,10 @@ class LockPagesTest {
   void aPageOfClusterVersion12IsReadAndWritten() {
     List<SavedLock> locks =
         List.of(
-            lock("k", LockMode.KEY_SHARED, SavedLock.State.HELD, Grants.NONE.with(8, 9)),
-            lock("k", LockMode.SHARED, SavedLock.State.UPGRADING, Grants.NONE),
-            lock("l", LockMode.NO_KEY_EXCLUSIVE, SavedLock.State.QUEUED, Grants.NONE),
-            lock("m", LockMode.EXCLUSIVE, SavedLock.State.QUEUED, Grants.NONE));
+            lock("k", LockMode.KEY_SHARED, SavedLock.State.HELD, GrantHistory.NONE.with(8, 9)),
+            lock("k", LockMode.SHARED, SavedLock.State.UPGRADING, GrantHistory.NONE),
+            lock("l", LockMode.NO_KEY_EXCLUSIVE, SavedLock.State.QUEUED, GrantHistory.NONE),
+            lock("m", LockMode.EXCLUSIVE, SavedLock.State.QUEUED, GrantHistory.NONE));
 
     assertThat(LockPages.decode(RECORDED)).isEqualTo(locks);
     assertThat(LockPages.encode(locks.iterator(), 1_000)).isEqualTo(RECORDED);

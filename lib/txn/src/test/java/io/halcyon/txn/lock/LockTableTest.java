@@ -228,7 +228,7 @@ class LockTableTest {
   void aLateUnlockLeavesWhatALaterStatementHasAskedFor() {
     Owner owner = txn(1).id().owner();
     assertThat(has(1, LockMode.EXCLUSIVE)).isTrue();
-    locks.askedBy(owner, KEY, 5);
+    locks.recordSequence(owner, KEY, 5);
 
     assertThat(locks.unlock(owner, List.of(KEY), null, 4)).isEmpty();
     assertThat(locks.unlock(owner, List.of(KEY), LockMode.KEY_SHARED, 6)).containsExactly(KEY);

@@ -52,7 +52,7 @@ class MovementTest {
 
     Movement movement = new Movement(handing, false);
     movement.done(true, 8);
-    assertThat(movement.next()).isEqualTo(new Step.Admit(new Session(7, 5)));
+    assertThat(movement.next()).isEqualTo(new Step.Admit(new MoveSession(7, 5)));
     movement.done(false, 8);
     assertThat(movement.next()).isEqualTo(new Step.Restore(10));
     movement.done(true, 8);
@@ -68,28 +68,28 @@ class MovementTest {
     while (!(movement.next() instanceof Step.Copy)) {
       movement.done(false, 3);
     }
-    movement.giveUp();
+    movement.cancel();
     assertThat(play(movement, false, 3)).containsExactly("Write", "Admit", "ClearTarget", "Finish");
     assertThat(movement.next()).isEqualTo(new Step.Finish(false));
   }
 
   @Test
   void onlyTheLatestSessionWritesAndOnlyAsLongAsTheTokensAreNotOwned() {
-    Session first = new Session(1, 1);
-    Session second = new Session(1, 2);
-    Tenure tenure = Tenure.FIRST.owning(1);
-    assertThat(tenure.mayAdmit(first, true)).isFalse();
-    tenure = tenure.admitted(first).admitted(second);
-    assertThat(tenure.mayAdmit(first, false)).isFalse();
-    assertThat(tenure.mayWrite(first)).isFalse();
-    assertThat(tenure.mayWrite(second)).isTrue();
-    assertThat(tenure.mayClean(false)).isFalse();
+    MoveSession first = new MoveSession(1, 1);
+    MoveSession second = new MoveSession(1, 2);
+    OwnershipFence fence = OwnershipFence.FIRST.withEpoch(1);
+    assertThat(fence.mayAdmit(first, true)).isFalse();
+    fence = fence.withSession(first).withSession(second);
+    assertThat(fence.mayAdmit(first, false)).isFalse();
+    assertThat(fence.mayWrite(first)).isFalse();
+    assertThat(fence.mayWrite(second)).isTrue();
+    assertThat(fence.mayClean(false)).isFalse();
 
-    tenure = tenure.owning(2);
-    assertThat(tenure.mayWrite(second)).isFalse();
-    assertThat(tenure.mayAdmit(second, false)).isFalse();
-    assertThat(tenure.mayOwn(2)).isFalse();
-    assertThat(tenure.mayClean(false)).isTrue();
-    assertThat(tenure.mayClean(true)).isFalse();
+    fence = fence.withEpoch(2);
+    assertThat(fence.mayWrite(second)).isFalse();
+    assertThat(fence.mayAdmit(second, false)).isFalse();
+    assertThat(fence.mayOwn(2)).isFalse();
+    assertThat(fence.mayClean(false)).isTrue();
+    assertThat(fence.mayClean(true)).isFalse();
   }
 }

@@ -57,10 +57,10 @@ class HandOverTest {
             });
     assertThat(shard.shown(waiting)).as("what the floor must pass").isEqualTo(at);
     assertThat(shard.answer(lock(txn(3)))).isNull();
-    assertThat(shard.participant().awaitsLanding()).isFalse();
+    assertThat(shard.participant().awaitsProposal()).isFalse();
     long next = shard.ask(prepare(txn(2), VALUE));
     assertThat(shard.inFlight()).isOne();
-    assertThat(shard.participant().awaitsLanding()).isTrue();
+    assertThat(shard.participant().awaitsProposal()).isTrue();
     shard.land();
     assertThat(shard.answer(next)).isInstanceOf(Response.Prepared.class);
   }
@@ -89,7 +89,7 @@ class HandOverTest {
     shard.ask(new Request.Resolve(txn(1), List.of(KEY), new TxnOutcome.Committed(at), true));
 
     assertThat(shard.answer(waiting)).isNull();
-    assertThat(shard.participant().awaitsLanding()).isTrue();
+    assertThat(shard.participant().awaitsProposal()).isTrue();
     shard.land();
     assertThat(shard.answer(waiting)).isInstanceOf(Response.Locked.class);
   }

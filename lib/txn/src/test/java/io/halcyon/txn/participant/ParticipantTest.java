@@ -46,7 +46,7 @@ class ParticipantTest {
         List.of());
   }
 
-  private static Request.Read read(long at, Verdict... known) {
+  private static Request.Read read(long at, PushResult... known) {
     return new Request.Read(txn(9).id(), at, List.of(Span.point(KEY)), 0, false, List.of(known));
   }
 
@@ -132,11 +132,11 @@ class ParticipantTest {
     long at = prepared(txn(1));
     TxnId owner = txn(1).id();
 
-    assertThat(only(answer(read(at, new Verdict.Committed(owner, at))))).isEqualTo(VALUE);
-    assertThat(only(answer(read(at, new Verdict.Committed(owner, at + 1))))).isNull();
-    assertThat(only(answer(read(at, new Verdict.Aborted(owner))))).isNull();
-    assertThat(only(answer(read(at, new Verdict.Above(owner, at))))).isNull();
-    assertThat(answer(read(at + 5, new Verdict.Above(owner, at))))
+    assertThat(only(answer(read(at, new PushResult.Committed(owner, at))))).isEqualTo(VALUE);
+    assertThat(only(answer(read(at, new PushResult.Committed(owner, at + 1))))).isNull();
+    assertThat(only(answer(read(at, new PushResult.Aborted(owner))))).isNull();
+    assertThat(only(answer(read(at, new PushResult.Above(owner, at))))).isNull();
+    assertThat(answer(read(at + 5, new PushResult.Above(owner, at))))
         .as("pushed to a lower timestamp only")
         .isInstanceOf(Response.Blocked.class);
   }
@@ -309,7 +309,7 @@ class ParticipantTest {
     long at = prepared(txn(1));
     shard.state().apply(new Change.PutVersion(KEY, at + 7, null));
 
-    assertThat(only(answer(read(at + 9, new Verdict.Committed(txn(1).id(), at))))).isNull();
+    assertThat(only(answer(read(at + 9, new PushResult.Committed(txn(1).id(), at))))).isNull();
   }
 
   @Test
@@ -478,11 +478,13 @@ class ParticipantTest {
     shard.hold();
     shard.ask(onePhase(txn(1)));
     long far = shard.now() + 1_000;
-    assertThat(shard.participant().closable(far)).as("a write is in flight").isLessThan(far);
+    assertThat(shard.participant().maxClosableTimestamp(far))
+        .as("a write is in flight")
+        .isLessThan(far);
     shard.land();
-    assertThat(shard.participant().closable(far)).isEqualTo(far);
+    assertThat(shard.participant().maxClosableTimestamp(far)).isEqualTo(far);
 
-    shard.participant().closed(far);
+    shard.participant().closeTimestamp(far);
 
     assertThat(prepared(txn(2))).isGreaterThan(far);
   }

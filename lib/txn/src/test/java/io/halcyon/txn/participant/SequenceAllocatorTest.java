@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.id.RequestId;
-import io.halcyon.core.sequence.Progression;
+import io.halcyon.core.sequence.SequenceSpec;
 import io.halcyon.core.sequence.SequenceState;
 import io.halcyon.txn.fake.FakeShard;
 import io.halcyon.txn.lock.LockMode;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class SequenceAllocatorTest {
   private static final Key KEY = Key.of("s");
-  private static final Progression UP = new Progression(1, 1, 1, Long.MAX_VALUE, false);
+  private static final SequenceSpec UP = new SequenceSpec(1, 1, 1, Long.MAX_VALUE, false);
 
   private final FakeShard shard = new FakeShard();
   private long requests;
@@ -38,15 +38,15 @@ class SequenceAllocatorTest {
     return SequenceState.of(Objects.requireNonNull(rows.getFirst().version().value()).bytes());
   }
 
-  private long next(Progression progression) {
-    return progression.take(answer(new Request.NextValues(txn(), progression, 1)), 1).first();
+  private long next(SequenceSpec spec) {
+    return spec.take(answer(new Request.NextValues(txn(), spec, 1)), 1).first();
   }
 
   /// Returns how many versions that has written.
-  private int takeUpTo(long last, Progression progression) {
+  private int takeUpTo(long last, SequenceSpec spec) {
     Set<Long> versions = new HashSet<>();
     for (long value = 1; value <= last; value++) {
-      assertThat(next(progression)).isEqualTo(value);
+      assertThat(next(spec)).isEqualTo(value);
       versions.add(shard.state().newest(KEY).timestamp());
     }
     return versions.size();
@@ -108,17 +108,17 @@ class SequenceAllocatorTest {
   @Test
   void anotherIncrementContinuesFromTheLastValue() {
     takeUpTo(100, UP);
-    assertThat(next(new Progression(1, 1_000, 1, Long.MAX_VALUE, false))).isEqualTo(1_100);
+    assertThat(next(new SequenceSpec(1, 1_000, 1, Long.MAX_VALUE, false))).isEqualTo(1_100);
     shard.elect();
     assertThat(next(UP)).isGreaterThan(1_100);
   }
 
   @Test
   void aSequenceEndsOrCyclesAtItsLimit() {
-    Progression ending = new Progression(1, 1, 1, 200, false);
+    SequenceSpec ending = new SequenceSpec(1, 1, 1, 200, false);
     takeUpTo(200, ending);
     assertThat(ending.take(answer(new Request.NextValues(txn(), ending, 1)), 1).count()).isZero();
-    assertThat(next(new Progression(1, 1, 1, 200, true))).isOne();
+    assertThat(next(new SequenceSpec(1, 1, 1, 200, true))).isOne();
   }
 
   @Test

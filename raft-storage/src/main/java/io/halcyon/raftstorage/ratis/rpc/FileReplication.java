@@ -4,8 +4,8 @@ import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.raftstorage.entry.Ingestion;
 import io.halcyon.raftstorage.entry.SstFile;
-import io.halcyon.raftstorage.transport.Answer;
 import io.halcyon.raftstorage.transport.PeerMessage;
+import io.halcyon.raftstorage.transport.PeerResponder;
 import io.halcyon.raftstorage.transport.PeerTransport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -190,18 +190,18 @@ public final class FileReplication {
   }
 
   /// Handles an incoming file transfer.
-  void receive(Incarnation from, byte[] body, Answer answer) {
+  void receive(Incarnation from, byte[] body, PeerResponder responder) {
     if (body.length < HEADER_BYTES) {
-      answer.fail("a file transfer of " + body.length + " bytes is too short");
+      responder.fail("a file transfer of " + body.length + " bytes is too short");
       return;
     }
     writing.execute(() -> {
       try {
         store(from.node(), ByteBuffer.wrap(body));
-        answer.ok(PeerMessage.of(new byte[0]));
+        responder.ok(PeerMessage.of(new byte[0]));
       } catch (IOException | RuntimeException e) {
         log.atDebug().addKeyValue("node", from.node()).setCause(e).log("staged file refused");
-        answer.fail(e.toString());
+        responder.fail(e.toString());
       }
     });
   }

@@ -32,7 +32,7 @@ final class FileSender {
 
   private static final int REMEMBERED_MAX = 1024;
 
-  private record Awaited(TermIndex entry, CompletableFuture<Void> transfer) {}
+  private record AwaitedFile(TermIndex entry, CompletableFuture<Void> transfer) {}
 
   private final RaftServer.Division division;
   private final NodeId follower;
@@ -44,7 +44,7 @@ final class FileSender {
   @GuardedBy("this")
   private final SequencedMap<SstFile, CompletableFuture<Void>> transfers = new LinkedHashMap<>();
 
-  private @Nullable Awaited awaited;
+  private @Nullable AwaitedFile awaited;
 
   /// @param arrived called on any thread when the wait for a file has ended
   FileSender(
@@ -106,7 +106,7 @@ final class FileSender {
         forget(file);
       } else if (ahead++ == 0) {
         count = i;
-        awaited = new Awaited(TermIndex.valueOf(entries.get(i)), transfer);
+        awaited = new AwaitedFile(TermIndex.valueOf(entries.get(i)), transfer);
         var _ = transfer.whenComplete((_, _) -> arrived.run());
       }
     }
@@ -114,8 +114,8 @@ final class FileSender {
   }
 
   /// Returns whether entries must wait for a file. Starts a backoff if its transfer has failed.
-  boolean holdsBack(AppendPause pause) {
-    Awaited last = awaited;
+  boolean checkAwaitedFile(AppendBackoff backoff) {
+    AwaitedFile last = awaited;
     if (last == null || !last.transfer.isDone()) {
       return last != null;
     }
@@ -134,7 +134,7 @@ final class FileSender {
         .addKeyValue("node", follower)
         .addKeyValue("failure", cause.toString())
         .log("a follower did not get a staged file");
-    pause.longest();
+    backoff.backOffLongest();
     return true;
   }
 }

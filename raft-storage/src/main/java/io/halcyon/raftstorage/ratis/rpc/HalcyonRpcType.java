@@ -25,8 +25,8 @@ public final class HalcyonRpcType implements RpcType {
   ///
   /// Also lets followers append on the calling thread. By default Ratis delays each append until
   /// the previous one is on disk, with two thread hand-offs, which keeps pipelined appends from
-  /// sharing an fsync. Instead, {@link Lane} preserves the order of appends, and {@link
-  /// Confirmations} ensures that only entries on disk are acknowledged.
+  /// sharing an fsync. Instead, {@link AppendSerializer} preserves the order of appends, and {@link
+  /// DurableAppendGuard} ensures that only entries on disk are acknowledged.
   public static void select(
       RaftProperties properties,
       Parameters parameters,

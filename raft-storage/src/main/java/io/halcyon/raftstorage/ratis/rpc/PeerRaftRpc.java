@@ -59,12 +59,12 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
   private final ExecutorService blocking =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("raft-rpc-", 0).factory());
   private final Map<NodeId, FollowerLoop> loops = new ConcurrentHashMap<>();
-  private final Map<LeaderState, FollowerPaces> paces =
+  private final Map<LeaderState, FollowerLatencies> latencies =
       Collections.synchronizedMap(new WeakHashMap<>());
   private final AtomicBoolean closed = new AtomicBoolean();
   private final RaftInbound inbound;
   private final FileReplication files;
-  private final Succession succession;
+  private final FastFailover failover;
   private final ConnectionWatcher watcher =
       new ConnectionWatcher() {
         @Override
@@ -78,7 +78,7 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
         @Override
         public void disconnected(NodeId peer) {
           // Does not use the executor, which may be shutting down.
-          Thread.ofVirtual().name("raft-succession").start(() -> succession.lost(peer));
+          Thread.ofVirtual().name("raft-succession").start(() -> failover.onDisconnected(peer));
         }
       };
 
@@ -100,7 +100,7 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
     counters.arrivals.begin(transport.clock().monotonicNanos());
     this.files = new FileReplication(server, transport, requestTimeout);
     this.inbound = new RaftInbound(server, blocking, counters, transport.clock(), files);
-    this.succession = new Succession(server, this);
+    this.failover = new FastFailover(server, this);
   }
 
   RaftRpcConfig config() {
@@ -138,14 +138,14 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
 
   /// Returns the follower latencies that one leader's appenders share. They live as long as Ratis
   /// references that leader state.
-  FollowerPaces paces(LeaderState leader) {
-    return paces.computeIfAbsent(leader, _ -> new FollowerPaces());
+  FollowerLatencies latencies(LeaderState leader) {
+    return latencies.computeIfAbsent(leader, _ -> new FollowerLatencies());
   }
 
   /// Exchanges clock readings with a follower whose entries are being delayed.
-  void askClock(NodeId follower) {
+  void requestClock(NodeId follower) {
     if (config.askClock()) {
-      transport.askClock(follower, Long.MAX_VALUE);
+      transport.requestClock(follower, Long.MAX_VALUE);
     }
   }
 
@@ -172,7 +172,7 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
             TimeUnit.NANOSECONDS,
             Thread::startVirtualThread)
         .execute(this::checkLeaders);
-    inbound.silentLeaders().check().forEach(succession::silent);
+    inbound.silentLeaders().check().forEach(failover::onSilent);
   }
 
   @Override
@@ -222,7 +222,8 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
     RaftGroupId group = RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
-    if (server.getDivision(group).getStateMachine() instanceof Candidacy own && !own.mayStand()) {
+    if (server.getDivision(group).getStateMachine() instanceof ElectionEligibility own
+        && !own.mayStand()) {
       throw new IOException("the replica waits for its first snapshot, or does not apply its log");
     }
     RequestVoteReplyProto reply =

@@ -39,8 +39,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// While the group is busy, work that no request waits for is done once per *round*
 /// (docs/internals/raft-and-ratis.md#replication). The follower learns the commit index, so that it
-/// applies many entries at a time, and a spare follower ({@link FollowerPaces}) gets its entries.
-/// The commit index is piggybacked on appends, or sent in a heartbeat after a round without any.
+/// applies many entries at a time, and a spare follower ({@link FollowerLatencies}) gets its
+/// entries. The commit index is piggybacked on appends, or sent in a heartbeat after a round
+/// without any.
 ///
 /// The state belongs to the event loop. Ratis calls {@link #start}, {@link #stopAsync}, {@link
 /// #notifyLogAppender}, {@link #triggerHeartbeat} and {@link #getCallId} from any thread, and none
@@ -62,14 +63,14 @@ final class PipelinedLogAppender extends LogAppenderBase {
   private final NodeId follower;
   private final FollowerLoop loop;
   private final SnapshotNotice snapshotNotice;
-  private final OldEntries oldEntries;
+  private final ClosedSegmentReader closedSegments;
   private final FileSender files;
   private final AppendWindow window;
-  private final FollowerPaces paces;
+  private final FollowerLatencies latencies;
   private final AtomicReference<State> state = new AtomicReference<>(State.NEW);
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final AtomicLong callId = new AtomicLong();
-  private final AppendPause pause = new AppendPause();
+  private final AppendBackoff backoff = new AppendBackoff();
   private boolean inRound;
   private boolean appendedInRound;
 
@@ -77,7 +78,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
   private long roundCommit = RaftLog.INVALID_LOG_INDEX;
 
   /// The follower's clock has been requested for all entries before this index.
-  private long askedBefore;
+  private long clockRequestedBefore;
 
   PipelinedLogAppender(
       RaftServer.Division server, LeaderState leader, FollowerInfo follower, PeerRaftRpc rpc) {
@@ -87,8 +88,9 @@ final class PipelinedLogAppender extends LogAppenderBase {
     long tick = server.properties().minRpcTimeoutMs() / TICKS_PER_TIMEOUT;
     this.loop = rpc.loop(this.follower, Math.clamp(tick, TICK_MILLIS_MIN, TICK_MILLIS_MAX));
     this.window = new AppendWindow(rpc.config());
-    this.paces = rpc.paces(leader);
-    this.oldEntries = new OldEntries(server.getRaftLog(), rpc.blocking(), this::schedule);
+    this.latencies = rpc.latencies(leader);
+    this.closedSegments =
+        new ClosedSegmentReader(server.getRaftLog(), rpc.blocking(), this::schedule);
     this.files = new FileSender(server, this.follower, rpc.files(), this::schedule);
     this.snapshotNotice = new SnapshotNotice(this, rpc);
   }
@@ -120,7 +122,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
     state.set(State.CLOSED);
     loop.remove(this);
     rpc.files().remove(files);
-    paces.lost(follower);
+    latencies.remove(follower);
     return CompletableFuture.completedFuture(LifeCycle.State.CLOSED);
   }
 
@@ -171,13 +173,13 @@ final class PipelinedLogAppender extends LogAppenderBase {
       return;
     }
     getLeaderState().checkHealth(getFollower());
-    Joiners.check(this);
-    pause.tick();
+    LearnerAdmission.check(this);
+    backoff.tick();
     advance(slackMillis);
   }
 
   void onConnected() {
-    pause.connected();
+    backoff.connected();
     schedule();
   }
 
@@ -186,8 +188,8 @@ final class PipelinedLogAppender extends LogAppenderBase {
     boolean quiet = !appendedInRound && window.isEmpty();
     inRound = false;
     appendedInRound = false;
-    paces.silent(follower, window.oldestNanos());
-    if (!isRunning() || !loop.isConnected() || pause.lasts()) {
+    latencies.recordOutstanding(follower, window.oldestNanos());
+    if (!isRunning() || !loop.isConnected() || backoff.isActive()) {
       return;
     }
     try {
@@ -221,14 +223,14 @@ final class PipelinedLogAppender extends LogAppenderBase {
   /// @param slackMillis heartbeats due within this time are sent now
   private void advance(long slackMillis) {
     if (!isRunning() || !loop.isConnected()) {
-      paces.lost(follower);
+      latencies.remove(follower);
       return;
     }
     try {
       if (getHeartbeatWaitTimeMs() <= slackMillis) {
         sendHeartbeat();
       }
-      if (!pause.lasts() && snapshotNotice.sendIfNeeded()) {
+      if (!backoff.isActive() && snapshotNotice.sendIfNeeded()) {
         return;
       }
       if (hasAppendEntries()) {
@@ -245,25 +247,25 @@ final class PipelinedLogAppender extends LogAppenderBase {
   /// other followers is requested explicitly.
   private void replicate() throws RaftLogIOException {
     int voters = getServer().getRaftConf().getCurrentPeers().size();
-    FollowerPaces.Part part = paces.part(follower, voters);
+    FollowerLatencies.QuorumRole role = latencies.assignRole(follower, voters);
     long next = getRaftLog().getNextIndex();
-    if (part != FollowerPaces.Part.NEEDED && next > askedBefore) {
-      askedBefore = next;
-      rpc.askClock(follower);
+    if (role != FollowerLatencies.QuorumRole.NEEDED && next > clockRequestedBefore) {
+      clockRequestedBefore = next;
+      rpc.requestClock(follower);
     }
     // Do not defer a lagging follower: at one batch per round it would never catch up.
     boolean more =
-        part != FollowerPaces.Part.SPARE
+        role != FollowerLatencies.QuorumRole.SPARE
             || !inRound
-            || oldEntries.includes(getFollower().getNextIndex());
-    while (more && !pause.lasts() && window.isOpen() && hasAppendEntries()) {
+            || closedSegments.includes(getFollower().getNextIndex());
+    while (more && !backoff.isActive() && window.isOpen() && hasAppendEntries()) {
       more = sendEntries();
     }
   }
 
   private void failedStep(Exception e) {
-    paces.lost(follower);
-    pause.longest();
+    latencies.remove(follower);
+    backoff.backOffLongest();
     if (isRunning()) {
       log.atWarn().addKeyValue("replica", this).setCause(e).log("log appender failed; it retries");
       if ((e instanceof RaftLogIOException || e.getCause() instanceof RaftLogIOException)
@@ -280,7 +282,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
 
   private boolean sendEntries() throws RaftLogIOException {
     AppendEntriesRequestProto request =
-        files.holdsBack(pause) ? null : upToMissingFile(nextAppend());
+        files.checkAwaitedFile(backoff) ? null : upToMissingFile(nextAppend());
     if (request == null) {
       return false;
     }
@@ -306,7 +308,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
     if (count == request.getEntriesCount()) {
       return request;
     }
-    paces.lost(follower);
+    latencies.remove(follower);
     return count == 0
         ? null
         : getLeaderState()
@@ -320,12 +322,12 @@ final class PipelinedLogAppender extends LogAppenderBase {
   /// Returns null if there is nothing to send at the moment.
   private @Nullable AppendEntriesRequestProto nextAppend() throws RaftLogIOException {
     long next = getFollower().getNextIndex();
-    TermIndex previous = oldEntries.includes(next) ? getRaftLog().getTermIndex(next - 1) : null;
+    TermIndex previous = closedSegments.includes(next) ? getRaftLog().getTermIndex(next - 1) : null;
     if (previous == null) {
       // This also covers the very beginning of the log, where Ratis knows the preceding position.
       return newAppendEntriesRequest(callId.getAndIncrement(), false);
     }
-    List<LogEntryProto> entries = oldEntries.take(next);
+    List<LogEntryProto> entries = closedSegments.take(next);
     // If the term has ended, the log may have changed since the entries were read.
     return entries.isEmpty() || !isRunning()
         ? null
@@ -375,7 +377,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
         return;
       }
       try {
-        replied(sent, current, ProtoMessage.parse(AppendEntriesReplyProto.parser(), body));
+        onReply(sent, current, ProtoMessage.parse(AppendEntriesReplyProto.parser(), body));
       } catch (IOException | RuntimeException e) {
         failedStep(e);
       }
@@ -390,19 +392,19 @@ final class PipelinedLogAppender extends LogAppenderBase {
     }
   }
 
-  private void replied(SentAppend sent, boolean current, AppendEntriesReplyProto reply) {
+  private void onReply(SentAppend sent, boolean current, AppendEntriesReplyProto reply) {
     FollowerInfo info = getFollower();
     info.updateLastRespondedAppendEntriesSendTime(sent.sentAt());
     info.updateLastRpcResponseTime();
-    Joiners.admit(this, rpc.blocking());
+    LearnerAdmission.admit(this, rpc.blocking());
     if (reply.getResult() != AppendEntriesReplyProto.AppendResult.SUCCESS) {
-      paces.lost(follower);
+      latencies.remove(follower);
     } else if (!sent.isHeartbeat() && isVoter()) {
-      paces.answered(follower, sent.elapsedNanos());
+      latencies.recordAck(follower, sent.elapsedNanos());
     }
     switch (reply.getResult()) {
       case SUCCESS -> {
-        pause.succeeded();
+        backoff.succeeded();
         info.getErrorState().updateErrorCount(false);
         window.succeeded();
         getLeaderState().onFollowerCommitIndex(info, reply.getFollowerCommit());
@@ -446,7 +448,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
     }
     rpc.counters().inconsistencies.increment();
     getFollower().getErrorState().updateErrorCount(true);
-    pause.rejected();
+    backoff.rejected();
     window.reset();
     getFollower()
         .setNextIndex(
@@ -454,10 +456,10 @@ final class PipelinedLogAppender extends LogAppenderBase {
   }
 
   private void appendFailed(SentAppend sent, PeerFailure failure) {
-    paces.lost(follower);
+    latencies.remove(follower);
     getFollower().getErrorState().updateErrorCount(true);
-    pause.failed();
-    snapshotNotice.doubt();
+    backoff.failed();
+    snapshotNotice.forgetReportedSnapshot();
     log.atDebug().addKeyValue("replica", this).addKeyValue("failure", failure).log("append failed");
     if (window.contains(sent)) {
       long next = Math.max(getFollower().getMatchIndex() + 1, window.oldestIndex());
@@ -479,6 +481,6 @@ final class PipelinedLogAppender extends LogAppenderBase {
 
   /// Backs off for one tick before the next attempt.
   void waitForTick() {
-    pause.brief();
+    backoff.backOffBriefly();
   }
 }

@@ -2,7 +2,7 @@ package io.halcyon.raftstorage.ratis.rpc;
 
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.Incarnation;
-import io.halcyon.raftstorage.transport.Answer;
+import io.halcyon.raftstorage.transport.PeerResponder;
 import io.halcyon.raftstorage.transport.PeerService;
 import io.halcyon.raftstorage.transport.PeerTransport;
 import java.io.IOException;
@@ -37,8 +37,8 @@ import org.slf4j.LoggerFactory;
 /// writer. It is therefore processed on the event loop without a thread hand-off, and Ratis
 /// responds from its own thread once the entries are on disk. Messages that may change roles or
 /// terms, write metadata or install a snapshot can block, so they run on another thread. A {@link
-/// Lane} preserves the order. If the role changes between the check and the append, the event loop
-/// waits for the group's Ratis lock, which only costs time.
+/// AppendSerializer} preserves the order. If the role changes between the check and the append, the
+/// event loop waits for the group's Ratis lock, which only costs time.
 final class RaftInbound {
   private static final Logger log = LoggerFactory.getLogger(RaftInbound.class);
   private final RaftServer server;
@@ -46,7 +46,7 @@ final class RaftInbound {
   private final RaftRpcCounters counters;
   private final PhysicalClock clock;
   private final SilentLeaders silentLeaders = new SilentLeaders();
-  private final Map<ByteString, Lane> lanes = new ConcurrentHashMap<>();
+  private final Map<ByteString, AppendSerializer> serializers = new ConcurrentHashMap<>();
   private final Map<RaftCall, PeerService> services = new EnumMap<>(RaftCall.class);
 
   /// Passes a request to Ratis. May block.
@@ -69,19 +69,19 @@ final class RaftInbound {
     services.put(RaftCall.STAGE, files::receive);
     services.put(
         RaftCall.VOTE,
-        elsewhere(
+        offloaded(
             RequestVoteRequestProto.parser(),
             RequestVoteRequestProto::getServerRequest,
             request -> CompletableFuture.completedFuture(server.requestVote(request))));
     services.put(
         RaftCall.START_ELECTION,
-        elsewhere(
+        offloaded(
             StartLeaderElectionRequestProto.parser(),
             StartLeaderElectionRequestProto::getServerRequest,
             request -> CompletableFuture.completedFuture(server.startLeaderElection(request))));
     services.put(
         RaftCall.READ_INDEX,
-        elsewhere(
+        offloaded(
             ReadIndexRequestProto.parser(),
             ReadIndexRequestProto::getServerRequest,
             server::readIndexAsync));
@@ -95,20 +95,20 @@ final class RaftInbound {
     services.forEach((call, service) -> transport.unserve(call.service, service));
   }
 
-  /// See {@link Confirmations#isWriting}.
+  /// See {@link DurableAppendGuard#isWriting}.
   boolean isWriting(RaftGroupId group) {
-    Lane lane = lanes.get(group.toByteString());
-    Confirmations replica = lane == null ? null : lane.replica();
-    return replica != null && replica.isWriting();
+    AppendSerializer serializer = serializers.get(group.toByteString());
+    DurableAppendGuard guard = serializer == null ? null : serializer.guard();
+    return guard != null && guard.isWriting();
   }
 
   SilentLeaders silentLeaders() {
     return silentLeaders;
   }
 
-  private void append(Incarnation from, byte[] body, Answer answer) {
-    AppendEntriesRequestProto request = parse(AppendEntriesRequestProto.parser(), body, answer);
-    if (request == null || !isFrom(from, request.getServerRequest(), answer)) {
+  private void append(Incarnation from, byte[] body, PeerResponder responder) {
+    AppendEntriesRequestProto request = parse(AppendEntriesRequestProto.parser(), body, responder);
+    if (request == null || !isFrom(from, request.getServerRequest(), responder)) {
       return;
     }
     ByteString group = request.getServerRequest().getRaftGroupId().getId();
@@ -116,24 +116,24 @@ final class RaftInbound {
     if (request.getEntriesCount() > 0) {
       counters.arrivals.note(group, now);
     }
-    silentLeaders.heard(from.node());
+    silentLeaders.onAppend(from.node());
     counters.commits.note(group, committed(request), now);
-    Lane lane = lane(request.getServerRequest());
-    Confirmations known = lane.replica();
-    if (known != null && isSteady(known.division(), from, request) && lane.tryEnter()) {
+    AppendSerializer serializer = serializer(request.getServerRequest());
+    DurableAppendGuard known = serializer.guard();
+    if (known != null && isSteady(known.division(), from, request) && serializer.tryEnter()) {
       try {
         counters.inlineAppends.increment();
-        handle(request, known::append, answer);
+        handle(request, known::append, responder);
       } finally {
-        lane.leave();
+        serializer.leave();
       }
     } else {
       counters.handedOverAppends.increment();
       handOver(
-          lane,
+          serializer,
           request.getServerRequest(),
-          answer,
-          replica -> handle(request, replica::append, answer));
+          responder,
+          guard -> handle(request, guard::append, responder));
     }
   }
 
@@ -147,54 +147,62 @@ final class RaftInbound {
     return committed;
   }
 
-  private void snapshot(Incarnation from, byte[] body, Answer answer) {
-    InstallSnapshotRequestProto request = parse(InstallSnapshotRequestProto.parser(), body, answer);
-    if (request != null && isFrom(from, request.getServerRequest(), answer)) {
-      Lane lane = lane(request.getServerRequest());
+  private void snapshot(Incarnation from, byte[] body, PeerResponder responder) {
+    InstallSnapshotRequestProto request =
+        parse(InstallSnapshotRequestProto.parser(), body, responder);
+    if (request != null && isFrom(from, request.getServerRequest(), responder)) {
+      AppendSerializer serializer = serializer(request.getServerRequest());
       handOver(
-          lane,
+          serializer,
           request.getServerRequest(),
-          answer,
-          replica ->
-              handle(request, r -> CompletableFuture.completedFuture(replica.notice(r)), answer));
+          responder,
+          guard ->
+              handle(
+                  request,
+                  r -> CompletableFuture.completedFuture(guard.handleSnapshotNotice(r)),
+                  responder));
     }
   }
 
-  private <Q extends MessageLite> PeerService elsewhere(
+  private <Q extends MessageLite> PeerService offloaded(
       Parser<Q> parser, Function<Q, RaftRpcRequestProto> header, Handler<Q> handler) {
-    return (from, body, answer) -> {
-      Q request = parse(parser, body, answer);
-      if (request != null && isFrom(from, header.apply(request), answer)) {
-        blocking.execute(() -> handle(request, handler, answer));
+    return (from, body, responder) -> {
+      Q request = parse(parser, body, responder);
+      if (request != null && isFrom(from, header.apply(request), responder)) {
+        blocking.execute(() -> handle(request, handler, responder));
       }
     };
   }
 
-  private Lane lane(RaftRpcRequestProto header) {
-    return lanes.computeIfAbsent(header.getRaftGroupId().getId(), _ -> new Lane(blocking));
+  private AppendSerializer serializer(RaftRpcRequestProto header) {
+    return serializers.computeIfAbsent(
+        header.getRaftGroupId().getId(), _ -> new AppendSerializer(blocking));
   }
 
   private void handOver(
-      Lane lane, RaftRpcRequestProto header, Answer answer, Consumer<Confirmations> task) {
+      AppendSerializer serializer,
+      RaftRpcRequestProto header,
+      PeerResponder responder,
+      Consumer<DurableAppendGuard> task) {
     ByteString group = header.getRaftGroupId().getId();
-    lane.submit(() -> {
+    serializer.submit(() -> {
       RaftServer.Division division;
       try {
         division = server.getDivision(RaftGroupId.valueOf(group));
       } catch (IOException e) {
         // Do not leak a serializer for a group that is not on this node.
-        lanes.remove(group, lane);
-        answer.fail(e.toString());
+        serializers.remove(group, serializer);
+        responder.fail(e.toString());
         return;
       }
-      Confirmations replica = lane.replica(division);
+      DurableAppendGuard guard = serializer.guard(division);
       if (division.getInfo().getLifeCycleState().isClosingOrClosed()) {
         // Ratis would log an error for each heartbeat, and a stalled replica closes slowly.
-        answer.fail("the replica is closing");
-      } else if (replica.started()) {
-        task.accept(replica);
+        responder.fail("the replica is closing");
+      } else if (guard.started()) {
+        task.accept(guard);
       } else {
-        answer.fail("the replica is still reading its log");
+        responder.fail("the replica is still reading its log");
       }
     });
   }
@@ -211,41 +219,42 @@ final class RaftInbound {
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // its outcome is sent as the response
-  private static <Q> void handle(Q request, Handler<Q> handler, Answer answer) {
+  private static <Q> void handle(Q request, Handler<Q> handler, PeerResponder responder) {
     try {
       handler
           .handle(request)
           .whenComplete((reply, failure) -> {
             if (failure == null) {
-              answer.ok(new ProtoMessage(reply));
+              responder.ok(new ProtoMessage(reply));
             } else {
-              answer.fail(String.valueOf(failure));
+              responder.fail(String.valueOf(failure));
             }
           });
     } catch (GroupMismatchException e) {
-      answer.fail(e.toString());
+      responder.fail(e.toString());
     } catch (IOException | RuntimeException e) {
       log.atDebug().setCause(e).log("Raft request failed");
-      answer.fail(e.toString());
+      responder.fail(e.toString());
     }
   }
 
   private static <Q extends MessageLite> @Nullable Q parse(
-      Parser<Q> parser, byte[] body, Answer answer) {
+      Parser<Q> parser, byte[] body, PeerResponder responder) {
     try {
       return ProtoMessage.parse(parser, body);
     } catch (IOException e) {
-      answer.fail("malformed Raft request: " + e.getMessage());
+      responder.fail("malformed Raft request: " + e.getMessage());
       return null;
     }
   }
 
   /// Checks that the request's sender id is that of the connection's node.
-  private static boolean isFrom(Incarnation from, RaftRpcRequestProto header, Answer answer) {
+  private static boolean isFrom(
+      Incarnation from, RaftRpcRequestProto header, PeerResponder responder) {
     if (header.getRequestorId().equals(PeerNames.id(from.node()).toByteString())) {
       return true;
     }
-    answer.fail(from + " sent a Raft request in another's name");
+    responder.fail(from + " sent a Raft request in another's name");
     return false;
   }
 }

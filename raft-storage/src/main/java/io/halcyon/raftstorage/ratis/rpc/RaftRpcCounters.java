@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.LongAdder;
 public final class RaftRpcCounters {
   // These two are not counters, but are shared by the same components.
   final EntryArrivals arrivals = new EntryArrivals();
-  final ToldCommits commits = new ToldCommits();
+  final LeaderCommitTracker commits = new LeaderCommitTracker();
 
   final LongAdder appends = new LongAdder();
   final LongAdder appendedEntries = new LongAdder();

@@ -27,7 +27,7 @@ final class SilentLeaders {
   private final Map<NodeId, AtomicLong> checksSinceAppend = new ConcurrentHashMap<>();
 
   /// Records that an append or a heartbeat has arrived.
-  void heard(NodeId leader) {
+  void onAppend(NodeId leader) {
     checksSinceAppend.computeIfAbsent(leader, _ -> new AtomicLong()).set(0);
   }
 

@@ -45,7 +45,7 @@ final class SnapshotNotice {
       return true;
     }
     TermIndex firstAvailable =
-        goesOnAfterSnapshot() ? null : appender.shouldNotifyToInstallSnapshot();
+        logStartsAfterSnapshot() ? null : appender.shouldNotifyToInstallSnapshot();
     if (firstAvailable == null && beingFetched) {
       RaftLog entries = appender.getRaftLog();
       firstAvailable = entries.getTermIndex(entries.getStartIndex());
@@ -58,13 +58,13 @@ final class SnapshotNotice {
 
   /// Forgets the reported snapshot after a failed append, because the follower's snapshot may have
   /// changed.
-  void doubt() {
+  void forgetReportedSnapshot() {
     afterSnapshot = RaftLog.INVALID_LOG_INDEX;
   }
 
   /// Returns whether the log begins right after the follower's snapshot. Ratis then lacks the
   /// preceding entry, and would repeat the same notice forever.
-  private boolean goesOnAfterSnapshot() {
+  private boolean logStartsAfterSnapshot() {
     return afterSnapshot == appender.getFollower().getNextIndex()
         && afterSnapshot == appender.getRaftLog().getStartIndex();
   }
@@ -86,7 +86,7 @@ final class SnapshotNotice {
           @Override
           public void received(byte[] body) {
             outstanding = false;
-            answered(body);
+            onReply(body);
           }
 
           @Override
@@ -101,7 +101,7 @@ final class SnapshotNotice {
         });
   }
 
-  private void answered(byte[] body) {
+  private void onReply(byte[] body) {
     if (!appender.isRunning()) {
       return;
     }

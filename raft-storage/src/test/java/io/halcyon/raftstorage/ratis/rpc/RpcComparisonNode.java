@@ -99,7 +99,7 @@ public final class RpcComparisonNode implements PeerListener {
   }
 
   @Override
-  public boolean heard(Incarnation from, long hlc) {
+  public boolean onClock(Incarnation from, long hlc) {
     if (hlc >= awaitedClock) {
       heardNanos.putIfAbsent(from.node(), System.nanoTime());
     }

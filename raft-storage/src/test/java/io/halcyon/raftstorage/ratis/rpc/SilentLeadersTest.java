@@ -14,7 +14,7 @@ class SilentLeadersTest {
   @Test
   void aLeaderThatIsHeardWithinEachTimeoutIsNotSilent() {
     for (int i = 0; i < 3; i++) {
-      leaders.heard(LEADER);
+      leaders.onAppend(LEADER);
       assertThat(checkFor(1)).isEmpty();
     }
   }
@@ -22,7 +22,7 @@ class SilentLeadersTest {
   @Test
   void eachSilenceIsReportedAFewTimes() {
     for (int i = 0; i < 2; i++) {
-      leaders.heard(LEADER);
+      leaders.onAppend(LEADER);
       assertThat(checkFor(3)).hasSize(4).containsOnly(LEADER);
       assertThat(checkFor(5)).isEmpty();
     }

@@ -73,7 +73,8 @@ public record CopyFormat(
       }
       switch (option.name()) {
         case "format", "force_quote", "force_not_null", "force_null" -> {
-          // The format was handled above. The other options need the columns; see {@link Forced}.
+          // The format was handled above. The other options need the columns; see {@link
+          // ForceOptions}.
         }
         case "delimiter" -> delimiter = single(option);
         case "null" -> nullText = text(option);
@@ -90,7 +91,7 @@ public record CopyFormat(
         default -> throw SqlError.unsupported("COPY option " + option.name());
       }
     }
-    requireHeeded(options, csv);
+    requireApplicable(options, csv);
     return new CopyFormat(
             binary,
             csv,
@@ -103,7 +104,7 @@ public record CopyFormat(
         .unambiguous();
   }
 
-  private static void requireHeeded(List<Option> options, boolean csv) {
+  private static void requireApplicable(List<Option> options, boolean csv) {
     Set<String> seen = new HashSet<>();
     for (Option option : options) {
       if (!seen.add(option.name())) {

@@ -26,7 +26,7 @@ public final class CopyReader {
   }
 
   private final CopyFormat format;
-  private final Forced forced;
+  private final ForceOptions forceOptions;
   private final Rows rows;
   private final BiFunction<SqlError, Long, SqlError> located;
   private final CopyInput input;
@@ -44,8 +44,11 @@ public final class CopyReader {
 
   /// @param located adds the line number to an error about the data
   public CopyReader(
-      CopyFormat format, Forced forced, Rows rows, BiFunction<SqlError, Long, SqlError> located) {
-    this.forced = forced;
+      CopyFormat format,
+      ForceOptions forceOptions,
+      Rows rows,
+      BiFunction<SqlError, Long, SqlError> located) {
+    this.forceOptions = forceOptions;
     this.format = format;
     this.rows = rows;
     this.located = located;
@@ -297,7 +300,9 @@ public final class CopyReader {
       return text;
     }
     boolean isNull =
-        wasQuoted ? forced.nullable().contains(place) : !forced.notNull().contains(place);
+        wasQuoted
+            ? forceOptions.nullable().contains(place)
+            : !forceOptions.notNull().contains(place);
     return isNull ? null : text;
   }
 

@@ -10,12 +10,12 @@ import java.util.List;
 /// Writes rows as `COPY TO` does. Owned by one thread.
 public final class CopyWriter {
   private final CopyFormat format;
-  private final Forced forced;
+  private final ForceOptions forceOptions;
   private final List<OutputColumn> columns;
   private boolean begun;
 
-  public CopyWriter(CopyFormat format, Forced forced, List<OutputColumn> columns) {
-    this.forced = forced;
+  public CopyWriter(CopyFormat format, ForceOptions forceOptions, List<OutputColumn> columns) {
+    this.forceOptions = forceOptions;
     this.format = format;
     this.columns = columns;
   }
@@ -42,7 +42,7 @@ public final class CopyWriter {
           text.append(format.nullText());
         } else {
           String written = TextFormats.write(columns.get(i).type(), value, session);
-          field(written, forced.quote().contains(i), text);
+          field(written, forceOptions.quote().contains(i), text);
         }
       }
       lines.add(line(text));

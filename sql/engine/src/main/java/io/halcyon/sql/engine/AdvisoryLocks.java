@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
 /// Owned by the session's thread. Renewal runs on a separate thread.
 final class AdvisoryLocks implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AdvisoryLocks.class);
-  private static final Duration TERM = Duration.ofSeconds(30);
-  private static final long TERM_TICKS = HlcTimestamp.packMillis(TERM.toMillis());
+  private static final Duration LEASE_DURATION = Duration.ofSeconds(30);
+  private static final long LEASE_TICKS = HlcTimestamp.packMillis(LEASE_DURATION.toMillis());
   private static final long PAUSE_MILLIS_MAX = 100;
   private static final int TRIES = 50;
 
@@ -52,24 +52,24 @@ final class AdvisoryLocks implements AutoCloseable {
   private final PhysicalClock clock;
   private final CountDownLatch closed = new CountDownLatch(1);
   // Guarded by this.
-  private final Map<Name, Held> held = new LinkedHashMap<>();
+  private final Map<Name, HoldCounts> held = new LinkedHashMap<>();
   // The holder id, generated when the session takes its first lock.
   private long id;
   private boolean renewing;
   private volatile long renewedNanos;
 
   /// For each held lock, the timestamp until which its lease is known to last.
-  private final Map<Name, Long> terms = new ConcurrentHashMap<>();
+  private final Map<Name, Long> leaseExpiries = new ConcurrentHashMap<>();
 
   // An ambiguous commit under these locks may still happen up to this timestamp. Owned by the
   // session's thread.
-  private long unsettledUntil;
+  private long ambiguousCommitUntil;
   // The transaction-level locks, in acquisition order.
   private final List<AdvisoryLock> ofTransaction = new ArrayList<>();
   private final Savepoints<Integer> savepoints = new Savepoints<>();
   // The session-level locks acquired since {@link #mark}, and whether the statement must not be
   // retried, for example because it released an earlier lock.
-  private final List<AdvisoryLock> gained = new ArrayList<>();
+  private final List<AdvisoryLock> acquiredSinceMark = new ArrayList<>();
   private boolean irreversible;
   // The process ids of the sessions that blocked the last lock attempt.
   private List<Integer> blockers = List.of();
@@ -77,7 +77,7 @@ final class AdvisoryLocks implements AutoCloseable {
   private record Name(int space, long number) {}
 
   /// The hold counts of one lock, by mode and scope.
-  private static final class Held {
+  private static final class HoldCounts {
     private int exclusive;
     private int shared;
     private int exclusiveOfTransaction;
@@ -112,7 +112,7 @@ final class AdvisoryLocks implements AutoCloseable {
   ///
   /// @throws SqlError 57P01 if a lease may have expired
   void requireHeld() {
-    if (renewing && clock.monotonicNanos() - renewedNanos > TERM.toNanos() / 3 * 2) {
+    if (renewing && clock.monotonicNanos() - renewedNanos > LEASE_DURATION.toNanos() / 3 * 2) {
       throw new SqlError(
           SqlState.ADMIN_SHUTDOWN,
           "the session's advisory locks could not be renewed and may be lost: connect again");
@@ -123,15 +123,15 @@ final class AdvisoryLocks implements AutoCloseable {
   /// timestamp. A session that takes over an expired lock does so at a later timestamp, and
   /// therefore sees the writes.
   long commit(EngineTransaction transaction) {
-    if (terms.isEmpty()) {
+    if (leaseExpiries.isEmpty()) {
       return transaction.commit(Long.MAX_VALUE);
     }
-    long until = Collections.min(terms.values());
+    long until = Collections.min(leaseExpiries.values());
     try {
       return transaction.commit(until);
     } catch (HalcyonException e) {
       if (e.failure() instanceof Failure.Ambiguous) {
-        unsettledUntil = Math.max(unsettledUntil, until);
+        ambiguousCommitUntil = Math.max(ambiguousCommitUntil, until);
       }
       throw e;
     }
@@ -184,13 +184,13 @@ final class AdvisoryLocks implements AutoCloseable {
   private synchronized boolean tryLock(AdvisoryLock lock, int processId) {
     id = id == 0 ? Holder.idFor(processId) : id;
     Name name = name(lock);
-    Held known = held.get(name);
+    HoldCounts known = held.get(name);
     boolean enough = known != null && (lock.shared() || known.isExclusive());
     if (!enough && !take(name, !lock.shared())) {
       return false;
     }
-    held.computeIfAbsent(name, _ -> new Held()).add(lock, 1);
-    (lock.ofTransaction() ? ofTransaction : gained).add(lock);
+    held.computeIfAbsent(name, _ -> new HoldCounts()).add(lock, 1);
+    (lock.ofTransaction() ? ofTransaction : acquiredSinceMark).add(lock);
     if (!renewing) {
       renewing = true;
       Thread.ofVirtual().name("halcyon-sql-advisory-locks").start(this::renew);
@@ -199,9 +199,9 @@ final class AdvisoryLocks implements AutoCloseable {
   }
 
   private boolean take(Name name, boolean exclusive) {
-    long asked = clock.monotonicNanos();
+    long requestedNanos = clock.monotonicNanos();
     boolean taken =
-        stored(
+        updateHolders(
             name,
             (holders, until) -> {
               blockers =
@@ -217,42 +217,42 @@ final class AdvisoryLocks implements AutoCloseable {
               return free;
             });
     if (taken && !renewing) {
-      renewedNanos = asked;
+      renewedNanos = requestedNanos;
     }
     return taken;
   }
 
   /// An update of a lock's list of holders.
-  private interface Change {
+  private interface HolderUpdate {
     /// @param until the expiry timestamp of a lease that starts now
     /// @return whether the list was changed
     boolean apply(List<Holder> holders, long until);
   }
 
-  private boolean stored(Name name, Change change) {
+  private boolean updateHolders(Name name, HolderUpdate change) {
     OptionalLong term =
-        repeated(transaction -> {
+        transactWithRetries(transaction -> {
           List<Holder> holders =
               new ArrayList<>(AdvisoryLockStore.holders(transaction, name.space(), name.number()));
-          long until = transaction.readTimestamp() + TERM_TICKS;
+          long until = transaction.readTimestamp() + LEASE_TICKS;
           boolean changed = change.apply(holders, until);
           if (changed) {
             AdvisoryLockStore.write(transaction, name.space(), name.number(), holders);
           }
           return changed ? OptionalLong.of(until) : OptionalLong.empty();
         });
-    term.ifPresent(until -> terms.put(name, until));
+    term.ifPresent(until -> leaseExpiries.put(name, until));
     return term.isPresent();
   }
 
-  private <R> R repeated(Function<StorageTransaction, R> work) {
+  private <R> R transactWithRetries(Function<StorageTransaction, R> work) {
     for (int attempt = 1; ; attempt++) {
       try {
         return storage.transact(work);
       } catch (HalcyonException e) {
-        boolean lost =
+        boolean conflicted =
             e.failure() instanceof Failure.MustRestart || e.failure() instanceof Failure.Conflicted;
-        if (!lost || attempt == TRIES) {
+        if (!conflicted || attempt == TRIES) {
           throw e;
         }
       }
@@ -264,33 +264,33 @@ final class AdvisoryLocks implements AutoCloseable {
   /// @return whether the session held the lock
   synchronized boolean unlock(AdvisoryLock lock) {
     Name name = name(lock);
-    Held known = held.get(name);
+    HoldCounts known = held.get(name);
     if (known == null || (lock.shared() ? known.shared : known.exclusive) == 0) {
       return false;
     }
     known.add(lock, -1);
-    irreversible |= !gained.remove(lock);
+    irreversible |= !acquiredSinceMark.remove(lock);
     releaseIfFree(name, known);
     return true;
   }
 
-  /// See {@link EngineSession#markLocks}.
+  /// See {@link EngineSession#markAdvisoryLocks}.
   void mark() {
-    gained.clear();
+    acquiredSinceMark.clear();
     irreversible = false;
   }
 
-  /// See {@link EngineSession#revertLocks}.
+  /// See {@link EngineSession#revertAdvisoryLocks}.
   boolean revert() {
     if (!irreversible) {
-      List.copyOf(gained).forEach(this::unlock);
+      List.copyOf(acquiredSinceMark).forEach(this::unlock);
     }
     return !irreversible;
   }
 
   synchronized void unlockAll() {
     irreversible |= !held.isEmpty();
-    gained.clear();
+    acquiredSinceMark.clear();
     Map.copyOf(held)
         .forEach((name, known) -> {
           known.exclusive = 0;
@@ -327,14 +327,14 @@ final class AdvisoryLocks implements AutoCloseable {
     synchronized (this) {
       while (ofTransaction.size() > first) {
         AdvisoryLock lock = ofTransaction.removeLast();
-        Held known = Objects.requireNonNull(held.get(name(lock)));
+        HoldCounts known = Objects.requireNonNull(held.get(name(lock)));
         known.add(lock, -1);
         releaseIfFree(name(lock), known);
       }
     }
   }
 
-  private void releaseIfFree(Name name, Held known) {
+  private void releaseIfFree(Name name, HoldCounts known) {
     if (!known.isFree()) {
       return;
     }
@@ -342,23 +342,23 @@ final class AdvisoryLocks implements AutoCloseable {
     try {
       // While an ambiguous commit may still happen, the lock stays until its lease expires.
       var _ =
-          stored(
+          updateHolders(
               name,
               (holders, until) ->
-                  until - TERM_TICKS > unsettledUntil
+                  until - LEASE_TICKS > ambiguousCommitUntil
                       && holders.removeIf(holder -> holder.id() == id));
     } catch (HalcyonException e) {
       // The lock's lease will expire.
       log.atDebug().addKeyValue("problem", e.getMessage()).log("an advisory lock was left behind");
     } finally {
-      terms.remove(name);
+      leaseExpiries.remove(name);
     }
   }
 
   private void renew() {
     while (true) {
       try {
-        if (closed.await(TERM.toMillis() / 4, TimeUnit.MILLISECONDS)) {
+        if (closed.await(LEASE_DURATION.toMillis() / 4, TimeUnit.MILLISECONDS)) {
           return;
         }
       } catch (InterruptedException e) {
@@ -369,17 +369,17 @@ final class AdvisoryLocks implements AutoCloseable {
           renewing = false;
           return;
         }
-        long asked = clock.monotonicNanos();
-        if (held.keySet().stream().allMatch(this::renewed)) {
-          renewedNanos = asked;
+        long requestedNanos = clock.monotonicNanos();
+        if (held.keySet().stream().allMatch(this::tryRenew)) {
+          renewedNanos = requestedNanos;
         }
       }
     }
   }
 
-  private boolean renewed(Name name) {
+  private boolean tryRenew(Name name) {
     try {
-      return stored(
+      return updateHolders(
           name,
           (holders, until) -> {
             List<Holder> own = holders.stream().filter(holder -> holder.id() == id).toList();

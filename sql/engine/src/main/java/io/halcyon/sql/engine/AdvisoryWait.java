@@ -40,7 +40,7 @@ final class AdvisoryWait implements AutoCloseable {
   private final PhysicalClock clock;
   private final int processId;
   private final Wait own;
-  private long lookedNanos;
+  private long checkedNanos;
   private boolean recorded;
 
   AdvisoryWait(Storage storage, Sessions sessions, PhysicalClock clock, int processId, Wait own) {
@@ -49,18 +49,18 @@ final class AdvisoryWait implements AutoCloseable {
     this.clock = clock;
     this.processId = processId;
     this.own = own;
-    this.lookedNanos = clock.monotonicNanos();
+    this.checkedNanos = clock.monotonicNanos();
   }
 
   /// Checks for a deadlock if a check is due. Call it repeatedly while the session waits.
   ///
   /// @throws SqlError 40P01 if this session is the victim of a deadlock
   void requireNoDeadlock() {
-    if (processId == 0 || clock.monotonicNanos() - lookedNanos < INTERVAL.toNanos()) {
+    if (processId == 0 || clock.monotonicNanos() - checkedNanos < INTERVAL.toNanos()) {
       return;
     }
     recorded = true;
-    storage.change(
+    storage.update(
         transaction -> AdvisoryLockStore.writeWait(transaction, processId, own, RECORD_LIFE));
     List<Integer> cycle = cycle();
     // The edges are not read atomically, so check twice: the edges of a real deadlock persist.
@@ -74,14 +74,14 @@ final class AdvisoryWait implements AutoCloseable {
                           .map(String::valueOf)
                           .collect(Collectors.joining(", which is blocked by process "))));
     }
-    lookedNanos = clock.monotonicNanos();
+    checkedNanos = clock.monotonicNanos();
   }
 
   /// Returns the sessions of a cycle through this session in which no session began its advisory
   /// lock wait later. Returns an empty list if there is no such cycle.
   private List<Integer> cycle() {
     Map<Integer, SortedSet<Integer>> blockers = sessions.rowAndTableBlockers();
-    return storage.look(snapshot -> {
+    return storage.readSnapshot(snapshot -> {
       Map<Integer, Integer> reachedFrom = new HashMap<>();
       Deque<Integer> open = new ArrayDeque<>(List.of(processId));
       while (!open.isEmpty() && !reachedFrom.containsKey(processId)) {
@@ -129,7 +129,7 @@ final class AdvisoryWait implements AutoCloseable {
       return;
     }
     try {
-      storage.change(transaction -> AdvisoryLockStore.removeWait(transaction, processId));
+      storage.update(transaction -> AdvisoryLockStore.removeWait(transaction, processId));
     } catch (HalcyonException e) {
       // The record will expire.
       log.atDebug().addKeyValue("problem", e.getMessage()).log("a wait's record was left behind");

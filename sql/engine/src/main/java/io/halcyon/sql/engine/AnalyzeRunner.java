@@ -14,11 +14,11 @@ import io.halcyon.sql.catalog.TableStatistics;
 import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.catalog.store.StatisticsStore;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.ddl.DdlExecutor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.monitor.DatabaseCounters;
-import io.halcyon.sql.schema.Schema;
 import io.halcyon.sql.statement.Outcome;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.statistics.Sample;
@@ -36,12 +36,12 @@ import org.jspecify.annotations.Nullable;
 /// separate transaction. Neither uses the session's transaction, so the full scan causes no
 /// serialization failures.
 final class AnalyzeRunner {
-  private final StoredEngine engine;
+  private final DistributedSqlEngine engine;
   private final SessionContext context;
   private final BooleanSupplier cancelled;
   private long sampledAt = Long.MAX_VALUE;
 
-  AnalyzeRunner(StoredEngine engine, SessionContext context, BooleanSupplier cancelled) {
+  AnalyzeRunner(DistributedSqlEngine engine, SessionContext context, BooleanSupplier cancelled) {
     this.engine = engine;
     this.context = context;
     this.cancelled = cancelled;
@@ -55,16 +55,16 @@ final class AnalyzeRunner {
       return;
     }
     Map<Integer, TableStatistics> found = new LinkedHashMap<>();
-    EngineTransaction look = engine.look(catalog.databaseOf(known));
+    EngineTransaction reader = engine.beginReadOnly(catalog.databaseOf(known));
     try {
-      if (look.snapshot().find(id) instanceof TableDescriptor table) {
-        found.put(id, analyze(table, visible(table), look));
-        look.confirmation().unlessRead();
+      if (reader.snapshot().find(id) instanceof TableDescriptor table) {
+        found.put(id, analyze(table, visible(table), reader));
+        reader.catalogCheck().verifyIfUnconfirmed();
       }
     } finally {
-      look.storage().rollback();
+      reader.storage().rollback();
     }
-    write(found, look.snapshot(), false);
+    write(found, reader.snapshot(), false);
     count(
         catalog.databaseOf(known),
         found.keySet(),
@@ -72,17 +72,17 @@ final class AnalyzeRunner {
         Counter.AUTO_ANALYZED_MILLIS);
   }
 
-  /// @param session the transaction that contains the statement
-  Rows run(MaintenanceStatement.Vacuum statement, EngineTransaction session) {
+  /// @param transaction the transaction that contains the statement
+  Rows run(MaintenanceStatement.Vacuum statement, EngineTransaction transaction) {
     if (statement.analyze()) {
       refuse(statement.options());
     }
-    CatalogView own = session.view(context);
+    CatalogView sessionView = transaction.view(context);
     List<MaintenanceStatement.Relation> stored =
         Lists.filter(
             statement.relations(),
             each ->
-                !(own.find(each.name().parts()) instanceof TableDescriptor table
+                !(sessionView.find(each.name().parts()) instanceof TableDescriptor table
                     && table.temporary()));
     if (stored.size() < statement.relations().size()) {
       notice("temporary tables have no statistics");
@@ -90,29 +90,29 @@ final class AnalyzeRunner {
     boolean all = statement.relations().isEmpty();
     Map<Integer, TableStatistics> found = new LinkedHashMap<>();
     List<TableDescriptor> later = new ArrayList<>();
-    boolean ownSchema = session.edit().changed();
-    EngineTransaction look = engine.look(session.snapshot().database().id());
+    boolean ownSchema = transaction.edit().hasChanges();
+    EngineTransaction reader = engine.beginReadOnly(transaction.snapshot().database().id());
     try {
-      wanted(all ? null : stored, ownSchema ? own : look.view(context))
+      wanted(all ? null : stored, ownSchema ? sessionView : reader.view(context))
           .forEach((table, columns) -> {
-            if (ownSchema || session.changes().touched().contains(table.id())) {
+            if (ownSchema || transaction.tableModifier().modifiedTables().contains(table.id())) {
               later.add(table);
             } else {
-              found.put(table.id(), analyze(table, columns, look));
+              found.put(table.id(), analyze(table, columns, reader));
             }
           });
-      look.confirmation().unlessRead();
+      reader.catalogCheck().verifyIfUnconfirmed();
     } finally {
-      look.storage().rollback();
+      reader.storage().rollback();
     }
     // Statistics expose values, so statistics of uncommitted rows must not be written.
     for (TableDescriptor table : later) {
-      session.changes().outdate(table.id());
+      transaction.tableModifier().markFullyModified(table.id());
       notice("\"%s\" will be analyzed in the background after the commit".formatted(table.name()));
     }
-    write(found, look.snapshot(), all && later.isEmpty());
+    write(found, reader.snapshot(), all && later.isEmpty());
     count(
-        session.snapshot().database().id(),
+        transaction.snapshot().database().id(),
         found.keySet(),
         Counter.ANALYZES,
         Counter.ANALYZED_MILLIS);
@@ -165,10 +165,10 @@ final class AnalyzeRunner {
       return wanted;
     }
     for (MaintenanceStatement.Relation relation : named) {
-      if (Schema.isComputed(view, relation.name())) {
+      if (DdlExecutor.isSystemTable(view, relation.name())) {
         continue;
       }
-      TableDescriptor table = Schema.stored(view, relation.name());
+      TableDescriptor table = DdlExecutor.tableOrMaterializedView(view, relation.name());
       for (TableDescriptor each : view.snapshot().partitions().subtree(table)) {
         wanted.put(
             each,
@@ -215,12 +215,15 @@ final class AnalyzeRunner {
   }
 
   private TableStatistics analyze(
-      TableDescriptor table, List<Integer> columns, EngineTransaction look) {
-    RelationDescriptor relation = table.relation(look.snapshot().schemaName(table.schema()));
+      TableDescriptor table, List<Integer> columns, EngineTransaction reader) {
+    RelationDescriptor relation = table.relation(reader.snapshot().schemaName(table.schema()));
     Sample sample =
-        new TableSampler(look.tables(), context, cancelled)
-            .sample(relation, columns, engine.storage().level() >= TableSampler.AT_SHARDS_LEVEL);
-    sampledAt = Math.min(sampledAt, look.storage().readTimestamp());
+        new TableSampler(reader.tables(), context, cancelled)
+            .sample(
+                relation,
+                columns,
+                engine.storage().clusterVersion() >= TableSampler.AT_SHARDS_LEVEL);
+    sampledAt = Math.min(sampledAt, reader.storage().readTimestamp());
     Map<Integer, ColumnStatistics> found = new HashMap<>();
     for (int i = 0; i < columns.size(); i++) {
       int ordinal = columns.get(i);
@@ -243,16 +246,16 @@ final class AnalyzeRunner {
     }
     engine
         .storage()
-        .change(transaction -> {
+        .update(transaction -> {
           List<Long> tables = new ArrayList<>(gone.keySet());
           found.keySet().forEach(table -> tables.add((long) table));
-          StatisticsStore.logChange(transaction, engine.storage().level(), tables);
+          StatisticsStore.logChange(transaction, engine.storage().clusterVersion(), tables);
           StatisticsStore.requireRecent(transaction, sampledAt);
           // Moving a table to another tablespace needs the lock that was just acquired.
-          CatalogSnapshot now = engine.catalog();
+          CatalogSnapshot current = engine.catalog();
           found.forEach((id, each) -> {
-            if (now.find(id) instanceof TableDescriptor table) {
-              boolean resident = mayHoldValues(table, sampled) && mayHoldValues(table, now);
+            if (current.find(id) instanceof TableDescriptor table) {
+              boolean resident = mayHoldValues(table, sampled) && mayHoldValues(table, current);
               StatisticsStore.write(transaction, table, resident ? each : each.withoutValues());
             }
           });

@@ -21,21 +21,21 @@ import org.jspecify.annotations.Nullable;
 /// latest binding. A catalog change therefore costs one rebind, not one in every later execution.
 /// Owned by the session's thread.
 final class CachedStatement implements Prepared {
-  private final PreparedStatement first;
+  private final PreparedStatement original;
   private PreparedStatement latest;
   private boolean unbound;
   private @Nullable LongPredicate planAccount;
   // Whether `latest` is a pure query; null until first computed.
   private @Nullable Boolean pureQuery;
 
-  CachedStatement(PreparedStatement first) {
-    this.first = first;
-    this.latest = first;
+  CachedStatement(PreparedStatement original) {
+    this.original = original;
+    this.latest = original;
   }
 
   /// Returns whether the original binding is still valid.
   boolean isCurrent(CatalogSnapshot catalog, SessionContext context) {
-    return first.fits(catalog, context);
+    return original.isValidFor(catalog, context);
   }
 
   /// Returns the most recent binding.
@@ -54,14 +54,14 @@ final class CachedStatement implements Prepared {
   /// Returns the binding for a catalog and session, rebinding if necessary.
   ///
   /// @param binder prepares a statement with the given parameter types
-  PreparedStatement in(
+  PreparedStatement bindIn(
       CatalogSnapshot catalog,
       SessionContext context,
       BiFunction<Statement, List<SqlType>, PreparedStatement> binder) {
-    if (!latest.fits(catalog, context)) {
+    if (!latest.isValidFor(catalog, context)) {
       unbound = true;
       pureQuery = null;
-      latest = binder.apply(first.statement(), first.parameters());
+      latest = binder.apply(original.statement(), original.parameters());
       if (planAccount != null) {
         chargePlansTo(planAccount);
       }
@@ -72,42 +72,42 @@ final class CachedStatement implements Prepared {
 
   @Override
   public boolean isStale() {
-    return unbound || !Prepared.alike(latest.columns(), first.columns());
+    return unbound || !Prepared.areCompatible(latest.columns(), original.columns());
   }
 
   @Override
   public List<SqlType> parameters() {
-    return first.parameters();
+    return original.parameters();
   }
 
   @Override
   public List<OutputColumn> columns() {
-    return first.columns();
+    return original.columns();
   }
 
   @Override
   public @Nullable Expression asOf() {
-    return first.statement() instanceof Query query ? query.asOf() : null;
+    return original.statement() instanceof Query query ? query.asOf() : null;
   }
 
   @Override
   public boolean returnsRows() {
-    return first.returnsRows();
+    return original.returnsRows();
   }
 
   @Override
   public boolean onlyReads() {
-    return first.onlyReads();
+    return original.onlyReads();
   }
 
   @Override
-  public boolean runsInSeries() {
-    return InsertSeries.insertOf(latest) != null || UpdateSeries.changeOf(latest) != null;
+  public boolean isBatchable() {
+    return BatchedInserts.insertOf(latest) != null || BatchedUpdates.changeOf(latest) != null;
   }
 
   @Override
   public Routine procedure() {
-    BoundQuery arguments = ((PreparedStatement.OfQuery) latest.meaning()).query();
+    BoundQuery arguments = ((PreparedStatement.OfQuery) latest.bound()).query();
     List<SqlType> types = Lists.map(arguments.columns(), OutputColumn::type);
     return latest
         .catalog()
@@ -119,7 +119,7 @@ final class CachedStatement implements Prepared {
   @Override
   public void chargePlansTo(LongPredicate account) {
     planAccount = account;
-    first.plans().chargeTo(account);
+    original.plans().chargeTo(account);
     latest.plans().chargeTo(account);
   }
 }

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// The lease is acquired in the background when transactions need one. It is renewed early, so that
 /// it outlasts a failover of the catalog's shard. It is released when it has long been idle, or
-/// when a {@link SchemaChange} has raised a fence. Thread-safe.
+/// when a {@link SchemaChangeBarrier} has raised a fence. Thread-safe.
 final class CatalogLeases {
   private static final Logger log = LoggerFactory.getLogger(CatalogLeases.class);
 
@@ -50,73 +50,74 @@ final class CatalogLeases {
 
   private final Storage storage;
   private final Function<StorageTransaction, LayoutCache> layouts;
-  private final Duration length;
+  private final Duration duration;
   private final LongSupplier nanoTime;
   private final long holder = Randomness.identity();
-  private final AtomicBoolean asking = new AtomicBoolean();
+  private final AtomicBoolean requestInFlight = new AtomicBoolean();
   // Serializes changes of this process's stored lease row, and guards the two fields below.
-  private final Object row = new Object();
-  private final Set<Lease> draining = new HashSet<>();
+  private final Object storedLeaseLock = new Object();
+  private final Set<CatalogLease> draining = new HashSet<>();
   private boolean stored;
-  // Not guarded by `row`, which is held during calls to the cluster. Raised before a commit ends.
-  private final AtomicLong unsettledUntil = new AtomicLong();
-  private volatile @Nullable Lease current;
+  // Not guarded by `storedLeaseLock`, which is held during calls to the cluster. Raised before a
+  // commit ends.
+  private final AtomicLong ambiguousCommitUntil = new AtomicLong();
+  private volatile @Nullable CatalogLease current;
   private volatile long notBeforeNanos;
   private volatile long usedNanos;
   private volatile boolean closed;
 
   /// @param layouts returns the layouts of the catalog version that a transaction reads
-  /// @param length the lease duration; zero disables leases
+  /// @param duration the lease duration; zero disables leases
   CatalogLeases(
       Storage storage,
       Function<StorageTransaction, LayoutCache> layouts,
-      Duration length,
+      Duration duration,
       LongSupplier nanoTime) {
     this.storage = storage;
     this.layouts = layouts;
-    this.length = length;
+    this.duration = duration;
     this.nanoTime = nanoTime;
     this.notBeforeNanos = nanoTime.getAsLong();
     this.usedNanos = notBeforeNanos;
   }
 
   /// Registers a user of the lease and returns the lease; null if none is valid now. Never blocks.
-  @Nullable Lease enter() {
-    if (length.isZero() || closed) {
+  @Nullable CatalogLease enter() {
+    if (duration.isZero() || closed) {
       return null;
     }
-    Lease lease = current;
+    CatalogLease lease = current;
     long now = nanoTime.getAsLong();
     // Written rarely, because all statements read it.
     if (now - usedNanos > renewalNanos()) {
       usedNanos = now;
     }
     if (lease == null || now - lease.term().takenNanos() > renewalNanos()) {
-      askInBackground(now);
+      acquireInBackground(now);
     }
     // The local clock only decides whether the lease is worth trying; correctness does not depend
     // on it.
-    return lease != null && lasts(lease, now) && lease.enter() ? lease : null;
+    return lease != null && isValid(lease, now) && lease.enter() ? lease : null;
   }
 
   /// Returns the lease without registering a user; null if none is valid now.
-  @Nullable Lease current() {
-    Lease lease = current;
-    return lease != null && lasts(lease) ? lease : null;
+  @Nullable CatalogLease current() {
+    CatalogLease lease = current;
+    return lease != null && isValid(lease) ? lease : null;
   }
 
   private long renewalNanos() {
-    return length.toNanos() / RENEWALS_PER_LEASE;
+    return duration.toNanos() / RENEWALS_PER_LEASE;
   }
 
   /// Returns whether, by the local clock, a lease will block DDL for a while longer.
-  boolean lasts(Lease lease) {
-    return lasts(lease, nanoTime.getAsLong());
+  boolean isValid(CatalogLease lease) {
+    return isValid(lease, nanoTime.getAsLong());
   }
 
-  private boolean lasts(Lease lease, long now) {
-    long margin = Math.min(length.toNanos() / 4, MARGIN_MAX.toNanos());
-    return !lease.revoked() && now - lease.term().takenNanos() <= length.toNanos() - margin;
+  private boolean isValid(CatalogLease lease, long now) {
+    long margin = Math.min(duration.toNanos() / 4, MARGIN_MAX.toNanos());
+    return !lease.revoked() && now - lease.term().takenNanos() <= duration.toNanos() - margin;
   }
 
   private static Thread inBackground(Runnable work) {
@@ -124,71 +125,73 @@ final class CatalogLeases {
   }
 
   /// Requests renewal of a lease until it is granted or the current term is about to expire.
-  private void renewAfter(Lease lease, Lease.Term term) {
+  private void renewAfter(CatalogLease lease, CatalogLease.Term term) {
     while (!lease.closed() && lease.term().equals(term)) {
       long now = nanoTime.getAsLong();
       long untilDue = term.takenNanos() + renewalNanos() - now;
-      if (now - usedNanos > IDLE_LENGTHS * length.toNanos() && !lease.used()) {
+      if (now - usedNanos > IDLE_LENGTHS * duration.toNanos() && !lease.hasUsers()) {
         release(Duration.ZERO);
-      } else if (!lasts(lease, now)) {
+      } else if (!isValid(lease, now)) {
         var _ = lockTablesOfUsers(lease);
         return;
       } else if (untilDue <= 0) {
-        askInBackground(now);
+        acquireInBackground(now);
       }
       LockSupport.parkNanos(untilDue > 0 ? untilDue : Math.min(RETRY.toNanos(), renewalNanos()));
     }
   }
 
   /// Acquires metadata locks for the users of a lease, so that DDL continues to wait for them.
-  private static List<Thread> lockTablesOfUsers(Lease lease) {
-    return Lists.map(lease.sheltered(), claims -> inBackground(claims::lockFree));
+  private static List<Thread> lockTablesOfUsers(CatalogLease lease) {
+    return Lists.map(lease.userLocks(), sharedLocks -> inBackground(sharedLocks::acquireAvailable));
   }
 
-  private void askInBackground(long now) {
-    if (now - notBeforeNanos < 0 || asking.get() || !asking.compareAndSet(false, true)) {
+  private void acquireInBackground(long now) {
+    if (now - notBeforeNanos < 0
+        || requestInFlight.get()
+        || !requestInFlight.compareAndSet(false, true)) {
       return;
     }
     inBackground(() -> {
       try {
-        ask();
+        acquire();
       } catch (HalcyonException | SqlError e) {
         // Without a lease, transactions read the catalog version.
         log.atDebug().addKeyValue("problem", e.getMessage()).log("no lease of the catalog");
         LockSupport.parkNanos(RETRY.toNanos());
       } finally {
-        asking.set(false);
+        requestInFlight.set(false);
       }
     });
   }
 
-  private void later(Duration pause) {
+  private void delayNextAcquire(Duration pause) {
     notBeforeNanos = nanoTime.getAsLong() + pause.toNanos();
   }
 
   /// Acquires or renews the lease, unless there is a fence.
-  private void ask() {
-    if (!tryToTake()) {
-      surrender();
+  private void acquire() {
+    if (!tryAcquire()) {
+      releaseForDdl();
     }
   }
 
   /// Returns false if there is a fence, or the process is stopping.
-  private boolean tryToTake() {
-    synchronized (row) {
-      long asked = nanoTime.getAsLong();
+  private boolean tryAcquire() {
+    synchronized (storedLeaseLock) {
+      long requestedNanos = nanoTime.getAsLong();
       StorageTransaction transaction = storage.begin(TransactionMode.DEFAULT);
       try {
         LayoutCache read = layouts.apply(transaction);
-        List<LeaseStore.Held> fences = LeaseStore.fences(transaction);
+        List<LeaseStore.ExpiringEntry> fences = LeaseStore.fences(transaction);
         long readAt = transaction.readTimestamp();
         if (closed || fences.stream().anyMatch(fence -> fence.until() >= readAt)) {
           return false;
         }
-        long until = readAt + HlcTimestamp.packMillis(length.toMillis());
+        long until = readAt + HlcTimestamp.packMillis(duration.toMillis());
         LeaseStore.putLease(transaction, holder, until);
         transaction.commit();
-        granted(read, new Lease.Term(readAt, until, asked));
+        onGranted(read, new CatalogLease.Term(readAt, until, requestedNanos));
         return true;
       } finally {
         transaction.rollback();
@@ -196,9 +199,9 @@ final class CatalogLeases {
     }
   }
 
-  private void granted(LayoutCache read, Lease.Term term) {
-    Lease old = current;
-    Lease lease;
+  private void onGranted(LayoutCache read, CatalogLease.Term term) {
+    CatalogLease old = current;
+    CatalogLease lease;
     if (old != null && old.version() == read.snapshot().version()) {
       lease = old;
       lease.extend(term);
@@ -206,34 +209,34 @@ final class CatalogLeases {
       if (old != null) {
         retire(old);
       }
-      lease = new Lease(read, term);
+      lease = new CatalogLease(read, term);
       current = lease;
     }
     stored = true;
     inBackground(() -> renewAfter(lease, term));
   }
 
-  private void retire(Lease lease) {
+  private void retire(CatalogLease lease) {
     lease.close();
-    if (lease.used()) {
+    if (lease.hasUsers()) {
       draining.add(lease);
       inBackground(() -> drain(lease));
     }
   }
 
   /// Revokes a closed lease and releases it, without waiting for open transactions to end.
-  private void drain(Lease lease) {
-    waitWhile(lease::used, GRACE);
+  private void drain(CatalogLease lease) {
+    waitWhile(lease::hasUsers, GRACE);
     lease.revoke();
     List<Thread> locking = lockTablesOfUsers(lease);
-    waitWhile(() -> lease.committing() || Lists.any(locking, Thread::isAlive), length);
-    if (lease.committing()) {
-      unsettled(lease.term().expiry());
+    waitWhile(() -> lease.hasCommitInFlight() || Lists.any(locking, Thread::isAlive), duration);
+    if (lease.hasCommitInFlight()) {
+      recordAmbiguousCommit(lease.term().expiry());
     }
-    synchronized (row) {
+    synchronized (storedLeaseLock) {
       draining.remove(lease);
     }
-    giveBack();
+    removeStoredLease();
   }
 
   private static void waitWhile(BooleanSupplier condition, Duration limit) {
@@ -244,43 +247,43 @@ final class CatalogLeases {
 
   /// Records that an ambiguous commit may still rely on the lease up to a timestamp. The stored
   /// lease must last until then.
-  void unsettled(long until) {
-    unsettledUntil.accumulateAndGet(until, Math::max);
+  void recordAmbiguousCommit(long until) {
+    ambiguousCommitUntil.accumulateAndGet(until, Math::max);
   }
 
   /// Releases the lease for DDL, immediately if it has no users. More DDL is likely to follow, so
   /// the next lease is acquired only after a pause.
-  void surrender() {
+  void releaseForDdl() {
     release(Duration.ofNanos(2 * renewalNanos()));
   }
 
   /// Releases the lease permanently, so that DDL on other routers need not wait for its expiry.
   void close() {
     closed = true;
-    waitWhile(inBackground(this::surrender)::isAlive, CLOSE_WAIT);
+    waitWhile(inBackground(this::releaseForDdl)::isAlive, CLOSE_WAIT);
   }
 
   private void release(Duration pause) {
-    synchronized (row) {
-      Lease lease = current;
+    synchronized (storedLeaseLock) {
+      CatalogLease lease = current;
       current = null;
-      later(pause);
+      delayNextAcquire(pause);
       if (lease != null) {
         retire(lease);
       }
     }
-    giveBack();
+    removeStoredLease();
   }
 
   /// Removes this process's stored lease if no transaction relies on it.
-  private void giveBack() {
-    synchronized (row) {
+  private void removeStoredLease() {
+    synchronized (storedLeaseLock) {
       if (!stored || current != null || !draining.isEmpty()) {
         return;
       }
       stored = false;
       try {
-        storage.change(this::giveBack);
+        storage.update(this::removeStoredLease);
       } catch (HalcyonException e) {
         // The lease will expire.
         log.atDebug().addKeyValue("problem", e.getMessage()).log("a lease was not given back");
@@ -288,11 +291,11 @@ final class CatalogLeases {
     }
   }
 
-  private void giveBack(StorageTransaction transaction) {
+  private void removeStoredLease(StorageTransaction transaction) {
     // Every read and commit under the lease is below the snapshot taken here, and therefore below
     // the removal.
     var _ = LeaseStore.leases(transaction);
-    long unsettled = unsettledUntil.get();
+    long unsettled = ambiguousCommitUntil.get();
     if (unsettled >= transaction.readTimestamp()) {
       LeaseStore.putLease(transaction, holder, unsettled);
     } else {

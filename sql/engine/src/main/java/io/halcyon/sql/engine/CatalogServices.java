@@ -14,22 +14,22 @@ import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.function.CatalogInquiry;
+import io.halcyon.sql.function.CatalogFunction;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Scripts;
-import io.halcyon.sql.privilege.Authority;
-import io.halcyon.sql.system.CatalogInquiries;
-import io.halcyon.sql.system.DescribingServices;
-import io.halcyon.sql.system.InstalledExtensions;
-import io.halcyon.sql.system.PartitionTexts;
-import io.halcyon.sql.system.PgTriggers;
-import io.halcyon.sql.system.Rights;
-import io.halcyon.sql.system.SystemRowType;
-import io.halcyon.sql.system.SystemTables;
-import io.halcyon.sql.system.SystemTexts;
-import io.halcyon.sql.system.Updatable;
-import io.halcyon.sql.system.ViewText;
+import io.halcyon.sql.pgcatalog.AclColumns;
+import io.halcyon.sql.pgcatalog.CatalogFunctionEvaluator;
+import io.halcyon.sql.pgcatalog.DdlDeparser;
+import io.halcyon.sql.pgcatalog.DeparsingServices;
+import io.halcyon.sql.pgcatalog.InstalledExtensions;
+import io.halcyon.sql.pgcatalog.PartitionDeparser;
+import io.halcyon.sql.pgcatalog.PgTriggers;
+import io.halcyon.sql.pgcatalog.SystemRowType;
+import io.halcyon.sql.pgcatalog.SystemTables;
+import io.halcyon.sql.pgcatalog.Updatability;
+import io.halcyon.sql.pgcatalog.ViewDeparser;
+import io.halcyon.sql.privilege.PrivilegeChecker;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The session services that need only a catalog: names and definitions of objects. Owned by the
 /// session's thread.
-abstract class CatalogServices implements DescribingServices {
+abstract class CatalogServices implements DeparsingServices {
   /// Returns the current statement's catalog, verified to be up to date.
   abstract CatalogView view();
 
@@ -58,7 +58,7 @@ abstract class CatalogServices implements DescribingServices {
     if (table != null && table.index(parts.getLast()) != null) {
       return (long) Objects.requireNonNull(table.index(parts.getLast())).id();
     }
-    return view().ownType(parts) instanceof CompositeDescriptor type
+    return view().userType(parts) instanceof CompositeDescriptor type
         ? (Long) (long) type.relationId()
         : null;
   }
@@ -68,7 +68,7 @@ abstract class CatalogServices implements DescribingServices {
     CatalogSnapshot catalog = view().snapshot();
     SchemaDescriptor schema = catalog.schema(name);
     if (schema != null) {
-      Authority.of(catalog, session.user(), session.services().authenticated())
+      PrivilegeChecker.of(catalog, session.user(), session.services().authenticated())
           .require(Privilege.USAGE, schema.id());
     }
   }
@@ -81,7 +81,7 @@ abstract class CatalogServices implements DescribingServices {
 
   @Override
   public @Nullable String relationName(long oid) {
-    CatalogView seen = seen();
+    CatalogView seen = lastCatalogView();
     if (seen == null) {
       return null;
     }
@@ -95,7 +95,7 @@ abstract class CatalogServices implements DescribingServices {
       CompositeDescriptor type = CompositeDescriptor.ofRelation((int) oid, seen.snapshot());
       return type != null
           ? typeName(type.id(), -1)
-          : SystemTexts.nameOfIndex(oid, seen.searchPath(), seen.snapshot());
+          : DdlDeparser.nameOfIndex(oid, seen.searchPath(), seen.snapshot());
     }
     boolean visible = relation.equals(seen.find(List.of(relation.name())));
     SchemaDescriptor schema = (SchemaDescriptor) seen.snapshot().find(relation.schema());
@@ -105,7 +105,7 @@ abstract class CatalogServices implements DescribingServices {
 
   @Override
   public @Nullable String typeName(long oid, int modifier) {
-    CatalogView seen = seen();
+    CatalogView seen = lastCatalogView();
     SystemRowType system = SystemRowType.find(oid);
     if (system != null && seen != null) {
       return system.displayName(seen.searchPath());
@@ -114,9 +114,9 @@ abstract class CatalogServices implements DescribingServices {
     if (seen == null
         || type == null
         || (oid < CatalogSnapshot.FIRST_USER_ID && !Extension.has(type))) {
-      return DescribingServices.super.typeName(oid, modifier);
+      return DeparsingServices.super.typeName(oid, modifier);
     }
-    String name = SystemTexts.typeName(type, seen.searchPath(), seen.snapshot());
+    String name = DdlDeparser.typeName(type, seen.searchPath(), seen.snapshot());
     // An extension's type may be schema-qualified and may have a modifier.
     return oid < CatalogSnapshot.FIRST_USER_ID
         ? name.substring(0, name.lastIndexOf('.') + 1) + TypeNames.display(type, modifier)
@@ -131,13 +131,13 @@ abstract class CatalogServices implements DescribingServices {
       if (e.sqlState().equals(SqlState.UNDEFINED_OBJECT)) {
         return SystemRowType.oidOf(Scripts.typeName(name), view());
       }
-      throw e.nowhere();
+      throw e.withoutPosition();
     }
   }
 
   @Override
   public @Nullable String comment(long oid, String catalog, int part) {
-    return SystemTexts.comment((int) oid, catalog, part, view().snapshot());
+    return DdlDeparser.comment((int) oid, catalog, part, view().snapshot());
   }
 
   @Override
@@ -149,10 +149,10 @@ abstract class CatalogServices implements DescribingServices {
     SqlType type = view().snapshot().findType((int) oid);
     if (type != null && oid < CatalogSnapshot.FIRST_USER_ID && Extension.has(type)) {
       return InstalledExtensions.of(view().snapshot())
-          .isOn(Extension.of(type), view().searchPath());
+          .isOnPath(Extension.of(type), view().searchPath());
     }
     if (type == null || oid < CatalogSnapshot.FIRST_USER_ID) {
-      return DescribingServices.super.typeVisible(oid);
+      return DeparsingServices.super.typeVisible(oid);
     }
     Domain domain = type.domain();
     SqlType found = view().type(List.of(domain == null ? type.name() : domain.name()));
@@ -161,65 +161,67 @@ abstract class CatalogServices implements DescribingServices {
 
   @Override
   public @Nullable Long schema(String name) {
-    return SystemTexts.schemaId(QuotedName.parts(name).getFirst(), view().snapshot());
+    return DdlDeparser.schemaId(QuotedName.parts(name).getFirst(), view().snapshot());
   }
 
   @Override
   public @Nullable String schemaName(long oid) {
-    CatalogView seen = seen();
-    return seen == null ? null : SystemTexts.schemaName(oid, seen.snapshot());
+    CatalogView seen = lastCatalogView();
+    return seen == null ? null : DdlDeparser.schemaName(oid, seen.snapshot());
   }
 
   @Override
   public @Nullable Boolean visible(long oid) {
-    return SystemTexts.isVisible(oid, view().searchPath(), view().snapshot());
+    return DdlDeparser.isVisible(oid, view().searchPath(), view().snapshot());
   }
 
   @Override
   public @Nullable String indexDefinition(long oid, int part) {
-    return SystemTexts.index(oid, part, view().searchPath(), view().snapshot());
+    return DdlDeparser.index(oid, part, view().searchPath(), view().snapshot());
   }
 
   @Override
   public @Nullable String constraintDefinition(long oid) {
-    return SystemTexts.constraint(oid, view().searchPath(), view().snapshot());
+    return DdlDeparser.constraint(oid, view().searchPath(), view().snapshot());
   }
 
   @Override
   public @Nullable String viewDefinition(long oid, SessionContext session) {
-    CatalogSnapshot now = view().snapshot();
-    return now.find((int) oid) instanceof Relation found && found.query() != null
-        ? ViewText.of(found, now, session)
+    CatalogSnapshot catalog = view().snapshot();
+    return catalog.find((int) oid) instanceof Relation found && found.query() != null
+        ? ViewDeparser.of(found, catalog, session)
         : null;
   }
 
   @Override
   public int updatable(long oid, boolean byTriggers, SessionContext session) {
-    return Updatable.of(oid, view().snapshot(), session).commands()
-        | (byTriggers ? Updatable.triggered(oid, view().snapshot()) : 0);
+    return Updatability.of(oid, view().snapshot(), session).commands()
+        | (byTriggers ? Updatability.triggered(oid, view().snapshot()) : 0);
   }
 
   @Override
   public boolean updatable(long oid, int column, boolean byTriggers, SessionContext session) {
-    CatalogSnapshot now = view().snapshot();
-    if (byTriggers && column > 0 && Updatable.updatesAndDeletes(Updatable.triggered(oid, now))) {
+    CatalogSnapshot catalog = view().snapshot();
+    if (byTriggers
+        && column > 0
+        && Updatability.updatesAndDeletes(Updatability.triggered(oid, catalog))) {
       return true;
     }
-    Updatable found = Updatable.of(oid, now, session);
+    Updatability found = Updatability.of(oid, catalog, session);
     // A table's column numbers have gaps where columns were dropped.
-    return found.takes(
-        now.find((int) oid) instanceof ViewDescriptor || column < 1 ? column - 1 : 0);
+    return found.isAssignable(
+        catalog.find((int) oid) instanceof ViewDescriptor || column < 1 ? column - 1 : 0);
   }
 
   @Override
   public @Nullable String roleName(long oid, SessionContext session) {
-    CatalogView seen = seen();
-    return seen == null ? null : Rights.roleName(oid, seen.snapshot(), session);
+    CatalogView seen = lastCatalogView();
+    return seen == null ? null : AclColumns.roleName(oid, seen.snapshot(), session);
   }
 
   @Override
   public @Nullable Long role(String name, SessionContext session) {
-    return Rights.roleId(QuotedName.parts(name).getFirst(), view().snapshot(), session);
+    return AclColumns.roleId(QuotedName.parts(name).getFirst(), view().snapshot(), session);
   }
 
   @Override
@@ -229,17 +231,17 @@ abstract class CatalogServices implements DescribingServices {
 
   @Override
   public @Nullable Boolean indexProperty(long oid, int part, String property) {
-    return SystemTexts.indexProperty(oid, part, property, view().snapshot());
+    return DdlDeparser.indexProperty(oid, part, property, view().snapshot());
   }
 
   @Override
   public @Nullable String partitionKey(long oid, SessionContext reader) {
-    return new PartitionTexts(view().snapshot(), reader).key(oid);
+    return new PartitionDeparser(view().snapshot(), reader).key(oid);
   }
 
   @Override
   public @Nullable String partitionConstraint(long oid, SessionContext reader) {
-    return new PartitionTexts(view().snapshot(), reader).constraint(oid);
+    return new PartitionDeparser(view().snapshot(), reader).constraint(oid);
   }
 
   @Override
@@ -248,15 +250,15 @@ abstract class CatalogServices implements DescribingServices {
   }
 
   @Override
-  public @Nullable Object inquire(
-      CatalogInquiry inquiry, List<Object> arguments, SessionContext session) {
-    return new CatalogInquiries(view(), session).answer(inquiry, arguments);
+  public @Nullable Object callCatalogFunction(
+      CatalogFunction catalogFunction, List<Object> arguments, SessionContext session) {
+    return new CatalogFunctionEvaluator(view(), session).evaluate(catalogFunction, arguments);
   }
 
   @Override
-  public boolean underPolicies(long table, SessionContext session) {
-    CatalogSnapshot now = view().snapshot();
-    return now.find((int) table) instanceof TableDescriptor found
-        && Authority.of(now, session).isUnderPoliciesOf(found);
+  public boolean isRowSecurityActive(long table, SessionContext session) {
+    CatalogSnapshot catalog = view().snapshot();
+    return catalog.find((int) table) instanceof TableDescriptor found
+        && PrivilegeChecker.of(catalog, session).isSubjectToPoliciesOf(found);
   }
 }

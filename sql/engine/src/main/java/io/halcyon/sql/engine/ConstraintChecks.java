@@ -21,12 +21,13 @@ import org.jspecify.annotations.Nullable;
 /// Checks deferred constraints as if in a separate statement, which may fire triggers. Owned by the
 /// session's thread.
 ///
-/// @param above the context as the SQL session supplied it
-/// @param served the same context with the engine's services
-record ConstraintChecks(EngineTransaction now, SessionContext above, SessionContext served) {
+/// @param sessionContext the context as the SQL session supplied it
+/// @param engineContext the same context with the engine's services
+record ConstraintChecks(
+    EngineTransaction transaction, SessionContext sessionContext, SessionContext engineContext) {
   /// Checks all deferred constraints before the commit.
-  void committing() {
-    run(now.changes()::committing);
+  void checkAllDeferred() {
+    run(transaction.tableModifier()::beforeCommit);
   }
 
   /// See {@link EngineSession#setConstraints}.
@@ -34,14 +35,21 @@ record ConstraintChecks(EngineTransaction now, SessionContext above, SessionCont
     List<Integer> ids =
         names.isEmpty()
             ? null
-            : named(names, deferred, now.confirmedSnapshot(), now.view(above).searchPath());
-    now.callers().admitChange();
-    run(context -> now.changes().setConstraints(ids, deferred, context));
+            : resolveNames(
+                names,
+                deferred,
+                transaction.confirmedSnapshot(),
+                transaction.view(sessionContext).searchPath());
+    transaction.statementStack().requireWritesAllowed();
+    run(context -> transaction.tableModifier().setConstraints(ids, deferred, context));
   }
 
   private void run(Consumer<EvaluationContext> checks) {
-    now.tables().onlyReads(now.mode().readOnly());
-    now.callers().ofTriggers(above, () -> checks.accept(Executor.contextWithoutTables(served)));
+    transaction.tables().setReadOnly(transaction.mode().readOnly());
+    transaction
+        .statementStack()
+        .runFiringTriggers(
+            sessionContext, () -> checks.accept(Executor.contextWithoutTables(engineContext)));
   }
 
   /// Resolves names to the ids of deferrable constraints as `SET CONSTRAINTS` does: a name matches
@@ -49,7 +57,7 @@ record ConstraintChecks(EngineTransaction now, SessionContext above, SessionCont
   ///
   /// @param searchPath the schemas to search for an unqualified name
   /// @throws SqlError if a name matches nothing, or a constraint to defer is not deferrable
-  private static List<Integer> named(
+  private static List<Integer> resolveNames(
       List<List<String>> names,
       boolean deferred,
       CatalogSnapshot catalog,
@@ -65,7 +73,7 @@ record ConstraintChecks(EngineTransaction now, SessionContext above, SessionCont
       boolean any = false;
       for (String schema : schemas) {
         if (!any) {
-          any = in(catalog.schema(schema), name.getLast(), deferred, catalog, found);
+          any = collectInSchema(catalog.schema(schema), name.getLast(), deferred, catalog, found);
         }
       }
       if (!any) {
@@ -77,7 +85,7 @@ record ConstraintChecks(EngineTransaction now, SessionContext above, SessionCont
     return found;
   }
 
-  private static boolean in(
+  private static boolean collectInSchema(
       @Nullable SchemaDescriptor schema,
       String name,
       boolean deferred,

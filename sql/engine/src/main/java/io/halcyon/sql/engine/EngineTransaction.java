@@ -5,14 +5,14 @@ import static io.halcyon.sql.engine.SchemaBoundTransaction.isShared;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.bound.LockStrength;
-import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.AffectedTables;
 import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.catalog.store.CatalogStore;
-import io.halcyon.sql.catalog.store.Concerned;
 import io.halcyon.sql.catalog.store.ObjectIds;
 import io.halcyon.sql.catalog.store.StatisticsStore;
 import io.halcyon.sql.catalog.store.TablespaceRules;
@@ -22,20 +22,20 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.fragment.Fragment;
 import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.plan.explain.ExecutionProfile;
 import io.halcyon.sql.plan.optimizer.PlanCache;
-import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.privilege.PrivilegeChecker;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
-import io.halcyon.sql.system.SystemTables;
-import io.halcyon.sql.table.Changes;
 import io.halcyon.sql.table.DdlTransaction;
-import io.halcyon.sql.table.Deferrals;
+import io.halcyon.sql.table.DeferredConstraints;
 import io.halcyon.sql.table.PartitionRouter;
-import io.halcyon.sql.table.StoredTables;
 import io.halcyon.sql.table.TableCounts;
 import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.TableModifier;
+import io.halcyon.sql.table.TableReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -48,89 +48,90 @@ import org.jspecify.annotations.Nullable;
 /// A session's SQL transaction: a storage transaction, plus the catalog as the transaction sees and
 /// edits it. Owned by the session's thread.
 final class EngineTransaction implements DdlTransaction {
-  private final StoredEngine engine;
+  private final DistributedSqlEngine engine;
   private final SchemaBoundTransaction storage;
-  private final Supplier<Patience> patience;
+  private final Supplier<LockWaitTimeout> timeout;
   private final long begunNanos;
   private final TemporaryTables temporary;
   private final CatalogEdit edit;
   private final ObjectIds ids;
-  private final StoredTables tables;
+  private final TableReader tables;
 
-  private final OwnGates gates;
-  private final Confirmation confirmation;
+  private final ExclusiveMetadataLocks exclusiveLocks;
+  private final CatalogVersionCheck catalogCheck;
   // This field and the next are created lazily; a query needs neither.
-  private @Nullable Changes changes;
-  private @Nullable OwnDrafts drafts;
+  private @Nullable TableModifier tableModifier;
+  private @Nullable ShadowStorageLeases shadowStorage;
   private TransactionMode mode;
   private LayoutCache committed;
   private LayoutCache layouts;
   private int rowVersion = RowVersions.NONE;
 
   /// Whether the transaction has started DDL.
-  private boolean changing;
+  private boolean ddlStarted;
 
-  /// @param patience supplies the current statement's lock timeout
+  /// @param timeout supplies the current statement's lock timeout
   EngineTransaction(
-      StoredEngine engine,
+      DistributedSqlEngine engine,
       SchemaBoundTransaction storage,
       TransactionMode mode,
       TemporaryTables temporary,
-      Supplier<Patience> patience) {
+      Supplier<LockWaitTimeout> timeout) {
     this.engine = engine;
     this.storage = storage;
-    this.patience = patience;
+    this.timeout = timeout;
     this.begunNanos = engine.clock().monotonicNanos();
     this.mode = mode;
     this.temporary = temporary;
-    this.committed = temporary.over(storage.latest());
+    this.committed = temporary.overlay(storage.latest());
     this.edit = new CatalogEdit(committed.snapshot());
     this.ids = new ObjectIds(engine.storage());
 
-    this.gates = new OwnGates(engine, storage::locking);
-    this.confirmation = new Confirmation(storage, this::adopt);
+    this.exclusiveLocks = new ExclusiveMetadataLocks(engine, storage::mayBeWaitingForLock);
+    this.catalogCheck = new CatalogVersionCheck(storage, this::switchToLatestCatalog);
     this.layouts = committed;
     this.tables =
-        new StoredTables(
+        new TableReader(
             storage,
-            this::used,
+            this::layoutForRead,
             new PartitionRouter(this::snapshot, this::layout),
             engine.statistics(),
-            this::mayLock);
-    this.tables.searchAside(this::aside);
-    this.tables.joinAtShardsIf(() -> engine.storage().level() >= Fragment.JOINS_LEVEL);
+            this::requireLockingAllowed);
+    this.tables.setSkipLockedSnapshots(this::beginSideSnapshot);
+    this.tables.setSupportsShardJoins(
+        () -> engine.storage().clusterVersion() >= Fragment.JOINS_LEVEL);
   }
 
   /// Registers a table as read, and returns its layout.
-  private TableLayout used(long id) {
-    storage.use((int) id, false, committed.snapshot());
+  private TableLayout layoutForRead(long id) {
+    storage.registerUse((int) id, false, committed.snapshot());
     return layout(id);
   }
 
   /// Registers a table as possibly written, and returns its layout.
-  private TableLayout written(long id) {
-    storage.use((int) id, true, committed.snapshot());
+  private TableLayout layoutForWrite(long id) {
+    storage.registerUse((int) id, true, committed.snapshot());
     return layout(id);
   }
 
   /// Begins a separate snapshot for a search of a table, or returns null. Only a serializable
   /// transaction needs one, because only it validates its scans and advances its snapshot to the
   /// rows that it locks.
-  private @Nullable StorageTransaction aside(long table) {
-    boolean alike =
+  private @Nullable StorageTransaction beginSideSnapshot(long table) {
+    boolean eligible =
         mode.isolation() == TransactionMode.Isolation.SERIALIZABLE
-            && !changing
-            && leavesToOthers((int) table);
-    return alike ? engine.storage().beginForClient(TransactionMode.LOOK) : null;
+            && !ddlStarted
+            && allowsConcurrentWriters((int) table);
+    return eligible ? engine.storage().beginForClient(TransactionMode.READ_ONLY_SNAPSHOT) : null;
   }
 
-  private void mayLock(LockStrength strength) {
+  private void requireLockingAllowed(LockStrength strength) {
     WriteAccess.require(mode(), "SELECT FOR " + strength.words());
   }
 
-  /// See {@link SchemaBoundTransaction#scanned}.
-  @Nullable TableDescriptor scanned(byte[] key) {
-    return storage.scanned(key);
+  /// See {@link SchemaBoundTransaction#scannedTableOf}.
+  @Nullable TableDescriptor scannedTableOf(byte[] key) {
+    return storage.scannedTableOf(key);
   }
 
   @Override
@@ -139,7 +140,7 @@ final class EngineTransaction implements DdlTransaction {
   }
 
   /// Returns the storage, for work outside this transaction.
-  Storage beside() {
+  Storage engineStorage() {
     return engine.storage();
   }
 
@@ -148,8 +149,8 @@ final class EngineTransaction implements DdlTransaction {
     return temporary;
   }
 
-  Callers callers() {
-    return storage.callers();
+  StatementStack statementStack() {
+    return storage.statementStack();
   }
 
   TransactionMode mode() {
@@ -157,22 +158,22 @@ final class EngineTransaction implements DdlTransaction {
   }
 
   /// Sets whether further writes are rejected. Earlier writes are committed in either case.
-  void readOnly(boolean readOnly) {
+  void setReadOnly(boolean readOnly) {
     mode = mode.withReadOnly(readOnly);
   }
 
   void savepoint(String name) {
     storage.savepoint(name);
     edit.savepoint(name);
-    changes().deferrals().savepoint(name);
+    tableModifier().deferredConstraints().savepoint(name);
   }
 
   void rollbackTo(String name) {
     edit.requireSavepoint(name);
     storage.rollbackTo(name);
     edit.rollbackTo(name);
-    changes().deferrals().rollbackTo(name);
-    changes().prefetches().rolledBack();
+    tableModifier().deferredConstraints().rollbackTo(name);
+    tableModifier().prefetches().onRollbackToSavepoint();
     catalogChanged();
   }
 
@@ -180,30 +181,30 @@ final class EngineTransaction implements DdlTransaction {
     edit.requireSavepoint(name);
     storage.release(name);
     edit.release(name);
-    changes().deferrals().release(name);
+    tableModifier().deferredConstraints().release(name);
   }
 
   /// Starts a statement, which uses the newest catalog known at its snapshot.
-  void statementBegins() {
-    if (readsAnew()) {
+  void beginStatement() {
+    if (hasSnapshotPerStatement()) {
       storage.newSnapshot();
     }
-    if (callers().holdSnapshot()) {
+    if (statementStack().isSnapshotPinned()) {
       return;
     }
-    if (changing) {
+    if (ddlStarted) {
       // Validation stays off unless this statement is DDL too.
       var _ = storage.validateReads(false);
     }
-    if (readsAnew()) {
-      if (mode.readOnly() && changes().touched().isEmpty()) {
+    if (hasSnapshotPerStatement()) {
+      if (mode.readOnly() && tableModifier().modifiedTables().isEmpty()) {
         storage.forgetTables();
       }
-      if (!storage.sheltered()) {
-        storage.catchUp();
+      if (!storage.hasValidLease()) {
+        storage.rereadCatalogVersion();
       }
     }
-    var _ = adopt();
+    var _ = switchToLatestCatalog();
   }
 
   /// Switches to the latest known catalog, and returns whether it differs from the previous one.
@@ -211,26 +212,26 @@ final class EngineTransaction implements DdlTransaction {
   ///
   /// @throws io.halcyon.sql.error.SqlError 40001 if the transaction's own DDL conflicts with that
   ///   catalog
-  boolean adopt() {
-    if (goesByLatest()) {
+  boolean switchToLatestCatalog() {
+    if (usesLatestCatalog()) {
       return false;
     }
-    LayoutCache latest = temporary.over(storage.latest());
+    LayoutCache latest = temporary.overlay(storage.latest());
     edit.rebase(latest.snapshot());
-    ids.forget();
+    ids.discardPreallocated();
     committed = latest;
     catalogChanged();
     return true;
   }
 
-  private boolean goesByLatest() {
+  private boolean usesLatestCatalog() {
     return storage.latest().snapshot().version() == committed.snapshot().version();
   }
 
   /// Advances the snapshot to the present, as far as the isolation level allows.
-  void advance() {
+  void advanceSnapshot() {
     storage.advance(now());
-    storage.catchUp();
+    storage.rereadCatalogVersion();
   }
 
   /// Returns a timestamp at which all previously acknowledged writes are visible.
@@ -245,63 +246,66 @@ final class EngineTransaction implements DdlTransaction {
   /// @return false if a table has changed, in which case the transaction has switched to a newer
   ///   catalog
   /// @throws io.halcyon.sql.error.SqlError 40001 if it cannot switch
-  boolean claim(Collection<Integer> ids, Collection<Integer> written, boolean nowait) {
+  boolean lockTablesShared(Collection<Integer> ids, Collection<Integer> written, boolean nowait) {
     CatalogSnapshot seen = committed.snapshot();
     List<Integer> shared = Lists.filter(ids, id -> isShared(seen, id));
     List<Integer> wanted = new ArrayList<>(shared);
-    wanted.addAll(Gates.ofWriters(Lists.filter(shared, written::contains)));
+    wanted.addAll(MetadataLocks.writerLocks(Lists.filter(shared, written::contains)));
     // A transaction that holds or will take exclusive metadata locks must not wait for its own
     // locks, nor for those of a transaction that may be waiting for it. A transaction whose
     // snapshot is pinned cannot switch catalogs.
     if (mode.readOnly()
-        || edit.changed()
-        || gates.mayBeClosed()
-        || callers().holdSnapshot()
-        || !storage.claim(wanted, nowait ? patience().withoutWaiting() : patience())) {
+        || edit.hasChanges()
+        || exclusiveLocks.mayBeHeld()
+        || statementStack().isSnapshotPinned()
+        || !storage.lockTablesShared(wanted, nowait ? timeout().noWait() : timeout())) {
       return true;
     }
     CatalogSnapshot newest = engine.catalog();
     for (int id : shared) {
       if (!storage.isUsable(id, written.contains(id), seen, newest)) {
-        advance();
+        advanceSnapshot();
         if (seen.sameTable(id, storage.latest().snapshot())) {
           throw SchemaConflicts.changedMeanwhile(seen.table(id));
         }
-        return !adopt();
+        return !switchToLatestCatalog();
       }
     }
     return true;
   }
 
-  /// Like {@link #claim}, for a table and all tables that its foreign keys reach.
-  boolean claimToWrite(TableDescriptor table) {
+  /// Like {@link #lockTablesShared}, for a table and all tables that its foreign keys reach.
+  boolean lockSharedForWrite(TableDescriptor table) {
     Set<Integer> reached = snapshot().reachedFrom(table.id());
-    return claim(reached, reached, false);
+    return lockTablesShared(reached, reached, false);
   }
 
-  Patience patience() {
-    return patience.get();
+  LockWaitTimeout timeout() {
+    return timeout.get();
   }
 
   /// Returns whether other transactions may write to a table concurrently and this one has not
   /// written to it.
-  boolean leavesToOthers(int table) {
+  boolean allowsConcurrentWriters(int table) {
     return isShared(committed.snapshot(), table)
-        && !changes().touched().contains(table)
-        && !gates.hasClosed(Gates.ofWriters(List.of(table)));
+        && !tableModifier().modifiedTables().contains(table)
+        && !exclusiveLocks.holds(MetadataLocks.writerLocks(List.of(table)));
   }
 
   /// Takes exclusive metadata locks on tables, waiting until no other transaction uses them, and
   /// then advances the snapshot.
   ///
   /// @param onlyWriters whether readers may continue
-  /// @param meanwhile runs before each lock attempt
-  void keepOthersAway(Collection<Integer> ids, boolean onlyWriters, Runnable meanwhile) {
-    keepOthersAway(ids, onlyWriters, patience(), meanwhile);
+  /// @param beforeAttempt runs before each lock attempt
+  void lockTablesExclusive(Collection<Integer> ids, boolean onlyWriters, Runnable beforeAttempt) {
+    lockTablesExclusive(ids, onlyWriters, timeout(), beforeAttempt);
   }
 
-  private void keepOthersAway(
-      Collection<Integer> ids, boolean onlyWriters, Patience wait, Runnable meanwhile) {
+  private void lockTablesExclusive(
+      Collection<Integer> ids,
+      boolean onlyWriters,
+      LockWaitTimeout timeout,
+      Runnable beforeAttempt) {
     CatalogSnapshot seen = committed.snapshot();
     // Statements reach a partition through its ancestors, and lock only the table that they name.
     List<Integer> shared =
@@ -311,61 +315,64 @@ final class EngineTransaction implements DdlTransaction {
             .map(TableDescriptor::id)
             .distinct()
             .toList();
-    List<Integer> wanted = onlyWriters ? writeGates(shared) : shared;
-    if (!wanted.isEmpty() && !gates.hasClosed(wanted)) {
-      closeGates(wanted, storage.hasLocked(), wait, meanwhile);
+    List<Integer> wanted = onlyWriters ? writerLocks(shared) : shared;
+    if (!wanted.isEmpty() && !exclusiveLocks.holds(wanted)) {
+      acquireExclusive(wanted, storage.hasLocked(), timeout, beforeAttempt);
     }
   }
 
   /// Routers of older releases do not take the writers' lock.
-  private List<Integer> writeGates(List<Integer> tables) {
-    return engine.storage().level() >= CatalogLevel.INCREMENTAL ? Gates.ofWriters(tables) : tables;
+  private List<Integer> writerLocks(List<Integer> tables) {
+    return engine.storage().clusterVersion() >= CatalogVersionGate.INCREMENTAL
+        ? MetadataLocks.writerLocks(tables)
+        : tables;
   }
 
   /// Returns the metadata locks that must be held exclusively to commit the catalog changes.
-  private List<Integer> concernedGates() {
-    Set<Integer> forReaders = Concerned.forReaders(committed.snapshot(), snapshot());
-    Set<Integer> all = Concerned.tables(committed.snapshot(), snapshot());
+  private List<Integer> locksNeededToCommit() {
+    Set<Integer> forReaders = AffectedTables.forReaders(committed.snapshot(), snapshot());
+    Set<Integer> all = AffectedTables.tables(committed.snapshot(), snapshot());
     List<Integer> wanted = new ArrayList<>(forReaders);
-    wanted.addAll(writeGates(Lists.filter(all, table -> !forReaders.contains(table))));
+    wanted.addAll(writerLocks(Lists.filter(all, table -> !forReaders.contains(table))));
     return wanted;
   }
 
-  /// Like {@link #keepOthersAway}, holding the locks until the commit. Waits for only a second, and
-  /// then proceeds without the locks.
+  /// Like {@link #lockTablesExclusive}, holding the locks until the commit. Waits for only a
+  /// second, and then proceeds without the locks.
   ///
   /// @param expected the expected duration of the transaction; the locks are released soon after it
-  void precede(List<Integer> tables, Duration expected) {
-    closeGates(tables, true, patience(), () -> {});
-    gates.precede(expected);
+  void lockTablesForRetry(List<Integer> tables, Duration expected) {
+    acquireExclusive(tables, true, timeout(), () -> {});
+    exclusiveLocks.holdForRetry(expected);
   }
 
   /// Runs `LOCK TABLE` as a schema change that leaves the tables unchanged
   /// (docs/internals/catalog-and-ddl.md#metadata-locks). If the metadata locks are lost or
   /// released, this transaction fails if another has written meanwhile; otherwise the later writers
   /// fail.
-  void lock(List<Integer> ids, boolean nowait) {
-    keepOthersAway(ids, false, nowait ? patience().withoutWaiting() : patience(), () -> {});
-    var _ = adopt();
-    changesSchema();
+  void runLockTable(List<Integer> ids, boolean nowait) {
+    lockTablesExclusive(ids, false, nowait ? timeout().noWait() : timeout(), () -> {});
+    var _ = switchToLatestCatalog();
+    beginDdl();
     long since = now();
     for (int id : Lists.filter(ids, each -> isShared(committed.snapshot(), each))) {
-      storage.relyOn(written(id).range(), since);
+      storage.assumeUnchanged(layoutForWrite(id).range(), since);
       edit.put(snapshot().table(id).next());
     }
     catalogChanged();
   }
 
-  private void closeGates(List<Integer> tables, boolean once, Patience wait, Runnable meanwhile) {
+  private void acquireExclusive(
+      List<Integer> tables, boolean once, LockWaitTimeout timeout, Runnable beforeAttempt) {
     // Give up the lease and the shared locks, so that the transaction does not wait for itself.
-    storage.catchUp();
-    storage.giveUpClaims();
-    gates.room().closeGates(tables, once, wait, meanwhile);
-    advance();
-    if (!changing) {
-      var _ = adopt();
-    } else if (!goesByLatest()) {
-      edit.requireIndependentOf(temporary.over(storage.latest()).snapshot());
+    storage.rereadCatalogVersion();
+    storage.releaseSharedLocks();
+    exclusiveLocks.barrier().lockExclusive(tables, once, timeout, beforeAttempt);
+    advanceSnapshot();
+    if (!ddlStarted) {
+      var _ = switchToLatestCatalog();
+    } else if (!usesLatestCatalog()) {
+      edit.requireIndependentOf(temporary.overlay(storage.latest()).snapshot());
     }
   }
 
@@ -373,34 +380,37 @@ final class EngineTransaction implements DdlTransaction {
   ///
   /// @param notAfter the highest allowed commit timestamp
   long commit(long notAfter) {
-    if (!edit.changed()) {
-      if (!gates.precedes()) {
-        gates.close();
+    if (!edit.hasChanges()) {
+      if (!exclusiveLocks.isHeldForRetry()) {
+        exclusiveLocks.close();
       }
       return storage.commit(notAfter);
     }
     requireSnapshotOfNewestCatalog();
     var _ = storage.validateReads(true);
-    storage.giveUpClaims();
-    drafts().publish(edit.snapshot(), storage);
-    gates.room().closeGates(concernedGates(), storage.hasLocked(), patience(), () -> {});
+    storage.releaseSharedLocks();
+    shadowStorage().publish(edit.snapshot(), storage);
+    exclusiveLocks
+        .barrier()
+        .lockExclusive(locksNeededToCommit(), storage.hasLocked(), timeout(), () -> {});
     Duration age = Duration.ofNanos(engine.clock().monotonicNanos() - begunNanos);
-    gates.room().keepLeasesAway(age);
+    exclusiveLocks.barrier().fenceAndAwaitLeases(age);
     if (CatalogStore.lockVersion(storage) != committed.snapshot().version()) {
-      advance();
-      var _ = adopt();
+      advanceSnapshot();
+      var _ = switchToLatestCatalog();
       // The fence may have expired while other DDL committed.
-      gates.room().keepLeasesAway(age);
+      exclusiveLocks.barrier().fenceAndAwaitLeases(age);
     }
     StatisticsStore.removeOfMoved(storage, committed.snapshot(), snapshot())
-        .forEach(table -> changes().outdate(table));
+        .forEach(table -> tableModifier().markFullyModified(table));
     // The lock can be lost, so the version is also read with validation.
     if (CatalogStore.version(storage) != committed.snapshot().version()) {
       throw SchemaConflicts.changedMeanwhile();
     }
-    edit.write(storage, engine.storage().level(), table -> gates.hasClosed(List.of(table)));
+    edit.write(
+        storage, engine.storage().clusterVersion(), table -> exclusiveLocks.holds(List.of(table)));
     long createdMillis = engine.clock().millis();
-    long at = gates.room().commit(storage, notAfter);
+    long at = exclusiveLocks.barrier().commit(storage, notAfter);
     TableCounts.indexesCreated(committed.snapshot(), snapshot(), engine.counters(), createdMillis);
     return at;
   }
@@ -408,7 +418,7 @@ final class EngineTransaction implements DdlTransaction {
   /// After the commit, applies the transaction's tablespace changes to the cluster. Returns
   /// warnings.
   List<SqlError> applyTablespaces() {
-    return edit.changed()
+    return edit.hasChanges()
         ? new TablespaceRules(engine.storage()).apply(committed.snapshot(), snapshot())
         : List.of();
   }
@@ -427,30 +437,31 @@ final class EngineTransaction implements DdlTransaction {
 
   /// Ends the transaction, rolling it back unless it has committed.
   void end() {
-    if (drafts != null) {
-      drafts.close();
+    if (shadowStorage != null) {
+      shadowStorage.close();
     }
-    if (changes != null) {
-      changes.deferrals().close();
+    if (tableModifier != null) {
+      tableModifier.deferredConstraints().close();
     }
     try {
       storage.rollback();
     } finally {
-      gates.close();
+      exclusiveLocks.close();
     }
   }
 
   /// Returns whether each statement takes a new snapshot (READ COMMITTED).
-  boolean readsAnew() {
+  boolean hasSnapshotPerStatement() {
     return mode.isolation() == TransactionMode.Isolation.READ_COMMITTED && mode.readAt() == null;
   }
 
   /// Returns what the transaction has observed of other transactions; null if any read may reveal
   /// more.
-  SequenceReserves.@Nullable Knowledge knowledge() {
-    return readsAnew()
+  SequenceReservations.@Nullable ObservedState observedState() {
+    return hasSnapshotPerStatement()
         ? null
-        : new SequenceReserves.Knowledge(storage, storage.readTimestamp(), storage.locks());
+        : new SequenceReservations.ObservedState(
+            storage, storage.readTimestamp(), storage.lockRequests());
   }
 
   long bytesMax() {
@@ -459,31 +470,31 @@ final class EngineTransaction implements DdlTransaction {
 
   /// Chooses the locking policy, given whether the transaction is implicit and whether it is a
   /// retry.
-  void ofOneStatement(boolean one, boolean again) {
+  void chooseLockingPolicy(boolean implicit, boolean retry) {
     // The session retries an autocommit statement after a serialization failure. The retry locks
     // its rows; otherwise it could fail for as long as other transactions contend for them.
-    changes().ofBlock(!one);
-    tables.locks().ofTransaction(!one, readsAnew());
-    tables.locks().lockNamed(!one || again);
-    tables.locks().lockFound(again || (!one && readsAnew()));
+    tableModifier().setMultiStatement(!implicit);
+    tables.locks().setTransactionKind(!implicit, hasSnapshotPerStatement());
+    tables.locks().setLockPointLookups(!implicit || retry);
+    tables.locks().setLockScannedRows(retry || (!implicit && hasSnapshotPerStatement()));
   }
 
   /// Declares that the transaction writes in several steps, as functions do. It then locks rows as
   /// it reaches them, like an explicit transaction. Locking all rows in parallel at commit could
   /// deadlock with retries, which lock them one after another.
-  void writesInSteps() {
-    tables.locks().lockNamed(true);
-    if (readsAnew()) {
-      tables.locks().lockFound(true);
+  void lockRowsEagerly() {
+    tables.locks().setLockPointLookups(true);
+    if (hasSnapshotPerStatement()) {
+      tables.locks().setLockScannedRows(true);
     }
   }
 
   /// Returns the shadow storage ids allocated for this transaction.
-  OwnDrafts drafts() {
-    if (drafts == null) {
-      drafts = new OwnDrafts(engine);
+  ShadowStorageLeases shadowStorage() {
+    if (shadowStorage == null) {
+      shadowStorage = new ShadowStorageLeases(engine);
     }
-    return drafts;
+    return shadowStorage;
   }
 
   /// Returns whether a table's storage was created by this transaction and has not been written
@@ -492,54 +503,54 @@ final class EngineTransaction implements DdlTransaction {
     boolean known =
         committed.snapshot().find(table.id()) instanceof TableDescriptor before
             && before.storage() == table.storage();
-    return !known && !changes().touched().contains(table.id());
+    return !known && !tableModifier().modifiedTables().contains(table.id());
   }
 
   /// Switches to the cluster's newest catalog if possible. Returns whether the catalog changed.
-  boolean seeNewestCatalog() {
+  boolean refreshCatalog() {
     if (mode.readAt() != null
-        || callers().holdSnapshot()
+        || statementStack().isSnapshotPinned()
         || engine.catalog().version() == committed.snapshot().version()) {
       return false;
     }
-    advance();
-    return adopt();
+    advanceSnapshot();
+    return switchToLatestCatalog();
   }
 
   /// Returns the check that a statement's catalog is still current.
-  Confirmation confirmation() {
-    return confirmation;
+  CatalogVersionCheck catalogCheck() {
+    return catalogCheck;
   }
 
   /// Returns the snapshot's timestamp, taking the snapshot first if there is none.
   long readTimestamp() {
-    confirmation.unlessRead();
-    storage.catchUp();
+    catalogCheck.verifyIfUnconfirmed();
+    storage.rereadCatalogVersion();
     return storage.readTimestamp();
   }
 
   /// Returns the catalog, verified to be current, for callers that read nothing else.
   CatalogSnapshot confirmedSnapshot() {
-    confirmation.unlessRead();
+    catalogCheck.verifyIfUnconfirmed();
     return snapshot();
   }
 
   /// Starts DDL. The transaction gives up its catalog lease, and its reads are validated at commit
   /// at every isolation level.
-  void changesSchema() {
-    if (!changing) {
-      boolean unconfirmed = storage.unconfirmed();
-      storage.catchUp();
-      if (unconfirmed && !goesByLatest()) {
+  void beginDdl() {
+    if (!ddlStarted) {
+      boolean unconfirmed = storage.isLeaseUnconfirmed();
+      storage.rereadCatalogVersion();
+      if (unconfirmed && !usesLatestCatalog()) {
         throw SchemaConflicts.changedMeanwhile();
       }
-      changing = true;
+      ddlStarted = true;
     }
     var _ = storage.validateReads(true);
   }
 
   /// Within DDL, runs reads that are validated only if the isolation level requires it.
-  <R extends @Nullable Object> R byIsolation(Supplier<R> reading) {
+  <R extends @Nullable Object> R withoutForcedValidation(Supplier<R> reading) {
     boolean before = storage.validateReads(false);
     try {
       return reading.get();
@@ -566,7 +577,9 @@ final class EngineTransaction implements DdlTransaction {
   @Override
   public CatalogView view(SessionContext context) {
     return new CatalogView(
-        edit.snapshot(), Authority.searchPath(edit.snapshot(), context), SystemTables.byName());
+        edit.snapshot(),
+        PrivilegeChecker.searchPath(edit.snapshot(), context),
+        SystemTables.byName());
   }
 
   @Override
@@ -581,46 +594,47 @@ final class EngineTransaction implements DdlTransaction {
   }
 
   @Override
-  public StoredTables tables() {
+  public TableReader tables() {
     return tables;
   }
 
   @Override
-  public Changes changes() {
-    if (changes == null) {
-      changes =
-          new Changes(
+  public TableModifier tableModifier() {
+    if (tableModifier == null) {
+      tableModifier =
+          new TableModifier(
               storage,
               this::snapshot,
-              this::written,
+              this::layoutForWrite,
               tables,
               mode.isolation(),
-              new Deferrals(() -> engine.memory().statement(() -> false)),
+              new DeferredConstraints(() -> engine.memory().statement(() -> false)),
               this::rowVersion);
     }
-    return changes;
+    return tableModifier;
   }
 
   private int rowVersion() {
-    if (rowVersion == RowVersions.NONE && engine.storage().level() >= CatalogLevel.ROW_VERSIONS) {
+    if (rowVersion == RowVersions.NONE
+        && engine.storage().clusterVersion() >= CatalogVersionGate.ROW_VERSIONS) {
       rowVersion = RowVersions.next();
     }
     return rowVersion;
   }
 
   boolean anyDeferred() {
-    return changes != null && changes.anyDeferred();
+    return tableModifier != null && tableModifier.hasDeferredWork();
   }
 
   /// Returns the number of modified rows by table id.
   Map<Integer, Long> changedRows() {
-    return changes == null ? Map.of() : changes.counts();
+    return tableModifier == null ? Map.of() : tableModifier.modifiedRowCounts();
   }
 
   @Override
   public void catalogChanged() {
-    if (edit.changed()) {
-      storage.giveUpClaims();
+    if (edit.hasChanges()) {
+      storage.releaseSharedLocks();
     }
     layouts =
         edit.snapshot() == committed.snapshot() ? committed : committed.editedAs(edit.snapshot());

@@ -2,7 +2,7 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.bound.BoundChange;
+import io.halcyon.sql.bound.BoundDml;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
@@ -33,7 +33,7 @@ final class ExplainRunner {
   private final EvaluationContext context;
   private final PlanDescriber describer;
   private final PhysicalClock clock;
-  private final IdentityHashMap<BoundChange, OperatorProfile> changes = new IdentityHashMap<>();
+  private final IdentityHashMap<BoundDml, OperatorProfile> changes = new IdentityHashMap<>();
 
   /// @param profile the profile that the executor fills
   ExplainRunner(
@@ -50,22 +50,22 @@ final class ExplainRunner {
   }
 
   Rows run(PreparedStatement explained, Explainer.Options options) {
-    if (options.analyze() && explained.changesRows()) {
+    if (options.analyze() && explained.modifiesRows()) {
       WriteAccess.require(transaction, explained.statement());
     }
     Batch rows =
-        switch (explained.meaning()) {
-          case PreparedStatement.OfQuery(var query, var beside) ->
-              explain(query, null, beside, explained.columns(), options);
-          case PreparedStatement.OfChange(var change, var beside) ->
-              explain(change.source(), change, beside, explained.columns(), options);
-          case PreparedStatement.OfTableAs(_, var query, var beside) -> {
+        switch (explained.bound()) {
+          case PreparedStatement.OfQuery(var query, var modifyingCtes) ->
+              explain(query, null, modifyingCtes, explained.columns(), options);
+          case PreparedStatement.OfDml(var dml, var modifyingCtes) ->
+              explain(dml.source(), dml, modifyingCtes, explained.columns(), options);
+          case PreparedStatement.OfTableAs(_, var query, var modifyingCtes) -> {
             if (options.analyze()) {
               throw SqlError.unsupported("EXPLAIN ANALYZE of CREATE TABLE AS");
             }
-            yield explain(query, null, beside, explained.columns(), options);
+            yield explain(query, null, modifyingCtes, explained.columns(), options);
           }
-          case PreparedStatement.OfSchema _,
+          case PreparedStatement.OfDdl _,
               PreparedStatement.OfLock _,
               PreparedStatement.OfJob _,
               PreparedStatement.OfRefresh _,
@@ -76,11 +76,11 @@ final class ExplainRunner {
     return Outcome.of("EXPLAIN", options.columns(), List.of(rows));
   }
 
-  /// @param change the DML whose source the query is; null if the query is the statement
+  /// @param dml the DML whose source the query is; null if the query is the statement
   private Batch explain(
       BoundQuery query,
-      @Nullable BoundChange change,
-      List<BoundQuery.Changed> beside,
+      @Nullable BoundDml dml,
+      List<BoundQuery.DmlCte> modifyingCtes,
       List<OutputColumn> output,
       Explainer.Options options) {
     Supplier<Traffic> traffic = transaction.storage().meter();
@@ -88,32 +88,30 @@ final class ExplainRunner {
     PhysicalPlan plan = executor.optimizer().statement(query, context);
     long planned = clock.monotonicNanos();
     if (options.analyze()) {
-      execute(query, change, beside);
+      execute(query, dml, modifyingCtes);
     }
     Explainer.Measured measured =
         new Explainer.Measured(planned - begun, clock.monotonicNanos() - planned);
     List<PlanNode> others =
         Lists.map(
-            beside,
+            modifyingCtes,
             each ->
-                PlanNode.heading(
-                    "CTE " + each.name(), List.of(describe(each.change(), List.of()))));
-    PlanNode root =
-        change == null ? describer.describe(plan).over(others) : describe(change, others);
+                PlanNode.heading("CTE " + each.name(), List.of(describe(each.dml(), List.of()))));
+    PlanNode root = dml == null ? describer.describe(plan).over(others) : describe(dml, others);
     return Explainer.rows(root, output, options, measured, traffic.get());
   }
 
   private void execute(
-      BoundQuery query, @Nullable BoundChange change, List<BoundQuery.Changed> beside) {
-    ChangingStatement statement =
-        new ChangingStatement(
+      BoundQuery query, @Nullable BoundDml dml, List<BoundQuery.DmlCte> modifyingCtes) {
+    DmlStatementRunner statement =
+        new DmlStatementRunner(
             transaction,
             executor,
             context,
-            beside,
-            (changed, making) -> timed(changed.change(), making));
-    if (change != null) {
-      timed(change, () -> statement.run(change).close());
+            modifyingCtes,
+            (changed, execution) -> timed(changed.dml(), execution));
+    if (dml != null) {
+      timed(dml, () -> statement.run(dml).close());
       return;
     }
     try (BatchSource rows = statement.open(query)) {
@@ -123,32 +121,32 @@ final class ExplainRunner {
     }
   }
 
-  private void timed(BoundChange change, Runnable making) {
+  private void timed(BoundDml dml, Runnable execution) {
     long begun = clock.monotonicNanos();
-    profile(change).asked();
-    making.run();
-    profile(change).gave(0, clock.monotonicNanos() - begun);
+    profile(dml).asked();
+    execution.run();
+    profile(dml).gave(0, clock.monotonicNanos() - begun);
   }
 
-  private OperatorProfile profile(BoundChange change) {
-    return changes.computeIfAbsent(change, _ -> new OperatorProfile());
+  private OperatorProfile profile(BoundDml dml) {
+    return changes.computeIfAbsent(dml, _ -> new OperatorProfile());
   }
 
-  private PlanNode describe(BoundChange change, List<PlanNode> beside) {
-    PhysicalPlan source = executor.optimizer().statement(change.source(), context);
-    return new PlanNode(name(change), source, profile(change), Map.of(), beside)
+  private PlanNode describe(BoundDml dml, List<PlanNode> modifyingCtes) {
+    PhysicalPlan source = executor.optimizer().statement(dml.source(), context);
+    return new PlanNode(name(dml), source, profile(dml), Map.of(), modifyingCtes)
         .over(List.of(describer.describe(source)))
-        .over(describer.subPlans(change.computed()));
+        .over(describer.subPlans(dml.computed()));
   }
 
-  private static String name(BoundChange change) {
+  private static String name(BoundDml dml) {
     String word =
-        switch (change) {
-          case BoundChange.Insert _ -> "Insert";
-          case BoundChange.Update _ -> "Update";
-          case BoundChange.Delete _ -> "Delete";
-          case BoundChange.Merge _ -> "Merge";
+        switch (dml) {
+          case BoundDml.Insert _ -> "Insert";
+          case BoundDml.Update _ -> "Update";
+          case BoundDml.Delete _ -> "Delete";
+          case BoundDml.Merge _ -> "Merge";
         };
-    return word + " on " + change.target().relation().name();
+    return word + " on " + dml.target().relation().name();
   }
 }

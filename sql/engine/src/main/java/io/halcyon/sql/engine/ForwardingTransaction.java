@@ -35,8 +35,8 @@ abstract class ForwardingTransaction implements StorageTransaction {
   }
 
   @Override
-  public byte[] knownToShardsUpTo(byte[] start, byte[] end) {
-    return inner.knownToShardsUpTo(start, end);
+  public byte[] firstBufferedKey(byte[] start, byte[] end) {
+    return inner.firstBufferedKey(start, end);
   }
 
   @Override
@@ -45,8 +45,8 @@ abstract class ForwardingTransaction implements StorageTransaction {
   }
 
   @Override
-  public void relyOn(KeyRange keys, long until) {
-    inner.relyOn(keys, until);
+  public void assumeUnchanged(KeyRange keys, long until) {
+    inner.assumeUnchanged(keys, until);
   }
 
   @Override
@@ -70,13 +70,13 @@ abstract class ForwardingTransaction implements StorageTransaction {
   }
 
   @Override
-  public void derive(byte[] key, byte @Nullable [] value) {
-    inner.derive(key, value);
+  public void putDerived(byte[] key, byte @Nullable [] value) {
+    inner.putDerived(key, value);
   }
 
   @Override
-  public void putFor(byte[] key, byte[] value, Duration life) {
-    inner.putFor(key, value, life);
+  public void putWithTtl(byte[] key, byte[] value, Duration life) {
+    inner.putWithTtl(key, value, life);
   }
 
   @Override
@@ -115,8 +115,8 @@ abstract class ForwardingTransaction implements StorageTransaction {
   }
 
   @Override
-  public boolean hasValuesApart() {
-    return inner.hasValuesApart();
+  public boolean supportsOutOfLineValues() {
+    return inner.supportsOutOfLineValues();
   }
 
   @Override
@@ -125,8 +125,8 @@ abstract class ForwardingTransaction implements StorageTransaction {
   }
 
   @Override
-  public byte[] patchAnswer() {
-    return inner.patchAnswer();
+  public byte[] patchResult() {
+    return inner.patchResult();
   }
 
   @Override

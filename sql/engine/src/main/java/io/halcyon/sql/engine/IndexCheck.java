@@ -7,34 +7,34 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.execute.Executor;
-import io.halcyon.sql.privilege.Authority;
-import io.halcyon.sql.system.SystemTexts;
+import io.halcyon.sql.pgcatalog.DdlDeparser;
+import io.halcyon.sql.privilege.PrivilegeChecker;
 import io.halcyon.sql.table.IndexEntries;
 
 /// Runs `bt_index_check`: compares an index with its table in a current snapshot of committed data.
-record IndexCheck(StoredEngine engine, int database, StoredServices services) {
+record IndexCheck(DistributedSqlEngine engine, int database, DistributedSessionServices services) {
   /// @throws SqlError if they differ, or the user does not own the table
-  void run(long oid, Authority authority) {
-    EngineTransaction look = engine.lookWithoutLease(database);
+  void run(long oid, PrivilegeChecker privilegeChecker) {
+    EngineTransaction reader = engine.beginReadOnlyWithoutLease(database);
     try {
-      CatalogSnapshot committed = look.snapshot();
-      TableDescriptor table = SystemTexts.tableOfIndex(oid, committed);
+      CatalogSnapshot committed = reader.snapshot();
+      TableDescriptor table = DdlDeparser.tableOfIndex(oid, committed);
       if (table == null) {
         throw new SqlError(
             SqlState.WRONG_OBJECT_TYPE,
             "\"%s\" is not a committed index".formatted(services.relationName(oid)));
       }
-      authority.requireOwner(table.id());
+      privilegeChecker.requireOwner(table.id());
       int index = Lists.filter(table.indexes(), each -> each.id() == oid).getFirst().number();
-      SessionContext sealed = SealedCalls.of(committed, table, services::memory);
+      SessionContext sealed = SandboxedFunctionCalls.of(committed, table, services::memory);
       new IndexEntries(
-              look.layout(table.id()),
+              reader.layout(table.id()),
               index,
               committed.schemaName(table.schema()),
               Executor.contextWithoutTables(sealed))
-          .check(look.storage(), services::requireNotCancelled);
+          .check(reader.storage(), services::requireNotCancelled);
     } finally {
-      look.end();
+      reader.end();
     }
   }
 }

@@ -9,19 +9,19 @@ import io.halcyon.sql.catalog.store.CheckpointKeys;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobRun;
 import io.halcyon.sql.catalog.store.JobStore;
-import io.halcyon.sql.catalog.store.StorageNumbers;
+import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.ddl.DdlExecutor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.parser.Parser;
-import io.halcyon.sql.privilege.Authority;
-import io.halcyon.sql.schema.Schema;
+import io.halcyon.sql.pgcatalog.SystemTables;
+import io.halcyon.sql.privilege.PrivilegeChecker;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
 import io.halcyon.sql.storage.WaitTimer;
-import io.halcyon.sql.system.SystemTables;
-import io.halcyon.sql.table.RowWork;
+import io.halcyon.sql.table.BackfillPlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,26 +34,26 @@ import org.jspecify.annotations.Nullable;
 /// Runs a schema change job for as long as this process holds its lease (docs/adr/0050).
 ///
 /// The statement runs twice. The first run is a *dry run*, which is rolled back and yields the
-/// backfill plan. After an {@link OnlinePass} has done the backfill, the statement runs again in a
-/// short transaction that publishes the shadow table or index and ends the job. A job therefore
-/// needs only the statement's text, and respects other catalog changes made in the meantime. Owned
-/// by one thread.
+/// backfill plan. After an {@link OnlineBackfill} has done the backfill, the statement runs again
+/// in a short transaction that publishes the shadow table or index and ends the job. A job
+/// therefore needs only the statement's text, and respects other catalog changes made in the
+/// meantime. Owned by one thread.
 final class JobAttempt implements AutoCloseable {
   /// The limits on starts of the backfill and on serialization failures of the final transaction.
-  private static final int BEGINNINGS_MAX = 5;
+  private static final int STARTS_MAX = 5;
 
-  private static final int LOSSES_MAX = 30;
+  private static final int CONFLICTS_MAX = 30;
   private static final Duration PAUSE = Duration.ofMillis(250);
 
-  private final StoredEngine engine;
+  private final DistributedSqlEngine engine;
   private final JobLease lease;
-  private final Runnable working;
-  private final Patience patience;
+  private final Runnable checkCancelled;
+  private final LockWaitTimeout timeout;
   private final Statement statement;
-  private final SessionContext asker;
+  private final SessionContext submitter;
   private final int database;
   private final List<Integer> positions;
-  private final List<StoredServices> served = new ArrayList<>();
+  private final List<DistributedSessionServices> openServices = new ArrayList<>();
 
   /// Signals that the work so far is unusable, because its tables have changed or it is too old.
   private static final class Outdated extends RuntimeException {
@@ -65,23 +65,23 @@ final class JobAttempt implements AutoCloseable {
   }
 
   /// @param digest the digest of the backfill plan in the catalog before the statement
-  private record Rehearsal(RowWork work, String digest, CheckpointKeys keys) {}
+  private record DryRun(BackfillPlan backfill, String digest, CheckpointKeys keys) {}
 
-  /// @param working called periodically; may throw
-  JobAttempt(StoredEngine engine, JobLease lease, Runnable working) {
+  /// @param checkCancelled called periodically; may throw
+  JobAttempt(DistributedSqlEngine engine, JobLease lease, Runnable checkCancelled) {
     Job job = lease.job();
     BooleanSupplier ends =
         () -> {
-          working.run();
+          checkCancelled.run();
           lease.requireHeld();
           return false;
         };
     this.engine = engine;
     this.lease = lease;
-    this.asker = job.asker().session();
+    this.submitter = job.asker().session();
     this.database = job.asker().databaseId();
-    this.patience = Patience.of(asker.services(), engine.clock(), ends);
-    this.working = patience::requireUncancelled;
+    this.timeout = LockWaitTimeout.of(submitter.services(), engine.clock(), ends);
+    this.checkCancelled = timeout::requireUncancelled;
     this.statement = Parser.parse(job.statement()).getFirst();
     this.positions = new ArrayList<>(lease.run().positions());
   }
@@ -92,16 +92,17 @@ final class JobAttempt implements AutoCloseable {
   /// @throws HalcyonException likewise, depending on its failure
   /// @throws JobLease.Lost if this process no longer owns the job
   void run() {
-    JobRun.Checkpoint from = engine.storage().boundsLoads() ? lease.run().checkpoint() : null;
+    JobRun.Checkpoint from =
+        engine.storage().supportsLoadDeadlines() ? lease.run().checkpoint() : null;
     if (from == null) {
-      awaitTurn();
+      awaitEarlierJobs();
     }
-    for (int beginnings = 1; ; beginnings++) {
+    for (int starts = 1; ; starts++) {
       try {
         runFrom(from);
         return;
       } catch (Outdated e) {
-        if (beginnings == BEGINNINGS_MAX) {
+        if (starts == STARTS_MAX) {
           throw new SqlError(
                   SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                   "schema change job %d failed after repeated attempts".formatted(lease.job().id()))
@@ -114,155 +115,163 @@ final class JobAttempt implements AutoCloseable {
     }
   }
 
-  private void awaitTurn() {
-    Runnable waiting = patience.begin();
+  private void awaitEarlierJobs() {
+    Runnable waiting = timeout.startWait();
     try (WaitTimer timer = engine.storage().waitTimer()) {
-      while (engine.storage().look(transaction -> JobStore.holdsBack(transaction, lease.job()))) {
+      while (engine
+          .storage()
+          .readSnapshot(transaction -> JobStore.mustWait(transaction, lease.job()))) {
         timer.waiting();
         waiting.run();
-        Patience.pause(PAUSE);
+        LockWaitTimeout.sleep(PAUSE);
       }
     }
   }
 
   private void runFrom(JobRun.@Nullable Checkpoint from) {
-    Rehearsal rehearsal = rehearse();
-    if (rehearsal == null) {
+    DryRun dryRun = runDryRun();
+    if (dryRun == null) {
       commit(null, null);
       return;
     }
     JobRun.Checkpoint usable =
-        from != null && from.work().equals(rehearsal.digest())
-            ? rehearsal.keys().load(engine.storage(), from)
+        from != null && from.work().equals(dryRun.digest())
+            ? dryRun.keys().load(engine.storage(), from)
             : null;
     if (usable != null) {
-      lease.renew(transaction -> kept(transaction, rehearsal, usable));
+      lease.renew(transaction -> storeCheckpoint(transaction, dryRun, usable));
     }
-    try (OnlinePass pass =
-        new OnlinePass(
+    try (OnlineBackfill backfill =
+        new OnlineBackfill(
             engine,
-            rehearsal.work(),
-            served(rehearsal.work()::catalog),
+            dryRun.backfill(),
+            openServices(dryRun.backfill()::catalog),
             usable,
             lease::until,
-            working)) {
-      finish(rehearsal, pass);
+            checkCancelled)) {
+      finish(dryRun, backfill);
     } catch (HalcyonException e) {
       throw e.failure() instanceof Failure.OutOfRange
           ? new Outdated("the changes that it needed were garbage collected, or too many")
           : e;
     } catch (SqlError e) {
       // The error may only be due to rows written under a newer schema.
-      requireCurrent(rehearsal, engine.catalog());
+      requireCurrent(dryRun, engine.catalog());
       throw e;
     }
-    rehearsal.keys().discard(engine.storage());
+    dryRun.keys().discard(engine.storage());
   }
 
   /// Does the dry run. Returns null if the statement no longer needs an online backfill.
-  private @Nullable Rehearsal rehearse() {
+  private @Nullable DryRun runDryRun() {
     EngineTransaction transaction = begin();
     try {
       CatalogSnapshot before = transaction.snapshot();
-      SchemaRunner runner = new SchemaRunner(engine, transaction, statement);
-      RowWork work = runner.change(served(transaction::snapshot), true, positions()).work();
-      return work != null && runner.isOnline(work)
-          ? new Rehearsal(
-              work, work.digest(before), CheckpointKeys.of(engine.storage(), work.after().group()))
+      SchemaChangeRunner runner = new SchemaChangeRunner(engine, transaction, statement);
+      BackfillPlan backfill =
+          runner.applyToCatalog(openServices(transaction::snapshot), true, positions()).backfill();
+      return backfill != null && runner.isOnline(backfill)
+          ? new DryRun(
+              backfill,
+              backfill.digest(before),
+              CheckpointKeys.of(engine.storage(), backfill.after().group()))
           : null;
     } finally {
       transaction.end();
     }
   }
 
-  private void finish(Rehearsal rehearsal, OnlinePass pass) {
-    for (int losses = 0; ; ) {
-      while (pass.hasParts() || isPaused()) {
+  private void finish(DryRun dryRun, OnlineBackfill backfill) {
+    for (int conflicts = 0; ; ) {
+      while (backfill.hasMoreChunks() || isPaused()) {
         if (isPaused()) {
-          Patience.pause(PAUSE);
-          pass.catchUp();
+          LockWaitTimeout.sleep(PAUSE);
+          backfill.catchUp();
         } else {
-          pass.nextPart();
+          backfill.backfillNextChunk();
         }
-        save(rehearsal, pass);
+        save(dryRun, backfill);
       }
       try {
-        commit(rehearsal, pass);
+        commit(dryRun, backfill);
         return;
       } catch (HalcyonException | SqlError e) {
-        SqlError error = e instanceof HalcyonException failed ? Failed.of(failed) : (SqlError) e;
-        if (!pass.isSound()
+        SqlError error =
+            e instanceof HalcyonException failed
+                ? SqlFailureTranslator.toSqlError(failed)
+                : (SqlError) e;
+        if (!backfill.isConsistent()
             || !error.sqlState().equals(SqlState.SERIALIZATION_FAILURE)
-            || ++losses == LOSSES_MAX) {
+            || ++conflicts == CONFLICTS_MAX) {
           throw e;
         }
-        Patience.pause(PAUSE.multipliedBy(losses - 1));
-        save(rehearsal, pass);
+        LockWaitTimeout.sleep(PAUSE.multipliedBy(conflicts - 1));
+        save(dryRun, backfill);
       }
     }
   }
 
   private boolean isPaused() {
-    working.run();
+    checkCancelled.run();
     return lease.job().state() == Job.State.PAUSED;
   }
 
-  private void save(Rehearsal rehearsal, OnlinePass pass) {
-    requireCurrent(rehearsal, engine.catalog());
+  private void save(DryRun dryRun, OnlineBackfill backfill) {
+    requireCurrent(dryRun, engine.catalog());
     lease.renew(transaction ->
-        kept(
+        storeCheckpoint(
             transaction,
-            rehearsal,
-            pass.checkpoint(rehearsal.digest(), transaction.readTimestamp())));
+            dryRun,
+            backfill.checkpoint(dryRun.digest(), transaction.readTimestamp())));
   }
 
-  private JobRun kept(
-      StorageTransaction transaction, Rehearsal rehearsal, JobRun.Checkpoint checkpoint) {
+  private JobRun storeCheckpoint(
+      StorageTransaction transaction, DryRun dryRun, JobRun.Checkpoint checkpoint) {
     for (int draft : checkpoint.drafts()) {
-      if (!StorageNumbers.keep(transaction, draft)) {
+      if (!StorageIdAllocator.renew(transaction, draft)) {
         throw new Outdated("its backfill was abandoned");
       }
     }
-    JobRun.Checkpoint stored = rehearsal.keys().store(transaction, checkpoint);
+    JobRun.Checkpoint stored = dryRun.keys().store(transaction, checkpoint);
     if (stored == null) {
       throw new Outdated("its checkpoint expired");
     }
-    return lease.run().reached(stored, positions);
+    return lease.run().withCheckpoint(stored, positions);
   }
 
-  private static void requireCurrent(Rehearsal rehearsal, CatalogSnapshot committed) {
-    if (!rehearsal.work().digest(committed).equals(rehearsal.digest())) {
+  private static void requireCurrent(DryRun dryRun, CatalogSnapshot committed) {
+    if (!dryRun.backfill().digest(committed).equals(dryRun.digest())) {
       throw new Outdated("another statement changed its table");
     }
   }
 
   /// Runs the statement and commits it. The arguments are both null or both non-null.
-  private void commit(@Nullable Rehearsal rehearsal, @Nullable OnlinePass pass) {
+  private void commit(@Nullable DryRun dryRun, @Nullable OnlineBackfill pass) {
     EngineTransaction transaction = begin();
     try {
-      if (rehearsal != null && pass != null) {
-        awaitRoom(transaction, rehearsal, pass);
+      if (dryRun != null && pass != null) {
+        lockTables(transaction, dryRun, pass);
       }
-      Job job = lease.held(transaction.storage());
+      Job job = lease.readOwnedJob(transaction.storage());
       if (pass != null && job.state() == Job.State.PAUSED) {
         throw new SqlError(SqlState.SERIALIZATION_FAILURE, "the job is paused");
       }
       CatalogSnapshot before = transaction.snapshot();
-      SessionContext session = served(transaction::snapshot);
-      SchemaRunner runner = new SchemaRunner(engine, transaction, statement);
-      Schema.Changed changed = runner.change(session, true, positions());
-      RowWork work = changed.work();
-      if (rehearsal != null && work != null && !work.digest(before).equals(rehearsal.digest())) {
+      SessionContext session = openServices(transaction::snapshot);
+      SchemaChangeRunner runner = new SchemaChangeRunner(engine, transaction, statement);
+      DdlExecutor.DdlResult changed = runner.applyToCatalog(session, true, positions());
+      BackfillPlan backfill = changed.backfill();
+      if (dryRun != null && backfill != null && !backfill.digest(before).equals(dryRun.digest())) {
         throw new Outdated("its names now resolve to different objects");
       }
       runner.complete(before, changed, pass, session);
       JobStore.end(transaction.storage(), job, pass == null ? 0 : pass.rows(), null);
       var _ = transaction.commit(Long.MAX_VALUE);
-      engine.upkeep().changed(transaction.changes().counts());
+      engine.maintenance().recordChanges(transaction.tableModifier().modifiedRowCounts());
     } catch (HalcyonException e) {
       // Writers were blocked for the transaction's whole lifetime, so do not retry.
       if (e.failure() instanceof Failure.TxnEnded) {
-        throw Failed.of(e);
+        throw SqlFailureTranslator.toSqlError(e);
       }
       throw e;
     } finally {
@@ -270,14 +279,14 @@ final class JobAttempt implements AutoCloseable {
     }
   }
 
-  private void awaitRoom(EngineTransaction transaction, Rehearsal rehearsal, OnlinePass pass) {
+  private void lockTables(EngineTransaction transaction, DryRun dryRun, OnlineBackfill backfill) {
     try {
-      new SchemaRunner(engine, transaction, statement)
-          .keepOthersAway(
-              rehearsal.work().tables(),
+      new SchemaChangeRunner(engine, transaction, statement)
+          .lockTablesExclusive(
+              dryRun.backfill().tables(),
               () -> {
-                pass.catchUp();
-                save(rehearsal, pass);
+                backfill.catchUp();
+                save(dryRun, backfill);
               });
     } catch (HalcyonException e) {
       // A job may wait for longer than a transaction's lifetime.
@@ -291,7 +300,7 @@ final class JobAttempt implements AutoCloseable {
 
   private EngineTransaction begin() {
     return engine.begin(
-        database, TransactionMode.DEFAULT, new TemporaryTables(engine.memory()), () -> patience);
+        database, TransactionMode.DEFAULT, new TemporaryTables(engine.memory()), () -> timeout);
   }
 
   /// Supplies the storage ids of new sequences, so that every run of the statement gets the same
@@ -300,28 +309,29 @@ final class JobAttempt implements AutoCloseable {
     AtomicInteger taken = new AtomicInteger();
     return () -> {
       if (taken.get() == positions.size()) {
-        positions.add(StorageNumbers.ofPosition(engine.storage()));
+        positions.add(StorageIdAllocator.allocateForSequence(engine.storage()));
       }
       return positions.get(taken.getAndIncrement());
     };
   }
 
   /// Returns the submitter's session context, with names resolved in the given catalog.
-  private SessionContext served(Supplier<CatalogSnapshot> catalog) {
-    StoredServices services = new StoredServices(engine, database, patience.cancelled());
-    services.within(
-        asker.services(),
-        () -> new CatalogView(catalog.get(), asker.searchPath(), SystemTables.byName()),
-        Authority.of(catalog.get(), asker),
+  private SessionContext openServices(Supplier<CatalogSnapshot> catalog) {
+    DistributedSessionServices services =
+        new DistributedSessionServices(engine, database, timeout.cancelled());
+    services.attach(
+        submitter.services(),
+        () -> new CatalogView(catalog.get(), submitter.searchPath(), SystemTables.byName()),
+        PrivilegeChecker.of(catalog.get(), submitter),
         () -> {},
         SessionServices.NONE::snapshot);
-    served.add(services);
-    return asker.with(services);
+    openServices.add(services);
+    return submitter.with(services);
   }
 
   /// Releases the advisory locks that the job's expressions acquired.
   @Override
   public void close() {
-    served.forEach(services -> services.locks().close());
+    openServices.forEach(services -> services.locks().close());
   }
 }

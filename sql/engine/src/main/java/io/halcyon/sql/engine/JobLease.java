@@ -35,7 +35,7 @@ final class JobLease implements AutoCloseable {
   private final Storage storage;
   private final Duration length;
   private final long owner;
-  private final CountDownLatch over = new CountDownLatch(1);
+  private final CountDownLatch closed = new CountDownLatch(1);
 
   // The job and its run as last stored. Written under this object's lock.
   private volatile Job job;
@@ -51,9 +51,9 @@ final class JobLease implements AutoCloseable {
     }
   }
 
-  private record Held(Job job, JobRun run) {}
+  private record LeasedJob(Job job, JobRun run) {}
 
-  private JobLease(Storage storage, Duration length, Held held) {
+  private JobLease(Storage storage, Duration length, LeasedJob held) {
     this.storage = storage;
     this.length = length;
     this.owner = held.job().owner();
@@ -68,24 +68,24 @@ final class JobLease implements AutoCloseable {
       String statement,
       Descriptor subject,
       Set<Integer> read,
-      Job.Asker asker) {
-    Held held =
+      Job.Submitter submitter) {
+    LeasedJob held =
         storage.transact(transaction -> {
           Job job =
               new Job(
-                  JobStore.takeId(transaction),
+                  JobStore.allocateId(transaction),
                   statement,
                   subject.name(),
-                  new Job.Reach(subject.id(), read),
-                  asker,
+                  new Job.InvolvedTables(subject.id(), read),
+                  submitter,
                   Job.State.RUNNING,
                   Randomness.identity(),
                   0,
                   null);
           JobStore.put(transaction, job);
-          return new Held(job, leased(transaction, job, JobRun.FIRST, length));
+          return new LeasedJob(job, leased(transaction, job, JobRun.FIRST, length));
         });
-    return new JobLease(storage, length, held).kept();
+    return new JobLease(storage, length, held).startRenewing();
   }
 
   /// Takes over a job whose lease has expired. Returns null if the lease is valid or the job has
@@ -93,11 +93,12 @@ final class JobLease implements AutoCloseable {
   static @Nullable JobLease takeOver(Storage storage, Duration length, int id) {
     return storage
         .transact(transaction -> takeOver(transaction, length, id))
-        .map(held -> new JobLease(storage, length, held).kept())
+        .map(held -> new JobLease(storage, length, held).startRenewing())
         .orElse(null);
   }
 
-  private static Optional<Held> takeOver(StorageTransaction transaction, Duration length, int id) {
+  private static Optional<LeasedJob> takeOver(
+      StorageTransaction transaction, Duration length, int id) {
     Job job = JobStore.job(transaction, id);
     JobRun run = JobStore.run(transaction, id);
     if (run == null || run.until() >= transaction.readTimestamp()) {
@@ -107,7 +108,8 @@ final class JobLease implements AutoCloseable {
       if (run.setbacks() < SETBACKS_MAX) {
         Job taken = job.takenOverBy(Randomness.identity());
         JobStore.put(transaction, taken);
-        return Optional.of(new Held(taken, leased(transaction, taken, run.setBack(), length)));
+        return Optional.of(
+            new LeasedJob(taken, leased(transaction, taken, run.afterTakeover(), length)));
       }
       SqlError stuck =
           new SqlError(
@@ -130,14 +132,14 @@ final class JobLease implements AutoCloseable {
     return leased;
   }
 
-  private JobLease kept() {
-    Thread.ofVirtual().name("halcyon-sql-job-lease").start(this::keep);
+  private JobLease startRenewing() {
+    Thread.ofVirtual().name("halcyon-sql-job-lease").start(this::renewLoop);
     return this;
   }
 
-  private void keep() {
+  private void renewLoop() {
     try {
-      while (!lost && !over.await(length.toMillis() / RENEWALS, TimeUnit.MILLISECONDS)) {
+      while (!lost && !closed.await(length.toMillis() / RENEWALS, TimeUnit.MILLISECONDS)) {
         try {
           renew(_ -> run);
         } catch (HalcyonException | Lost e) {
@@ -173,7 +175,7 @@ final class JobLease implements AutoCloseable {
   /// Reads the job in a transaction, which then commits only if the job is unchanged.
   ///
   /// @throws Lost if the stored job has another owner or has ended
-  Job held(StorageTransaction transaction) {
+  Job readOwnedJob(StorageTransaction transaction) {
     Job stored = JobStore.job(transaction, job.id());
     if (stored == null || stored.owner() != owner || stored.end() != null) {
       lost = true;
@@ -187,10 +189,11 @@ final class JobLease implements AutoCloseable {
   /// @param next returns the progress, in the transaction that stores it
   /// @throws Lost if the lease is already lost
   synchronized void renew(Function<StorageTransaction, JobRun> next) {
-    Held held =
+    LeasedJob held =
         storage.transact(transaction -> {
-          Job stored = held(transaction);
-          return new Held(stored, leased(transaction, stored, next.apply(transaction), length));
+          Job stored = readOwnedJob(transaction);
+          return new LeasedJob(
+              stored, leased(transaction, stored, next.apply(transaction), length));
         });
     job = held.job();
     run = held.run();
@@ -200,20 +203,20 @@ final class JobLease implements AutoCloseable {
   ///
   /// @throws Lost if the lease is already lost
   synchronized void fail(SqlError problem) {
-    storage.change(transaction -> {
-      JobStore.end(transaction, held(transaction), run.rows(), problem);
+    storage.update(transaction -> {
+      JobStore.end(transaction, readOwnedJob(transaction), run.rows(), problem);
       JobStore.removeRun(transaction, job.id());
     });
   }
 
   /// Removes the run record after the job has succeeded.
-  synchronized void tidy() {
-    storage.change(transaction -> JobStore.removeRun(transaction, job.id()));
+  synchronized void removeRunRecord() {
+    storage.update(transaction -> JobStore.removeRun(transaction, job.id()));
   }
 
   /// Stops renewing and lets the lease expire, because writes sent under it may arrive until then.
   @Override
   public void close() {
-    over.countDown();
+    closed.countDown();
   }
 }

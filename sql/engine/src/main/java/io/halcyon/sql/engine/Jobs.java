@@ -12,10 +12,10 @@ import io.halcyon.sql.catalog.store.JobStore;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.printer.Printer;
-import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.privilege.PrivilegeChecker;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
-import io.halcyon.sql.table.RowWork;
+import io.halcyon.sql.table.BackfillPlan;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -38,17 +38,17 @@ public final class Jobs implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Jobs.class);
 
   /// The interval at which a session polls its job, and the limit on consecutive failed polls.
-  private static final Duration LOOK = Duration.ofMillis(250);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
-  private static final int FAILED_LOOKS_MAX = 5;
+  private static final int FAILED_POLLS_MAX = 5;
 
   /// How many times per lease duration each process looks for orphaned jobs.
   private static final int SEARCHES = 3;
 
-  private final StoredEngine engine;
+  private final DistributedSqlEngine engine;
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  Jobs(StoredEngine engine) {
+  Jobs(DistributedSqlEngine engine) {
     this.engine = engine;
   }
 
@@ -62,7 +62,7 @@ public final class Jobs implements AutoCloseable {
       while (!closed.await(length().toMillis() / SEARCHES, TimeUnit.MILLISECONDS)) {
         try {
           adoptOrphans();
-          engine.upkeep().removeUnusedIfIdle();
+          engine.maintenance().removeUnusedIfIdle();
         } catch (HalcyonException | SqlError e) {
           log.atDebug()
               .addKeyValue("problem", e.getMessage())
@@ -78,21 +78,25 @@ public final class Jobs implements AutoCloseable {
     if (!storage().mayHave(JobStore.runsPrefix())) {
       return;
     }
-    for (int id : storage().look(JobStore::runs).keySet()) {
+    for (int id : storage().readSnapshot(JobStore::runs).keySet()) {
       JobLease lease = JobLease.takeOver(storage(), length(), id);
       if (lease != null) {
-        carryOnInBackground(lease);
+        runInBackground(lease);
       }
     }
   }
 
   /// Runs a statement as a job, and returns when the job has succeeded.
   ///
-  /// @param work the backfill plan that the statement has just produced
+  /// @param backfill the backfill plan that the statement has just produced
   /// @param cancelled whether to cancel the job
   /// @throws SqlError if the job has not succeeded; 57P01 or 40003 if it still may
-  void run(Statement statement, RowWork work, Job.Asker asker, BooleanSupplier cancelled) {
-    run(Printer.print(statement), work.after(), work.tables(), asker, cancelled);
+  void run(
+      Statement statement,
+      BackfillPlan backfill,
+      Job.Submitter submitter,
+      BooleanSupplier cancelled) {
+    run(Printer.print(statement), backfill.after(), backfill.tables(), submitter, cancelled);
   }
 
   /// @param subject the object that the statement changes
@@ -101,24 +105,26 @@ public final class Jobs implements AutoCloseable {
       String statement,
       Descriptor subject,
       Set<Integer> read,
-      Job.Asker asker,
+      Job.Submitter submitter,
       BooleanSupplier cancelled) {
-    JobLease lease = JobLease.ofNew(storage(), length(), statement, subject, read, asker);
+    JobLease lease = JobLease.ofNew(storage(), length(), statement, subject, read, submitter);
     int id = lease.job().id();
-    carryOnInSession(lease, cancelled);
-    for (int failed = 0; ; Patience.pause(LOOK)) {
+    runInSession(lease, cancelled);
+    for (int failed = 0; ; LockWaitTimeout.sleep(POLL_INTERVAL)) {
       if (isClosed()) {
-        throw goesOn(id, SqlState.ADMIN_SHUTDOWN, "the router is shutting down");
+        throw continuesInBackground(id, SqlState.ADMIN_SHUTDOWN, "the router is shutting down");
       }
       try {
-        if (hasSucceeded(id, cancelled)) {
+        if (pollJob(id, cancelled)) {
           return;
         }
         failed = 0;
       } catch (HalcyonException e) {
-        boolean lost = Failed.of(e).sqlState().equals(SqlState.SERIALIZATION_FAILURE);
-        if (!lost && ++failed == FAILED_LOOKS_MAX) {
-          throw goesOn(id, SqlState.STATEMENT_COMPLETION_UNKNOWN, e.failure().message());
+        boolean conflicted =
+            SqlFailureTranslator.toSqlError(e).sqlState().equals(SqlState.SERIALIZATION_FAILURE);
+        if (!conflicted && ++failed == FAILED_POLLS_MAX) {
+          throw continuesInBackground(
+              id, SqlState.STATEMENT_COMPLETION_UNKNOWN, e.failure().message());
         }
       }
     }
@@ -126,19 +132,20 @@ public final class Jobs implements AutoCloseable {
 
   /// Stores a job that no session waits for, and runs it on a new thread.
   ///
-  /// @param work identifies the job's tables
-  void startInBackground(String statement, RowWork work, Job.Asker asker) {
-    carryOnInBackground(
-        JobLease.ofNew(storage(), length(), statement, work.after(), work.tables(), asker));
+  /// @param backfill identifies the job's tables
+  void startInBackground(String statement, BackfillPlan backfill, Job.Submitter submitter) {
+    runInBackground(
+        JobLease.ofNew(
+            storage(), length(), statement, backfill.after(), backfill.tables(), submitter));
   }
 
-  private void carryOnInBackground(JobLease lease) {
+  private void runInBackground(JobLease lease) {
     Thread.ofVirtual()
         .name("halcyon-sql-job-" + lease.job().id())
-        .start(() -> carryOn(lease, () -> false));
+        .start(() -> runJob(lease, () -> false));
   }
 
-  private static SqlError goesOn(int id, String state, String why) {
+  private static SqlError continuesInBackground(int id, String state, String why) {
     return new SqlError(state, "job %d continues in the background: %s".formatted(id, why))
         .withHint("SHOW JOBS shows its progress; CANCEL JOB %d cancels it.".formatted(id));
   }
@@ -146,32 +153,32 @@ public final class Jobs implements AutoCloseable {
   /// Polls a job, and takes it over if its lease has expired. Returns whether it has succeeded.
   ///
   /// @throws SqlError the job's error, if it has failed
-  private boolean hasSucceeded(int id, BooleanSupplier cancelled) {
+  private boolean pollJob(int id, BooleanSupplier cancelled) {
     if (cancelled.getAsBoolean()) {
       storage()
-          .change(transaction ->
+          .update(transaction ->
               cancel(
                   transaction,
                   required(transaction, id),
                   "canceling statement due to user request"));
     }
-    Job.End end = storage().look(transaction -> required(transaction, id)).end();
+    Job.End end = storage().readSnapshot(transaction -> required(transaction, id)).end();
     if (end == null) {
       JobLease lease = JobLease.takeOver(storage(), length(), id);
       if (lease != null) {
-        carryOnInSession(lease, cancelled);
+        runInSession(lease, cancelled);
       }
       return false;
     }
-    Job.Problem problem = end.problem();
+    Job.StoredError problem = end.problem();
     if (problem != null) {
       throw problem.error();
     }
     return true;
   }
 
-  private void carryOnInSession(JobLease lease, BooleanSupplier cancelled) {
-    SqlError unstored = carryOn(lease, cancelled);
+  private void runInSession(JobLease lease, BooleanSupplier cancelled) {
+    SqlError unstored = runJob(lease, cancelled);
     if (unstored != null) {
       throw unstored;
     }
@@ -180,7 +187,7 @@ public final class Jobs implements AutoCloseable {
   /// Returns the error without its text if the text may quote pinned rows, because job records are
   /// not pinned.
   private Optional<SqlError> redacted(Job job, SqlError problem) {
-    Job.Reach reach = job.reach();
+    Job.InvolvedTables reach = job.reach();
     return reach == null || engine.catalog().tablespaces().groupsBehind(reach.read()).isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -193,7 +200,7 @@ public final class Jobs implements AutoCloseable {
   /// Runs a job until it ends or must be taken over.
   ///
   /// @return the error that ended the job, if it was stored without its text
-  private @Nullable SqlError carryOn(JobLease lease, BooleanSupplier cancelled) {
+  private @Nullable SqlError runJob(JobLease lease, BooleanSupplier cancelled) {
     Job job = lease.job();
     log.atInfo()
         .addKeyValue("job", job.id())
@@ -204,10 +211,10 @@ public final class Jobs implements AutoCloseable {
       SqlError problem = attempt(lease, cancelled);
       SqlError unstored = null;
       if (problem == null) {
-        lease.tidy();
-      } else if (isPassing(problem)) {
+        lease.removeRunRecord();
+      } else if (isTransient(problem)) {
         String trouble = redacted(job, problem).orElse(problem).message();
-        lease.renew(_ -> lease.run().troubledBy(trouble));
+        lease.renew(_ -> lease.run().interruptedBy(trouble));
       } else {
         Optional<SqlError> redacted = redacted(job, problem);
         lease.fail(redacted.orElse(problem));
@@ -218,7 +225,7 @@ public final class Jobs implements AutoCloseable {
           .addKeyValue("job", job.id())
           .addKeyValue(
               "sqlstate", problem == null ? SqlState.SUCCESSFUL_COMPLETION : problem.sqlState())
-          .log(problem != null && isPassing(problem) ? "job interrupted" : "job ended");
+          .log(problem != null && isTransient(problem) ? "job interrupted" : "job ended");
       return unstored;
     } catch (JobLease.Lost | HalcyonException e) {
       log.atInfo()
@@ -231,15 +238,15 @@ public final class Jobs implements AutoCloseable {
 
   /// Returns null if the job has succeeded.
   private @Nullable SqlError attempt(JobLease lease, BooleanSupplier cancelled) {
-    Patience session = new Patience(engine.clock(), cancelled, 0);
-    Runnable working =
+    LockWaitTimeout timeout = new LockWaitTimeout(engine.clock(), cancelled, 0);
+    Runnable checkCancelled =
         () -> {
           if (isClosed()) {
             throw new JobLease.Lost();
           }
-          session.requireUncancelled();
+          timeout.requireUncancelled();
         };
-    try (JobAttempt attempt = new JobAttempt(engine, lease, working)) {
+    try (JobAttempt attempt = new JobAttempt(engine, lease, checkCancelled)) {
       attempt.run();
       return null;
     } catch (SqlError e) {
@@ -250,12 +257,14 @@ public final class Jobs implements AutoCloseable {
               || e.failure() instanceof Failure.DeadlineExceeded
               || e.failure() instanceof Failure.RetryWindowPassed
               || e.failure() instanceof Failure.ClockSkew;
-      return late ? new SqlError(SqlState.CANNOT_CONNECT_NOW, e.failure().message()) : Failed.of(e);
+      return late
+          ? new SqlError(SqlState.CANNOT_CONNECT_NOW, e.failure().message())
+          : SqlFailureTranslator.toSqlError(e);
     }
   }
 
   /// Returns whether an error is transient: caused by the cluster, not by the statement.
-  private static boolean isPassing(SqlError problem) {
+  private static boolean isTransient(SqlError problem) {
     return problem.sqlState().startsWith("40")
         || problem.sqlState().equals(SqlState.CANNOT_CONNECT_NOW)
         || problem.sqlState().equals(SqlState.INSUFFICIENT_RESOURCES);
@@ -265,21 +274,21 @@ public final class Jobs implements AutoCloseable {
   /// the session's transaction.
   ///
   /// @throws SqlError 42704 if no such job is visible to the user, 55000 if the job has ended
-  void control(MaintenanceStatement.ControlJob order, Authority user, String name) {
+  void control(MaintenanceStatement.ControlJob control, PrivilegeChecker user, String name) {
     storage()
-        .change(transaction -> {
-          Job job = required(transaction, order.job());
-          if (!concerns(job, user, name)) {
-            throw noJob(order.job());
+        .update(transaction -> {
+          Job job = required(transaction, control.job());
+          if (!isVisibleTo(job, user, name)) {
+            throw noJob(control.job());
           }
           if (job.end() != null) {
             throw new SqlError(
                 SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                 "job %d has ended already".formatted(job.id()));
           }
-          switch (order.command()) {
-            case PAUSE -> JobStore.put(transaction, job.in(Job.State.PAUSED));
-            case RESUME -> JobStore.put(transaction, job.in(Job.State.RUNNING));
+          switch (control.command()) {
+            case PAUSE -> JobStore.put(transaction, job.withState(Job.State.PAUSED));
+            case RESUME -> JobStore.put(transaction, job.withState(Job.State.RUNNING));
             case CANCEL ->
                 cancel(transaction, job, "job %d was canceled by %s".formatted(job.id(), name));
           }
@@ -292,7 +301,7 @@ public final class Jobs implements AutoCloseable {
     if (job.end() == null) {
       long rows =
           storage()
-              .look(apart -> Optional.ofNullable(JobStore.run(apart, job.id())))
+              .readSnapshot(snapshot -> Optional.ofNullable(JobStore.run(snapshot, job.id())))
               .map(JobRun::rows)
               .orElse(0L);
       JobStore.end(transaction, job, rows, new SqlError(SqlState.QUERY_CANCELED, message));
@@ -300,18 +309,18 @@ public final class Jobs implements AutoCloseable {
   }
 
   /// Returns the jobs that a user has submitted; all jobs for a superuser.
-  List<JobReport> reports(Authority user, String name) {
+  List<JobReport> reports(PrivilegeChecker user, String name) {
     return storage()
-        .look(transaction -> {
+        .readSnapshot(transaction -> {
           Map<Integer, JobRun> runs = JobStore.runs(transaction);
           return JobStore.jobs(transaction).stream()
-              .filter(job -> concerns(job, user, name))
+              .filter(job -> isVisibleTo(job, user, name))
               .map(job -> new JobReport(job, job.end() == null ? runs.get(job.id()) : null))
               .toList();
         });
   }
 
-  private static boolean concerns(Job job, Authority user, String name) {
+  private static boolean isVisibleTo(Job job, PrivilegeChecker user, String name) {
     return user.isSuperuser() || job.asker().user().equals(name);
   }
 

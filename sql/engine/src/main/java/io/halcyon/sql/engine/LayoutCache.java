@@ -39,7 +39,7 @@ final class LayoutCache {
   }
 
   /// Returns a cache for a changed catalog version. It reuses the layouts of unchanged tables.
-  LayoutCache over(CatalogSnapshot changed) {
+  LayoutCache updatedTo(CatalogSnapshot changed) {
     IdMap<TableLayout> kept = cached();
     for (int id : snapshot().changedIds(changed)) {
       TableLayout layout = kept.find(id);
@@ -50,8 +50,8 @@ final class LayoutCache {
     return new LayoutCache(changed, session, new AtomicReference<>(kept), IdMap.empty());
   }
 
-  /// Like {@link #over}, for an uncommitted version. Tables are compared only when they are used,
-  /// so that each statement of a migration does not pay for all earlier ones.
+  /// Like {@link #updatedTo}, for an uncommitted version. Tables are compared only when they are
+  /// used, so that each statement of a migration does not pay for all earlier ones.
   LayoutCache editedAs(CatalogSnapshot changed) {
     return new LayoutCache(changed, session, new AtomicReference<>(IdMap.empty()), cached());
   }
@@ -64,7 +64,7 @@ final class LayoutCache {
   /// result, because a table's SQL texts are resolved in its own database.
   ///
   /// @throws io.halcyon.sql.error.SqlError 3D000 if there is no such database
-  LayoutCache in(int database) {
+  LayoutCache inDatabase(int database) {
     LayoutCache known = byDatabase.get(database);
     return known != null
         ? known
@@ -84,14 +84,14 @@ final class LayoutCache {
     }
     TableDescriptor current = snapshot().table(table);
     TableLayout old = inherited.find(table);
-    TableLayout made = old != null && old.table().equals(current) ? old : make(current);
+    TableLayout made = old != null && old.table().equals(current) ? old : build(current);
     return layouts
         .updateAndGet(all -> all.containsKey(table) ? all : all.with(table, made))
         .getOrDefault(table, made);
   }
 
   /// Builds an uncached layout for a descriptor that may differ from the catalog's.
-  TableLayout make(TableDescriptor table) {
+  TableLayout build(TableDescriptor table) {
     RelationDescriptor relation = table.relation(view.snapshot().schemaName(table.schema()));
     return TableLayout.of(table, RowExpressions.over(view, session, relation), session);
   }

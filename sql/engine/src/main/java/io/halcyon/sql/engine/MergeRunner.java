@@ -1,6 +1,6 @@
 package io.halcyon.sql.engine;
 
-import io.halcyon.sql.bound.BoundChange;
+import io.halcyon.sql.bound.BoundDml;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.RowChecks;
 import io.halcyon.sql.catalog.IndexDescriptor;
@@ -12,8 +12,8 @@ import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.storage.SpillingMap;
-import io.halcyon.sql.table.Changes;
 import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.TableModifier;
 import io.halcyon.sql.table.Triggers;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
@@ -33,7 +33,7 @@ final class MergeRunner {
   private final EngineTransaction transaction;
   private final Executor executor;
   private final EvaluationContext context;
-  private final BoundChange.Merge merge;
+  private final BoundDml.Merge merge;
   private final TableLayout layout;
   private final int width;
   private final List<When> whens = new ArrayList<>();
@@ -44,22 +44,22 @@ final class MergeRunner {
   private record When(
       boolean matched,
       @Nullable CompiledExpression condition,
-      BoundChange.Merge.Action action,
+      BoundDml.Merge.Action action,
       List<@Nullable CompiledExpression> values) {}
 
   MergeRunner(
       EngineTransaction transaction,
       Executor executor,
       EvaluationContext context,
-      BoundChange.Merge merge) {
+      BoundDml.Merge merge) {
     this.transaction = transaction;
-    this.seen = transaction.changes().keySet();
+    this.seen = transaction.tableModifier().newKeySet();
     this.executor = executor;
     this.context = context;
     this.merge = merge;
     this.layout = transaction.layout(merge.target().relation().id());
     this.width = merge.source().columns().size();
-    for (BoundChange.Merge.When when : merge.whens()) {
+    for (BoundDml.Merge.When when : merge.whens()) {
       BoundExpression condition = when.condition();
       whens.add(
           new When(
@@ -75,19 +75,19 @@ final class MergeRunner {
   }
 
   /// Returns the new value of each column; null if the column is unchanged or system-generated.
-  private List<@Nullable CompiledExpression> values(BoundChange.Merge.Action action) {
+  private List<@Nullable CompiledExpression> values(BoundDml.Merge.Action action) {
     int columns = table().columns().size();
     List<@Nullable CompiledExpression> values = new ArrayList<>();
     switch (action) {
-      case BoundChange.Merge.Add(var given) ->
+      case BoundDml.Merge.Add(var given) ->
           given.forEach(value -> values.add(value == null ? null : compiled(value)));
-      case BoundChange.Merge.Replace(SortedMap<Integer, BoundExpression> assignments) -> {
+      case BoundDml.Merge.Replace(SortedMap<Integer, BoundExpression> assignments) -> {
         for (int i = 0; i < columns; i++) {
           BoundExpression value = assignments.get(i);
           values.add(value == null ? null : compiled(value));
         }
       }
-      case BoundChange.Merge.Remove _, BoundChange.Merge.Nothing _ -> {
+      case BoundDml.Merge.Remove _, BoundDml.Merge.Nothing _ -> {
         // No values.
       }
     }
@@ -99,34 +99,34 @@ final class MergeRunner {
   }
 
   private Triggers triggers() {
-    return transaction.changes().triggered();
+    return transaction.tableModifier().triggers();
   }
 
   /// Fires the statement-level triggers, in PostgreSQL's order.
   private void begin() {
-    if (whens.stream().anyMatch(when -> when.action() instanceof BoundChange.Merge.Add)) {
-      triggers().statement(table(), Event.INSERT, Set.of());
+    if (whens.stream().anyMatch(when -> when.action() instanceof BoundDml.Merge.Add)) {
+      triggers().fireBeforeStatement(table(), Event.INSERT, Set.of());
     }
     Set<Integer> assigned = new HashSet<>();
     for (When when : whens) {
-      if (when.action() instanceof BoundChange.Merge.Replace(var set)) {
+      if (when.action() instanceof BoundDml.Merge.Replace(var set)) {
         assigned.addAll(set.keySet());
       }
     }
     if (!assigned.isEmpty()) {
-      triggers().statement(table(), Event.UPDATE, assigned);
+      triggers().fireBeforeStatement(table(), Event.UPDATE, assigned);
     }
-    if (whens.stream().anyMatch(when -> when.action() instanceof BoundChange.Merge.Remove)) {
-      triggers().statement(table(), Event.DELETE, Set.of());
+    if (whens.stream().anyMatch(when -> when.action() instanceof BoundDml.Merge.Remove)) {
+      triggers().fireBeforeStatement(table(), Event.DELETE, Set.of());
     }
   }
 
   /// Returns how many rows were changed.
   long run() {
     begin();
-    RowByRow single = new RowByRow(transaction.snapshot(), executor, context);
-    if (single.isNeededBy(merge)) {
-      single.forEach(merge, this::merge);
+    RowAtATimeSource rowAtATime = new RowAtATimeSource(transaction.snapshot(), executor, context);
+    if (rowAtATime.isNeededBy(merge)) {
+      rowAtATime.forEach(merge, this::merge);
       return count;
     }
     try (BatchSource rows = executor.open(merge.source(), context)) {
@@ -153,7 +153,7 @@ final class MergeRunner {
       if (size == 0) {
         continue;
       }
-      int[] met = meeting(when, rows, Arrays.copyOf(chosen, size));
+      int[] met = matchingRows(when, rows, Arrays.copyOf(chosen, size));
       for (int row : met) {
         left[row] = false;
       }
@@ -164,7 +164,7 @@ final class MergeRunner {
   }
 
   /// Returns those of the chosen rows that satisfy a clause's condition.
-  private int[] meeting(When when, Batch rows, int[] chosen) {
+  private int[] matchingRows(When when, Batch rows, int[] chosen) {
     CompiledExpression condition = when.condition();
     if (condition == null) {
       return chosen;
@@ -184,25 +184,26 @@ final class MergeRunner {
   private void act(When when, Batch rows) {
     RowChecks checks = merge.target().checks();
     switch (when.action()) {
-      case BoundChange.Merge.Nothing _ -> {}
-      case BoundChange.Merge.Add _ -> {
+      case BoundDml.Merge.Nothing _ -> {}
+      case BoundDml.Merge.Add _ -> {
         List<Vector> columns = new ArrayList<>();
         for (int i = 0; i < when.values().size(); i++) {
           CompiledExpression value = when.values().get(i);
           columns.add(
               value == null
-                  ? Vector.repeat(table().columns().get(i).sqlType().carrier(), null, rows.size())
+                  ? Vector.repeat(
+                      table().columns().get(i).sqlType().physicalType(), null, rows.size())
                   : value.evaluate(rows, context));
         }
         PolicyChecks admission = new PolicyChecks(checks.inserted(), context);
         count += triggers().insert(table(), new Batch(rows.size(), columns), admission).size();
       }
-      case BoundChange.Merge.Remove _ -> {
-        new PolicyChecks(checks.deleting(), context).accept(own(rows));
-        count += triggers().delete(table(), requireFirst(own(rows))).rows().size();
+      case BoundDml.Merge.Remove _ -> {
+        new PolicyChecks(checks.deleting(), context).accept(targetColumns(rows));
+        count += triggers().delete(table(), requireFirst(targetColumns(rows))).rows().size();
       }
-      case BoundChange.Merge.Replace(var set) -> {
-        Batch before = requireFirst(own(rows));
+      case BoundDml.Merge.Replace(var set) -> {
+        Batch before = requireFirst(targetColumns(rows));
         new PolicyChecks(checks.updating(), context).accept(before);
         List<Vector> columns =
             new ArrayList<>(before.columns().subList(0, table().columns().size()));
@@ -227,15 +228,15 @@ final class MergeRunner {
   }
 
   /// Returns the target table's columns of joined rows, including the stored values.
-  private Batch own(Batch rows) {
+  private Batch targetColumns(Batch rows) {
     return new Batch(rows.size(), rows.columns().subList(merge.sourceWidth(), width));
   }
 
   private Batch requireFirst(Batch own) {
-    Changes changes = transaction.changes();
+    TableModifier tableModifier = transaction.tableModifier();
     Batch plain = new Batch(own.size(), own.columns().subList(0, table().columns().size()));
-    for (byte[] key : changes.keys(table(), IndexDescriptor.PRIMARY, plain)) {
-      if (key != null && (changes.changedByStatement(key) || !seen.add(key))) {
+    for (byte[] key : tableModifier.keys(table(), IndexDescriptor.PRIMARY, plain)) {
+      if (key != null && (tableModifier.isModifiedByStatement(key) || !seen.add(key))) {
         throw new SqlError(
                 SqlState.CARDINALITY_VIOLATION, "MERGE command cannot affect row a second time")
             .withHint("Ensure that not more than one source row matches any one target row.");

@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 /// As in PostgreSQL, they show the data as of their opening, and end with the transaction or
 /// savepoint in which they were opened. But a transaction's reads see all its writes, and under
 /// READ COMMITTED its latest snapshot. So before either changes, the results that read tables are
-/// materialized ({@link OpenRows}).
+/// materialized ({@link PortalRows}).
 ///
 /// Owned by the session's thread.
 final class OpenStatements {
   /// @param number the statement's sequence number in the session
-  private record Open(OpenRows rows, long number, boolean readsTables) {}
+  private record Open(PortalRows rows, long number, boolean readsTables) {}
 
   // The open results of the current transaction. `WITH HOLD` cursors own their results after the
   // commit.
@@ -31,9 +31,9 @@ final class OpenStatements {
     if (!open.isEmpty()) {
       budget.countPages();
     }
-    OpenRows rows = null;
+    PortalRows rows = null;
     try {
-      rows = new OpenRows(statement.get(), budget, this::closed);
+      rows = new PortalRows(statement.get(), budget, this::onClosed);
       open.add(new Open(rows, opened++, readsTables));
       return rows;
     } finally {
@@ -43,16 +43,16 @@ final class OpenStatements {
     }
   }
 
-  private void closed(OpenRows rows) {
+  private void onClosed(PortalRows rows) {
     open.removeIf(each -> each.rows() == rows);
   }
 
   /// Materializes the results that read tables. Call it before the transaction's view of the data
   /// changes.
-  void settle() {
+  void materializeAll() {
     for (Open each : List.copyOf(open)) {
       if (each.readsTables()) {
-        each.rows().settleReads();
+        each.rows().materializeReads();
       }
     }
   }
@@ -76,11 +76,11 @@ final class OpenStatements {
   /// Materializes the results that must outlast the commit.
   ///
   /// @throws io.halcyon.sql.error.SqlError if reading one fails
-  void committing() {
+  void beforeCommit() {
     for (Open each : List.copyOf(open)) {
       if (each.rows().isHeld()) {
-        each.rows().settle();
-        each.rows().requireWhole();
+        each.rows().materialize();
+        each.rows().requireComplete();
       }
     }
   }
@@ -88,18 +88,18 @@ final class OpenStatements {
   /// Materializes a result and detaches it from the transaction.
   ///
   /// @throws io.halcyon.sql.error.SqlError if reading it fails
-  void detach(OpenRows rows) {
-    rows.settle();
-    rows.requireWhole();
-    closed(rows);
+  void detach(PortalRows rows) {
+    rows.materialize();
+    rows.requireComplete();
+    onClosed(rows);
   }
 
-  void committed() {
+  void afterCommit() {
     open.removeIf(each -> each.rows().isHeld());
   }
 
   /// Closes the remaining results after a commit or rollback.
-  void ended() {
+  void onTransactionEnd() {
     savepoints.clear();
     closeFrom(0);
   }

@@ -1,7 +1,7 @@
 package io.halcyon.sql.engine;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.bound.BoundChange;
+import io.halcyon.sql.bound.BoundDml;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.RowChecks;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -22,13 +22,13 @@ import java.util.function.Consumer;
 /// gets rows. Serves one statement.
 final class PartitionedUpsert {
   private final EngineTransaction transaction;
-  private final BoundChange.Insert insert;
+  private final BoundDml.Insert insert;
   private final TableDescriptor table;
   private final EvaluationContext context;
   private final Map<Integer, Upsert> byLeaf = new HashMap<>();
 
   PartitionedUpsert(
-      EngineTransaction transaction, BoundChange.Insert insert, EvaluationContext context) {
+      EngineTransaction transaction, BoundDml.Insert insert, EvaluationContext context) {
     this.transaction = transaction;
     this.insert = insert;
     this.table = transaction.layout(insert.target().relation().id()).table();
@@ -49,13 +49,13 @@ final class PartitionedUpsert {
   }
 
   private Upsert upsert(ColumnMapping mapping) {
-    BoundChange.Conflict conflict = Objects.requireNonNull(insert.conflict());
+    BoundDml.Conflict conflict = Objects.requireNonNull(insert.conflict());
     RowChecks checks = insert.target().checks();
     Upsert upsert =
         new Upsert(
             transaction,
             transaction.layout(mapping.partition().id()),
-            new BoundChange.Conflict(
+            new BoundDml.Conflict(
                 conflict.at(),
                 Lists.map(conflict.elements(), mapping::toPartition),
                 conflict.predicate() == null ? null : mapping.toPartition(conflict.predicate()),
@@ -69,15 +69,15 @@ final class PartitionedUpsert {
                 mapped(checks.updating(), mapping),
                 List.of()),
             context);
-    upsert.onChange((old, now) ->
+    upsert.onChange((old, updated) ->
         transaction
-            .changes()
-            .triggered()
+            .tableModifier()
+            .triggers()
             .capture(
                 table,
                 old == null ? Event.INSERT : Event.UPDATE,
                 old == null ? null : mapping.toTable(old),
-                mapping.toTable(now)));
+                mapping.toTable(updated)));
     return upsert;
   }
 
@@ -90,14 +90,14 @@ final class PartitionedUpsert {
         .name();
   }
 
-  private static BoundChange.ConflictUpdate update(
-      BoundChange.ConflictUpdate update, ColumnMapping mapping) {
+  private static BoundDml.ConflictUpdate update(
+      BoundDml.ConflictUpdate update, ColumnMapping mapping) {
     SortedMap<Integer, BoundExpression> assignments = new TreeMap<>();
     update
         .assignments()
         .forEach((ordinal, value) ->
             assignments.put(mapping.ordinal(ordinal), mapping.ofConflict(value)));
-    return new BoundChange.ConflictUpdate(
+    return new BoundDml.ConflictUpdate(
         assignments, update.where() == null ? null : mapping.ofConflict(update.where()));
   }
 

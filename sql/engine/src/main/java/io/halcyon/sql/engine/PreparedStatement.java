@@ -7,10 +7,10 @@ import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.bind.ScanSearch;
-import io.halcyon.sql.bound.BoundChange;
+import io.halcyon.sql.bound.BoundDml;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
-import io.halcyon.sql.bound.Repeatable;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
@@ -19,12 +19,12 @@ import io.halcyon.sql.catalog.Routines;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.ddl.ScannedRelations;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.plan.optimizer.PlanCache;
-import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.privilege.PrivilegeChecker;
 import io.halcyon.sql.role.TableUse;
-import io.halcyon.sql.schema.Uses;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Row;
@@ -45,11 +45,11 @@ record PreparedStatement(
     Statement statement,
     List<SqlType> declared,
     CatalogSnapshot catalog,
-    Reader reader,
+    BindingKey bindingKey,
     List<SqlType> parameters,
     List<OutputColumn> columns,
     boolean returnsRows,
-    Meaning meaning,
+    BoundForm bound,
     List<TableUse> uses,
     List<Integer> tables,
     List<Integer> written,
@@ -58,11 +58,11 @@ record PreparedStatement(
       Statement statement,
       List<SqlType> declared,
       CatalogSnapshot catalog,
-      Reader reader,
+      BindingKey bindingKey,
       List<SqlType> parameters,
       List<OutputColumn> columns,
       boolean returnsRows,
-      Meaning meaning,
+      BoundForm bound,
       List<TableUse> uses,
       List<Integer> tables,
       List<Integer> written) {
@@ -70,94 +70,97 @@ record PreparedStatement(
         statement,
         declared,
         catalog,
-        reader,
+        bindingKey,
         parameters,
         columns,
         returnsRows,
-        meaning,
+        bound,
         uses,
         tables,
         written,
-        new PlanCache(source(meaning)));
+        new PlanCache(source(bound)));
   }
 
-  private static @Nullable BoundQuery source(Meaning meaning) {
-    return switch (meaning) {
+  private static @Nullable BoundQuery source(BoundForm bound) {
+    return switch (bound) {
       case OfQuery(var query, _) -> query;
-      case OfChange(var change, _) -> change.source();
+      case OfDml(var dml, _) -> dml.source();
       default -> null;
     };
   }
 
   /// The session state that name resolution and privilege checks depend on.
-  record Reader(String user, List<String> searchPath, boolean wantsPolicies) {
-    private static final Reader ANY = new Reader("", List.of(), true);
+  record BindingKey(String user, List<String> searchPath, boolean wantsPolicies) {
+    private static final BindingKey ANY = new BindingKey("", List.of(), true);
 
-    static Reader of(SessionContext context) {
-      return new Reader(context.user(), context.searchPath(), Authority.wantsPolicies(context));
+    static BindingKey of(SessionContext context) {
+      return new BindingKey(
+          context.user(), context.searchPath(), PrivilegeChecker.isRowSecurityOn(context));
     }
   }
 
   /// The bound form of a statement, with one record for each kind.
-  sealed interface Meaning {}
+  sealed interface BoundForm {}
 
-  /// @param changes the data-modifying CTEs
-  record OfQuery(BoundQuery query, List<BoundQuery.Changed> changes) implements Meaning {}
+  /// @param modifyingCtes the data-modifying CTEs
+  record OfQuery(BoundQuery query, List<BoundQuery.DmlCte> modifyingCtes) implements BoundForm {}
 
-  /// @param beside the data-modifying CTEs
-  record OfChange(BoundChange change, List<BoundQuery.Changed> beside) implements Meaning {}
+  /// @param modifyingCtes the data-modifying CTEs
+  record OfDml(BoundDml dml, List<BoundQuery.DmlCte> modifyingCtes) implements BoundForm {}
 
-  /// @param changes the data-modifying CTEs
+  /// @param modifyingCtes the data-modifying CTEs
   record OfTableAs(
-      TableStatement.CreateTableAs statement, BoundQuery query, List<BoundQuery.Changed> changes)
-      implements Meaning {}
+      TableStatement.CreateTableAs statement,
+      BoundQuery query,
+      List<BoundQuery.DmlCte> modifyingCtes)
+      implements BoundForm {}
 
   /// @param query the materialized view's query
   /// @param view the view's id, because its name may resolve differently for its owner
   record OfRefresh(TableStatement.RefreshView statement, BoundQuery query, int view)
-      implements Meaning {}
+      implements BoundForm {}
 
   /// `LOCK TABLE`. In a weak mode it only takes the shared metadata locks that any statement takes.
   ///
   /// @param exclusive the ids of the tables to lock exclusively
-  record OfLock(List<Integer> exclusive) implements Meaning {}
+  record OfLock(List<Integer> exclusive) implements BoundForm {}
 
-  record OfSchema(Statement statement) implements Meaning {}
+  record OfDdl(Statement statement) implements BoundForm {}
 
-  record OfJob(MaintenanceStatement.ControlJob order) implements Meaning {}
+  record OfJob(MaintenanceStatement.ControlJob order) implements BoundForm {}
 
-  record OfAnalyze(MaintenanceStatement.Vacuum statement) implements Meaning {}
+  record OfAnalyze(MaintenanceStatement.Vacuum statement) implements BoundForm {}
 
-  record OfExplain(PreparedStatement explained, Explainer.Options options) implements Meaning {}
+  record OfExplain(PreparedStatement explained, Explainer.Options options) implements BoundForm {}
 
   /// Returns a prepared DDL or utility statement.
   static PreparedStatement ofSchema(
       Statement statement, List<SqlType> declared, CatalogSnapshot catalog) {
-    return withoutRows(statement, declared, catalog, new OfSchema(statement));
+    return withoutRows(statement, declared, catalog, new OfDdl(statement));
   }
 
   static PreparedStatement withoutRows(
-      Statement statement, List<SqlType> declared, CatalogSnapshot catalog, Meaning meaning) {
+      Statement statement, List<SqlType> declared, CatalogSnapshot catalog, BoundForm bound) {
     return new PreparedStatement(
         statement,
         declared,
         catalog,
-        Reader.ANY,
+        BindingKey.ANY,
         List.of(),
         List.of(),
         false,
-        meaning,
+        bound,
         List.of(),
         List.of(),
         List.of());
   }
 
-  PreparedStatement meaning(Meaning other) {
+  PreparedStatement bound(BoundForm other) {
     return new PreparedStatement(
         statement,
         declared,
         catalog,
-        reader,
+        bindingKey,
         parameters,
         columns,
         returnsRows,
@@ -200,17 +203,17 @@ record PreparedStatement(
   }
 
   /// Returns whether the statement neither reads nor modifies a table.
-  boolean isAlone() {
-    return meaning instanceof OfQuery(var query, var changes)
+  boolean isTableless() {
+    return bound instanceof OfQuery(var query, var changes)
         && changes.isEmpty()
         && uses.isEmpty()
-        && Uses.of(query).isEmpty();
+        && ScannedRelations.of(query).isEmpty();
   }
 
   /// Returns whether the statement is a query that neither writes nor calls a function that may
   /// write.
   boolean onlyReads() {
-    return meaning instanceof OfQuery(var query, var changes)
+    return bound instanceof OfQuery(var query, var changes)
         && changes.isEmpty()
         && !(Lists.any(uses, use -> use.privilege() == Privilege.EXECUTE)
             && catalog.routines().mayWrite(UserCalls.in(query)));
@@ -219,10 +222,10 @@ record PreparedStatement(
   /// Returns whether the statement is a query that certainly neither writes nor locks. Even a
   /// stable user-defined function may call `pg_notify`.
   boolean isPureQuery() {
-    return meaning instanceof OfQuery(var query, var changes)
+    return bound instanceof OfQuery(var query, var changes)
         && statement instanceof Query
         && changes.isEmpty()
-        && !Repeatable.hasEffects(query)
+        && !DeterminismAnalyzer.hasEffects(query)
         && UserCalls.in(query).isEmpty();
   }
 
@@ -237,8 +240,7 @@ record PreparedStatement(
 
   /// Returns whether the statement has a matching scan, not counting scans inside functions.
   boolean scans(Predicate<BoundQuery.Scan> wanted) {
-    return anyPart(
-        query -> ScanSearch.any(query, wanted), change -> ScanSearch.any(change, wanted));
+    return anyPart(query -> ScanSearch.any(query, wanted), dml -> ScanSearch.any(dml, wanted));
   }
 
   /// Returns whether the statement calls functions that may modify or lock rows before it writes
@@ -252,10 +254,10 @@ record PreparedStatement(
   private boolean calls(Predicate<Collection<Integer>> test) {
     return anyPart(
         query -> test.test(UserCalls.in(query)),
-        change ->
-            test.test(UserCalls.in(change.source()))
-                || test.test(UserCalls.in(change.computed()))
-                || test.test(Onlookers.triggers(catalog, change)));
+        dml ->
+            test.test(UserCalls.in(dml.source()))
+                || test.test(UserCalls.in(dml.computed()))
+                || test.test(CommandVisibility.triggers(catalog, dml)));
   }
 
   /// Tests the ids of the trigger functions of each table that the statement may access.
@@ -268,14 +270,15 @@ record PreparedStatement(
   }
 
   private boolean changesViews() {
-    return anyPart(_ -> false, change -> change.target().isView());
+    return anyPart(_ -> false, dml -> dml.target().isView());
   }
 
-  private boolean anyPart(Predicate<BoundQuery> ofQuery, Predicate<BoundChange> ofChange) {
-    Predicate<BoundQuery.Changed> ofWith = each -> ofChange.test(each.change());
-    return switch (meaning) {
+  private boolean anyPart(Predicate<BoundQuery> ofQuery, Predicate<BoundDml> ofChange) {
+    Predicate<BoundQuery.DmlCte> ofWith = each -> ofChange.test(each.dml());
+    return switch (bound) {
       case OfQuery(var query, var changes) -> ofQuery.test(query) || Lists.any(changes, ofWith);
-      case OfChange(var change, var beside) -> ofChange.test(change) || Lists.any(beside, ofWith);
+      case OfDml(var dml, var modifyingCtes) ->
+          ofChange.test(dml) || Lists.any(modifyingCtes, ofWith);
       case OfExplain(var explained, _) -> explained.anyPart(ofQuery, ofChange);
       default -> false;
     };
@@ -283,7 +286,7 @@ record PreparedStatement(
 
   /// Returns whether the statement is a query without data-modifying CTEs, or an `EXPLAIN` of one.
   boolean isQuery() {
-    return switch (meaning) {
+    return switch (bound) {
       case OfQuery(_, var changes) -> changes.isEmpty();
       case OfExplain(var explained, _) -> explained.isQuery();
       default -> false;
@@ -291,23 +294,23 @@ record PreparedStatement(
   }
 
   /// Returns whether the statement is DML or has data-modifying CTEs, and is not DDL.
-  boolean changesRows() {
-    return switch (meaning) {
+  boolean modifiesRows() {
+    return switch (bound) {
       case OfQuery(_, var changes) -> !changes.isEmpty();
-      case OfExplain(var explained, _) -> explained.changesRows();
-      default -> meaning instanceof OfChange;
+      case OfExplain(var explained, _) -> explained.modifiesRows();
+      default -> bound instanceof OfDml;
     };
   }
 
   /// Returns the table access allowed to the functions that the statement calls. During DDL, tables
   /// are in intermediate states that no other statement may see.
-  Reach allowed() {
-    return switch (meaning) {
+  Reach allowedAccess() {
+    return switch (bound) {
       case OfQuery _ -> onlyReads() ? Reach.READS : Reach.WRITES;
-      case OfChange _, OfSchema(DataStatement.Truncate _) -> Reach.WRITES;
-      case OfExplain(var explained, _) -> explained.allowed();
+      case OfDml _, OfDdl(DataStatement.Truncate _) -> Reach.WRITES;
+      case OfExplain(var explained, _) -> explained.allowedAccess();
       case OfTableAs _, OfRefresh _ -> Reach.READS;
-      case OfLock _, OfSchema _, OfJob _, OfAnalyze _ -> Reach.NONE;
+      case OfLock _, OfDdl _, OfJob _, OfAnalyze _ -> Reach.NONE;
     };
   }
 
@@ -316,42 +319,40 @@ record PreparedStatement(
     return statement instanceof DataStatement.Lock lock && lock.nowait();
   }
 
-  boolean changesSchema() {
-    return meaning instanceof OfSchema
-        || meaning instanceof OfTableAs
-        || meaning instanceof OfRefresh;
+  boolean isDdl() {
+    return bound instanceof OfDdl || bound instanceof OfTableAs || bound instanceof OfRefresh;
   }
 
   /// Returns whether the statement or one of its CTEs modifies a table, directly or through views.
   boolean targets(int table) {
-    Predicate<BoundChange> ofTable = change -> change.target().relation().id() == table;
-    Predicate<List<BoundQuery.Changed>> anyOfTable =
-        changes -> Lists.any(changes, each -> ofTable.test(each.change()));
-    return switch (meaning) {
-      case OfChange(var change, var beside) -> ofTable.test(change) || anyOfTable.test(beside);
+    Predicate<BoundDml> ofTable = dml -> dml.target().relation().id() == table;
+    Predicate<List<BoundQuery.DmlCte>> anyOfTable =
+        changes -> Lists.any(changes, each -> ofTable.test(each.dml()));
+    return switch (bound) {
+      case OfDml(var dml, var modifyingCtes) -> ofTable.test(dml) || anyOfTable.test(modifyingCtes);
       case OfQuery(_, var changes) -> anyOfTable.test(changes);
-      case OfTableAs as -> anyOfTable.test(as.changes());
+      case OfTableAs as -> anyOfTable.test(as.modifyingCtes());
       case OfExplain explain -> explain.explained().targets(table);
       default -> false;
     };
   }
 
   /// Returns whether the binding is still valid for a catalog and session.
-  boolean fits(CatalogSnapshot now, SessionContext context) {
-    return meaning instanceof OfSchema
-        || meaning instanceof OfAnalyze
-        || (catalog.equals(now) && reader.equals(Reader.of(context)));
+  boolean isValidFor(CatalogSnapshot current, SessionContext context) {
+    return bound instanceof OfDdl
+        || bound instanceof OfAnalyze
+        || (catalog.equals(current) && bindingKey.equals(BindingKey.of(context)));
   }
 
   /// Returns whether volatile functions or triggers may read tables after the statement has
   /// modified rows.
-  boolean hasOnlookers() {
+  boolean hasFunctionsReadingItsWrites() {
     return !catalog.routines().isEmpty()
-        && changesRows()
-        && (calls(this::look) || fires(this::look));
+        && modifiesRows()
+        && (calls(this::anySeesEarlierRows) || fires(this::anySeesEarlierRows));
   }
 
-  private boolean look(Collection<Integer> functions) {
-    return Onlookers.among(catalog, () -> functions).ofEarlierRows();
+  private boolean anySeesEarlierRows(Collection<Integer> functions) {
+    return CommandVisibility.ofCalls(catalog, () -> functions).seesEarlierRows();
   }
 }

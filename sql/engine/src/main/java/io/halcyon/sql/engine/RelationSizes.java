@@ -7,10 +7,10 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionServices.Measured;
-import io.halcyon.sql.encoding.ValuesApart;
+import io.halcyon.sql.encoding.OutOfLineValues;
+import io.halcyon.sql.pgcatalog.DdlDeparser;
+import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.system.SystemTables;
-import io.halcyon.sql.system.SystemTexts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -31,7 +31,7 @@ record RelationSizes(Storage storage, CatalogSnapshot catalog) {
     if (found instanceof Relation || SystemTables.find(oid) != null) {
       return 0L;
     }
-    TableDescriptor table = SystemTexts.tableOfIndex(oid, catalog);
+    TableDescriptor table = DdlDeparser.tableOfIndex(oid, catalog);
     if (table == null) {
       return null;
     }
@@ -63,6 +63,6 @@ record RelationSizes(Storage storage, CatalogSnapshot catalog) {
   private static Stream<byte[]> prefixes(TableDescriptor table, IndexDescriptor index) {
     int number = index.storage() == 0 ? table.storage() : index.storage();
     byte[] own = new KeyEncoder().tablePrefix(number, index.number()).toBytes();
-    return index.primary() ? Stream.of(own, ValuesApart.all(table).start()) : Stream.of(own);
+    return index.primary() ? Stream.of(own, OutOfLineValues.all(table).start()) : Stream.of(own);
   }
 }

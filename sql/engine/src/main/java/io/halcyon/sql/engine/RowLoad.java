@@ -8,10 +8,10 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Routines;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
-import io.halcyon.sql.catalog.store.StorageNumbers;
+import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -38,12 +38,12 @@ public final class RowLoad implements AutoCloseable {
   private static final int ROWS_MIN_TO_REPLACE = 100_000;
 
   /// This many bytes start a bulk load, however few the rows are.
-  static final long GATHERED_BYTES_MAX = 16 << 20;
+  static final long BUFFERED_BYTES_MAX = 16 << 20;
 
   /// The memory needed to remember a row's foreign key and look up its parent at the end.
   private static final int CHECK_BYTES = 256;
 
-  private record Gathered(Batch rows, UnaryOperator<SqlError> explain) {}
+  private record BufferedBatch(Batch rows, UnaryOperator<SqlError> explain) {}
 
   private enum Purpose {
     INSERT,
@@ -61,7 +61,7 @@ public final class RowLoad implements AutoCloseable {
 
   private boolean mayLoad;
   // The rows buffered until there are enough for a bulk load.
-  private List<Gathered> first = new ArrayList<>();
+  private List<BufferedBatch> buffered = new ArrayList<>();
   private int count;
   private long bytes;
   private @Nullable TableLoad load;
@@ -90,8 +90,8 @@ public final class RowLoad implements AutoCloseable {
   }
 
   /// Returns whether a number of rows or bytes is worth a bulk load.
-  static boolean areMany(long rows, long bytes) {
-    return rows >= ROWS_MIN || bytes >= GATHERED_BYTES_MAX;
+  static boolean isWorthLoading(long rows, long bytes) {
+    return rows >= ROWS_MIN || bytes >= BUFFERED_BYTES_MAX;
   }
 
   /// Returns a load that inserts rows into an empty table.
@@ -109,21 +109,21 @@ public final class RowLoad implements AutoCloseable {
     Routines routines = transaction.snapshot().routines();
     if (table.partitioned()
         || Lists.any(table.triggers(), TriggerDescriptor::enabled)
-        || Lists.any(table.indexes(), transaction.changes().deferrals()::deferred)
+        || Lists.any(table.indexes(), transaction.tableModifier().deferredConstraints()::isDeferred)
         || Lists.any(table.indexes(), IndexDescriptor::excludes)
         || routines.mayWrite(UserCalls.in(transaction.layout(table.id()).defaults()))
-        || transaction.callers().holdSnapshot()) {
+        || transaction.statementStack().isSnapshotPinned()) {
       return null;
     }
-    Storage storage = transaction.beside();
+    Storage storage = transaction.engineStorage();
     if (transaction.isFresh(table)) {
       return inserting(transaction, storage, table.id(), context);
     }
     // Read outside the transaction, so that concurrent small loads do not conflict on this scan.
     boolean empty =
         !table.temporary()
-            && !transaction.changes().touched().contains(table.id())
-            && storage.look(beside -> isEmpty(table, beside));
+            && !transaction.tableModifier().modifiedTables().contains(table.id())
+            && storage.readSnapshot(snapshot -> isEmpty(table, snapshot));
     return empty
         ? new RowLoad(
             transaction, storage, table.id(), IndexDescriptor.PRIMARY, context, Purpose.REPLACE)
@@ -167,103 +167,103 @@ public final class RowLoad implements AutoCloseable {
   ///   later one
   void add(Batch rows, UnaryOperator<SqlError> explain) {
     if (load != null || !mayLoad) {
-      write(new Gathered(rows, explain));
+      write(new BufferedBatch(rows, explain));
       return;
     }
-    first.add(new Gathered(rows, explain));
+    buffered.add(new BufferedBatch(rows, explain));
     count += rows.size();
-    bytes += Footprint.of(rows);
+    bytes += SizeEstimator.of(rows);
     boolean replaces = purpose == Purpose.REPLACE;
-    if (count < (replaces ? ROWS_MIN_TO_REPLACE : ROWS_MIN) && bytes < GATHERED_BYTES_MAX) {
+    if (count < (replaces ? ROWS_MIN_TO_REPLACE : ROWS_MIN) && bytes < BUFFERED_BYTES_MAX) {
       return;
     }
-    if (!replaces || giveUpEmptyTable()) {
+    if (!replaces || tryDropEmptyStorage()) {
       begin();
     } else {
       mayLoad = false;
-      writeGathered();
+      writeBuffered();
     }
   }
 
   /// Drops the table's storage if it is empty, and returns whether it was. The commit validates
   /// that it is still empty.
-  private boolean giveUpEmptyTable() {
+  private boolean tryDropEmptyStorage() {
     TableDescriptor before = transaction.snapshot().table(table);
     if (!isEmpty(before, transaction.storage())) {
       return false;
     }
-    transaction.changesSchema();
+    transaction.beginDdl();
     transaction.edit().put(before.next());
-    StorageNumbers.drop(transaction.storage(), before);
+    StorageIdAllocator.drop(transaction.storage(), before);
     return true;
   }
 
-  private void writeGathered() {
-    List<Gathered> gathered = first;
-    first = new ArrayList<>();
-    gathered.forEach(this::write);
+  private void writeBuffered() {
+    List<BufferedBatch> pending = buffered;
+    buffered = new ArrayList<>();
+    pending.forEach(this::write);
   }
 
-  private void write(Gathered gathered) {
+  private void write(BufferedBatch pending) {
     TableLoad loading = load;
     try {
       if (loading == null) {
-        write(gathered.rows());
+        write(pending.rows());
       } else {
-        write(gathered.rows(), loading);
+        write(pending.rows(), loading);
       }
     } catch (SqlError e) {
-      throw gathered.explain().apply(e);
+      throw pending.explain().apply(e);
     }
   }
 
   private void write(Batch rows) {
-    TableDescriptor now = transaction.snapshot().table(table);
+    TableDescriptor current = transaction.snapshot().table(table);
     switch (purpose) {
-      case INSERT, REPLACE -> transaction.changes().insert(now, rows);
-      case REWRITE -> transaction.changes().rewrite(now, rows);
-      case FILL_INDEX -> transaction.changes().fillIndex(now, index, rows, context);
+      case INSERT, REPLACE -> transaction.tableModifier().insert(current, rows);
+      case REWRITE -> transaction.tableModifier().rewrite(current, rows);
+      case FILL_INDEX -> transaction.tableModifier().fillIndex(current, index, rows, context);
     }
   }
 
   private void write(Batch rows, TableLoad to) {
-    TableDescriptor now = transaction.snapshot().table(table);
+    TableDescriptor current = transaction.snapshot().table(table);
     switch (purpose) {
       case INSERT, REPLACE -> {
-        transaction.tables().router().requireAccepted(now, rows, context);
+        transaction.tables().router().requireAccepted(current, rows, context);
         to.insert(rows);
-        checkForeignKeys(now, rows);
-        transaction.tables().counts().wrote(now, Counter.INSERTED, rows.size());
-        transaction.changes().loaded(now, rows.size());
+        checkForeignKeys(current, rows);
+        transaction.tables().counts().wrote(current, Counter.INSERTED, rows.size());
+        transaction.tableModifier().recordBulkLoad(current, rows.size());
       }
       case REWRITE -> {
         to.rewrite(rows);
-        transaction.changes().loaded(now, rows.size());
+        transaction.tableModifier().recordBulkLoad(current, rows.size());
       }
       case FILL_INDEX -> to.fill(index, rows);
     }
   }
 
-  private void checkForeignKeys(TableDescriptor now, Batch rows) {
-    int left = transaction.changes().checkForeignKeys(now, rows);
+  private void checkForeignKeys(TableDescriptor current, Batch rows) {
+    int left = transaction.tableModifier().checkForeignKeys(current, rows);
     try {
-      transaction.drafts().reserve((long) left * CHECK_BYTES);
+      transaction.shadowStorage().reserve((long) left * CHECK_BYTES);
     } catch (SqlError e) {
       throw e.withHint(
           ("Too many rows of \"%s\" reference rows that are not loaded yet: add the foreign "
                   + "key after the load.")
-              .formatted(now.name()));
+              .formatted(current.name()));
     }
   }
 
   private void begin() {
     TableDescriptor before = transaction.snapshot().table(table);
-    int number = StorageNumbers.draft(storage, before.group());
+    int number = StorageIdAllocator.allocateShadow(storage, before.group());
     TableDescriptor after =
         index == IndexDescriptor.PRIMARY
             ? before.stored(number)
             : before.changingIndex(index, filled -> filled.storedUnder(number));
-    transaction.drafts().add(number);
+    transaction.shadowStorage().add(number);
     transaction.edit().put(after);
     transaction.catalogChanged();
     load =
@@ -274,17 +274,17 @@ public final class RowLoad implements AutoCloseable {
             context,
             transaction.bytesMax(),
             () -> Long.MAX_VALUE);
-    writeGathered();
+    writeBuffered();
   }
 
   /// Writes the remaining rows, and waits until all are stored.
   public void finish() {
     TableLoad loading = load;
     if (loading == null) {
-      writeGathered();
+      writeBuffered();
     } else {
       loading.finish();
-      transaction.advance();
+      transaction.advanceSnapshot();
     }
   }
 

@@ -37,25 +37,25 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   private final int database;
   private final CatalogLeases leases;
   private final Function<StorageTransaction, LayoutCache> catalogs;
-  private final Claims claims;
+  private final SharedMetadataLocks sharedLocks;
   private final Set<Integer> used = new HashSet<>();
   // The subset of `used` that the transaction may have written.
   private final Set<Integer> written = new HashSet<>();
   private final ReadVersions readVersions;
-  private final Scans scans = new Scans();
-  private @Nullable Lease lease;
+  private final ScannedTables scannedTables = new ScannedTables();
+  private @Nullable CatalogLease lease;
   private LayoutCache latest;
 
   /// Without a lease, the timestamp up to which `latest` is current.
   private long readUntil;
 
-  private final Callers callers;
-  private long locks;
+  private final StatementStack statementStack;
+  private long lockRequests;
   private boolean hasRead;
-  private boolean presumes;
+  private boolean hasBlindWrites;
 
   /// Whether a call is in progress that may wait for other transactions' locks.
-  private volatile boolean locking;
+  private volatile boolean mayBeWaitingForLock;
 
   /// @param database the id of the transaction's database
   /// @param catalogs returns the catalog that a transaction sees, without validating the read
@@ -67,29 +67,29 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
       int database,
       CatalogLeases leases,
       Function<StorageTransaction, LayoutCache> catalogs,
-      Claims claims,
+      SharedMetadataLocks sharedLocks,
       ReadVersions readVersions,
-      @Nullable Lease lease) {
+      @Nullable CatalogLease lease) {
     super(inner);
     this.readVersions = readVersions;
-    this.callers = new Callers(inner::swapSnapshot);
+    this.statementStack = new StatementStack(inner::swapSnapshot);
     this.database = database;
     this.leases = leases;
     this.catalogs = catalogs;
-    this.claims = claims;
+    this.sharedLocks = sharedLocks;
     this.lease = lease;
-    this.latest = (lease == null ? catalogs.apply(inner) : lease.layouts()).in(database);
+    this.latest = (lease == null ? catalogs.apply(inner) : lease.layouts()).inDatabase(database);
     this.readUntil = inner.readTimestamp();
   }
 
-  Callers callers() {
-    return callers;
+  StatementStack statementStack() {
+    return statementStack;
   }
 
   @Override
   public void newSnapshot() {
-    if (callers.holdSnapshot()) {
-      callers.newSnapshotWithin();
+    if (statementStack.isSnapshotPinned()) {
+      statementStack.newFunctionSnapshot();
     } else {
       inner.newSnapshot();
     }
@@ -102,52 +102,52 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
 
   /// Returns the table of a conflicting key if the transaction has scanned ranges of it; otherwise
   /// null.
-  @Nullable TableDescriptor scanned(byte[] key) {
+  @Nullable TableDescriptor scannedTableOf(byte[] key) {
     return used.stream()
         .map(latest.snapshot()::table)
-        .filter(table -> scans.cover(table, key))
+        .filter(table -> scannedTables.covers(table, key))
         .findAny()
         .orElse(null);
   }
 
-  private long until() {
+  private long catalogValidUntil() {
     return lease == null ? readUntil : lease.until();
   }
 
   /// Returns whether a catalog lease will block DDL for a while longer.
-  boolean sheltered() {
-    return lease != null && leases.lasts(lease);
+  boolean hasValidLease() {
+    return lease != null && leases.isValid(lease);
   }
 
   /// Returns whether the lease is unconfirmed: no read would have revealed its expiry, and no blind
   /// write leaves that check to the commit.
-  boolean unconfirmed() {
-    return lease != null && inner.readTimestamp() == 0 && !presumes;
+  boolean isLeaseUnconfirmed() {
+    return lease != null && inner.readTimestamp() == 0 && !hasBlindWrites;
   }
 
   /// Reads the catalog version at the transaction's snapshot, and gives up the lease.
   ///
   /// @throws io.halcyon.sql.error.SqlError 40001 if a table that the transaction has used has
   ///   changed
-  void catchUp() {
-    LayoutCache now = catalogs.apply(inner).in(database);
-    if (now.snapshot().version() != latest.snapshot().version()) {
+  void rereadCatalogVersion() {
+    LayoutCache current = catalogs.apply(inner).inDatabase(database);
+    if (current.snapshot().version() != latest.snapshot().version()) {
       for (int table : used) {
-        requireUsable(table, written.contains(table), latest.snapshot(), now.snapshot());
+        requireUsable(table, written.contains(table), latest.snapshot(), current.snapshot());
       }
     }
-    latest = now;
+    latest = current;
     readUntil = inner.readTimestamp();
     if (lease != null) {
-      claims.lockFree();
-      leave();
+      sharedLocks.acquireAvailable();
+      leaveLease();
     }
   }
 
   /// Records that a table is read or written with its definition in `seen`.
   ///
   /// @throws io.halcyon.sql.error.SqlError 40001 if the table has changed since
-  void use(int table, boolean writes, CatalogSnapshot seen) {
+  void registerUse(int table, boolean writes, CatalogSnapshot seen) {
     if (!(writes ? written : used).contains(table) && isShared(seen, table)) {
       requireUsable(table, writes, seen, latest.snapshot());
       used.add(table);
@@ -163,25 +163,27 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   }
 
   /// Returns whether a table may still be used with its definition in an earlier catalog.
-  boolean isUsable(int table, boolean writes, CatalogSnapshot before, CatalogSnapshot now) {
-    return writes ? before.sameTable(table, now) : readVersions.stillReadable(table, before, now);
+  boolean isUsable(int table, boolean writes, CatalogSnapshot before, CatalogSnapshot current) {
+    return writes
+        ? before.sameTable(table, current)
+        : readVersions.isStillReadable(table, before, current);
   }
 
   private void requireUsable(
-      int table, boolean writes, CatalogSnapshot before, CatalogSnapshot now) {
-    if (!isUsable(table, writes, before, now)) {
+      int table, boolean writes, CatalogSnapshot before, CatalogSnapshot current) {
+    if (!isUsable(table, writes, before, current)) {
       throw SchemaConflicts.changedMeanwhile(before.table(table));
     }
   }
 
   /// Returns whether the transaction has requested row locks, so that others may be waiting for it.
   boolean hasLocked() {
-    return locks > 0;
+    return lockRequests > 0;
   }
 
   /// Returns the number of lock requests so far.
-  long locks() {
-    return locks;
+  long lockRequests() {
+    return lockRequests;
   }
 
   /// Drops the dependency on the tables used so far.
@@ -193,19 +195,19 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   /// Blocks DDL on tables until the transaction ends, and waits for DDL in progress.
   ///
   /// @return whether it acquired locks, in which case DDL may have committed just before
-  boolean claim(Collection<Integer> tables, Patience patience) {
-    if (!claims.want(tables)) {
+  boolean lockTablesShared(Collection<Integer> tables, LockWaitTimeout timeout) {
+    if (!sharedLocks.register(tables)) {
       return false;
     }
     if (lease != null) {
       // Register before checking the clock, because the lease may be expiring right now.
-      lease.shelter(claims);
-      if (sheltered()) {
+      lease.registerLocks(sharedLocks);
+      if (hasValidLease()) {
         return false;
       }
     }
-    Runnable waiting = patience.begin();
-    claims.lock(() -> {
+    Runnable waiting = timeout.startWait();
+    sharedLocks.acquireAll(() -> {
       waiting.run();
       // Keep the transaction from timing out as idle while it waits.
       inner.newSnapshot();
@@ -213,89 +215,89 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     return true;
   }
 
-  void giveUpClaims() {
-    claims.close();
+  void releaseSharedLocks() {
+    sharedLocks.close();
   }
 
   /// Returns whether the transaction may be waiting for another transaction's lock. Any thread may
   /// call it.
-  boolean locking() {
-    return locking;
+  boolean mayBeWaitingForLock() {
+    return mayBeWaitingForLock;
   }
 
-  private void leave() {
-    Lease held = lease;
+  private void leaveLease() {
+    CatalogLease held = lease;
     lease = null;
     if (held != null) {
-      held.leave(claims);
+      held.leave(sharedLocks);
     }
   }
 
   /// Returns the result of a read, after making sure that the catalog was current at the read's
   /// timestamp.
-  private <R> R promised(R read) {
-    keepPromise();
+  private <R> R afterCatalogCheck(R read) {
+    checkCatalogAfterRead();
     return read;
   }
 
-  private void keepPromise() {
+  private void checkCatalogAfterRead() {
     hasRead = true;
-    if (inner.readTimestamp() > until()) {
-      catchUp();
+    if (inner.readTimestamp() > catalogValidUntil()) {
+      rereadCatalogVersion();
     }
   }
 
   @Override
   public List<byte @Nullable []> get(List<byte[]> keys) {
-    return promised(inner.get(keys));
+    return afterCatalogCheck(inner.get(keys));
   }
 
   @Override
   public List<byte @Nullable []> getEntries(List<byte[]> keys, RowHint rows) {
-    return promised(inner.getEntries(keys, rows));
+    return afterCatalogCheck(inner.getEntries(keys, rows));
   }
 
   @Override
   public byte @Nullable [] getValidated(byte[] key) {
     byte @Nullable [] value = inner.getValidated(key);
-    keepPromise();
+    checkCatalogAfterRead();
     return value;
   }
 
   @Override
   public List<byte @Nullable []> peek(List<byte[]> keys) {
-    return promised(inner.peek(keys));
+    return afterCatalogCheck(inner.peek(keys));
   }
 
   @Override
   public ScanPage scan(ScanRequest request) {
-    scans.note(request.start());
-    return promised(inner.scan(request));
+    scannedTables.record(request.start());
+    return afterCatalogCheck(inner.scan(request));
   }
 
   @Override
   public List<RangePart> scanAll(RangesRequest request) {
-    request.ranges().forEach(range -> scans.note(range.start()));
-    return promised(inner.scanAll(request));
+    request.ranges().forEach(range -> scannedTables.record(range.start()));
+    return afterCatalogCheck(inner.scanAll(request));
   }
 
   @Override
   public ShardScan scanAtShards(List<KeyRange> ranges, byte[] fragment) {
-    ranges.forEach(range -> scans.note(range.start()));
+    ranges.forEach(range -> scannedTables.record(range.start()));
     ShardScan scan = inner.scanAtShards(ranges, fragment);
-    keepPromise();
+    checkCatalogAfterRead();
     return scan;
   }
 
   @Override
   public LockedRows lock(
       List<byte[]> keys, LockStrength strength, LockWait policy, boolean existingOnly) {
-    locks++;
-    locking = true;
+    lockRequests++;
+    mayBeWaitingForLock = true;
     try {
-      return promised(inner.lock(keys, strength, policy, existingOnly));
+      return afterCatalogCheck(inner.lock(keys, strength, policy, existingOnly));
     } finally {
-      locking = false;
+      mayBeWaitingForLock = false;
     }
   }
 
@@ -304,71 +306,71 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     if (!hasLocked()) {
       return;
     }
-    locking = true;
+    mayBeWaitingForLock = true;
     try {
       inner.upgradeLocks(keys);
     } finally {
-      locking = false;
+      mayBeWaitingForLock = false;
     }
   }
 
   /// Refused after any read, because the keys may derive from it. A key inserted after the snapshot
   /// must then be a serialization failure, not a unique violation.
   @Override
-  public boolean presumeVacant(List<byte[]> keys) {
-    boolean done = !hasRead && inner.presumeVacant(keys);
-    presumes |= done;
+  public boolean assumeAbsent(List<byte[]> keys) {
+    boolean done = !hasRead && inner.assumeAbsent(keys);
+    hasBlindWrites |= done;
     return done;
   }
 
   @Override
   public boolean patch(byte[] key, byte @Nullable [] patch) {
     boolean done = inner.patch(key, patch);
-    presumes |= done;
+    hasBlindWrites |= done;
     return done;
   }
 
   @Override
   public long commit(long notAfter) {
-    Lease held = lease != null && lease.beginCommit() ? lease : null;
-    long until = until();
-    boolean settled = false;
+    CatalogLease held = lease != null && lease.beginCommit() ? lease : null;
+    long until = catalogValidUntil();
+    boolean outcomeKnown = false;
     try {
       for (int table : used) {
         byte[] key =
             written.contains(table)
                 ? CatalogStore.objectKey(table)
                 : readVersions.keyToValidate(table);
-        inner.relyOn(new KeyRange(key, null, null), until);
+        inner.assumeUnchanged(new KeyRange(key, null, null), until);
       }
-      if (presumes && inner.readTimestamp() == 0) {
-        inner.relyOn(new KeyRange(CatalogStore.versionKey(), null, null), until);
+      if (hasBlindWrites && inner.readTimestamp() == 0) {
+        inner.assumeUnchanged(new KeyRange(CatalogStore.versionKey(), null, null), until);
       }
-      locking = !used.isEmpty();
+      mayBeWaitingForLock = !used.isEmpty();
       long at = inner.commit(notAfter);
-      settled = true;
+      outcomeKnown = true;
       return at;
     } catch (HalcyonException e) {
-      settled =
+      outcomeKnown =
           e.failure() instanceof Failure.MustRestart || e.failure() instanceof Failure.Conflicted;
       throw e;
     } finally {
       if (held != null) {
-        if (!settled) {
-          leases.unsettled(until);
+        if (!outcomeKnown) {
+          leases.recordAmbiguousCommit(until);
         }
         held.endCommit();
       }
-      locking = false;
-      leave();
-      claims.close();
+      mayBeWaitingForLock = false;
+      leaveLease();
+      sharedLocks.close();
     }
   }
 
   @Override
   public void rollback() {
     inner.rollback();
-    leave();
-    claims.close();
+    leaveLease();
+    sharedLocks.close();
   }
 }

@@ -4,7 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.runtime.Randomness;
-import io.halcyon.core.sequence.Progression;
+import io.halcyon.core.sequence.SequenceSpec;
 import io.halcyon.core.sequence.SequenceState;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
@@ -32,21 +32,21 @@ import org.jspecify.annotations.Nullable;
 final class Sequences {
   private static final int INDEX = 1;
   private static final int TRIES = 50;
-  private static final long LOOK_MILLIS = 100;
+  private static final long POLL_MILLIS = 100;
   private static final byte[] NO_MARK = {};
 
   private final Storage storage;
-  private final Map<Integer, Counter> counters = new ConcurrentHashMap<>();
+  private final Map<Integer, WaitQueue> queues = new ConcurrentHashMap<>();
 
   /// A range of values that are allocated but not yet handed out.
-  static final class Block {
+  static final class ValueRange {
     private final SequenceDescriptor sequence;
     // The stored state of the sequence after the allocation.
     private final byte[] stored;
     private long next;
     private long left;
 
-    private Block(SequenceDescriptor sequence, byte[] stored, long next, long left) {
+    private ValueRange(SequenceDescriptor sequence, byte[] stored, long next, long left) {
       this.sequence = sequence;
       this.stored = stored;
       this.next = next;
@@ -64,20 +64,20 @@ final class Sequences {
       return value;
     }
 
-    private void fill(Order order) {
-      while (left > 0 && order.missing() > 0) {
-        order.values[order.filled++] = take();
+    private void fill(ValueRequest request) {
+      while (left > 0 && request.missing() > 0) {
+        request.values[request.filled++] = take();
       }
     }
   }
 
   /// One caller's request for values.
-  private static final class Order {
+  private static final class ValueRequest {
     private final SequenceDescriptor sequence;
     private final long[] values;
     private int filled;
 
-    Order(SequenceDescriptor sequence, int count) {
+    ValueRequest(SequenceDescriptor sequence, int count) {
       this.sequence = sequence;
       this.values = new long[count];
     }
@@ -89,21 +89,22 @@ final class Sequences {
 
   /// The callers waiting for one sequence. Its monitor guards its fields and the requests, and is
   /// never held during a call to the cluster.
-  private static final class Counter {
-    private final List<Order> waiting = new ArrayList<>();
-    private @Nullable Block cached;
-    private boolean taking;
+  private static final class WaitQueue {
+    private final List<ValueRequest> waiting = new ArrayList<>();
+    private @Nullable ValueRange cached;
+    private boolean requestInFlight;
 
     /// The number of `setval` calls in this process. Values allocated before such a call must not
     /// be cached.
-    private long settings;
+    private long setvalCount;
 
     /// Waits until a request is filled, and returns an empty list; or until this caller must
     /// allocate, and returns the requests to allocate for.
-    synchronized List<Order> await(Order own, Runnable meanwhile) throws InterruptedException {
-      while (taking && own.missing() > 0) {
-        meanwhile.run();
-        wait(LOOK_MILLIS);
+    synchronized List<ValueRequest> await(ValueRequest own, Runnable whileWaiting)
+        throws InterruptedException {
+      while (requestInFlight && own.missing() > 0) {
+        whileWaiting.run();
+        wait(POLL_MILLIS);
       }
       if (cached != null && cached.sequence.equals(own.sequence)) {
         cached.fill(own);
@@ -111,17 +112,18 @@ final class Sequences {
       if (own.missing() == 0) {
         return List.of();
       }
-      taking = true;
-      return waiting.stream().filter(order -> order.sequence.equals(own.sequence)).toList();
+      requestInFlight = true;
+      return waiting.stream().filter(request -> request.sequence.equals(own.sequence)).toList();
     }
 
     /// @param taken null if the allocation failed
-    synchronized void share(@Nullable Block taken, List<Order> orders, long settingsBefore) {
+    synchronized void distribute(
+        @Nullable ValueRange taken, List<ValueRequest> requests, long setvalCountBefore) {
       if (taken != null) {
-        orders.forEach(taken::fill);
+        requests.forEach(taken::fill);
       }
-      cached = settings == settingsBefore ? taken : null;
-      taking = false;
+      cached = setvalCount == setvalCountBefore ? taken : null;
+      requestInFlight = false;
       notifyAll();
     }
   }
@@ -132,72 +134,72 @@ final class Sequences {
 
   /// Returns the next values.
   ///
-  /// @param meanwhile runs periodically while another caller allocates; may throw
+  /// @param whileWaiting runs periodically while another caller allocates; may throw
   /// @param drawn receives the last allocated value, even if allocating the remaining ones fails
-  long[] next(SequenceDescriptor sequence, int count, Runnable meanwhile, LongConsumer drawn) {
-    Counter counter = counter(sequence);
-    Order own = new Order(sequence, count);
-    synchronized (counter) {
-      counter.waiting.add(own);
+  long[] next(SequenceDescriptor sequence, int count, Runnable whileWaiting, LongConsumer drawn) {
+    WaitQueue queue = queueOf(sequence);
+    ValueRequest request = new ValueRequest(sequence, count);
+    synchronized (queue) {
+      queue.waiting.add(request);
     }
     try {
-      for (List<Order> due = counter.await(own, meanwhile);
+      for (List<ValueRequest> due = queue.await(request, whileWaiting);
           !due.isEmpty();
-          due = counter.await(own, meanwhile)) {
-        takeFor(due, counter, sequence);
+          due = queue.await(request, whileWaiting)) {
+        allocateFor(due, queue, sequence);
       }
-      return own.values;
+      return request.values;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new HalcyonException(new Failure.Unavailable("interrupted"));
     } finally {
-      synchronized (counter) {
-        counter.waiting.remove(own);
-        if (own.filled > 0) {
-          drawn.accept(own.values[own.filled - 1]);
+      synchronized (queue) {
+        queue.waiting.remove(request);
+        if (request.filled > 0) {
+          drawn.accept(request.values[request.filled - 1]);
         }
       }
     }
   }
 
-  private Counter counter(SequenceDescriptor sequence) {
-    return counters.computeIfAbsent(sequence.positionKey(), _ -> new Counter());
+  private WaitQueue queueOf(SequenceDescriptor sequence) {
+    return queues.computeIfAbsent(sequence.positionKey(), _ -> new WaitQueue());
   }
 
-  private void takeFor(List<Order> due, Counter counter, SequenceDescriptor sequence) {
+  private void allocateFor(List<ValueRequest> due, WaitQueue queue, SequenceDescriptor sequence) {
     long wanted;
-    long settings;
-    synchronized (counter) {
-      wanted = Math.max(sequence.cache(), due.stream().mapToLong(Order::missing).sum());
-      settings = counter.settings;
+    long setvalCount;
+    synchronized (queue) {
+      wanted = Math.max(sequence.cache(), due.stream().mapToLong(ValueRequest::missing).sum());
+      setvalCount = queue.setvalCount;
     }
-    Block taken = null;
+    ValueRange taken = null;
     try {
       SequenceState before = advanceAtLeader(sequence, wanted);
       taken =
           before == null
-              ? take(sequence, wanted, NO_MARK)
-              : block(sequence, before, wanted, NO_MARK);
+              ? allocate(sequence, wanted, NO_MARK)
+              : rangeAfter(sequence, before, wanted, NO_MARK);
     } finally {
-      counter.share(taken, due, settings);
+      queue.distribute(taken, due, setvalCount);
     }
   }
 
   /// Allocates `count` values for a single caller, or fewer if the sequence ends.
-  Block reserve(SequenceDescriptor sequence, int count) {
-    return take(
+  ValueRange reserve(SequenceDescriptor sequence, int count) {
+    return allocate(
         sequence, count, ByteBuffer.allocate(Long.BYTES).putLong(Randomness.identity()).array());
   }
 
   /// Returns the rest of a partly used reservation to its sequence, unless the sequence was
   /// advanced or set since.
-  void giveBack(Block reserve) {
-    SequenceDescriptor sequence = reserve.sequence;
+  void returnUnused(ValueRange reservation) {
+    SequenceDescriptor sequence = reservation.sequence;
     var _ =
-        repeated(transaction -> {
-          boolean untouched = Arrays.equals(locked(sequence, transaction), reserve.stored);
+        transactWithRetries(transaction -> {
+          boolean untouched = Arrays.equals(lockAndRead(sequence, transaction), reservation.stored);
           if (untouched) {
-            long last = reserve.next - sequence.increment();
+            long last = reservation.next - sequence.increment();
             transaction.put(key(sequence.positionKey()), value(last, true, NO_MARK));
           }
           return untouched;
@@ -205,13 +207,13 @@ final class Sequences {
   }
 
   /// Allocates `wanted` values in a separate transaction, or fewer if the sequence ends.
-  private Block take(SequenceDescriptor sequence, long wanted, byte[] mark) {
+  private ValueRange allocate(SequenceDescriptor sequence, long wanted, byte[] mark) {
     try {
-      return repeated(transaction -> {
-        SequenceState before = progression(sequence).state(locked(sequence, transaction));
-        Block block = block(sequence, before, wanted, mark);
-        transaction.put(key(sequence.positionKey()), block.stored);
-        return block;
+      return transactWithRetries(transaction -> {
+        SequenceState before = progression(sequence).state(lockAndRead(sequence, transaction));
+        ValueRange range = rangeAfter(sequence, before, wanted, mark);
+        transaction.put(key(sequence.positionKey()), range.stored);
+        return range;
       });
     } catch (HalcyonException e) {
       // Values that may have been allocated are only a gap; the caller's own outcome is not
@@ -224,7 +226,7 @@ final class Sequences {
 
   /// Reads a sequence's state under a lock, so that routers queue instead of aborting each other
   /// repeatedly.
-  private static byte @Nullable [] locked(
+  private static byte @Nullable [] lockAndRead(
       SequenceDescriptor sequence, StorageTransaction transaction) {
     List<byte[]> key = List.of(key(sequence.positionKey()));
     return transaction.lock(key, LockStrength.UPDATE, LockWait.WAIT).values().getFirst();
@@ -235,7 +237,9 @@ final class Sequences {
     SequenceState state = advanceAtLeader(sequence, 0);
     if (state == null) {
       List<byte[]> key = List.of(key(sequence.positionKey()));
-      state = storage.look(snapshot -> progression(sequence).state(snapshot.get(key).getFirst()));
+      state =
+          storage.readSnapshot(
+              snapshot -> progression(sequence).state(snapshot.get(key).getFirst()));
     }
     return new SequencePosition(state.last(), state.called());
   }
@@ -244,14 +248,14 @@ final class Sequences {
     return storage.advanceSequence(key(sequence.positionKey()), progression(sequence), count);
   }
 
-  private static Progression progression(SequenceDescriptor sequence) {
-    return new Progression(
+  private static SequenceSpec progression(SequenceDescriptor sequence) {
+    return new SequenceSpec(
         sequence.first(), sequence.increment(), sequence.min(), sequence.max(), sequence.cycle());
   }
 
-  private static Block block(
+  private static ValueRange rangeAfter(
       SequenceDescriptor sequence, SequenceState before, long wanted, byte[] mark) {
-    Progression.Run run = progression(sequence).take(before, wanted);
+    SequenceSpec.Run run = progression(sequence).take(before, wanted);
     if (run.count() == 0) {
       boolean up = sequence.increment() > 0;
       throw new SqlError(
@@ -262,7 +266,8 @@ final class Sequences {
                   sequence.name(),
                   up ? sequence.max() : sequence.min()));
     }
-    return new Block(sequence, value(run.after().last(), true, mark), run.first(), run.count());
+    return new ValueRange(
+        sequence, value(run.after().last(), true, mark), run.first(), run.count());
   }
 
   /// Sets the last value.
@@ -276,25 +281,25 @@ final class Sequences {
               .formatted(value, sequence.name(), sequence.min(), sequence.max()));
     }
     var _ =
-        repeated(transaction -> {
+        transactWithRetries(transaction -> {
           transaction.put(key(sequence.positionKey()), value(value, called, NO_MARK));
           return true;
         });
-    Counter counter = counter(sequence);
-    synchronized (counter) {
-      counter.cached = null;
-      counter.settings++;
+    WaitQueue queue = queueOf(sequence);
+    synchronized (queue) {
+      queue.cached = null;
+      queue.setvalCount++;
     }
   }
 
-  private <R> R repeated(Function<StorageTransaction, R> work) {
+  private <R> R transactWithRetries(Function<StorageTransaction, R> work) {
     for (int attempt = 1; ; attempt++) {
       try {
         return storage.transact(work);
       } catch (HalcyonException e) {
-        boolean lost =
+        boolean conflicted =
             e.failure() instanceof Failure.MustRestart || e.failure() instanceof Failure.Conflicted;
-        if (!lost || attempt == TRIES) {
+        if (!conflicted || attempt == TRIES) {
           throw e;
         }
       }

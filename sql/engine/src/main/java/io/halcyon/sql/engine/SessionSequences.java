@@ -10,8 +10,8 @@ import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.SessionServices.SequencePosition;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.privilege.Authority;
-import io.halcyon.sql.system.InquiredRelation;
+import io.halcyon.sql.pgcatalog.RelationArgument;
+import io.halcyon.sql.privilege.PrivilegeChecker;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -21,59 +21,59 @@ import org.jspecify.annotations.Nullable;
 /// A session's access to sequences: privilege checks, and the state of `currval` and `lastval`. See
 /// {@link SessionServices} for the meaning of each method. Owned by the session's thread.
 final class SessionSequences {
-  private final StoredEngine engine;
+  private final DistributedSqlEngine engine;
   private final BooleanSupplier readOnly;
   private final Runnable waiting;
   private final Map<Integer, Long> taken = new HashMap<>();
-  private final SequenceReserves reserves;
+  private final SequenceReservations reservations;
   // The id of the sequence that `nextval` was last called for.
   private @Nullable Integer last;
 
   /// @param readOnly whether the current transaction is read-only
   /// @param waiting called periodically while waiting for values; may throw
-  SessionSequences(StoredEngine engine, BooleanSupplier readOnly, Runnable waiting) {
+  SessionSequences(DistributedSqlEngine engine, BooleanSupplier readOnly, Runnable waiting) {
     this.engine = engine;
     this.readOnly = readOnly;
     this.waiting = waiting;
-    this.reserves = new SequenceReserves(engine.sequences());
+    this.reservations = new SequenceReservations(engine.sequences());
   }
 
-  SequenceReserves reserves() {
-    return reserves;
+  SequenceReservations reservations() {
+    return reservations;
   }
 
   private static SequenceDescriptor sequence(CatalogSnapshot catalog, long oid) {
     if (catalog.find((int) oid) instanceof SequenceDescriptor sequence) {
       return sequence;
     }
-    InquiredRelation other = InquiredRelation.find(oid, catalog);
+    RelationArgument other = RelationArgument.find(oid, catalog);
     throw other == null
         ? new SqlError(SqlState.UNDEFINED_TABLE, "could not open relation with OID " + oid)
         : other.notASequence();
   }
 
   /// @param changes tests whether the current statement modifies a table
-  /// @param known as in {@link SequenceReserves#next}
+  /// @param observed as in {@link SequenceReservations#next}
   long[] next(
       CatalogSnapshot catalog,
       long oid,
       int count,
-      @Nullable Authority rights,
+      @Nullable PrivilegeChecker privileges,
       IntPredicate changes,
-      SequenceReserves.@Nullable Knowledge known) {
+      SequenceReservations.@Nullable ObservedState observed) {
     SequenceDescriptor sequence = sequence(catalog, oid);
     // An identity column needs only the privilege to write the column, which may be that of a
     // view's owner.
-    if (rights != null
-        && !mayUse(sequence, rights, Privilege.UPDATE)
+    if (privileges != null
+        && !mayUse(sequence, privileges, Privilege.UPDATE)
         && !(isOfIdentity(sequence, catalog) && changes.test(sequence.ownerTable()))) {
-      rights.require(Privilege.USAGE, sequence.id());
+      privileges.require(Privilege.USAGE, sequence.id());
     }
     requireWritable(sequence, "nextval()");
-    return reserves.next(
+    return reservations.next(
         sequence,
         count,
-        known,
+        observed,
         waiting,
         value -> {
           taken.put(sequence.id(), value);
@@ -90,11 +90,12 @@ final class SessionSequences {
   /// A user who may insert into a table has `USAGE` on the table's sequences.
   ///
   /// @param instead a privilege that suffices in place of `USAGE`
-  private static boolean mayUse(SequenceDescriptor sequence, Authority rights, Privilege instead) {
-    return rights.may(Privilege.USAGE, sequence.id())
-        || rights.may(instead, sequence.id())
+  private static boolean mayUse(
+      SequenceDescriptor sequence, PrivilegeChecker privileges, Privilege instead) {
+    return privileges.hasPrivilege(Privilege.USAGE, sequence.id())
+        || privileges.hasPrivilege(instead, sequence.id())
         || (sequence.ownerTable() != 0
-            && rights.mayOnAnyColumn(Privilege.INSERT, sequence.ownerTable()));
+            && privileges.hasAnyColumnPrivilege(Privilege.INSERT, sequence.ownerTable()));
   }
 
   private static boolean isOfIdentity(SequenceDescriptor sequence, CatalogSnapshot catalog) {
@@ -105,15 +106,16 @@ final class SessionSequences {
     return generated == Generated.IDENTITY_ALWAYS || generated == Generated.IDENTITY_BY_DEFAULT;
   }
 
-  private static void requireReadable(SequenceDescriptor sequence, @Nullable Authority rights) {
-    if (rights != null && !mayUse(sequence, rights, Privilege.SELECT)) {
-      rights.require(Privilege.USAGE, sequence.id());
+  private static void requireReadable(
+      SequenceDescriptor sequence, @Nullable PrivilegeChecker privileges) {
+    if (privileges != null && !mayUse(sequence, privileges, Privilege.SELECT)) {
+      privileges.require(Privilege.USAGE, sequence.id());
     }
   }
 
-  long current(CatalogSnapshot catalog, long oid, @Nullable Authority rights) {
+  long current(CatalogSnapshot catalog, long oid, @Nullable PrivilegeChecker privileges) {
     SequenceDescriptor sequence = sequence(catalog, oid);
-    requireReadable(sequence, rights);
+    requireReadable(sequence, privileges);
     Long value = taken.get(sequence.id());
     if (value == null) {
       throw new SqlError(
@@ -125,7 +127,7 @@ final class SessionSequences {
   }
 
   SequencePosition position(CatalogSnapshot catalog, long oid) {
-    reserves.giveBack();
+    reservations.returnUnused();
     return engine.sequences().position(sequence(catalog, oid));
   }
 
@@ -134,7 +136,7 @@ final class SessionSequences {
     last = null;
   }
 
-  long last(CatalogSnapshot catalog, @Nullable Authority rights) {
+  long last(CatalogSnapshot catalog, @Nullable PrivilegeChecker privileges) {
     Long value = last == null ? null : taken.get(last);
     if (last == null
         || value == null
@@ -142,17 +144,21 @@ final class SessionSequences {
       throw new SqlError(
           SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "lastval is not yet defined in this session");
     }
-    requireReadable(sequence, rights);
+    requireReadable(sequence, privileges);
     return value;
   }
 
-  void set(CatalogSnapshot catalog, long oid, SequencePosition to, @Nullable Authority rights) {
+  void set(
+      CatalogSnapshot catalog,
+      long oid,
+      SequencePosition to,
+      @Nullable PrivilegeChecker privileges) {
     SequenceDescriptor sequence = sequence(catalog, oid);
-    if (rights != null) {
-      rights.require(Privilege.UPDATE, sequence.id());
+    if (privileges != null) {
+      privileges.require(Privilege.UPDATE, sequence.id());
     }
     requireWritable(sequence, "setval()");
-    reserves.giveBack();
+    reservations.returnUnused();
     engine.sequences().set(sequence, to.last(), to.called());
     if (to.called()) {
       taken.put(sequence.id(), to.last());

@@ -31,7 +31,7 @@ final class SpooledRows implements AutoCloseable {
 
   SpooledRows(List<OutputColumn> columns, Executor executor) {
     this.columns = columns;
-    this.spool = new Spool(Lists.map(columns, OutputColumn::type), executor.room());
+    this.spool = new Spool(Lists.map(columns, OutputColumn::type), executor.spillableMemory());
   }
 
   /// Spools all rows of a query.
@@ -91,11 +91,11 @@ final class SpooledRows implements AutoCloseable {
   }
 
   /// Passes all rows to a consumer, and closes the spool.
-  void drain(Consumer<Batch> taker) {
+  void drain(Consumer<Batch> consumer) {
     try (this;
         BatchSource all = read()) {
       for (Batch rows = all.next(); rows != null; rows = all.next()) {
-        taker.accept(rows);
+        consumer.accept(rows);
       }
     }
   }

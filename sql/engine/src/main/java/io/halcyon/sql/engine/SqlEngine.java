@@ -1,7 +1,7 @@
 package io.halcyon.sql.engine;
 
 import io.halcyon.sql.monitor.LocalStatistics;
-import io.halcyon.sql.role.Admission;
+import io.halcyon.sql.role.SessionStartup;
 import io.halcyon.sql.statement.EngineSession;
 
 /// The entry point of the SQL engine, which opens an engine session for each connection.
@@ -9,9 +9,9 @@ import io.halcyon.sql.statement.EngineSession;
 public interface SqlEngine {
   /// Checks a connecting user against the current catalog, and resolves the database. Blocks.
   ///
-  /// @throws io.halcyon.sql.error.SqlError as {@link Admission#of}; 57P03 if the catalog cannot be
-  ///   read
-  Admission admit(String database, String user, boolean authenticated);
+  /// @throws io.halcyon.sql.error.SqlError as {@link SessionStartup#of}; 57P03 if the catalog
+  ///   cannot be read
+  SessionStartup admit(String database, String user, boolean authenticated);
 
   /// @param database the id of the session's database
   EngineSession open(int database);

@@ -12,8 +12,8 @@ import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobStore;
 import io.halcyon.sql.catalog.store.StatisticsStore;
-import io.halcyon.sql.catalog.store.StorageNumbers;
-import io.halcyon.sql.catalog.store.StorageNumbers.Unused;
+import io.halcyon.sql.catalog.store.StorageIdAllocator;
+import io.halcyon.sql.catalog.store.StorageIdAllocator.UnreferencedStorage;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.encoding.DroppedFields;
 import io.halcyon.sql.encoding.KeyRange;
@@ -50,33 +50,33 @@ public final class SqlErasure {
     }
   }
 
-  private final StoredEngine engine;
+  private final DistributedSqlEngine engine;
   private final Storage storage;
   private final Retry retry;
-  private final Set<Integer> drafts;
-  private List<Unused> dropped = List.of();
+  private final Set<Integer> shadowIds;
+  private List<UnreferencedStorage> dropped = List.of();
 
-  public SqlErasure(StoredEngine engine, Retry retry) {
+  public SqlErasure(DistributedSqlEngine engine, Retry retry) {
     this.engine = engine;
     this.storage = engine.storage();
     this.retry = retry;
-    this.drafts = retry.call(this::currentDrafts);
+    this.shadowIds = retry.call(this::currentShadowIds);
   }
 
-  private Set<Integer> currentDrafts() {
-    return storage.look(StorageNumbers::all).stream()
-        .filter(Unused::draft)
-        .map(Unused::number)
+  private Set<Integer> currentShadowIds() {
+    return storage.readSnapshot(StorageIdAllocator::listUnreferenced).stream()
+        .filter(UnreferencedStorage::shadow)
+        .map(UnreferencedStorage::storageId)
         .collect(Collectors.toSet());
   }
 
   /// Returns whether a load or schema change from before the erasure has uncommitted storage.
-  public boolean hasEarlierDrafts() {
-    if (drafts.isEmpty()) {
+  public boolean hasEarlierShadowStorage() {
+    if (shadowIds.isEmpty()) {
       return false;
     }
-    var _ = engine.upkeep().removeUnused();
-    return !Collections.disjoint(drafts, currentDrafts());
+    var _ = engine.maintenance().removeUnused();
+    return !Collections.disjoint(shadowIds, currentShadowIds());
   }
 
   /// Deletes or replaces derived data in ordinary transactions, and records the dropped tables and
@@ -99,7 +99,7 @@ public final class SqlErasure {
     for (long table : analyzed) {
       retry.run(() -> replaceStatistics((int) table));
     }
-    for (Job job : retry.call(() -> storage.look(JobStore::jobs))) {
+    for (Job job : retry.call(() -> storage.readSnapshot(JobStore::jobs))) {
       if (job.state() == Job.State.FAILED) {
         change(transaction -> JobStore.eraseError(transaction, job));
       }
@@ -111,7 +111,8 @@ public final class SqlErasure {
         page -> change(transaction -> page.keys().forEach(transaction::delete)));
     dropped =
         Lists.filter(
-            retry.call(() -> storage.look(StorageNumbers::all)), unused -> !unused.draft());
+            retry.call(() -> storage.readSnapshot(StorageIdAllocator::listUnreferenced)),
+            unused -> !unused.shadow());
   }
 
   private void eraseMovedRows(int group) {
@@ -168,8 +169,8 @@ public final class SqlErasure {
     if (table instanceof TableDescriptor existing && !new DroppedFields(existing).possible()) {
       return;
     }
-    storage.change(transaction -> {
-      StatisticsStore.logChange(transaction, storage.level(), List.of((long) id));
+    storage.update(transaction -> {
+      StatisticsStore.logChange(transaction, storage.clusterVersion(), List.of((long) id));
       if (table instanceof TableDescriptor existing) {
         StatisticsStore.removeOfDroppedColumns(transaction, existing);
       } else {
@@ -182,9 +183,9 @@ public final class SqlErasure {
   ///
   /// @param horizon a timestamp after that call, below which all shards reject reads
   public void removeDropped(long horizon) {
-    for (Unused unused : dropped) {
+    for (UnreferencedStorage unused : dropped) {
       retry.run(() -> storage.drop(unused.start(), unused.end(), horizon - 1));
-      change(transaction -> StorageNumbers.removed(transaction, unused));
+      change(transaction -> StorageIdAllocator.recordRemoved(transaction, unused));
     }
   }
 
@@ -192,7 +193,8 @@ public final class SqlErasure {
   private void forEachPage(KeyRange range, Consumer<ScanPage> work) {
     for (KeyRange rest = range; rest != null; ) {
       var request = new ScanRequest(rest.start(), rest.toBefore(), null, PAGE_ROWS, false);
-      ScanPage page = retry.call(() -> storage.look(transaction -> transaction.scan(request)));
+      ScanPage page =
+          retry.call(() -> storage.readSnapshot(transaction -> transaction.scan(request)));
       if (!page.keys().isEmpty()) {
         work.accept(page);
       }
@@ -201,6 +203,6 @@ public final class SqlErasure {
   }
 
   private void change(Consumer<StorageTransaction> work) {
-    retry.run(() -> storage.change(work));
+    retry.run(() -> storage.update(work));
   }
 }

@@ -15,10 +15,10 @@ import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
-import io.halcyon.sql.memory.ValueRoom;
+import io.halcyon.sql.memory.ExpressionMemory;
 import io.halcyon.sql.plan.logical.Comparisons;
 import io.halcyon.sql.statistics.Sample;
-import io.halcyon.sql.table.StoredTables;
+import io.halcyon.sql.table.TableReader;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 /// Draws the sample of a table for `ANALYZE`. The shards count the rows first, and then send each
 /// with the probability that fills the sample. Owned by one thread.
 
-final class TableSampler implements ValueRoom {
+final class TableSampler implements ExpressionMemory {
   /// The cluster version from which all nodes can sample.
   static final int AT_SHARDS_LEVEL = 13;
 
@@ -40,11 +40,11 @@ final class TableSampler implements ValueRoom {
   /// A table with at most this many rows is read in full.
   private static final long WHOLE_ROWS_MAX = 2L * Sample.ROWS_MAX;
 
-  private final StoredTables tables;
+  private final TableReader tables;
   private final BooleanSupplier cancelled;
   private final EvaluationContext context;
 
-  TableSampler(StoredTables tables, SessionContext session, BooleanSupplier cancelled) {
+  TableSampler(TableReader tables, SessionContext session, BooleanSupplier cancelled) {
     this.tables = tables;
     this.cancelled = cancelled;
     // The session's own random numbers must not depend on ANALYZE.
@@ -104,21 +104,21 @@ final class TableSampler implements ValueRoom {
     return Objects.requireNonNull(Functions.exact(name, List.of()));
   }
 
-  private static void drain(BatchSource rows, Consumer<Batch> taker) {
+  private static void drain(BatchSource rows, Consumer<Batch> consumer) {
     try (rows) {
       for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
-        taker.accept(batch);
+        consumer.accept(batch);
       }
     }
   }
 
   @Override
-  public void made(long bytes) {
+  public void onAllocated(long bytes) {
     // The sample bounds its own memory.
   }
 
   @Override
-  public void paged(long bytes) {
+  public void onPageRead(long bytes) {
     if (cancelled.getAsBoolean()) {
       throw SqlError.cancelled();
     }

@@ -20,12 +20,12 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.Folding;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;
-import io.halcyon.sql.role.ReadingGuard;
+import io.halcyon.sql.role.DmlPrivilegeChecker;
 import io.halcyon.sql.statement.RowSink;
 import io.halcyon.sql.table.ColumnMapping;
-import io.halcyon.sql.table.Generated;
+import io.halcyon.sql.table.GeneratedColumns;
 import io.halcyon.sql.table.PartitionRouter;
-import io.halcyon.sql.table.RowConditions;
+import io.halcyon.sql.table.RowConstraints;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.Triggers;
 import io.halcyon.sql.value.Batch;
@@ -47,7 +47,7 @@ final class TableSink implements RowSink {
   // The bulk load, if the table was empty before the transaction.
   private final @Nullable RowLoad load;
   private final boolean rowByRow;
-  private final boolean defaultsInTurn;
+  private final boolean defaultsInRowOrder;
 
   private long count;
 
@@ -65,9 +65,10 @@ final class TableSink implements RowSink {
     given.forEach(ordinal -> used.set(ordinal, null));
     Routines routines = transaction.snapshot().routines();
     VolatileCalls calls = VolatileCalls.in(used);
-    this.defaultsInTurn = calls.shareState(routines::usesSequences);
+    this.defaultsInRowOrder = calls.shareState(routines::usesSequences);
     this.rowByRow =
-        Onlookers.among(transaction.snapshot(), () -> UserCalls.in(used)).ofEarlierRows()
+        CommandVisibility.ofCalls(transaction.snapshot(), () -> UserCalls.in(used))
+                .seesEarlierRows()
             || (calls.mayAdvanceSequence()
                 && Lists.any(routines.betweenRows(table), routines::readsSequences));
 
@@ -96,8 +97,8 @@ final class TableSink implements RowSink {
           SqlState.WRONG_OBJECT_TYPE,
           "cannot copy to materialized view \"%s\"".formatted(table.name()));
     }
-    new ReadingGuard(view, session)
-        .copiesInto(
+    new DmlPrivilegeChecker(view, session)
+        .checkCopyInto(
             table.relation(transaction.snapshot().schemaName(table.schema())),
             table.columns().stream()
                 .filter(each -> columns.isEmpty() ? each.copied() : columns.contains(each.name()))
@@ -120,8 +121,8 @@ final class TableSink implements RowSink {
     Executor executor =
         new Executor(transaction.tables(), MemoryBudget.alone(transaction.bytesMax()));
     EvaluationContext context = executor.context(session, List.of());
-    transaction.changes().statement(context);
-    transaction.changes().triggered().statement(table, Event.INSERT, Set.of());
+    transaction.tableModifier().beginStatement(context);
+    transaction.tableModifier().triggers().fireBeforeStatement(table, Event.INSERT, Set.of());
     return new TableSink(transaction, table, given, context);
   }
 
@@ -167,7 +168,8 @@ final class TableSink implements RowSink {
   private void insert(Batch rows, IntFunction<String> places) {
     if (load != null) {
       Batch whole =
-          locating(layout.table(), rows, places, () -> Generated.fill(layout, rows, context));
+          locating(
+              layout.table(), rows, places, () -> GeneratedColumns.fill(layout, rows, context));
       load.add(whole, error -> failing(layout.table()).locate(error, whole, places));
       count += rows.size();
       return;
@@ -192,14 +194,14 @@ final class TableSink implements RowSink {
 
   private void write(TableDescriptor table, Batch rows, IntFunction<String> places) {
     int first = 0;
-    for (Batch portion : transaction.changes().triggered().portions(table, rows)) {
+    for (Batch portion : transaction.tableModifier().triggers().writeBatches(table, rows)) {
       writePortion(table, portion, from(first, places));
       first += portion.size();
     }
   }
 
   private void writePortion(TableDescriptor table, Batch rows, IntFunction<String> places) {
-    Triggers triggers = transaction.changes().triggered();
+    Triggers triggers = transaction.tableModifier().triggers();
     // A trigger may reject or drop a row, so go row by row to keep each row's input location.
     int step =
         Lists.any(table.triggers(), each -> each.before() && each.eachRow()) ? 1 : rows.size();
@@ -208,7 +210,7 @@ final class TableSink implements RowSink {
     for (int first = 0; first < rows.size(); first += step) {
       Batch part = step == rows.size() ? rows : rows.between(first, first + step);
       Batch proposed =
-          locating(table, part, from(first, places), () -> triggers.proposed(table, part));
+          locating(table, part, from(first, places), () -> triggers.fireBeforeInsert(table, part));
       kept.add(proposed);
       IntStream.range(first, first + proposed.size()).forEach(origins);
     }
@@ -220,7 +222,7 @@ final class TableSink implements RowSink {
             all,
             row -> places.apply(origin[row]),
             () -> {
-              triggers.add(table, all);
+              triggers.insertProposed(table, all);
               if (layout.table().partitioned()) {
                 triggers.capture(
                     layout.table(),
@@ -244,12 +246,12 @@ final class TableSink implements RowSink {
   private FailingRow failing(TableDescriptor table) {
     TableLayout own = transaction.layout(table.id());
     String schema = transaction.snapshot().schemaName(table.schema());
-    return new FailingRow(
-        row -> RowConditions.all(own, schema, context).require(Generated.fill(own, row, context)));
+    return new FailingRow(row ->
+        RowConstraints.all(own, schema, context).require(GeneratedColumns.fill(own, row, context)));
   }
 
   private Batch withDefaults(Batch rows) {
-    if (!defaultsInTurn || rows.size() == 1) {
+    if (!defaultsInRowOrder || rows.size() == 1) {
       return widened(rows);
     }
     List<Batch> each = new ArrayList<>();
@@ -270,7 +272,7 @@ final class TableSink implements RowSink {
     ColumnDescriptor column = layout.table().columns().get(ordinal);
     @Nullable BoundExpression value = layout.defaults().get(ordinal);
     if (value == null || column.generated() == ColumnDescriptor.Generated.STORED) {
-      return Vector.repeat(column.sqlType().carrier(), null, size);
+      return Vector.repeat(column.sqlType().physicalType(), null, size);
     }
     return CompiledExpression.of(Folding.fold(value, context), 0)
         .evaluate(new Batch(size, List.of()), context);
@@ -282,7 +284,7 @@ final class TableSink implements RowSink {
       load.finish();
       load.close();
     }
-    transaction.changes().statementEnded(transaction.callers()::settled);
+    transaction.tableModifier().endStatement(transaction.statementStack()::markRowsDone);
     return count;
   }
 }

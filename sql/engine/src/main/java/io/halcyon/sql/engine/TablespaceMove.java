@@ -11,12 +11,12 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.ddl.DdlExecutor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.printer.Printer;
-import io.halcyon.sql.privilege.Authority;
-import io.halcyon.sql.schema.Schema;
+import io.halcyon.sql.privilege.PrivilegeChecker;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -35,7 +35,10 @@ record TablespaceMove(
   /// Returns the move that a statement has made in a transaction's catalog; null if it has made
   /// none.
   static @Nullable TablespaceMove of(
-      Statement statement, CatalogSnapshot before, CatalogSnapshot after, Schema.Changed changed) {
+      Statement statement,
+      CatalogSnapshot before,
+      CatalogSnapshot after,
+      DdlExecutor.DdlResult changed) {
     if (statement instanceof ObjectStatement.AlterDatabase alter) {
       DatabaseDescriptor database = before.requireDatabase(alter.name());
       int from = before.tablespaces().groupOf(database);
@@ -54,7 +57,8 @@ record TablespaceMove(
         && alter.actions().getFirst() instanceof AlterAction.Simple action
         && action.action().equals("SET TABLESPACE")
         && !changed.several().isEmpty()) {
-      List<TableDescriptor> moved = Lists.map(changed.several(), work -> work.before().table());
+      List<TableDescriptor> moved =
+          Lists.map(changed.several(), backfill -> backfill.before().table());
       return new TablespaceMove(
           before, moved.getFirst(), leaves(moved), Objects.requireNonNull(action.name()).last());
     }
@@ -76,15 +80,15 @@ record TablespaceMove(
 
   /// Runs the jobs. If one fails, running the statement again continues with the remaining tables.
   void run(Jobs jobs, Statement statement, SessionContext session, BooleanSupplier cancelled) {
-    Authority user = Authority.of(catalog, session);
+    PrivilegeChecker user = PrivilegeChecker.of(catalog, session);
     tables.forEach(table -> user.requireOwner(table.id()));
-    Job.Asker asker = Job.Asker.of(session, catalog.database().id());
+    Job.Submitter submitter = Job.Submitter.of(session, catalog.database().id());
     for (TableDescriptor table : tables) {
       String name = QuotedName.joined(List.of(catalog.schemaName(table.schema()), table.name()));
       String move =
           "ALTER TABLE IF EXISTS %s SET TABLESPACE %s".formatted(name, QuotedName.of(target));
-      jobs.run(move, table, Set.of(table.id()), asker, cancelled);
+      jobs.run(move, table, Set.of(table.id()), submitter, cancelled);
     }
-    jobs.run(Printer.print(statement), subject, Set.of(subject.id()), asker, cancelled);
+    jobs.run(Printer.print(statement), subject, Set.of(subject.id()), submitter, cancelled);
   }
 }

@@ -1,6 +1,6 @@
 package io.halcyon.sql.engine;
 
-import io.halcyon.sql.catalog.store.StorageNumbers;
+import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -25,16 +25,16 @@ final class TemporaryRows {
   private static final int OVERHEAD_BYTES = 100;
 
   private final NavigableMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
-  private final List<Change> undo = new ArrayList<>();
+  private final List<UndoRecord> undo = new ArrayList<>();
   private final Savepoints<Integer> savepoints = new Savepoints<>();
   private final ProcessMemory memory;
   private long bytes;
   // The part of `bytes` that table definitions use, and the part of that for committed definitions.
   private long definitions;
-  private long keptDefinitions;
+  private long committedDefinitions;
 
   /// @param before the key's previous value; null if it was absent
-  private record Change(byte[] key, byte @Nullable [] before) {}
+  private record UndoRecord(byte[] key, byte @Nullable [] before) {}
 
   /// All tables and one transaction's undo log together may use as much memory as a statement.
   TemporaryRows(ProcessMemory memory) {
@@ -42,8 +42,8 @@ final class TemporaryRows {
   }
 
   /// Returns whether a key belongs to a temporary table.
-  static boolean has(byte[] key) {
-    return StorageNumbers.isTemporary(key);
+  static boolean isTemporaryKey(byte[] key) {
+    return StorageIdAllocator.isTemporary(key);
   }
 
   List<byte @Nullable []> get(List<byte[]> keys) {
@@ -99,12 +99,12 @@ final class TemporaryRows {
           .withDetail("The limit per session is %d bytes.".formatted(memory.statementBytesMax()));
     }
     change(more);
-    undo.add(new Change(key, set(key, value)));
+    undo.add(new UndoRecord(key, set(key, value)));
   }
 
   /// Reserves memory for definitions of `size` bytes in total. None is released before the
   /// transaction ends.
-  void defined(long size) {
+  void reserveDefinitions(long size) {
     if (size > definitions) {
       change(size - definitions);
       definitions = size;
@@ -112,14 +112,14 @@ final class TemporaryRows {
   }
 
   /// Records the size of the definitions that remain after a commit.
-  void definitionsKept(long size) {
-    keptDefinitions = Math.min(size, definitions);
-    settleDefinitions();
+  void commitDefinitions(long size) {
+    committedDefinitions = Math.min(size, definitions);
+    releaseUncommittedDefinitions();
   }
 
-  private void settleDefinitions() {
-    change(keptDefinitions - definitions);
-    definitions = keptDefinitions;
+  private void releaseUncommittedDefinitions() {
+    change(committedDefinitions - definitions);
+    definitions = committedDefinitions;
   }
 
   private void change(long count) {
@@ -151,29 +151,29 @@ final class TemporaryRows {
 
   private void undoTo(int size) {
     while (undo.size() > size) {
-      Change last = undo.removeLast();
+      UndoRecord last = undo.removeLast();
       change(-size(last.key(), set(last.key(), last.before())));
     }
   }
 
   /// Discards the undo log after a commit.
-  void keep() {
+  void commit() {
     undo.forEach(each -> change(-size(each.key(), each.before())));
     undo.clear();
     savepoints.clear();
   }
 
   /// Undoes the transaction's changes. Does nothing if it has committed.
-  void revert() {
+  void rollback() {
     undoTo(0);
     savepoints.clear();
-    settleDefinitions();
+    releaseUncommittedDefinitions();
   }
 
   /// Removes all rows.
   void clear() {
-    keptDefinitions = 0;
-    revert();
+    committedDefinitions = 0;
+    rollback();
     rows.clear();
     change(-bytes);
   }

@@ -10,7 +10,7 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDependencies;
 import io.halcyon.sql.catalog.ViewDescriptor;
-import io.halcyon.sql.catalog.store.StorageNumbers;
+import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.ProcessMemory;
@@ -34,8 +34,8 @@ final class TemporaryTables implements DdlTransaction.Temporary {
   private final Map<Integer, ViewDependencies> views = new HashMap<>();
   // The committed catalog on which the temporary objects were last overlaid; the next field caches
   // the result.
-  private @Nullable LayoutCache under;
-  private @Nullable LayoutCache over;
+  private @Nullable LayoutCache overlayBase;
+  private @Nullable LayoutCache overlay;
 
   TemporaryTables(ProcessMemory memory) {
     this.rows = new TemporaryRows(memory);
@@ -47,28 +47,28 @@ final class TemporaryTables implements DdlTransaction.Temporary {
     atCommit.clear();
     views.clear();
     known = List.of();
-    under = null;
-    over = null;
+    overlayBase = null;
+    overlay = null;
   }
 
   /// Wraps a transaction so that it also reads and writes the temporary rows.
-  StorageTransaction within(StorageTransaction transaction) {
+  StorageTransaction wrap(StorageTransaction transaction) {
     return new TemporaryTransaction(transaction, rows);
   }
 
   /// Returns a catalog version with the temporary objects overlaid. Objects with columns of a
   /// dropped type are omitted.
-  LayoutCache over(LayoutCache committed) {
+  LayoutCache overlay(LayoutCache committed) {
     if (known.isEmpty()) {
       return committed;
     }
-    LayoutCache made = over;
-    if (made == null || committed != under) {
+    LayoutCache made = overlay;
+    if (made == null || committed != overlayBase) {
       CatalogSnapshot catalog = committed.snapshot();
-      List<Descriptor> left = known.stream().filter(object -> typesOf(object, catalog)).toList();
-      made = committed.over(withoutBrokenViews(catalog.with(left, List.of())));
-      under = committed;
-      over = made;
+      List<Descriptor> left = known.stream().filter(object -> typesExist(object, catalog)).toList();
+      made = committed.updatedTo(withoutBrokenViews(catalog.with(left, List.of())));
+      overlayBase = committed;
+      overlay = made;
     }
     return made;
   }
@@ -83,7 +83,7 @@ final class TemporaryTables implements DdlTransaction.Temporary {
     return broken.isEmpty() ? catalog : withoutBrokenViews(catalog.with(List.of(), broken));
   }
 
-  private static boolean typesOf(Descriptor object, CatalogSnapshot catalog) {
+  private static boolean typesExist(Descriptor object, CatalogSnapshot catalog) {
     if (object instanceof ViewDescriptor view) {
       return view.types().stream().allMatch(type -> catalog.findType(type) != null);
     }
@@ -100,7 +100,7 @@ final class TemporaryTables implements DdlTransaction.Temporary {
   @Override
   public void defined(long bytes) {
     used |= bytes > 0;
-    rows.defined(bytes);
+    rows.reserveDefinitions(bytes);
   }
 
   @Override
@@ -111,17 +111,17 @@ final class TemporaryTables implements DdlTransaction.Temporary {
   }
 
   /// Returns whether even the commit of a query empties or drops a table.
-  boolean changeAtCommit() {
+  boolean hasOnCommitActions() {
     return !atCommit.isEmpty();
   }
 
   /// Applies the `ON COMMIT` actions before a transaction commits.
   ///
   /// @throws SqlError 0A000 if that would delete rows which another table references
-  void committing(EngineTransaction transaction) {
+  void beforeCommit(EngineTransaction transaction) {
     atCommit.forEach((id, what) -> {
       if (transaction.snapshot().find(id) instanceof TableDescriptor table) {
-        StorageNumbers.drop(transaction.storage(), table);
+        StorageIdAllocator.drop(transaction.storage(), table);
         if (what == OnCommit.DROP) {
           drop(table, transaction);
         } else {
@@ -179,28 +179,28 @@ final class TemporaryTables implements DdlTransaction.Temporary {
   }
 
   /// Records the temporary objects of a transaction that has committed.
-  void committed(EngineTransaction transaction) {
+  void afterCommit(EngineTransaction transaction) {
     if (nextNumber == -1 && !used) {
       return; // the session never had a temporary object
     }
     CatalogSnapshot catalog = transaction.snapshot();
-    List<Descriptor> now =
+    List<Descriptor> current =
         Lists.map(catalog.temporary(), each -> withoutStaleGrants(each, catalog));
-    if (!now.equals(known) || transaction.edit().changed()) {
+    if (!current.equals(known) || transaction.edit().hasChanges()) {
       views.clear();
-      for (Descriptor object : now) {
+      for (Descriptor object : current) {
         if (object instanceof ViewDescriptor view) {
           views.put(view.id(), new ViewDependencies(view, transaction.snapshot()));
         }
       }
-      over = null;
+      overlay = null;
     }
-    if (!now.equals(known)) {
-      known = now;
-      under = null;
-      over = null;
-      rows.definitionsKept(
-          now.stream().mapToLong(each -> DescriptorCodec.format(each).length).sum());
+    if (!current.equals(known)) {
+      known = current;
+      overlayBase = null;
+      overlay = null;
+      rows.commitDefinitions(
+          current.stream().mapToLong(each -> DescriptorCodec.format(each).length).sum());
     }
     atCommit.keySet().removeIf(id -> transaction.snapshot().find(id) == null);
   }

@@ -24,20 +24,21 @@ final class TemporaryTransaction extends ForwardingTransaction {
   }
 
   private static boolean temporary(List<byte[]> keys) {
-    return Lists.any(keys, TemporaryRows::has);
+    return Lists.any(keys, TemporaryRows::isTemporaryKey);
   }
 
   /// Reads a mix of temporary and stored keys, as the checks of several foreign keys do.
   private List<byte @Nullable []> mixed(
       List<byte[]> keys, Function<List<byte[]>, List<byte @Nullable []>> store) {
-    List<byte[]> lasting = Lists.filter(keys, key -> !TemporaryRows.has(key));
+    List<byte[]> lasting = Lists.filter(keys, key -> !TemporaryRows.isTemporaryKey(key));
     if (lasting.isEmpty()) {
       return rows.get(keys);
     }
     Iterator<byte @Nullable []> stored = store.apply(lasting).iterator();
     List<byte @Nullable []> values = new ArrayList<>(keys.size());
     keys.forEach(key ->
-        values.add(TemporaryRows.has(key) ? rows.get(List.of(key)).getFirst() : stored.next()));
+        values.add(
+            TemporaryRows.isTemporaryKey(key) ? rows.get(List.of(key)).getFirst() : stored.next()));
     return values;
   }
 
@@ -53,7 +54,9 @@ final class TemporaryTransaction extends ForwardingTransaction {
 
   @Override
   public byte @Nullable [] getValidated(byte[] key) {
-    return TemporaryRows.has(key) ? rows.get(List.of(key)).getFirst() : inner.getValidated(key);
+    return TemporaryRows.isTemporaryKey(key)
+        ? rows.get(List.of(key)).getFirst()
+        : inner.getValidated(key);
   }
 
   @Override
@@ -63,19 +66,19 @@ final class TemporaryTransaction extends ForwardingTransaction {
 
   @Override
   public ScanPage scan(ScanRequest request) {
-    return TemporaryRows.has(request.start()) ? rows.scan(request) : inner.scan(request);
+    return TemporaryRows.isTemporaryKey(request.start()) ? rows.scan(request) : inner.scan(request);
   }
 
   @Override
   public List<RangePart> scanAll(RangesRequest request) {
-    return TemporaryRows.has(request.ranges().getFirst().start())
+    return TemporaryRows.isTemporaryKey(request.ranges().getFirst().start())
         ? rows.scanAll(request)
         : inner.scanAll(request);
   }
 
   @Override
-  public byte[] knownToShardsUpTo(byte[] start, byte[] end) {
-    return TemporaryRows.has(start) ? start : inner.knownToShardsUpTo(start, end);
+  public byte[] firstBufferedKey(byte[] start, byte[] end) {
+    return TemporaryRows.isTemporaryKey(start) ? start : inner.firstBufferedKey(start, end);
   }
 
   @Override
@@ -101,18 +104,18 @@ final class TemporaryTransaction extends ForwardingTransaction {
   }
 
   @Override
-  public boolean presumeVacant(List<byte[]> keys) {
-    return !temporary(keys) && inner.presumeVacant(keys);
+  public boolean assumeAbsent(List<byte[]> keys) {
+    return !temporary(keys) && inner.assumeAbsent(keys);
   }
 
   @Override
   public boolean patch(byte[] key, byte @Nullable [] patch) {
-    return !TemporaryRows.has(key) && inner.patch(key, patch);
+    return !TemporaryRows.isTemporaryKey(key) && inner.patch(key, patch);
   }
 
   @Override
   public void put(byte[] key, byte[] value) {
-    if (TemporaryRows.has(key)) {
+    if (TemporaryRows.isTemporaryKey(key)) {
       rows.put(key, value);
     } else {
       inner.put(key, value);
@@ -121,7 +124,7 @@ final class TemporaryTransaction extends ForwardingTransaction {
 
   @Override
   public void putKeepingKeys(byte[] key, byte[] value) {
-    if (TemporaryRows.has(key)) {
+    if (TemporaryRows.isTemporaryKey(key)) {
       rows.put(key, value);
     } else {
       inner.putKeepingKeys(key, value);
@@ -130,7 +133,7 @@ final class TemporaryTransaction extends ForwardingTransaction {
 
   @Override
   public void delete(byte[] key) {
-    if (TemporaryRows.has(key)) {
+    if (TemporaryRows.isTemporaryKey(key)) {
       rows.put(key, null);
     } else {
       inner.delete(key);
@@ -138,11 +141,11 @@ final class TemporaryTransaction extends ForwardingTransaction {
   }
 
   @Override
-  public void derive(byte[] key, byte @Nullable [] value) {
-    if (TemporaryRows.has(key)) {
+  public void putDerived(byte[] key, byte @Nullable [] value) {
+    if (TemporaryRows.isTemporaryKey(key)) {
       rows.put(key, value);
     } else {
-      inner.derive(key, value);
+      inner.putDerived(key, value);
     }
   }
 
@@ -173,16 +176,16 @@ final class TemporaryTransaction extends ForwardingTransaction {
       return at;
     } finally {
       if (committed) {
-        rows.keep();
+        rows.commit();
       } else {
-        rows.revert();
+        rows.rollback();
       }
     }
   }
 
   @Override
   public void rollback() {
-    rows.revert();
+    rows.rollback();
     inner.rollback();
   }
 }

@@ -1,7 +1,7 @@
 package io.halcyon.sql.engine;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.bound.BoundChange;
+import io.halcyon.sql.bound.BoundDml;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.RowChecks;
 import io.halcyon.sql.catalog.IndexDescriptor;
@@ -37,7 +37,7 @@ final class Upsert {
   private final EngineTransaction transaction;
   private final TableLayout layout;
   private final TableDescriptor table;
-  private final BoundChange.@Nullable ConflictUpdate update;
+  private final BoundDml.@Nullable ConflictUpdate update;
   private final RowChecks checks;
   private final EvaluationContext context;
   private final List<IndexDescriptor> arbiters;
@@ -48,12 +48,12 @@ final class Upsert {
   Upsert(
       EngineTransaction transaction,
       TableLayout layout,
-      BoundChange.Conflict conflict,
+      BoundDml.Conflict conflict,
       RowChecks checks,
       EvaluationContext context) {
     this.checks = checks;
     this.transaction = transaction;
-    this.seen = transaction.changes().keySet();
+    this.seen = transaction.tableModifier().newKeySet();
     this.layout = layout;
     this.table = layout.table();
     this.update = conflict.update();
@@ -73,7 +73,7 @@ final class Upsert {
     }
   }
 
-  private List<IndexDescriptor> arbiters(BoundChange.Conflict conflict) {
+  private List<IndexDescriptor> arbiters(BoundDml.Conflict conflict) {
     List<IndexDescriptor> all =
         Lists.filter(
             table.indexes(), index -> index.isPublic() && (index.unique() || index.excludes()));
@@ -117,12 +117,12 @@ final class Upsert {
   /// Fires the statement-level `UPDATE` triggers of `DO UPDATE`.
   void begin() {
     if (update != null) {
-      triggers().statement(table, Event.UPDATE, update.assignments().keySet());
+      triggers().fireBeforeStatement(table, Event.UPDATE, update.assignments().keySet());
     }
   }
 
   private Triggers triggers() {
-    return transaction.changes().triggered();
+    return transaction.tableModifier().triggers();
   }
 
   /// Inserts rows, which lack their generated columns.
@@ -130,46 +130,52 @@ final class Upsert {
   /// @param changed receives the new values of the inserted and updated rows, with their row
   ///   versions
   void insert(Batch rows, Consumer<Batch> changed) {
-    for (Batch portion : triggers().portions(table, rows)) {
-      Batch proposed = triggers().proposed(table, portion);
+    for (Batch portion : triggers().writeBatches(table, rows)) {
+      Batch proposed = triggers().fireBeforeInsert(table, portion);
       // An invalid row is an error even if it conflicts and is not inserted.
       new PolicyChecks(checks.inserted(), context).accept(proposed);
-      transaction.changes().requireValid(table, proposed);
+      transaction.tableModifier().requireValid(table, proposed);
       if (exclusions.isEmpty()) {
 
-        transaction.tables().locks().alike(proposed.size(), () -> place(proposed, changed));
+        transaction
+            .tables()
+            .locks()
+            .withConsistentLocking(proposed.size(), () -> insertOrUpdate(proposed, changed));
       } else {
-        placeOneByOne(proposed, changed);
+        insertOneByOne(proposed, changed);
       }
     }
   }
 
   /// Whether a row violates an exclusion constraint depends on which earlier rows were inserted.
-  private void placeOneByOne(Batch rows, Consumer<Batch> changed) {
+  private void insertOneByOne(Batch rows, Consumer<Batch> changed) {
     rows.forEachRow(row -> {
       if (!Lists.any(
-          exclusions, each -> transaction.changes().exclusions().exclude(table, each, row))) {
-        place(row, changed);
+          exclusions,
+          each -> transaction.tableModifier().exclusions().wouldConflict(table, each, row))) {
+        insertOrUpdate(row, changed);
       }
     });
   }
 
-  private void place(Batch rows, Consumer<Batch> changed) {
+  private void insertOrUpdate(Batch rows, Consumer<Batch> changed) {
     boolean[] conflicts = new boolean[rows.size()];
     Map<Integer, byte[]> keyOf = new HashMap<>();
-    find(rows, conflicts, keyOf);
+    findConflicts(rows, conflicts, keyOf);
     int[] inserted = IntStream.range(0, rows.size()).filter(row -> !conflicts[row]).toArray();
     Batch fresh = rows.select(inserted, inserted.length);
     if (fresh.size() > 0) {
-      triggers().add(table, fresh);
+      triggers().insertProposed(table, fresh);
       listener.accept(null, fresh);
     }
-    int[] met = IntStream.range(0, rows.size()).filter(keyOf::containsKey).toArray();
-    Batch all = transaction.changes().withVersions(fresh, false);
-    if (update != null && met.length > 0) {
+    int[] conflicting = IntStream.range(0, rows.size()).filter(keyOf::containsKey).toArray();
+    Batch all = transaction.tableModifier().withVersions(fresh, false);
+    if (update != null && conflicting.length > 0) {
       List<byte[]> keys =
-          Arrays.stream(met).mapToObj(row -> Objects.requireNonNull(keyOf.get(row))).toList();
-      all = inProposedOrder(all, inserted, update(update, stored(keys), rows, met));
+          Arrays.stream(conflicting)
+              .mapToObj(row -> Objects.requireNonNull(keyOf.get(row)))
+              .toList();
+      all = inProposedOrder(all, inserted, update(update, stored(keys), rows, conflicting));
     }
     if (all.size() > 0) {
       changed.accept(all);
@@ -178,7 +184,8 @@ final class Upsert {
 
   /// Returns the stored rows with the given arbiter keys.
   private Batch stored(List<byte[]> keys) {
-    Batch before = transaction.changes().rowsAt(table, arbiters.getFirst().number(), keys, context);
+    Batch before =
+        transaction.tableModifier().rowsAt(table, arbiters.getFirst().number(), keys, context);
     if (before.size() != keys.size()) {
       throw new SqlError(
           SqlState.SERIALIZATION_FAILURE, "could not serialize access due to concurrent delete");
@@ -208,17 +215,18 @@ final class Upsert {
             .mapToInt(Integer::intValue)
             .toArray();
     return Batches.concat(
-            List.of(fresh, updated.rows()), transaction.changes().stored(table).outputs())
+            List.of(fresh, updated.rows()),
+            transaction.tableModifier().relationWithStoredValues(table).outputs())
         .select(order, order.length);
   }
 
   /// Another part of the statement may have changed a row without its entry in the arbiter.
   private void requireUnchanged(Batch before) {
-    if (transaction.changes().ofParts()) {
+    if (transaction.tableModifier().isMultiPart()) {
       Batch own = new Batch(before.size(), before.columns().subList(0, table.columns().size()));
-      for (byte[] key : transaction.changes().keys(table, IndexDescriptor.PRIMARY, own)) {
-        if (key != null && transaction.changes().changedByStatement(key)) {
-          throw again();
+      for (byte[] key : transaction.tableModifier().keys(table, IndexDescriptor.PRIMARY, own)) {
+        if (key != null && transaction.tableModifier().isModifiedByStatement(key)) {
+          throw affectedTwice();
         }
       }
     }
@@ -226,14 +234,14 @@ final class Upsert {
 
   /// Finds conflicts row by row, because a row that is not inserted does not take its keys from
   /// later rows.
-  private void find(Batch rows, boolean[] conflicts, Map<Integer, byte[]> keyOf) {
+  private void findConflicts(Batch rows, boolean[] conflicts, Map<Integer, byte[]> keyOf) {
     List<List<byte[]>> keys = new ArrayList<>();
     for (int row = 0; row < rows.size(); row++) {
       keys.add(new ArrayList<>(arbiters.size()));
     }
     for (IndexDescriptor arbiter : arbiters) {
       List<byte @Nullable []> ofIndex =
-          transaction.changes().uniqueKeys(table, arbiter.number(), rows);
+          transaction.tableModifier().uniqueKeys(table, arbiter.number(), rows);
       transaction.tables().counts().lookedUp(table, arbiter.number(), rows.size(), 0);
       for (int row = 0; row < rows.size(); row++) {
         byte[] key = ofIndex.get(row);
@@ -242,15 +250,15 @@ final class Upsert {
         }
       }
     }
-    List<byte[]> asked = keys.stream().flatMap(List::stream).toList();
-    Iterator<byte @Nullable []> found = entries(asked).iterator();
+    List<byte[]> allKeys = keys.stream().flatMap(List::stream).toList();
+    Iterator<byte @Nullable []> found = entries(allKeys).iterator();
     for (int row = 0; row < rows.size(); row++) {
       for (byte[] key : keys.get(row)) {
         boolean stored = found.next() != null;
         boolean taken = seen.contains(key);
         if (update != null
-            && (taken || (stored && transaction.changes().changedByStatement(key)))) {
-          throw again();
+            && (taken || (stored && transaction.tableModifier().isModifiedByStatement(key)))) {
+          throw affectedTwice();
         }
         conflicts[row] |= stored || taken;
         if (stored) {
@@ -263,7 +271,7 @@ final class Upsert {
     }
   }
 
-  private static SqlError again() {
+  private static SqlError affectedTwice() {
     return new SqlError(
             SqlState.CARDINALITY_VIOLATION,
             "ON CONFLICT DO UPDATE command cannot affect row a second time")
@@ -272,10 +280,10 @@ final class Upsert {
                 + " duplicate constrained values.");
   }
 
-  /// @param met the indexes of the proposed rows that conflict with the stored rows
+  /// @param conflicting the indexes of the proposed rows that conflict with the stored rows
   private Updated update(
-      BoundChange.ConflictUpdate doing, Batch stored, Batch proposed, int[] met) {
-    Batch all = Batches.beside(stored, proposed.select(met, met.length));
+      BoundDml.ConflictUpdate doing, Batch stored, Batch proposed, int[] conflicting) {
+    Batch all = Batches.beside(stored, proposed.select(conflicting, conflicting.length));
     int width = all.columns().size();
     BoundExpression where = doing.where();
     Vector wanted = where == null ? null : compiled(where, width).evaluate(all, context);
@@ -295,7 +303,7 @@ final class Upsert {
       columns.set(entry.getKey(), compiled(entry.getValue(), width).evaluate(both, context));
     }
     Batch before = new Batch(both.size(), both.columns().subList(0, own + 1));
-    Triggers.Done done =
+    Triggers.ModifiedRows modified =
         triggers()
             .update(
                 table,
@@ -303,12 +311,13 @@ final class Upsert {
                 new Batch(both.size(), columns),
                 assignments.keySet(),
                 this::admitUpdated);
-    listener.accept(done.of(before), done.rows());
-    int[] changed = done.places();
+    listener.accept(modified.of(before), modified.rows());
+    int[] changed = modified.places();
     IntStream left =
         changed == null ? Arrays.stream(kept) : Arrays.stream(changed).map(row -> kept[row]);
     return new Updated(
-        transaction.changes().withVersions(done.rows(), true), left.map(row -> met[row]).toArray());
+        transaction.tableModifier().withVersions(modified.rows(), true),
+        left.map(row -> conflicting[row]).toArray());
   }
 
   private void admitUpdated(Batch rows) {
@@ -326,8 +335,10 @@ final class Upsert {
   /// `DO NOTHING` locks only the keys that appear free. Otherwise all transactions that upsert the
   /// same existing rows would wait for each other, and could deadlock.
   private List<byte @Nullable []> entries(List<byte[]> keys) {
-    if (update != null || !transaction.readsAnew() || !transaction.tables().locks().locksKeys()) {
-      return transaction.changes().entries(keys);
+    if (update != null
+        || !transaction.hasSnapshotPerStatement()
+        || !transaction.tables().locks().locksKeys()) {
+      return transaction.tableModifier().entries(keys);
     }
     // Use a new snapshot: the statement may since have waited for a transaction that freed a key.
     long snapshot = transaction.storage().swapSnapshot(0);
@@ -335,11 +346,12 @@ final class Upsert {
     var _ = transaction.storage().swapSnapshot(snapshot);
     List<Integer> open = new ArrayList<>();
     for (int i = 0; i < keys.size(); i++) {
-      if (found.get(i) == null || transaction.changes().changedByStatement(keys.get(i))) {
+      if (found.get(i) == null || transaction.tableModifier().isModifiedByStatement(keys.get(i))) {
         open.add(i);
       }
     }
-    List<byte @Nullable []> latest = transaction.changes().entries(Lists.map(open, keys::get));
+    List<byte @Nullable []> latest =
+        transaction.tableModifier().entries(Lists.map(open, keys::get));
     for (int i = 0; i < open.size(); i++) {
       found.set(open.get(i), latest.get(i));
     }

@@ -12,7 +12,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.lexer.QuotedName;
-import io.halcyon.sql.table.RowWork;
+import io.halcyon.sql.table.BackfillPlan;
 import io.halcyon.sql.table.VectorTraining;
 import io.halcyon.sql.text.scalar.Calendar;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import java.util.Map;
 
 /// Starts a `REINDEX INDEX` job for each vector index that has outgrown its centroids, as the
 /// table's owner. An index that was created on an empty table is trained this way.
-record VectorRetraining(StoredEngine engine) {
+record VectorRetraining(DistributedSqlEngine engine) {
   /// Checks the tables that were just analyzed. Does not wait for the jobs.
   void check(Map<Integer, TableStatistics> analyzed) {
     analyzed.forEach((table, statistics) -> {
@@ -38,19 +38,19 @@ record VectorRetraining(StoredEngine engine) {
         || vectorIndexes(known).isEmpty()) {
       return;
     }
-    EngineTransaction look = engine.lookWithoutLease(catalog.databaseOf(known));
+    EngineTransaction reader = engine.beginReadOnlyWithoutLease(catalog.databaseOf(known));
     try {
-      if (look.snapshot().find(tableId) instanceof TableDescriptor table) {
+      if (reader.snapshot().find(tableId) instanceof TableDescriptor table) {
         EvaluationContext context = Executor.contextWithoutTables(SessionContext.FOR_TEXTS);
         for (IndexDescriptor index : vectorIndexes(table)) {
           if (VectorTraining.isDue(
-              look.layout(tableId), index.number(), rows, look.storage(), context)) {
-            start(table, index, look);
+              reader.layout(tableId), index.number(), rows, reader.storage(), context)) {
+            start(table, index, reader);
           }
         }
       }
     } finally {
-      look.end();
+      reader.end();
     }
   }
 
@@ -58,8 +58,8 @@ record VectorRetraining(StoredEngine engine) {
     return Lists.filter(table.indexes(), index -> index.vector() != null);
   }
 
-  private void start(TableDescriptor table, IndexDescriptor index, EngineTransaction look) {
-    CatalogSnapshot catalog = look.snapshot();
+  private void start(TableDescriptor table, IndexDescriptor index, EngineTransaction reader) {
+    CatalogSnapshot catalog = reader.snapshot();
     DatabaseDescriptor database = catalog.database();
     String statement =
         "REINDEX INDEX %s.%s"
@@ -67,8 +67,8 @@ record VectorRetraining(StoredEngine engine) {
                 QuotedName.of(catalog.schemaName(table.schema())), QuotedName.of(index.name()));
     // The first snapshot shows a job that has ended since; the second shows a job that has started
     // since.
-    List<Job> jobs = new ArrayList<>(JobStore.jobs(look.storage()));
-    jobs.addAll(engine.storage().look(JobStore::jobs));
+    List<Job> jobs = new ArrayList<>(JobStore.jobs(reader.storage()));
+    jobs.addAll(engine.storage().readSnapshot(JobStore::jobs));
     if (Lists.any(
         jobs,
         job ->
@@ -77,8 +77,8 @@ record VectorRetraining(StoredEngine engine) {
                 && job.asker().databaseId() == database.id())) {
       return;
     }
-    Job.Asker owner =
-        new Job.Asker(
+    Job.Submitter owner =
+        new Job.Submitter(
             catalog.owner(table.id()).name(),
             true,
             database.name(),
@@ -91,6 +91,7 @@ record VectorRetraining(StoredEngine engine) {
             Map.of());
     engine
         .jobs()
-        .startInBackground(statement, new RowWork(look.layout(table.id()), catalog, null), owner);
+        .startInBackground(
+            statement, new BackfillPlan(reader.layout(table.id()), catalog, null), owner);
   }
 }

@@ -1,13 +1,13 @@
 package io.halcyon.sql.engine;
 
-import io.halcyon.sql.bound.BoundChange.Target;
+import io.halcyon.sql.bound.BoundDml.Target;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.table.RowConditions;
+import io.halcyon.sql.table.RowConstraints;
 import io.halcyon.sql.value.Batch;
 
 /// Enforces `CHECK OPTION` on rows that were written through views.
@@ -29,7 +29,7 @@ record ViewChecks(Target target, TableDescriptor table, EvaluationContext contex
         throw new SqlError(
                 SqlState.WITH_CHECK_OPTION_VIOLATION,
                 "new row violates check option for view \"%s\"".formatted(view.relation().name()))
-            .withDetail(RowConditions.failing(table, failing, 0, context))
+            .withDetail(RowConstraints.failingRowDetail(table, failing, 0, context))
             .about(
                 new SqlError.Subject(target.relation().schema(), table.name(), null, null, null));
       }

@@ -13,8 +13,8 @@ final class WriteAccess {
   private WriteAccess() {}
 
   /// @throws SqlError if the transaction is read-only
-  static void require(EngineTransaction now, Statement statement) {
-    require(now.mode(), command(statement));
+  static void require(EngineTransaction transaction, Statement statement) {
+    require(transaction.mode(), command(statement));
   }
 
   /// Throws if the mode is read-only, naming the operation `what` in the error.

@@ -1,6 +1,6 @@
 package io.halcyon.sql.execute;
 
-import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
 import java.util.ArrayList;
@@ -20,10 +20,10 @@ final class AdaptiveTopNScan {
 
   /// Rows are buffered while a fallback is still possible. Beyond this many bytes, the scan no
   /// longer falls back.
-  private static final long KEPT_BYTES_MAX = 1 << 20;
+  private static final long BUFFERED_BYTES_MAX = 1 << 20;
 
-  private boolean stays;
-  private boolean givenUp;
+  private boolean fallbackDisabled;
+  private boolean fellBack;
 
   private AdaptiveTopNScan() {}
 
@@ -36,16 +36,16 @@ final class AdaptiveTopNScan {
       double fallbackCost,
       Function<DoublePredicate, BatchSource> inOrder,
       Supplier<BatchSource> fallback) {
-    return Sources.lazily(() -> {
+    return BatchSources.lazily(() -> {
       AdaptiveTopNScan scan = new AdaptiveTopNScan();
       BatchSource rows =
           inOrder.apply(cost -> {
-            scan.givenUp |= !scan.stays && cost >= Math.max(COST_MIN, fallbackCost);
-            return !scan.givenUp;
+            scan.fellBack |= !scan.fallbackDisabled && cost >= Math.max(COST_MIN, fallbackCost);
+            return !scan.fellBack;
           });
       List<Batch> kept = scan.first(rows, count);
-      if (!scan.givenUp) {
-        return Sources.concat(kept, rows);
+      if (!scan.fellBack) {
+        return BatchSources.concat(kept, rows);
       }
       rows.close();
       return fallback.get();
@@ -55,16 +55,16 @@ final class AdaptiveTopNScan {
   private List<Batch> first(BatchSource rows, int count) {
     List<Batch> kept = new ArrayList<>();
     long bytes = 0;
-    for (int found = 0; found < count && bytes <= KEPT_BYTES_MAX; ) {
+    for (int found = 0; found < count && bytes <= BUFFERED_BYTES_MAX; ) {
       Batch batch = rows.next();
       if (batch == null) {
         break;
       }
       kept.add(batch);
       found += batch.size();
-      bytes += found < count ? Footprint.of(batch) : 0;
+      bytes += found < count ? SizeEstimator.of(batch) : 0;
     }
-    stays = true;
+    fallbackDisabled = true;
     return kept;
   }
 }

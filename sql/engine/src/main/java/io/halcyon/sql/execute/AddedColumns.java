@@ -71,7 +71,7 @@ final class AddedColumns {
     }
     CompiledExpression compiled = CompiledExpression.folded(value, width, context);
     rows =
-        Sources.mapped(
+        BatchSources.mapped(
             rows,
             batch -> {
               BooleanVector passes =
@@ -118,6 +118,6 @@ final class AddedColumns {
       rows =
           new SortSource(rows, List.copyOf(columns), all, columns.size(), Long.MAX_VALUE, memory);
     }
-    rows = Sources.sliced(rows);
+    rows = BatchSources.sliced(rows);
   }
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// 1991). The candidates begin where the running maximum of the expression with the lower bound
 /// satisfies that bound. This is exact if both bounds apply to one expression, or if the right rows
 /// are disjoint intervals. Owned by one thread.
-final class BandSearch implements Partners.Search {
+final class BandSearch implements JoinCandidateSearch.Search {
   private final EvaluationContext context;
   private final int[] rows;
   private final @Nullable Edge lower;
@@ -36,9 +36,11 @@ final class BandSearch implements Partners.Search {
     Band.Bound below = band.lower();
     Band.Bound above = band.upper();
     BoundExpression by = Objects.requireNonNull(above == null ? below : above).right();
-    Vector keys = Partners.values(by, right, context);
+    Vector keys = JoinCandidateSearch.evaluate(by, right, context);
     Vector others =
-        below == null || above == null ? keys : Partners.values(below.right(), right, context);
+        below == null || above == null
+            ? keys
+            : JoinCandidateSearch.evaluate(below.right(), right, context);
     Comparator<Object> order = Order.of(by.type());
     this.rows =
         IntStream.range(0, right.size())
@@ -64,11 +66,11 @@ final class BandSearch implements Partners.Search {
   }
 
   @Override
-  public IntFunction<Partners.Candidates> of(Batch left) {
+  public IntFunction<JoinCandidateSearch.Candidates> of(Batch left) {
     int[] starts = lower == null ? null : leading(lower, false, left);
     int[] ends = upper == null ? null : leading(upper, true, left);
     return row ->
-        new Partners.Candidates(
+        new JoinCandidateSearch.Candidates(
             rows, starts == null ? 0 : starts[row], ends == null ? rows.length : ends[row]);
   }
 
@@ -76,7 +78,7 @@ final class BandSearch implements Partners.Search {
   /// `meet`. The binary search is vectorized over all left rows and uses the join's own comparison.
   private int[] leading(Edge edge, boolean meet, Batch left) {
     Band.Bound bound = edge.bound();
-    Vector own = Partners.values(bound.left(), left, context);
+    Vector own = JoinCandidateSearch.evaluate(bound.left(), left, context);
     CompiledExpression comparison =
         CompiledExpression.of(bound.of(column(bound.left(), 0), column(bound.right(), 1)), 2);
     int[] counts = new int[left.size()];

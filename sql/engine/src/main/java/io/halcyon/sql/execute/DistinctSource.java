@@ -4,7 +4,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.GroupKey;
 import io.halcyon.sql.memory.OperatorMemory;
-import io.halcyon.sql.memory.Parts;
+import io.halcyon.sql.memory.SpillPartitions;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
@@ -26,8 +26,8 @@ final class DistinctSource implements BatchSource {
   private final boolean canSpill;
   private final OperatorMemory memory;
   private final Set<GroupKey> seen = new HashSet<>();
-  private @Nullable Parts parts;
-  private @Nullable BatchSource parted;
+  private @Nullable SpillPartitions parts;
+  private @Nullable BatchSource spilledResult;
 
   DistinctSource(BatchSource input, List<SqlType> types, OperatorMemory memory) {
     this.input = input;
@@ -45,12 +45,12 @@ final class DistinctSource implements BatchSource {
 
   @Override
   public @Nullable Batch next() {
-    BatchSource rest = parted;
+    BatchSource rest = spilledResult;
     while (rest == null) {
       Batch rows = input.next();
       if (rows == null) {
-        rest = others();
-        parted = rest;
+        rest = spilledRows();
+        spilledResult = rest;
         break;
       }
       Batch first = first(rows);
@@ -69,25 +69,25 @@ final class DistinctSource implements BatchSource {
     int[] kept = new int[rows.size()];
     int count = 0;
     for (int row = 0; row < rows.size(); row++) {
-      Parts others = parts;
+      SpillPartitions others = parts;
       if (others != null) {
-        putAside(rows, row, others);
+        spill(rows, row, others);
         break;
       }
       @Nullable Object[] values = rows.row(row);
       if (seen.add(GroupKey.of(types, values))) {
         kept[count++] = row;
-        keep(values);
+        reserve(values);
       }
     }
     return rows.select(kept, count);
   }
 
   /// Reserves memory for a new distinct row, or starts to spill.
-  private void keep(@Nullable Object[] values) {
+  private void reserve(@Nullable Object[] values) {
     if (!memory.offer(values, ENTRY_BYTES)) {
       if (canSpill) {
-        parts = new Parts(memory, types);
+        parts = new SpillPartitions(memory, types);
       } else {
         memory.keep(values, ENTRY_BYTES);
       }
@@ -97,26 +97,26 @@ final class DistinctSource implements BatchSource {
   /// Spills the rows that are not in the hash set.
   ///
   /// @param from the first row to consider
-  private void putAside(Batch rows, int from, Parts others) {
+  private void spill(Batch rows, int from, SpillPartitions others) {
     int[] of = new int[rows.size()];
-    Arrays.fill(of, Parts.NONE);
+    Arrays.fill(of, SpillPartitions.NONE);
     for (int row = from; row < of.length; row++) {
       GroupKey key = GroupKey.of(types, rows.row(row));
       if (!seen.contains(key)) {
-        of[row] = others.of(key.hashCode());
+        of[row] = others.partitionOf(key.hashCode());
       }
     }
     others.add(rows, of);
   }
 
   /// Returns the distinct spilled rows. Called after the input has ended.
-  private BatchSource others() {
+  private BatchSource spilledRows() {
     seen.clear();
     memory.release();
-    Parts others = parts;
+    SpillPartitions others = parts;
     return others == null
         ? BatchSource.ofAll(List::of)
-        : new PartByPart(
+        : new SpilledPartitionSource(
             part -> new DistinctSource(others.read(part), types, memory.ofPart(memory.level() + 1)),
             others);
   }
@@ -124,7 +124,7 @@ final class DistinctSource implements BatchSource {
   @Override
   public void close() {
     input.close();
-    BatchSource rest = parted;
+    BatchSource rest = spilledResult;
     if (rest != null) {
       rest.close();
     }

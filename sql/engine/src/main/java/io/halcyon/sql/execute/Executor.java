@@ -30,7 +30,7 @@ public final class Executor implements EvaluationContext.Subqueries {
   private final Tables tables;
   private final MemoryBudget budget;
   private final WithQueries withQueries = new WithQueries(this);
-  private final Subplans subplans = new Subplans(this, withQueries::changeByRound);
+  private final Subplans subplans = new Subplans(this, withQueries::changesByRound);
   private final LockRows locks = new LockRows(this);
   private final OperatorFactory operators = new OperatorFactory(this);
   private final Optimizer optimizer;
@@ -38,15 +38,15 @@ public final class Executor implements EvaluationContext.Subqueries {
   private @Nullable BoundQuery statement;
   private boolean rowByRow;
   private int opening;
-  private ChangedRows changes =
+  private CteDmlExecutor cteDmlExecutor =
       changed -> {
         throw new IllegalStateException("a query that changes rows: " + changed.name());
       };
 
   /// Executes the DML within a statement's `WITH`.
-  public interface ChangedRows {
+  public interface CteDmlExecutor {
     /// Returns the `RETURNING` rows of a DML query, and executes it first if it has not run yet.
-    BatchSource rows(BoundQuery.Changed changed);
+    BatchSource rows(BoundQuery.DmlCte changed);
   }
 
   public Executor(Tables tables, MemoryBudget budget) {
@@ -64,8 +64,8 @@ public final class Executor implements EvaluationContext.Subqueries {
   }
 
   /// Sets the executor of the DML within the statement's `WITH`.
-  public void makeChanges(ChangedRows by) {
-    changes = by;
+  public void setCteDmlExecutor(CteDmlExecutor dmlExecutor) {
+    cteDmlExecutor = dmlExecutor;
   }
 
   /// Returns an executor of queries that read no tables.
@@ -85,12 +85,12 @@ public final class Executor implements EvaluationContext.Subqueries {
 
   /// Runs a query and returns all its batches. Their memory stays reserved.
   public List<Batch> all(BoundQuery query, EvaluationContext context) {
-    return Sources.all(open(query, context), budget);
+    return BatchSources.readAll(open(query, context), budget);
   }
 
   /// Returns all rows of a query as one batch.
   public Batch whole(BoundQuery query, EvaluationContext context) {
-    return Sources.whole(open(query, context), query.columns(), budget);
+    return BatchSources.readAsOneBatch(open(query, context), query.columns(), budget);
   }
 
   /// Opens a query.
@@ -101,7 +101,7 @@ public final class Executor implements EvaluationContext.Subqueries {
       rowByRow |= VolatileCalls.in(query).shareState(_ -> false);
     }
     PhysicalPlan plan = optimizer.statement(query, context);
-    locks.planned(query, plan);
+    locks.onPlanned(query, plan);
     return open(plan, context);
   }
 
@@ -114,7 +114,7 @@ public final class Executor implements EvaluationContext.Subqueries {
   /// Opens a query that makes its volatile calls one row at a time, and coalesces its rows into
   /// batches.
   public BatchSource openInRowOrder(BoundQuery query, EvaluationContext context) {
-    return Sources.gathered(openRowByRow(query, context), query.columns());
+    return BatchSources.coalesced(openRowByRow(query, context), query.columns());
   }
 
   /// Returns whether the statement's query calls a user-defined function that may modify tables.
@@ -129,8 +129,8 @@ public final class Executor implements EvaluationContext.Subqueries {
 
   @Override
   public IntFunction<List<@Nullable Object[]>> rows(
-      BoundExpression.Subquery subquery, Batch around, EvaluationContext context) {
-    return subplans.rows(subquery, around, context);
+      BoundExpression.Subquery subquery, Batch outer, EvaluationContext context) {
+    return subplans.rows(subquery, outer, context);
   }
 
   @Override
@@ -139,12 +139,12 @@ public final class Executor implements EvaluationContext.Subqueries {
   }
 
   /// Reserves memory for rows that the caller retains.
-  public void keep(Batch rows) {
+  public void reserve(Batch rows) {
     budget.reserve(rows);
   }
 
   /// Returns a memory account for rows that DML retains and can spill.
-  public OperatorMemory room() {
+  public OperatorMemory spillableMemory() {
     return budget.operator(_ -> {});
   }
 
@@ -180,8 +180,8 @@ public final class Executor implements EvaluationContext.Subqueries {
     return withQueries;
   }
 
-  ChangedRows changes() {
-    return changes;
+  CteDmlExecutor cteDmlExecutor() {
+    return cteDmlExecutor;
   }
 
   Tables tables() {
@@ -195,14 +195,14 @@ public final class Executor implements EvaluationContext.Subqueries {
     }
     opening++;
     try {
-      return watched(plan, operators.open(plan, context));
+      return instrumented(plan, operators.open(plan, context));
     } finally {
       opening--;
     }
   }
 
   /// Makes the rows of an operator cancellable, and counts them for `EXPLAIN ANALYZE`.
-  BatchSource watched(PhysicalPlan plan, BatchSource rows) {
-    return Sources.cancellable(profile == null ? rows : profile.measure(plan, rows), budget);
+  BatchSource instrumented(PhysicalPlan plan, BatchSource rows) {
+    return BatchSources.cancellable(profile == null ? rows : profile.measure(plan, rows), budget);
   }
 }

@@ -9,8 +9,8 @@ import io.halcyon.sql.evaluate.Folding;
 import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.fragment.JoinCounts;
 import io.halcyon.sql.fragment.JoinStep;
-import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.memory.OperatorMemory;
+import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.plan.explain.OperatorProfile;
 import io.halcyon.sql.plan.physical.JoinCondition;
 import io.halcyon.sql.plan.physical.PhysicalOperator;
@@ -62,7 +62,7 @@ final class FragmentSource implements BatchSource {
     this.groups = groups;
     this.context = context;
     this.memory = executor.memory(plan);
-    this.rows = Sources.lazily(this::open);
+    this.rows = BatchSources.lazily(this::open);
   }
 
   @Override
@@ -108,7 +108,7 @@ final class FragmentSource implements BatchSource {
     report(
         new JoinCounts(0, Lists.map(joins, _ -> new JoinCounts.OfJoin(0, 0))),
         (profile, _) -> profile.asked());
-    return Sources.widened(joined, returned, plan.columns());
+    return BatchSources.widened(joined, returned, plan.columns());
   }
 
   private static PhysicalPlan leftmost(PhysicalPlan node) {
@@ -170,7 +170,7 @@ final class FragmentSource implements BatchSource {
     List<Batch> all = new ArrayList<>();
     try (BatchSource right = selected(executor.open(join.right(), context), join.rightColumns())) {
       for (Batch batch = right.next(); batch != null; batch = right.next()) {
-        long bytes = Footprint.of(batch);
+        long bytes = SizeEstimator.of(batch);
         broadcastRows += batch.size();
         broadcastBytes += bytes;
         // The rows are held in both decoded and encoded form.
@@ -198,8 +198,8 @@ final class FragmentSource implements BatchSource {
                   () ->
                       colocated
                           ? executor.open(join.right(), context)
-                          : Sources.widened(
-                              Sources.of(Objects.requireNonNull(broadcasts.get(node))),
+                          : BatchSources.widened(
+                              BatchSources.of(Objects.requireNonNull(broadcasts.get(node))),
                               join.rightColumns(),
                               join.right().columns()));
       default -> BatchSource.of(unjoined);
@@ -207,7 +207,7 @@ final class FragmentSource implements BatchSource {
   }
 
   private static BatchSource selected(BatchSource source, List<Integer> columns) {
-    return Sources.mapped(
+    return BatchSources.mapped(
         source, batch -> new Batch(batch.size(), Lists.map(columns, batch.columns()::get)));
   }
 

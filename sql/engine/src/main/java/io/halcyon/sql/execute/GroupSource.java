@@ -23,22 +23,22 @@ final class GroupSource {
   static BatchSource of(
       BoundQuery.Group group, BatchSource input, EvaluationContext context, OperatorMemory memory) {
     if (!GroupStates.streams(group)) {
-      return kept(group, input, context, memory);
+      return sortBased(group, input, context, memory);
     }
     int width = group.input().columns().size();
     GroupStates states = new GroupStates(group.keys(), group.aggregates(), width, context);
-    return new StreamedGroups(
+    return new HashAggregate(
         group.columns(), HashJoin.types(group.input().columns()), states, input, memory);
   }
 
   /// Opens a sort-based aggregation over only the referenced columns. Other columns would use
   /// memory even if they are NULL.
-  private static BatchSource kept(
+  private static BatchSource sortBased(
       BoundQuery.Group group, BatchSource input, EvaluationContext context, OperatorMemory memory) {
     List<BoundExpression> looking = new ArrayList<>(group.keys());
     looking.addAll(group.aggregates());
     if (!looking.stream().allMatch(Conjuncts::movable)) {
-      return new GroupPasses(group, input, context, memory);
+      return new SortAggregate(group, input, context, memory);
     }
     BitSet needed = new BitSet();
     looking.forEach(expression -> Conjuncts.columns(expression, needed));
@@ -70,9 +70,9 @@ final class GroupSource {
                 .map(BoundExpression.Aggregate.class::cast)
                 .toList());
     BatchSource rows =
-        Sources.mapped(
+        BatchSources.mapped(
             input,
             batch -> new Batch(batch.size(), ordinals.stream().map(batch.columns()::get).toList()));
-    return new GroupPasses(narrow, rows, context, memory);
+    return new SortAggregate(narrow, rows, context, memory);
   }
 }

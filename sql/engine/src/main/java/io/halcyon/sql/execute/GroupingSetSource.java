@@ -7,7 +7,7 @@ import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.memory.Spool;
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
 import io.halcyon.sql.value.Vector;
@@ -26,10 +26,11 @@ final class GroupingSetSource {
       OperatorMemory memory) {
     Spool rows = new Spool(HashJoin.types(group.input().columns()), memory.another());
     BatchSource groups =
-        Sources.chain(
+        BatchSources.chain(
             Lists.map(
                 group.sets(),
-                set -> Sources.lazily(() -> grouped(group, set, rows.read(), context, memory))));
+                set ->
+                    BatchSources.lazily(() -> grouped(group, set, rows.read(), context, memory))));
     return new BatchSource() {
       private boolean begun;
 
@@ -68,7 +69,7 @@ final class GroupingSetSource {
     int first = all.keys().size();
     columns.addAll(all.columns().subList(first, first + all.aggregates().size()));
     BoundQuery.Group group = new BoundQuery.Group(all.input(), columns, keys, all.aggregates());
-    return Sources.mapped(
+    return BatchSources.mapped(
         GroupSource.of(group, rows, context, memory), found -> widened(all, set, found));
   }
 
@@ -81,7 +82,7 @@ final class GroupingSetSource {
       wide.add(
           at >= 0
               ? found.columns().get(at)
-              : Vector.repeat(all.keys().get(key).type().carrier(), null, found.size()));
+              : Vector.repeat(all.keys().get(key).type().physicalType(), null, found.size()));
     }
     wide.addAll(found.columns().subList(set.size(), found.columns().size()));
     for (List<Integer> asked : all.groupings()) {
@@ -89,7 +90,7 @@ final class GroupingSetSource {
       for (int key : asked) {
         bits = bits << 1 | (set.contains(key) ? 0 : 1);
       }
-      wide.add(Vector.repeat(Carrier.INT, bits, found.size()));
+      wide.add(Vector.repeat(PhysicalType.INT, bits, found.size()));
     }
     return new Batch(found.size(), wide);
   }

@@ -4,7 +4,7 @@ import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.OperatorMemory;
-import io.halcyon.sql.memory.Parts;
+import io.halcyon.sql.memory.SpillPartitions;
 import io.halcyon.sql.plan.logical.JoinKind;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// spill to disk first. Owned by one thread.
 ///
 /// An inner join does not trust estimates. While it builds from a long right input, it reads ahead
-/// in the left. If the left ends first, the two swap roles ({@link ReversedJoin}).
+/// in the left. If the left ends first, the two swap roles ({@link ReversedHashJoin}).
 ///
 /// The right input is normally read once. With a {@link Lookup}, only the matches of each left
 /// batch are read, for as long as that is cheaper.
@@ -52,10 +52,10 @@ final class HashJoin implements BatchSource {
   private long lookedUp;
   private @Nullable JoinTable table;
   // The current left batch.
-  private @Nullable Batch rows;
-  private boolean over;
+  private @Nullable Batch leftBatch;
+  private boolean finished;
   // The operator that has replaced this one: a spilling join or a reversed join.
-  private @Nullable BatchSource instead;
+  private @Nullable BatchSource replacement;
 
   /// @param lookup null to read the whole right input at once
   HashJoin(
@@ -75,26 +75,26 @@ final class HashJoin implements BatchSource {
 
   @Override
   public @Nullable Batch next() {
-    while (instead == null && !over) {
-      Batch now = rows;
-      if (now == null) {
+    while (replacement == null && !finished) {
+      Batch current = leftBatch;
+      if (current == null) {
         Batch last = begin(left.next());
         if (last != null) {
           return last;
         }
         continue;
       }
-      JoinTable with = Objects.requireNonNull(table);
-      Batch pairs = with.pairs();
+      JoinTable hashTable = Objects.requireNonNull(table);
+      Batch pairs = hashTable.pairs();
       if (pairs == null) {
-        rows = null;
-        pairs = spec.rest(now, with.found());
+        leftBatch = null;
+        pairs = spec.leftRowsAfterProbe(current, hashTable.found());
       }
       if (pairs.size() > 0) {
         return pairs;
       }
     }
-    BatchSource rest = instead;
+    BatchSource rest = replacement;
     Batch more = rest == null ? null : rest.next();
     if (more == null) {
       table = null;
@@ -109,20 +109,20 @@ final class HashJoin implements BatchSource {
   /// @return the unmatched right rows once the left input has ended; null if there are none to
   ///   return
   private @Nullable Batch begin(@Nullable Batch batch) {
-    JoinTable with = table;
-    if ((batch != null || spec.keepsRight()) && (with == null || partial)) {
-      with = table(batch);
-      table = with;
-      if (with == null) {
+    JoinTable hashTable = table;
+    if ((batch != null || spec.keepsRight()) && (hashTable == null || partial)) {
+      hashTable = table(batch);
+      table = hashTable;
+      if (hashTable == null) {
         return null;
       }
     }
     if (batch == null) {
-      over = true;
-      return with == null ? null : with.unmatched();
+      finished = true;
+      return hashTable == null ? null : hashTable.unmatched();
     }
-    Objects.requireNonNull(with).begin(batch);
-    rows = batch;
+    Objects.requireNonNull(hashTable).begin(batch);
+    leftBatch = batch;
     return null;
   }
 
@@ -137,7 +137,7 @@ final class HashJoin implements BatchSource {
     partial = true;
     lookedUp += batch.size();
     return new JoinTable(
-        spec, Sources.whole(by.inner().apply(batch), spec.rightColumns()), context);
+        spec, BatchSources.readAsOneBatch(by.inner().apply(batch), spec.rightColumns()), context);
   }
 
   /// Builds the hash table from the whole right input. Returns null if another operator has taken
@@ -157,7 +157,7 @@ final class HashJoin implements BatchSource {
       rightRows += batch.size();
       if (!memory.offer(batch, spec.entryBytes())) {
         if (canSpill) {
-          left = Sources.concat(ahead, left);
+          left = BatchSources.concat(ahead, left);
           spill(kept, rights, first);
           return null;
         }
@@ -167,7 +167,8 @@ final class HashJoin implements BatchSource {
         Batch more = left.next();
         if (more == null) {
           ahead.addFirst(first);
-          instead = new ReversedJoin(spec, ahead, Sources.concat(kept, rights), context);
+          replacement =
+              new ReversedHashJoin(spec, ahead, BatchSources.concat(kept, rights), context);
           return null;
         }
         ahead.add(more);
@@ -175,7 +176,7 @@ final class HashJoin implements BatchSource {
         reversible = memory.offer(more, 0);
       }
     }
-    left = Sources.concat(ahead, left);
+    left = BatchSources.concat(ahead, left);
     rights.close();
     Batch whole =
         kept.isEmpty()
@@ -190,11 +191,12 @@ final class HashJoin implements BatchSource {
   /// @param kept the right rows read so far
   /// @param first the left batch read so far
   private void spill(List<Batch> kept, BatchSource rights, @Nullable Batch first) {
-    BatchSource lefts = first == null ? left : Sources.concat(List.of(first), left);
-    instead =
-        spec.leftKeys().isEmpty() || memory.level() >= Parts.LEVELS_MAX
-            ? new ChunkedJoin(spec, lefts, kept, rights, context, memory)
-            : new PartedJoin(spec, context, memory).of(lefts, Sources.concat(kept, rights));
+    BatchSource lefts = first == null ? left : BatchSources.concat(List.of(first), left);
+    replacement =
+        spec.leftKeys().isEmpty() || memory.level() >= SpillPartitions.LEVELS_MAX
+            ? new BlockNestedLoopJoin(spec, lefts, kept, rights, context, memory)
+            : new GraceHashJoin(spec, context, memory)
+                .open(lefts, BatchSources.concat(kept, rights));
   }
 
   static List<SqlType> types(List<OutputColumn> columns) {
@@ -208,11 +210,11 @@ final class HashJoin implements BatchSource {
     if (rights != null) {
       rights.close();
     }
-    BatchSource rest = instead;
+    BatchSource rest = replacement;
     if (rest != null) {
       rest.close();
     }
-    over = true;
+    finished = true;
     table = null;
     memory.close();
   }

@@ -61,7 +61,7 @@ record JoinOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
     if (join.kind().pairs()) {
       right.kept.forEach(index -> places.add(leftWidth + index));
     }
-    return Sources.widened(
+    return BatchSources.widened(
         hash(join, left, right, left.narrow(lefts), _ -> right.narrow(rights.get())),
         places,
         plan.columns());
@@ -91,10 +91,10 @@ record JoinOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
                       restriction.plan(), RuntimeValues.bind(bindings, List.of(rows), context)));
       boolean gathers =
           restriction.mode() == Restriction.Mode.GATHERED_LOOKUP && !executor.isRowByRow();
-      BatchSource batches = Sources.sliced(lefts);
+      BatchSource batches = BatchSources.sliced(lefts);
       return new HashJoin(
           spec,
-          gathers ? Sources.gathered(batches, spec.leftColumns()) : batches,
+          gathers ? BatchSources.coalesced(batches, spec.leftColumns()) : batches,
           all,
           new HashJoin.Lookup(matches, restriction.leftRowsMax()),
           context,
@@ -180,7 +180,7 @@ record JoinOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
     BatchSource narrow(BatchSource rows) {
       return isWhole()
           ? rows
-          : Sources.mapped(
+          : BatchSources.mapped(
               rows, batch -> new Batch(batch.size(), Lists.map(kept, batch.columns()::get)));
     }
   }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///   right; may be empty
 /// @param keyTypes the types of the keys
 /// @param residual the remaining predicate over both inputs; null for none
-/// @param partners the part of the residual that can find candidates; null if there are keys, or if
+/// @param search the part of the residual that can find candidates; null if there are keys, or if
 ///   no part can
 record JoinSpec(
     JoinKind kind,
@@ -33,7 +33,7 @@ record JoinSpec(
     List<CompiledExpression> rightKeys,
     List<SqlType> keyTypes,
     @Nullable Conjunction residual,
-    @Nullable JoinSearch partners) {
+    @Nullable JoinSearch search) {
   /// Returns whether unmatched left rows are returned.
   boolean keepsLeft() {
     return kind == JoinKind.LEFT || kind == JoinKind.FULL || kind == JoinKind.ANTI;
@@ -47,7 +47,7 @@ record JoinSpec(
   /// Returns the memory overhead for each row in a table of the right input.
   int entryBytes() {
     return HashJoin.ENTRY_BYTES
-        * (partners instanceof Alternatives(var matches) ? 2 * matches.size() : 1);
+        * (search instanceof Alternatives(var matches) ? 2 * matches.size() : 1);
   }
 
   static List<Vector> evaluate(
@@ -67,15 +67,15 @@ record JoinSpec(
 
   /// Returns whether left rows are emitted after all their matches are known, as in outer, semi and
   /// anti joins.
-  boolean givesLeft() {
+  boolean emitsLeftAfterProbe() {
     return keepsLeft() || kind == JoinKind.SEMI;
   }
 
   /// Returns the left rows to emit after all their matches are known. The result may be empty.
   ///
   /// @param found the left rows that have a match
-  Batch rest(Batch lefts, BitSet found) {
-    if (!givesLeft()) {
+  Batch leftRowsAfterProbe(Batch lefts, BitSet found) {
+    if (!emitsLeftAfterProbe()) {
       return new Batch(0, List.of());
     }
     int[] kept = kind == JoinKind.SEMI ? found.stream().toArray() : unset(found, lefts.size());

@@ -5,8 +5,8 @@ import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupKey;
-import io.halcyon.sql.evaluate.KeyNumbers;
-import io.halcyon.sql.execute.Partners.Candidates;
+import io.halcyon.sql.evaluate.KeyHashTable;
+import io.halcyon.sql.execute.JoinCandidateSearch.Candidates;
 import io.halcyon.sql.plan.logical.JoinKind;
 import io.halcyon.sql.plan.physical.JoinSearch;
 import io.halcyon.sql.value.Batch;
@@ -18,8 +18,8 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The hash table of a join's right rows, with the probe position in the current left batch.
-/// Without keys, the candidates are all rows, or those that {@link Partners} finds. Owned by one
-/// thread.
+/// Without keys, the candidates are all rows, or those that {@link JoinCandidateSearch} finds.
+/// Owned by one thread.
 final class JoinTable {
   private static final Batch NONE = new Batch(0, List.of());
   private static final int END = -1;
@@ -30,12 +30,12 @@ final class JoinTable {
   private final JoinSpec spec;
   private final EvaluationContext context;
   private final Batch right;
-  private final KeyNumbers keys = new KeyNumbers();
+  private final KeyHashTable keys = new KeyHashTable();
   // The hash chains: the first row for each key number, and for each row the next row with the same
   // key.
   private final int[] first;
   private final int[] following;
-  private Partners.@Nullable Search search;
+  private JoinCandidateSearch.@Nullable Search search;
   private final BitSet matched = new BitSet();
   // The probe state for the current left batch.
   private Batch left = new Batch(0, List.of());
@@ -55,9 +55,10 @@ final class JoinTable {
     this.right = right;
     this.first = new int[right.size()];
     this.following = new int[right.size()];
-    JoinSearch partners = right.size() < SEARCHED_ROWS_MIN ? null : spec.partners();
+    JoinSearch joinSearch = right.size() < SEARCHED_ROWS_MIN ? null : spec.search();
     try {
-      this.search = partners == null ? null : Partners.among(partners, right, context);
+      this.search =
+          joinSearch == null ? null : JoinCandidateSearch.build(joinSearch, right, context);
     } catch (SqlError e) {
       requireOfValue(e);
     }
@@ -83,7 +84,7 @@ final class JoinTable {
       GroupKey key = spec.key(values, at);
       if (key != null) {
         int known = keys.find(key);
-        int number = known == KeyNumbers.NONE ? keys.add(key) : known;
+        int number = known == KeyHashTable.NONE ? keys.add(key) : known;
         following[at] = one ? END : first[number];
         first[number] = at;
       }
@@ -106,7 +107,7 @@ final class JoinTable {
     if (right.size() == 0) {
       // The keys are not needed, and might fail.
       numbers = new int[batch.size()];
-      Arrays.fill(numbers, KeyNumbers.NONE);
+      Arrays.fill(numbers, KeyHashTable.NONE);
     } else if (search == null) {
       numbers = numbers(JoinSpec.evaluate(spec.leftKeys(), batch, context), batch.size());
     }
@@ -121,7 +122,7 @@ final class JoinTable {
       known = new int[rows];
       for (int at = 0; at < rows; at++) {
         GroupKey key = spec.key(values, at);
-        known[at] = key == null ? KeyNumbers.NONE : keys.find(key);
+        known[at] = key == null ? KeyHashTable.NONE : keys.find(key);
       }
     }
     return known;
@@ -158,7 +159,7 @@ final class JoinTable {
 
   private int firstCandidate() {
     if (searched == null) {
-      return numbers[row] == KeyNumbers.NONE ? END : first[numbers[row]];
+      return numbers[row] == KeyHashTable.NONE ? END : first[numbers[row]];
     }
     candidates = searched.apply(row);
     place = candidates.start();

@@ -2,11 +2,11 @@ package io.halcyon.sql.execute;
 
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.Join.Kind;
-import io.halcyon.sql.bound.Repeatable;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
@@ -36,7 +36,7 @@ final class LateralJoin implements BatchSource {
   private int at;
 
   // The right rows for the current left row; null until they are opened.
-  private @Nullable BatchSource partners;
+  private @Nullable BatchSource rightRows;
   private boolean found;
 
   /// @param right maps a left batch to a function that opens the query for a row position
@@ -50,15 +50,15 @@ final class LateralJoin implements BatchSource {
     this.join = join;
     this.condition =
         Conjunction.folded(Conjuncts.of(join.condition()), join.columns().size(), context);
-    this.gatheredMax = Repeatable.is(join) ? Batch.ROWS : 1;
+    this.gatheredMax = DeterminismAnalyzer.isDeterministic(join) ? Batch.ROWS : 1;
     this.context = context;
   }
 
   @Override
   public @Nullable Batch next() {
     while (true) {
-      Batch now = rows;
-      if (now == null || at == now.size()) {
+      Batch current = rows;
+      if (current == null || at == current.size()) {
         Batch next = left.next();
         rows = next;
         at = 0;
@@ -68,7 +68,7 @@ final class LateralJoin implements BatchSource {
         ofRows = right.apply(next);
         continue;
       }
-      List<Batch> some = some(now);
+      List<Batch> some = some(current);
       if (!some.isEmpty()) {
         return Batches.concat(some, join.columns());
       }
@@ -88,7 +88,7 @@ final class LateralJoin implements BatchSource {
         // The left values are not counted, because they are in memory anyway.
         List<Vector> columns = joined.columns();
         bytes +=
-            Footprint.of(
+            SizeEstimator.of(
                 new Batch(joined.size(), columns.subList(lefts.columns().size(), columns.size())));
       }
     }
@@ -99,16 +99,16 @@ final class LateralJoin implements BatchSource {
   /// Returns the next joined rows for the current left row. After the last of them, advances to the
   /// next left row.
   private @Nullable Batch joined(Batch lefts) {
-    BatchSource source = partners;
+    BatchSource source = rightRows;
     if (source == null) {
       source = ofRows.apply(at);
-      partners = source;
+      rightRows = source;
       found = false;
     }
     Batch batch = source.next();
     if (batch == null) {
       source.close();
-      partners = null;
+      rightRows = null;
       int[] row = {at++};
       return join.kind() == Kind.LEFT && !found
           ? Batches.beside(lefts.select(row, 1), Batches.nulls(join.right().columns(), 1))
@@ -129,8 +129,8 @@ final class LateralJoin implements BatchSource {
   @Override
   public void close() {
     left.close();
-    if (partners != null) {
-      partners.close();
+    if (rightRows != null) {
+      rightRows.close();
     }
   }
 }

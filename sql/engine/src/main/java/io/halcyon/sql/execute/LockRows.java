@@ -20,21 +20,21 @@ public final class LockRows {
   // node above it reads tables.
   private @Nullable PhysicalPlan belowResult;
   private @Nullable BoundQuery result;
-  private @Nullable LockingSource ofResult;
+  private @Nullable LockingSource resultLocker;
 
   LockRows(Executor executor) {
     this.executor = executor;
   }
 
   /// Sets the query whose rows the client receives. Must be called before that query is opened.
-  public void result(BoundQuery query) {
+  public void setResultQuery(BoundQuery query) {
     result = query;
   }
 
   /// Sets how many result rows the client currently requests. A cursor locks no more than that.
   public void demand(long rows) {
-    if (ofResult != null) {
-      ofResult.demand(rows);
+    if (resultLocker != null) {
+      resultLocker.demand(rows);
     }
   }
 
@@ -42,15 +42,15 @@ public final class LockRows {
   ///
   /// @return false if that is not possible; nothing has been read in that case
   public boolean detach() {
-    if (ofResult != null) {
-      ofResult.detach();
+    if (resultLocker != null) {
+      resultLocker.detach();
     }
-    return ofResult != null;
+    return resultLocker != null;
   }
 
   /// Records the plan of a query that is about to be opened.
   @SuppressWarnings("ReferenceEquality") // Different queries may be equal.
-  void planned(BoundQuery query, PhysicalPlan plan) {
+  void onPlanned(BoundQuery query, PhysicalPlan plan) {
     if (query == result) {
       belowResult = plan;
     }
@@ -77,7 +77,7 @@ public final class LockRows {
             lock.needed(),
             lock.rowsWanted(),
             context);
-    ofResult = plan == belowResult ? rows : ofResult;
+    resultLocker = plan == belowResult ? rows : resultLocker;
     return rows;
   }
 

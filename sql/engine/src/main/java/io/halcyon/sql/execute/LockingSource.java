@@ -73,7 +73,7 @@ final class LockingSource implements BatchSource {
     List<Batch> kept = new ArrayList<>();
     SpillFile file = null;
     try (BatchSource rest = candidates) {
-      candidates = Sources.of(List.of());
+      candidates = BatchSources.of(List.of());
       for (Batch batch = rest.next(); batch != null; batch = rest.next()) {
         if (file == null && memory.offer(batch, 0)) {
           kept.add(batch);
@@ -87,7 +87,9 @@ final class LockingSource implements BatchSource {
       }
     }
     candidates =
-        file == null ? Sources.of(kept) : Sources.chain(List.of(Sources.of(kept), file.read()));
+        file == null
+            ? BatchSources.of(kept)
+            : BatchSources.chain(List.of(BatchSources.of(kept), file.read()));
     lockers.stream().filter(Objects::nonNull).forEach(RowLocker::detach);
   }
 
@@ -156,7 +158,7 @@ final class LockingSource implements BatchSource {
   private Batch rechecked(List<Batch> inputs, int row) {
     BoundQuery query =
         plan.recheck().apply(Lists.map(inputs, input -> input.between(row, row + 1)).iterator());
-    return Sources.whole(
+    return BatchSources.readAsOneBatch(
         executor.open(executor.optimizer().once(query, needed, context), context), columns);
   }
 

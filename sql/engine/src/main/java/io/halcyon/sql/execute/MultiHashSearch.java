@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Finds the candidates of a join on {@link Alternatives}, with one hash table for each
 /// alternative. Owned by one thread.
 
-final class MultiHashSearch implements Partners.Search {
+final class MultiHashSearch implements JoinCandidateSearch.Search {
   private final List<Alternatives.Match> matches;
   private final EvaluationContext context;
   private final List<Map<GroupKey, List<Integer>>> tables = new ArrayList<>();
@@ -44,7 +44,7 @@ final class MultiHashSearch implements Partners.Search {
   /// Returns a function from a row's position to its distinct non-NULL keys.
   private IntFunction<List<GroupKey>> keys(
       Alternatives.Match match, Alternatives.Values side, Batch rows) {
-    Vector all = Partners.values(side.expression(), rows, context);
+    Vector all = JoinCandidateSearch.evaluate(side.expression(), rows, context);
     List<SqlType> type = List.of(match.left().type());
     return row -> {
       Stream<Object> values =
@@ -59,7 +59,7 @@ final class MultiHashSearch implements Partners.Search {
   }
 
   @Override
-  public IntFunction<Partners.Candidates> of(Batch left) {
+  public IntFunction<JoinCandidateSearch.Candidates> of(Batch left) {
     List<IntFunction<List<GroupKey>>> keys =
         Lists.map(matches, match -> keys(match, match.left(), left));
     return row -> {
@@ -70,7 +70,7 @@ final class MultiHashSearch implements Partners.Search {
         }
       }
       int[] rows = found.stream().mapToInt(Integer::intValue).sorted().distinct().toArray();
-      return new Partners.Candidates(rows, 0, rows.length);
+      return new JoinCandidateSearch.Candidates(rows, 0, rows.length);
     };
   }
 }

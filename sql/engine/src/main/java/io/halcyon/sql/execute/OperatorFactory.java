@@ -6,7 +6,7 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.Constant;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.Group;
-import io.halcyon.sql.bound.Repeatable;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.VolatileCalls;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
@@ -49,10 +49,10 @@ final class OperatorFactory {
       case PhysicalOperator.Scan scan ->
           new ScanOperators(executor, plan, context).open(scan, null);
       case PhysicalOperator.IndexUnion union ->
-          Sources.chain(Lists.map(union.inputs(), input -> executor.open(input, context)));
+          BatchSources.chain(Lists.map(union.inputs(), input -> executor.open(input, context)));
       case PhysicalOperator.Append(var inputs) -> append(inputs, context);
       case PhysicalOperator.Filter(var input, var predicates, long wanted) ->
-          Effects.sparing(
+          SideEffectLimiter.apply(
               executor,
               openFor(predicates, wanted, input, context),
               rows -> filtered(rows, predicates, plan.columns(), context),
@@ -60,7 +60,7 @@ final class OperatorFactory {
               wanted);
       case PhysicalOperator.Project project -> project(plan, project, context);
       case PhysicalOperator.Rearrange(var input, var places) ->
-          Sources.mapped(
+          BatchSources.mapped(
               executor.open(input, context),
               rows -> new Batch(rows.size(), Lists.map(places, rows.columns()::get)));
       case PhysicalOperator.Aggregate aggregate -> aggregate(plan, aggregate, context);
@@ -79,7 +79,8 @@ final class OperatorFactory {
               executor.memory(plan));
       case PhysicalOperator.Distinct(var input) -> distinct(plan, executor.open(input, context));
       case PhysicalOperator.Unique(var input, var keys) ->
-          Sources.mapped(executor.open(input, context), new Neighbours(keys)::firstOfEach);
+          BatchSources.mapped(
+              executor.open(input, context), new KeyChangeDetector(keys)::firstRowOfEachKey);
       case PhysicalOperator.Limit(var input, var bounds) -> {
         executor.locks().descend(plan, List.of(), input);
         yield new LimitSource(executor.open(input, context), bounds.offset(), bounds.count());
@@ -123,18 +124,20 @@ final class OperatorFactory {
             && scan.access().lock() == null
             && !executor.isRowByRow()
             && Lists.any(expressions, each -> !Conjuncts.movable(each))
-            && expressions.stream().allMatch(Repeatable::is);
-    return gathers ? Sources.gathered(rows, input.columns()) : rows;
+            && expressions.stream().allMatch(DeterminismAnalyzer::isDeterministic);
+    return gathers ? BatchSources.coalesced(rows, input.columns()) : rows;
   }
 
   private BatchSource source(BoundQuery leaf, EvaluationContext context) {
     return switch (leaf) {
       case BoundQuery.SingleRow _ -> BatchSource.of(Batch.SINGLE_ROW);
-      case BoundQuery.Rows rows -> Leaves.values(rows, executor.isRowByRow(), context);
-      case BoundQuery.FunctionScan scan -> Sources.lazily(() -> Leaves.functions(scan, context));
-      case BoundQuery.Working rows -> executor.withQueries().open(rows);
-      case BoundQuery.Given given -> Sources.of(given.rows());
-      case BoundQuery.Changed rows -> Sources.lazily(() -> executor.changes().rows(rows));
+      case BoundQuery.Rows rows -> LeafSources.values(rows, executor.isRowByRow(), context);
+      case BoundQuery.FunctionScan scan ->
+          BatchSources.lazily(() -> LeafSources.functions(scan, context));
+      case BoundQuery.WorkTable rows -> executor.withQueries().open(rows);
+      case BoundQuery.TransitionTable given -> BatchSources.of(given.rows());
+      case BoundQuery.DmlCte rows ->
+          BatchSources.lazily(() -> executor.cteDmlExecutor().rows(rows));
       default -> throw new IllegalArgumentException("not a leaf: " + leaf.getClass());
     };
   }
@@ -145,9 +148,9 @@ final class OperatorFactory {
       sources.add(
           sources.isEmpty()
               ? executor.open(input, context)
-              : Sources.lazily(() -> executor.open(input, context)));
+              : BatchSources.lazily(() -> executor.open(input, context)));
     }
-    return Sources.chain(sources);
+    return BatchSources.chain(sources);
   }
 
   private static BatchSource filtered(
@@ -159,7 +162,8 @@ final class OperatorFactory {
       return rows;
     }
     Conjunction compiled = Conjunction.folded(conditions, columns.size(), context);
-    return Sources.evaluated(rows, batch -> compiled.filter(batch, context), conditions, columns);
+    return BatchSources.evaluated(
+        rows, batch -> compiled.filter(batch, context), conditions, columns);
   }
 
   private BatchSource project(
@@ -168,19 +172,19 @@ final class OperatorFactory {
       executor.locks().descend(plan, project.expressions(), project.input());
     }
     BatchSource input =
-        Sources.sliced(
+        BatchSources.sliced(
             openFor(project.expressions(), project.rowsWanted(), project.input(), context));
     int width = project.input().columns().size();
     List<CompiledExpression> compiled =
         Lists.map(project.expressions(), each -> CompiledExpression.folded(each, width, context));
     UnaryOperator<Batch> computed =
         rows -> new Batch(rows.size(), Lists.map(compiled, each -> each.evaluate(rows, context)));
-    return Effects.sparing(
+    return SideEffectLimiter.apply(
         executor,
         input,
         rows ->
             filtered(
-                Sources.evaluated(rows, computed, project.expressions(), plan.columns()),
+                BatchSources.evaluated(rows, computed, project.expressions(), plan.columns()),
                 project.predicates(),
                 plan.columns(),
                 context),
@@ -196,17 +200,19 @@ final class OperatorFactory {
       GroupStates states =
           new GroupStates(group.keys(), group.aggregates(), input.columns().size(), context);
       BatchSource rows = atShards(input, states, context);
-      return new StreamedGroups(
+      return new HashAggregate(
           group.columns(),
           HashJoin.types(input.columns()),
           states,
-          executor.watched(input, rows),
+          executor.instrumented(input, rows),
           executor.memory(plan));
     }
     BatchSource rows = executor.open(input, context);
     return GroupSource.of(
         group,
-        VolatileCalls.in(group.aggregates()).mayInteract() ? Sources.sliced(rows, () -> 1) : rows,
+        VolatileCalls.in(group.aggregates()).mayInteract()
+            ? BatchSources.sliced(rows, () -> 1)
+            : rows,
         context,
         executor.memory(plan));
   }
@@ -218,7 +224,7 @@ final class OperatorFactory {
       PhysicalPlan plan, @Nullable GroupStates groups, EvaluationContext context) {
     if (plan.operator() instanceof PhysicalOperator.ShardFragment fragment) {
       return fragment.fallback() == null
-          ? executor.watched(fragment.input(), atShards(fragment.input(), groups, context))
+          ? executor.instrumented(fragment.input(), atShards(fragment.input(), groups, context))
           : new FragmentSource(executor, plan, groups, context);
     }
     return new ScanOperators(executor, plan, context)
@@ -232,10 +238,10 @@ final class OperatorFactory {
   private BatchSource setOperation(
       PhysicalPlan plan, PhysicalOperator.SetOperation set, EvaluationContext context) {
     BatchSource rows =
-        new MatchedRows(
+        new HashSetOperation(
             executor.open(set.left(), context),
             executor.open(set.right(), context),
-            new MatchedRows.Kind(HashJoin.types(plan.columns()), set.intersect(), set.all()),
+            new HashSetOperation.Kind(HashJoin.types(plan.columns()), set.intersect(), set.all()),
             executor.memory(plan));
     return set.all() ? rows : distinct(plan, rows);
   }

@@ -1,8 +1,8 @@
 package io.halcyon.sql.execute;
 
-import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.memory.OperatorMemory;
+import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
 import java.util.ArrayDeque;
@@ -52,7 +52,7 @@ final class ReadAhead implements BatchSource {
     long bytes = 0;
     for (Batch batch = input.next(); batch != null; batch = input.next()) {
       buffered.add(batch);
-      long size = Footprint.of(batch);
+      long size = SizeEstimator.of(batch);
       rows += batch.size();
       bytes += size;
       if (rows > rowsMax || bytes > bytesMax || !memory.offer(size)) {

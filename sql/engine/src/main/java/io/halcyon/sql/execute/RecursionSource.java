@@ -3,8 +3,8 @@ package io.halcyon.sql.execute;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.GroupKey;
-import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.memory.OperatorMemory;
+import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.memory.Spool;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
@@ -84,7 +84,7 @@ final class RecursionSource implements BatchSource {
   }
 
   private BatchSource distinct(BatchSource rows) {
-    return recursion.all() ? rows : Sources.mapped(rows, this::unseen);
+    return recursion.all() ? rows : BatchSources.mapped(rows, this::unseen);
   }
 
   /// Stores rows for the next round, and returns a compact copy, because the input may share the
@@ -93,7 +93,7 @@ final class RecursionSource implements BatchSource {
     Batch copy = Batches.copy(List.of(rows), recursion.columns());
     few.add(copy);
     fewRows += copy.size();
-    fewBytes += Footprint.of(copy);
+    fewBytes += SizeEstimator.of(copy);
     if (fewRows > Batch.ROWS / 2 || fewBytes > FEW_BYTES) {
       flush();
     }

@@ -2,7 +2,7 @@ package io.halcyon.sql.execute;
 
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.plan.physical.Binding;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -68,7 +68,7 @@ final class RuntimeValues {
     for (Binding binding : bindings) {
       if (bound.runtimeValues().get(binding.target().slot()) instanceof SqlArray array) {
         int length = Types.elementOf(binding.target().type()).length();
-        bytes += length > 0 ? (long) length * array.size() : Footprint.ofOne(array);
+        bytes += length > 0 ? (long) length * array.size() : SizeEstimator.ofValue(array);
       }
     }
     return bytes <= FILTER_BYTES_MAX;

@@ -6,9 +6,9 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.Subquery;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Comparison;
-import io.halcyon.sql.bound.Ranking;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -42,7 +42,8 @@ record ScanOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
     // The bounds may depend on a subquery, which must not run unless rows are requested.
     boolean waits =
         Lists.any(scan.access().conditions(), each -> BoundTrees.has(each, Subquery.class));
-    return widened(waits ? Sources.lazily(() -> read(scan, groups)) : read(scan, groups), scan);
+    return widened(
+        waits ? BatchSources.lazily(() -> read(scan, groups)) : read(scan, groups), scan);
   }
 
   private BatchSource read(PhysicalOperator.Scan scan, @Nullable GroupStates groups) {
@@ -51,30 +52,31 @@ record ScanOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
     if (groups != null) {
       return tables.openGrouped(access, scan.path(), groups, context);
     }
-    return scan.ranking() == null
+    return scan.topN() == null
         ? tables.open(access, scan.path(), context)
-        : tables.openRanked(access, scan.path(), scan.ranking(), context);
+        : tables.openRanked(access, scan.path(), scan.topN(), context);
   }
 
   private BatchSource adaptive(PhysicalOperator.Scan ordered, PhysicalOperator.Scan fallback) {
-    Ranking ranking = Objects.requireNonNull(fallback.ranking());
+    TopN topN = Objects.requireNonNull(fallback.topN());
     return AdaptiveTopNScan.open(
-        ranking.count(),
+        topN.count(),
         fallback.path().costInAnyOrder(),
-        goesOn ->
+        shouldContinue ->
             widened(
                 executor
                     .tables()
-                    .openWhile(withValues(ordered.access()), ordered.path(), goesOn, context),
+                    .openWhile(
+                        withValues(ordered.access()), ordered.path(), shouldContinue, context),
                 ordered),
         () -> {
           executor.report(plan, OperatorProfile::fellBack);
           return new SortSource(
               open(fallback, null),
               plan.columns(),
-              ranking.keys(),
+              topN.keys(),
               plan.columns().size(),
-              ranking.count(),
+              topN.count(),
               executor.memory(plan));
         });
   }
@@ -110,6 +112,6 @@ record ScanOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
   }
 
   private BatchSource widened(BatchSource rows, PhysicalOperator.Scan scan) {
-    return Sources.widened(rows, scan.access().columns(), plan.columns());
+    return BatchSources.widened(rows, scan.access().columns(), plan.columns());
   }
 }

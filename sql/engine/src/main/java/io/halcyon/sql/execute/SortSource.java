@@ -3,10 +3,10 @@ package io.halcyon.sql.execute;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.evaluate.Batches;
-import io.halcyon.sql.evaluate.FirstRows;
 import io.halcyon.sql.evaluate.RowOrder;
-import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.evaluate.TopNBuffer;
 import io.halcyon.sql.memory.OperatorMemory;
+import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
@@ -81,12 +81,12 @@ final class SortSource implements BatchSource {
     List<SqlType> types = columns.stream().map(OutputColumn::type).toList();
     boolean canSpill = memory.canSpill(types);
     List<Batch> kept = new ArrayList<>();
-    SortedRuns runs = null;
+    ExternalSort runs = null;
     try (BatchSource all = input) {
       for (Batch rows = all.next(); rows != null; rows = all.next()) {
         if (!memory.offer(rows, PLACE_BYTES + Long.BYTES * keys.size())) {
           if (canSpill) {
-            runs = runs == null ? new SortedRuns(types, keys, memory) : runs;
+            runs = runs == null ? new ExternalSort(types, keys, memory) : runs;
             // The run includes this batch, because it is in memory anyway.
             kept.add(rows);
             runs.add(kept);
@@ -114,16 +114,16 @@ final class SortSource implements BatchSource {
   /// Runs a top-N. Returns null if its rows are too large; the rows so far are then pushed back
   /// onto the input.
   private @Nullable Batch first(int most) {
-    FirstRows first = new FirstRows(columns, keys, most);
+    TopNBuffer first = new TopNBuffer(columns, keys, most);
     long unchecked = 0;
     for (Batch rows = input.next(); rows != null; rows = input.next()) {
       first.add(rows);
-      unchecked += Footprint.of(rows);
+      unchecked += SizeEstimator.of(rows);
       if (unchecked > FIRST_BYTES_MAX) {
         unchecked = 0;
         Batch kept = first.rows();
-        if (Footprint.of(kept) > FIRST_BYTES_MAX) {
-          input = Sources.concat(List.of(kept), input);
+        if (SizeEstimator.of(kept) > FIRST_BYTES_MAX) {
+          input = BatchSources.concat(List.of(kept), input);
           return null;
         }
       }

@@ -7,8 +7,8 @@ import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.OuterReferences;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.plan.physical.BatchedSubquery;
 import io.halcyon.sql.plan.physical.PhysicalPlan;
 import io.halcyon.sql.value.Batch;
@@ -31,20 +31,20 @@ final class Subplans {
 
   private final Executor executor;
   private final Predicate<BoundQuery> recurring;
-  private final IdentityHashMap<BoundQuery, List<@Nullable Object[]>> answers =
+  private final IdentityHashMap<BoundQuery, List<@Nullable Object[]>> uncorrelatedResults =
       Maps.fewByIdentity();
 
-  private final IdentityHashMap<BoundQuery, BatchedAnswers> batched = Maps.fewByIdentity();
+  private final IdentityHashMap<BoundQuery, BatchedSubqueryRunner> batched = Maps.fewByIdentity();
 
-  private final IdentityHashMap<BoundQuery, RememberedAnswers> remembered = Maps.fewByIdentity();
+  private final IdentityHashMap<BoundQuery, SubqueryMemoizer> memoizers = Maps.fewByIdentity();
 
   /// All result rows of a subquery.
   ///
   /// @param bytes the memory reserved for the rows
-  record Answer(List<@Nullable Object[]> rows, long bytes, MemoryBudget budget) {
+  record SubqueryResult(List<@Nullable Object[]> rows, long bytes, MemoryBudget budget) {
     /// Releases the memory reservation and returns the rows, for a caller that needs them only
     /// briefly.
-    List<@Nullable Object[]> released() {
+    List<@Nullable Object[]> releaseAndGetRows() {
       budget.release(bytes);
       return rows;
     }
@@ -58,13 +58,14 @@ final class Subplans {
 
   /// Returns a function from an outer row's position to the subquery's result rows.
   IntFunction<List<@Nullable Object[]>> rows(
-      Subquery subquery, Batch around, EvaluationContext context) {
+      Subquery subquery, Batch outer, EvaluationContext context) {
     BoundQuery query = subquery.query();
     if (!OuterReferences.in(query)) {
-      return _ -> once(subquery, context.within(NO_ROW));
+      return _ -> runOnce(subquery, context.within(NO_ROW));
     }
-    IntFunction<List<@Nullable Object[]>> rows = together(query, exists(subquery), around, context);
-    return rows != null ? rows : rowByRow(subquery, around, context);
+    IntFunction<List<@Nullable Object[]>> rows =
+        runBatched(query, exists(subquery), outer, context);
+    return rows != null ? rows : rowByRow(subquery, outer, context);
   }
 
   /// Returns whether a plan opened in this context may be opened again for another outer row.
@@ -75,29 +76,29 @@ final class Subplans {
 
   /// Returns whether an uncorrelated subquery has run and its result is cached.
   boolean hasAnswered(Subquery subquery) {
-    return answers.containsKey(subquery.query());
+    return uncorrelatedResults.containsKey(subquery.query());
   }
 
   /// Returns a function that opens a lateral query for an outer row's position.
-  IntFunction<BatchSource> lateral(BoundQuery query, Batch around, EvaluationContext context) {
-    IntFunction<List<@Nullable Object[]>> rows = together(query, false, around, context);
+  IntFunction<BatchSource> lateral(BoundQuery query, Batch outer, EvaluationContext context) {
+    IntFunction<List<@Nullable Object[]>> rows = runBatched(query, false, outer, context);
     return rows == null
         ? row ->
             executor.open(
                 executor.optimizer().subquery(query, false, context),
-                context.within(around.row(row)))
+                context.within(outer.row(row)))
         : row -> BatchSource.lazily(() -> Batches.of(rows.apply(row), query.columns()));
   }
 
   /// Runs a query for all rows of a batch at once; returns null if that is not possible.
-  private @Nullable IntFunction<List<@Nullable Object[]>> together(
-      BoundQuery query, boolean exists, Batch around, EvaluationContext context) {
+  private @Nullable IntFunction<List<@Nullable Object[]>> runBatched(
+      BoundQuery query, boolean exists, Batch outer, EvaluationContext context) {
     BatchedSubquery plan = executor.optimizer().batched(query, exists, context);
     return plan == null
         ? null
         : batched
-            .computeIfAbsent(query, _ -> new BatchedAnswers(executor, plan))
-            .rows(around, context);
+            .computeIfAbsent(query, _ -> new BatchedSubqueryRunner(executor, plan))
+            .rows(outer, context);
   }
 
   private static boolean exists(Subquery subquery) {
@@ -105,28 +106,28 @@ final class Subplans {
   }
 
   private IntFunction<List<@Nullable Object[]>> rowByRow(
-      Subquery subquery, Batch around, EvaluationContext context) {
-    RememberedAnswers known = remembered.computeIfAbsent(subquery.query(), RememberedAnswers::new);
+      Subquery subquery, Batch outer, EvaluationContext context) {
+    SubqueryMemoizer known = memoizers.computeIfAbsent(subquery.query(), SubqueryMemoizer::new);
     return number -> {
-      @Nullable Object[] row = around.row(number);
+      @Nullable Object[] row = outer.row(number);
       return known.rows(row, context, () -> run(subquery, context.within(row)));
     };
   }
 
-  private List<@Nullable Object[]> once(Subquery subquery, EvaluationContext context) {
-    List<@Nullable Object[]> known = answers.get(subquery.query());
+  private List<@Nullable Object[]> runOnce(Subquery subquery, EvaluationContext context) {
+    List<@Nullable Object[]> known = uncorrelatedResults.get(subquery.query());
     if (known != null) {
       return known;
     }
-    Answer answer = run(subquery, context);
+    SubqueryResult result = run(subquery, context);
     if (recurring.test(subquery.query())) {
-      return answer.released();
+      return result.releaseAndGetRows();
     }
-    answers.put(subquery.query(), answer.rows());
-    return answer.rows();
+    uncorrelatedResults.put(subquery.query(), result.rows());
+    return result.rows();
   }
 
-  private Answer run(Subquery subquery, EvaluationContext context) {
+  private SubqueryResult run(Subquery subquery, EvaluationContext context) {
     boolean exists = exists(subquery);
     PhysicalPlan plan = executor.optimizer().subquery(subquery.query(), exists, context);
     MemoryBudget budget = executor.budget();
@@ -136,7 +137,7 @@ final class Subplans {
       Batch batch = source.next();
       while (batch != null) {
         // Each row becomes an array of objects.
-        bytes += budget.reserve(Footprint.of(batch) + (long) ROW_BYTES * batch.size());
+        bytes += budget.reserve(SizeEstimator.of(batch) + (long) ROW_BYTES * batch.size());
         for (int row = 0; row < batch.size(); row++) {
           rows.add(batch.row(row));
         }
@@ -145,6 +146,6 @@ final class Subplans {
         batch = enough ? null : source.next();
       }
     }
-    return new Answer(rows, bytes, budget);
+    return new SubqueryResult(rows, bytes, budget);
   }
 }

@@ -19,7 +19,7 @@ record TopNOperators(Executor executor, EvaluationContext context) {
 
   BatchSource open(PhysicalOperator.TopNJoin join) {
     JoinedRows joined = new JoinedRows();
-    return Sources.mapped(
+    return BatchSources.mapped(
         executor.open(join.input(), context.with(join.slot(), joined)),
         rows -> {
           joined.count += rows.size();
@@ -45,7 +45,7 @@ record TopNOperators(Executor executor, EvaluationContext context) {
   }
 
   BatchSource open(PhysicalOperator.TopNGroups groups) {
-    return Sources.lazily(() -> {
+    return BatchSources.lazily(() -> {
       Object bound = lastKey(groups);
       return executor.open(
           bound == null ? groups.fallback() : groups.input(),

@@ -68,7 +68,7 @@ final class WindowSource {
       }
       compute(sorting, calls);
     });
-    return Sources.rearranged(rows, places);
+    return BatchSources.rearranged(rows, places);
   }
 
   /// Adds a column for each call.
@@ -79,22 +79,22 @@ final class WindowSource {
     List<SortKey> order = Lists.map(sorting.order(), key -> added.place(key, Batch.NO_COLUMN));
     added.sort(partition, order, memory.another());
     int key = order.isEmpty() ? Batch.NO_COLUMN : RowOrder.column(order.getFirst());
-    List<Partitions.Call> placed =
+    List<WindowOperator.Call> placed =
         Lists.map(calls, i -> placed(windows.calls().get(i), key, added));
     rows =
-        new Partitions(
+        new WindowOperator(
             added.rows(),
-            new Partitions.Layout(added.types(), columns.size(), partition, order),
+            new WindowOperator.Layout(added.types(), columns.size(), partition, order),
             placed,
             context,
             memory.another());
     calls.forEach(i -> columns.add(windows.columns().get(width + i)));
   }
 
-  private static Partitions.Call placed(
+  private static WindowOperator.Call placed(
       BoundExpression.WindowCall call, int key, AddedColumns added) {
     int filter = added.filter(call.filter());
     List<Integer> arguments = Lists.map(call.arguments(), each -> added.place(each, filter));
-    return new Partitions.Call(call, new WindowColumns(arguments, filter, key));
+    return new WindowOperator.Call(call, new WindowColumns(arguments, filter, key));
   }
 }

@@ -26,28 +26,28 @@ import org.jspecify.annotations.Nullable;
 /// and is not deterministic. Serves one statement, on its thread.
 final class WithQueries {
   private final Executor executor;
-  private final IdentityHashMap<Definition, Kept> kept = Maps.fewByIdentity();
+  private final IdentityHashMap<Definition, SpooledCte> spooled = Maps.fewByIdentity();
   // The recursion rounds that are currently computing rows, the innermost first.
   private final Deque<Round> rounds = new ArrayDeque<>(1);
   private boolean closesWithStatement;
-  private final IdentityHashMap<BoundQuery.Working, Batch> domains = Maps.fewByIdentity();
+  private final IdentityHashMap<BoundQuery.WorkTable, Batch> domains = Maps.fewByIdentity();
 
-  /// @param around the outer rows for which the CTE was run; empty if it is uncorrelated
-  private record Kept(SharedRows rows, List<@Nullable Object[]> around) {}
+  /// @param outerRows the outer rows for which the CTE was run; empty if it is uncorrelated
+  private record SpooledCte(SharedSpool rows, List<@Nullable Object[]> outerRows) {}
 
   /// A round of a recursion. Several rounds of one recursion may be open, for different readers.
   private final class Round implements BatchSource {
-    private final BoundQuery.Working working;
+    private final BoundQuery.WorkTable working;
     private final Spool last;
     private final BatchSource rows;
     // The spooled CTEs that read `last`.
-    private final IdentityHashMap<Definition, Kept> made = Maps.fewByIdentity();
+    private final IdentityHashMap<Definition, SpooledCte> spooledInRound = Maps.fewByIdentity();
 
     /// @param last the rows of the previous round
-    Round(BoundQuery.Working working, Spool last, Supplier<BatchSource> step) {
+    Round(BoundQuery.WorkTable working, Spool last, Supplier<BatchSource> step) {
       this.working = working;
       this.last = last;
-      this.rows = Sources.lazily(step);
+      this.rows = BatchSources.lazily(step);
     }
 
     @Override
@@ -63,7 +63,7 @@ final class WithQueries {
     @Override
     public void close() {
       rows.close();
-      closeAll(made);
+      closeAll(spooledInRound);
     }
   }
 
@@ -77,21 +77,21 @@ final class WithQueries {
       return executor.open(scan.direct(), context);
     }
     OperatorMemory memory = executor.memory(plan);
-    List<@Nullable Object[]> around =
+    List<@Nullable Object[]> outerRows =
         OuterReferences.in(scan.table().query()) ? context.outerRows() : List.of();
-    return Sources.lazily(() -> rows(scan.table(), around, memory, context).read());
+    return BatchSources.lazily(() -> rows(scan.table(), outerRows, memory, context).read());
   }
 
-  private SharedRows rows(
+  private SharedSpool rows(
       Definition definition,
-      List<@Nullable Object[]> around,
+      List<@Nullable Object[]> outerRows,
       OperatorMemory memory,
       EvaluationContext context) {
     BoundQuery query = definition.query();
     Round round = roundReadBy(query);
-    Map<Definition, Kept> owner = round == null ? kept : round.made;
-    Kept known = owner.get(definition);
-    if (known != null && known.around().equals(around)) {
+    Map<Definition, SpooledCte> owner = round == null ? spooled : round.spooledInRound;
+    SpooledCte known = owner.get(definition);
+    if (known != null && known.outerRows().equals(outerRows)) {
       return known.rows();
     }
     if (known != null) {
@@ -99,14 +99,14 @@ final class WithQueries {
     }
     if (!closesWithStatement) {
       closesWithStatement = true;
-      executor.budget().onClose(() -> closeAll(kept));
+      executor.budget().onClose(() -> closeAll(spooled));
     }
-    SharedRows rows =
-        new SharedRows(
+    SharedSpool rows =
+        new SharedSpool(
             executor.open(executor.optimizer().subquery(query, false, context), context),
             HashJoin.types(query.columns()),
             memory);
-    owner.put(definition, new Kept(rows, around));
+    owner.put(definition, new SpooledCte(rows, outerRows));
     // A function may modify a table, after which no scan of it can begin. A recursion is not
     // drained, because it may be infinite.
     if (executor.callsVolatileFunctions()
@@ -118,7 +118,7 @@ final class WithQueries {
   }
 
   /// Closes the scans of the CTEs that were not read to their end.
-  private static void closeAll(Map<Definition, Kept> queries) {
+  private static void closeAll(Map<Definition, SpooledCte> queries) {
     queries.values().forEach(each -> each.rows().close());
     queries.clear();
   }
@@ -144,7 +144,7 @@ final class WithQueries {
   }
 
   /// Supplies the outer rows of a decorrelated subquery while it runs.
-  <T> T withDomain(BoundQuery.Working domain, Batch rows, Supplier<T> work) {
+  <T> T withDomain(BoundQuery.WorkTable domain, Batch rows, Supplier<T> work) {
     domains.put(domain, rows);
     try {
       return work.get();
@@ -153,7 +153,7 @@ final class WithQueries {
     }
   }
 
-  BatchSource open(BoundQuery.Working working) {
+  BatchSource open(BoundQuery.WorkTable working) {
     Round round = roundReadBy(working);
     return round == null
         ? BatchSource.of(Objects.requireNonNull(domains.get(working)))
@@ -161,7 +161,7 @@ final class WithQueries {
   }
 
   /// Returns whether a query's rows change between the rounds of a running recursion.
-  boolean changeByRound(BoundQuery query) {
+  boolean changesByRound(BoundQuery query) {
     return roundReadBy(query) != null;
   }
 }

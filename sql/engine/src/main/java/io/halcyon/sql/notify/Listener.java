@@ -21,37 +21,37 @@ import org.jspecify.annotations.Nullable;
 public final class Listener {
   private final int database;
   private final long bytesMax;
-  private final Runnable arrived;
+  private final Runnable onArrival;
 
   // Maps each channel to the commit timestamp of its `LISTEN`; 0 while that is unknown. This field
   // and all below are guarded by this.
   private final Map<String, Long> channels = new HashMap<>();
-  private final Deque<Waiting> waiting = new ArrayDeque<>();
+  private final Deque<Waiting> queue = new ArrayDeque<>();
   private long bytes;
-  private @Nullable Own own;
-  private @Nullable SqlError end;
+  private @Nullable SelfNotification own;
+  private @Nullable SqlError failure;
 
   private record Waiting(long timestamp, Notification notification) {}
 
   /// The session's last notification to itself, which it waits to receive.
-  private record Own(long timestamp, CountDownLatch told) {}
+  private record SelfNotification(long timestamp, CountDownLatch delivered) {}
 
   /// The notifications of one transaction, or a part of them.
   ///
   /// @param timestamp the transaction's commit timestamp
-  public record Told(long timestamp, List<Notification> notifications) {
-    public Told {
+  public record CommittedBatch(long timestamp, List<Notification> notifications) {
+    public CommittedBatch {
       notifications = List.copyOf(notifications);
     }
   }
 
   /// @param database the id of the session's database
   /// @param bytesMax the capacity of the queue
-  /// @param arrived runs when a notification has arrived; on an event loop, so it must not block
-  public Listener(int database, long bytesMax, Runnable arrived) {
+  /// @param onArrival runs when a notification has arrived; on an event loop, so it must not block
+  public Listener(int database, long bytesMax, Runnable onArrival) {
     this.database = database;
     this.bytesMax = bytesMax;
-    this.arrived = arrived;
+    this.onArrival = onArrival;
   }
 
   /// Starts queueing the notifications of channels whose `LISTEN` is about to commit.
@@ -72,7 +72,7 @@ public final class Listener {
   }
 
   private void dropUnwanted() {
-    waiting.removeIf(item -> {
+    queue.removeIf(item -> {
       boolean unwanted = !wants(item.notification(), item.timestamp());
       bytes -= unwanted ? item.notification().bytes() : 0;
       return unwanted;
@@ -87,13 +87,13 @@ public final class Listener {
   /// Queues notifications, which arrive in commit order.
   ///
   /// @param resolved the timestamp up to which all notifications have now been delivered
-  public void hear(List<Told> told, long resolved) {
+  public void deliver(List<CommittedBatch> batches, long resolved) {
     boolean wakes = false;
     synchronized (this) {
-      for (Told one : told) {
-        for (Notification notification : one.notifications()) {
-          if (end == null && wants(notification, one.timestamp())) {
-            waiting.add(new Waiting(one.timestamp(), notification));
+      for (CommittedBatch batch : batches) {
+        for (Notification notification : batch.notifications()) {
+          if (failure == null && wants(notification, batch.timestamp())) {
+            queue.add(new Waiting(batch.timestamp(), notification));
             bytes += notification.bytes();
             wakes = true;
           }
@@ -103,11 +103,11 @@ public final class Listener {
         finish(tooSlow());
       }
       if (own != null && resolved >= own.timestamp()) {
-        own.told().countDown();
+        own.delivered().countDown();
       }
     }
     if (wakes) {
-      arrived.run();
+      onArrival.run();
     }
   }
 
@@ -124,16 +124,16 @@ public final class Listener {
     synchronized (this) {
       finish(why);
     }
-    arrived.run();
+    onArrival.run();
   }
 
   private void finish(SqlError why) {
-    if (end == null) {
-      end = why;
-      waiting.clear();
+    if (failure == null) {
+      failure = why;
+      queue.clear();
       bytes = 0;
       if (own != null) {
-        own.told().countDown();
+        own.delivered().countDown();
       }
     }
   }
@@ -142,10 +142,10 @@ public final class Listener {
   ///
   /// @throws SqlError if notifications were lost; the connection must then be closed
   public synchronized @Nullable Notification next() {
-    if (end != null) {
-      throw end;
+    if (failure != null) {
+      throw failure;
     }
-    Waiting first = waiting.poll();
+    Waiting first = queue.poll();
     if (first == null) {
       return null;
     }
@@ -154,14 +154,14 @@ public final class Listener {
   }
 
   /// Records that the session has notified one of its own channels at a timestamp.
-  synchronized void owes(long timestamp) {
-    own = end == null ? new Own(timestamp, new CountDownLatch(1)) : null;
+  synchronized void expectOwn(long timestamp) {
+    own = failure == null ? new SelfNotification(timestamp, new CountDownLatch(1)) : null;
   }
 
   /// Waits briefly for the session's notifications to itself, because PostgreSQL clients expect
   /// them right after the response to their `NOTIFY`.
-  public void awaitOwn(Duration patience) {
-    Own last;
+  public void awaitOwn(Duration timeout) {
+    SelfNotification last;
     synchronized (this) {
       last = own;
     }
@@ -169,7 +169,7 @@ public final class Listener {
       return;
     }
     try {
-      var _ = last.told().await(patience.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = last.delivered().await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -8,20 +8,20 @@ public interface NotificationFeed {
   NotificationFeed NONE =
       new NotificationFeed() {
         @Override
-        public void follow(Listener listener) {
+        public void subscribe(Listener listener) {
           throw SqlError.unsupported("LISTEN without a cluster");
         }
 
         @Override
-        public void leave(Listener listener) {}
+        public void unsubscribe(Listener listener) {}
       };
 
   /// Subscribes a listener. It receives, in commit order, the notifications of all transactions
   /// that begin to commit after this returns, and perhaps some earlier ones. Blocks.
   ///
   /// @throws io.halcyon.core.failure.HalcyonException if that cannot be guaranteed now
-  void follow(Listener listener);
+  void subscribe(Listener listener);
 
   /// Unsubscribes a listener. Does nothing if it is not subscribed.
-  void leave(Listener listener);
+  void unsubscribe(Listener listener);
 }

@@ -34,7 +34,7 @@ public final class NotificationStore {
 
   /// Rows are read right after they are written, and later serve only for debugging. A router that
   /// was disconnected still reads expired rows from the MVCC history, as change feeds do.
-  private static final Duration LIFE = Duration.ofMinutes(2);
+  private static final Duration TTL = Duration.ofMinutes(2);
 
   private NotificationStore() {}
 
@@ -56,7 +56,7 @@ public final class NotificationStore {
     begin(row, database);
     for (Notification notification : notifications) {
       if (row.length() > ROW_BYTES) {
-        transaction.putFor(key(id, part++), row.toBytes(), LIFE);
+        transaction.putWithTtl(key(id, part++), row.toBytes(), TTL);
         row.reset();
         begin(row, database);
       }
@@ -64,7 +64,7 @@ public final class NotificationStore {
       text(notification.channel(), row);
       text(notification.payload(), row);
     }
-    transaction.putFor(key(id, part), row.toBytes(), LIFE);
+    transaction.putWithTtl(key(id, part), row.toBytes(), TTL);
   }
 
   private static void begin(ByteSink row, int database) {
@@ -109,7 +109,7 @@ public final class NotificationStore {
   }
 
   /// Returns a stored key that is on the notifications' shard but belongs to no row.
-  public static byte[] place() {
+  public static byte[] shardKey() {
     return key(0, -1);
   }
 
@@ -117,11 +117,11 @@ public final class NotificationStore {
   ///
   /// @throws io.halcyon.core.failure.HalcyonException if the shard does not respond
   public static long now(Storage storage) {
-    return readAt(storage, place());
+    return readAt(storage, shardKey());
   }
 
   private static long readAt(Storage storage, byte[] key) {
-    return storage.look(transaction -> {
+    return storage.readSnapshot(transaction -> {
       var _ = transaction.getValidated(key);
       return transaction.readTimestamp();
     });

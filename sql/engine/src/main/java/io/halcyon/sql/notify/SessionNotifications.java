@@ -36,7 +36,7 @@ public final class SessionNotifications implements AutoCloseable {
   private final int database;
   private final long bytesMax;
   private @Nullable Listener listener;
-  private boolean followed;
+  private boolean subscribed;
   private Set<String> channels = new LinkedHashSet<>();
 
   // The state of the current transaction.
@@ -48,7 +48,7 @@ public final class SessionNotifications implements AutoCloseable {
   // The state of the commit in progress: the channels after it, and whether the transaction
   // includes the row.
   private Set<String> wanted = Set.of();
-  private boolean carried;
+  private boolean storedInTransaction;
 
   /// `LISTEN` or `UNLISTEN`.
   ///
@@ -74,7 +74,7 @@ public final class SessionNotifications implements AutoCloseable {
   /// Queues a notification, which is sent when the transaction commits.
   ///
   /// @throws SqlError 22023 if the channel or the payload is too long
-  public void tell(int processId, String channel, String payload) {
+  public void addNotification(int processId, String channel, String payload) {
     int length = channel.getBytes(StandardCharsets.UTF_8).length;
     if (length == 0) {
       throw invalid("channel name cannot be empty");
@@ -148,7 +148,7 @@ public final class SessionNotifications implements AutoCloseable {
   ///
   /// @param transaction null if it has read and written nothing
   /// @throws HalcyonException if the session cannot subscribe to the feed now
-  public void committing(@Nullable StorageTransaction transaction, boolean readOnly) {
+  public void beforeCommit(@Nullable StorageTransaction transaction, boolean readOnly) {
     if (notified.isEmpty() && changes.isEmpty()) {
       return;
     }
@@ -165,27 +165,27 @@ public final class SessionNotifications implements AutoCloseable {
     }
     wanted = after;
     Listener client = listener;
-    if (client != null && !fresh().isEmpty()) {
-      client.expect(fresh());
-      if (!followed) {
-        feed.follow(client);
-        followed = true;
+    if (client != null && !newChannels().isEmpty()) {
+      client.expect(newChannels());
+      if (!subscribed) {
+        feed.subscribe(client);
+        subscribed = true;
       }
     }
-    if (transaction != null && !readOnly && stores()) {
+    if (transaction != null && !readOnly && needsRow()) {
       NotificationStore.write(storage, transaction, database, notified);
-      carried = true;
+      storedInTransaction = true;
     }
   }
 
-  private Set<String> fresh() {
+  private Set<String> newChannels() {
     Set<String> fresh = new LinkedHashSet<>(wanted);
     fresh.removeAll(channels);
     return fresh;
   }
 
-  private boolean stores() {
-    return !notified.isEmpty() || !fresh().isEmpty();
+  private boolean needsRow() {
+    return !notified.isEmpty() || !newChannels().isEmpty();
   }
 
   /// Applies `LISTEN` and `UNLISTEN` after the commit, and stores the row if the transaction did
@@ -193,20 +193,20 @@ public final class SessionNotifications implements AutoCloseable {
   ///
   /// @param committed the commit timestamp, if the transaction wrote anything
   /// @throws HalcyonException if storing the row fails
-  public void committed(long committed) {
+  public void afterCommit(long committed) {
     if (notified.isEmpty() && changes.isEmpty()) {
       return;
     }
-    long at = carried || !stores() ? committed : store();
+    long at = storedInTransaction || !needsRow() ? committed : store();
     Listener client = listener;
     if (client != null) {
       Set<String> left = new LinkedHashSet<>(channels);
       left.removeAll(wanted);
-      client.begin(fresh(), at);
+      client.begin(newChannels(), at);
       client.stop(left);
       channels = wanted;
       if (notified.stream().anyMatch(own -> channels.contains(own.channel()))) {
-        client.owes(at);
+        client.expectOwn(at);
       }
     }
   }
@@ -220,9 +220,9 @@ public final class SessionNotifications implements AutoCloseable {
         NotificationStore.write(storage, transaction, database, notified);
         return transaction.commit();
       } catch (HalcyonException e) {
-        boolean lost =
+        boolean conflicted =
             e.failure() instanceof Failure.MustRestart || e.failure() instanceof Failure.Conflicted;
-        if (!lost || attempt == TRIES) {
+        if (!conflicted || attempt == TRIES) {
           throw e;
         }
       } finally {
@@ -232,27 +232,27 @@ public final class SessionNotifications implements AutoCloseable {
   }
 
   /// Clears the transaction's state after a commit or rollback.
-  public void ended() {
+  public void onTransactionEnd() {
     Listener client = listener;
     if (client != null && !wanted.isEmpty()) {
-      client.stop(fresh());
+      client.stop(newChannels());
     }
     wanted = Set.of();
-    carried = false;
+    storedInTransaction = false;
     notified.clear();
     changes.clear();
     savepoints.clear();
     bytes = 0;
     if (channels.isEmpty()) {
-      leave();
+      unsubscribe();
     }
   }
 
-  private void leave() {
+  private void unsubscribe() {
     Listener client = listener;
-    if (followed && client != null) {
-      followed = false;
-      feed.leave(client);
+    if (subscribed && client != null) {
+      subscribed = false;
+      feed.unsubscribe(client);
     }
   }
 
@@ -263,7 +263,7 @@ public final class SessionNotifications implements AutoCloseable {
       client.stop(channels);
     }
     channels = new LinkedHashSet<>();
-    leave();
+    unsubscribe();
   }
 
   @Override

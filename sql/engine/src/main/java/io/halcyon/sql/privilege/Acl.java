@@ -221,7 +221,7 @@ public final class Acl {
       return List.of(role.with(object, Set.of()).forgoing(object, forgone));
     }
     return switch (role.id() == PUBLIC ? catalog.find(object) : null) {
-      case DatabaseDescriptor database -> List.of(role, database.grantingEverybody(plain));
+      case DatabaseDescriptor database -> List.of(role, database.withPublicPrivileges(plain));
       case FunctionDescriptor function ->
           List.of(role, function.secured(function.definer(), plain.isEmpty()));
       case null, default -> List.of(role.with(object, plain));

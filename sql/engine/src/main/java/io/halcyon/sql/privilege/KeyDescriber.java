@@ -36,7 +36,7 @@ public final class KeyDescriber {
     return new KeyDescriber(catalog.whole(), catalog.database().id(), (_, _) -> true);
   }
 
-  public static KeyDescriber of(CatalogSnapshot catalog, Authority user) {
+  public static KeyDescriber of(CatalogSnapshot catalog, PrivilegeChecker user) {
     return user.isSuperuser()
         ? forSuperuser(catalog)
         : new KeyDescriber(
@@ -89,12 +89,15 @@ public final class KeyDescriber {
   /// Evaluating a policy needs the row, which is not available, so row-level security hides every
   /// key. A partition can also be read through its ancestors.
   private static boolean mayRead(
-      CatalogSnapshot catalog, Authority user, TableDescriptor table, IndexDescriptor index) {
+      CatalogSnapshot catalog,
+      PrivilegeChecker user,
+      TableDescriptor table,
+      IndexDescriptor index) {
     return Lists.any(
         catalog.partitions().withAncestors(table),
         through ->
-            user.may(Privilege.USAGE, through.schema())
-                && !user.isUnderPoliciesOf(through)
+            user.hasPrivilege(Privilege.USAGE, through.schema())
+                && !user.isSubjectToPoliciesOf(through)
                 && index.columns().stream()
                     .allMatch(id ->
                         mayRead(
@@ -105,9 +108,9 @@ public final class KeyDescriber {
 
   /// @param column null for an expression or a hidden column
   private static boolean mayRead(
-      Authority user, TableDescriptor table, @Nullable ColumnDescriptor column) {
+      PrivilegeChecker user, TableDescriptor table, @Nullable ColumnDescriptor column) {
     return column == null
-        ? user.may(Privilege.SELECT, table.id())
-        : user.mayOnColumn(Privilege.SELECT, table.id(), column.id());
+        ? user.hasPrivilege(Privilege.SELECT, table.id())
+        : user.hasColumnPrivilege(Privilege.SELECT, table.id(), column.id());
   }
 }

@@ -2,7 +2,7 @@ package io.halcyon.sql.privilege;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.RoleDescriptor;
-import io.halcyon.sql.context.Acting;
+import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -26,12 +26,12 @@ public final class SetRole {
   }
 
   /// Returns whether a setting and its value name a role to act as.
-  public static boolean names(String name, String value) {
+  public static boolean namesRole(String name, String value) {
     return AUTHORIZATION.equalsIgnoreCase(name)
         || (SETTING.equalsIgnoreCase(name) && !value.equals(NONE));
   }
 
-  /// Requires that a session may assume the role in a setting for which {@link #names} holds.
+  /// Requires that a session may assume the role in a setting for which {@link #namesRole} holds.
   public static void requireSetting(
       CatalogSnapshot catalog, SessionContext session, String name, String value) {
     if (AUTHORIZATION.equalsIgnoreCase(name)) {
@@ -43,12 +43,12 @@ public final class SetRole {
 
   private static void requireAuthorization(
       CatalogSnapshot catalog, SessionContext session, String name) {
-    String login = Acting.of(session).login();
+    String login = SecurityContext.of(session).login();
     if (name.equals(login)) {
       return;
     }
     var _ = role(catalog, name);
-    if (!Authority.of(catalog, login, session.services().authenticated()).isSuperuser()) {
+    if (!PrivilegeChecker.of(catalog, login, session.services().authenticated()).isSuperuser()) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE,
           "permission denied to set session authorization \"%s\"".formatted(name));
@@ -61,13 +61,13 @@ public final class SetRole {
   ///
   /// @throws SqlError 22023 if the role does not exist, 42501 if the session user is not a member
   public static void require(CatalogSnapshot catalog, SessionContext session, String name) {
-    String user = Acting.of(session).sessionUser();
+    String user = SecurityContext.of(session).sessionUser();
     requireAuthorization(catalog, session, user);
     if (name.equals(user)) {
       return;
     }
     RoleDescriptor role = role(catalog, name);
-    if (!Authority.of(catalog, user, session.services().authenticated()).isMemberOf(role)) {
+    if (!PrivilegeChecker.of(catalog, user, session.services().authenticated()).isMemberOf(role)) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to set role \"%s\"".formatted(name));
     }

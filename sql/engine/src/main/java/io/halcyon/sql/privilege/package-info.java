@@ -1,5 +1,5 @@
 /// Evaluates the privileges of roles against the catalog. It changes nothing; package `role`
-/// executes the statements that do. Start with `Authority`.
+/// executes the statements that do. Start with `PrivilegeChecker`.
 @NullMarked
 package io.halcyon.sql.privilege;
 

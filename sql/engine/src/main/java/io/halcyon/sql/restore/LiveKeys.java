@@ -36,7 +36,7 @@ public final class LiveKeys {
   }
 
   /// @param key a stored SQL key
-  public boolean contain(byte[] key) {
+  public boolean contains(byte[] key) {
     ByteBuffer bytes = ByteBuffer.wrap(key).position(1);
     Prefix prefix = new Prefix(bytes.getInt(), bytes.getChar());
     return indexes.contains(prefix) || sequences.contains(prefix.storage());

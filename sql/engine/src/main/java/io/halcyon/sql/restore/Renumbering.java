@@ -36,11 +36,11 @@ import org.jspecify.annotations.Nullable;
 /// Maps the object ids and storage ids of a backup to their new values in this cluster.
 ///
 /// @param ids the new object ids by the old; an id that is not in the map stays the same
-/// @param numbers the new storage ids by the old
-record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
+/// @param storageIds the new storage ids by the old
+record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> storageIds) {
   Renumbering {
     ids = Map.copyOf(ids);
-    numbers = Map.copyOf(numbers);
+    storageIds = Map.copyOf(storageIds);
   }
 
   /// Returns the new id of an object, or the new OID of a type.
@@ -55,7 +55,7 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
   }
 
   private int number(int old) {
-    return Objects.requireNonNull(numbers.get(old), () -> "no number for " + old);
+    return Objects.requireNonNull(storageIds.get(old), () -> "no number for " + old);
   }
 
   Descriptor of(Descriptor object) {

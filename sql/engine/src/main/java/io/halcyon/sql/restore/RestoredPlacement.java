@@ -7,7 +7,7 @@ import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
-import io.halcyon.sql.catalog.store.StorageNumbers;
+import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.catalog.store.TablespaceRules;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -33,27 +33,28 @@ record RestoredPlacement(CatalogSnapshot backup, CatalogSnapshot target, List<De
   /// id.
   ///
   /// @throws SqlError if the cluster cannot satisfy a placement rule
-  Map<Integer, Integer> drafts(Storage storage, Set<Integer> needed) {
+  Map<Integer, Integer> allocateShadowIds(Storage storage, Set<Integer> needed) {
     var _ = tablespaceIds();
     List<TablespaceDescriptor> restored =
         Lists.filter(backup.tablespaces().all(), objects::contains);
     restored.forEach(tablespace -> check(storage, tablespace));
-    Map<Integer, Integer> numbers = new TreeMap<>();
+    Map<Integer, Integer> storageIds = new TreeMap<>();
     for (TablespaceDescriptor old : restored) {
       TablespaceDescriptor created =
           new TablespaceRules(storage).create(old.id(), old.name(), old.options());
-      numbers.put(old.reservation(), created.reservation());
-      numbers.put(old.id(), StorageNumbers.draft(storage, created.group()));
+      storageIds.put(old.reservation(), created.reservation());
+      storageIds.put(old.id(), StorageIdAllocator.allocateShadow(storage, created.group()));
     }
-    Map<Integer, Integer> groups = groups(numbers);
+    Map<Integer, Integer> groups = groups(storageIds);
     needed.stream()
-        .filter(number -> !numbers.containsKey(number))
+        .filter(number -> !storageIds.containsKey(number))
         .collect(Collectors.groupingBy(number -> groups.getOrDefault(number, 0)))
         .forEach((group, own) -> {
-          Iterator<Integer> drafts = StorageNumbers.drafts(storage, group, own.size()).iterator();
-          own.forEach(number -> numbers.put(number, drafts.next()));
+          Iterator<Integer> shadowIds =
+              StorageIdAllocator.allocateShadows(storage, group, own.size()).iterator();
+          own.forEach(number -> storageIds.put(number, shadowIds.next()));
         });
-    return numbers;
+    return storageIds;
   }
 
   private static void check(Storage storage, TablespaceDescriptor tablespace) {
@@ -67,10 +68,10 @@ record RestoredPlacement(CatalogSnapshot backup, CatalogSnapshot target, List<De
   }
 
   /// Checks that the shadow ids are still in the groups that their tables belong in.
-  void requireCurrent(Map<Integer, Integer> numbers) {
-    groups(numbers)
+  void requireCurrent(Map<Integer, Integer> storageIds) {
+    groups(storageIds)
         .forEach((number, group) -> {
-          if (StoredKey.groupOf(numbers.getOrDefault(number, 0)) != group) {
+          if (StoredKey.groupOf(storageIds.getOrDefault(number, 0)) != group) {
             throw new SqlError(
                 SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                 "the cluster's tablespaces have changed since the restore began: run it again");
@@ -93,12 +94,12 @@ record RestoredPlacement(CatalogSnapshot backup, CatalogSnapshot target, List<De
   }
 
   /// Returns the new group for each storage id of the tables.
-  private Map<Integer, Integer> groups(Map<Integer, Integer> numbers) {
+  private Map<Integer, Integer> groups(Map<Integer, Integer> storageIds) {
     boolean ownDatabases = Lists.any(objects, DatabaseDescriptor.class::isInstance);
     Map<Integer, Integer> groups = new HashMap<>();
     for (Descriptor object : objects) {
       if (object instanceof TableDescriptor table) {
-        int group = group(table, numbers, ownDatabases);
+        int group = group(table, storageIds, ownDatabases);
         groups.put(table.storage(), group);
         table.indexes().forEach(index -> groups.put(index.storage(), group));
       }
@@ -107,11 +108,11 @@ record RestoredPlacement(CatalogSnapshot backup, CatalogSnapshot target, List<De
     return groups;
   }
 
-  private int group(TableDescriptor table, Map<Integer, Integer> numbers, boolean ownDatabases) {
+  private int group(TableDescriptor table, Map<Integer, Integer> storageIds, boolean ownDatabases) {
     TablespaceDescriptor old = backup.tablespaces().ofGroup(table.group());
     if (old != null) {
-      Integer draft = numbers.get(old.id());
-      return draft == null ? counterpart(old).group() : StoredKey.groupOf(draft);
+      Integer shadowId = storageIds.get(old.id());
+      return shadowId == null ? counterpart(old).group() : StoredKey.groupOf(shadowId);
     }
     if (ownDatabases) {
       return 0;

@@ -1,8 +1,8 @@
 package io.halcyon.sql.restore;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
@@ -13,7 +13,7 @@ import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.SavedCatalog;
-import io.halcyon.sql.catalog.store.StorageNumbers;
+import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
@@ -55,8 +55,8 @@ public final class TableRestore {
     if (scope.tables().isEmpty()) {
       return List.of();
     }
-    CatalogSnapshot target = storage.look(CatalogStore::load);
-    List<Descriptor> objects = wanted(target).objects();
+    CatalogSnapshot target = storage.readSnapshot(CatalogStore::load);
+    List<Descriptor> objects = selectObjects(target).objects();
     List<String> notes = new ArrayList<>(ForeignKeyNotes.of(saved.snapshot(), objects));
     notes.addAll(new RestoredOwners(saved.snapshot(), target, objects).notes());
     return notes;
@@ -67,28 +67,28 @@ public final class TableRestore {
   /// @return the new storage ids, by those in the backup
   /// @throws SqlError if the tables cannot be restored into the cluster
   public Map<Integer, Integer> begin(Storage storage) {
-    CatalogSnapshot target = storage.look(CatalogStore::load);
+    CatalogSnapshot target = storage.readSnapshot(CatalogStore::load);
     if (scope.isAll()) {
-      CatalogLevel.require(storage, target, saved.snapshot());
+      CatalogVersionGate.require(storage, target, saved.snapshot());
     }
-    List<Descriptor> objects = wanted(target).objects();
-    CatalogLevel.require(storage, target, objects);
+    List<Descriptor> objects = selectObjects(target).objects();
+    CatalogVersionGate.require(storage, target, objects);
     return new RestoredPlacement(saved.snapshot(), target, objects)
-        .drafts(storage, numbers(objects));
+        .allocateShadowIds(storage, storageIds(objects));
   }
 
   /// Renews storage ids while their keys are loaded. Must be called every few minutes.
   ///
   /// @throws SqlError if the ids have already expired
-  public static void keep(Storage storage, List<Integer> numbers) {
-    storage.change(transaction -> {
-      if (!StorageNumbers.keepAll(transaction, numbers)) {
-        throw givenUp();
+  public static void renew(Storage storage, List<Integer> storageIds) {
+    storage.update(transaction -> {
+      if (!StorageIdAllocator.renewAll(transaction, storageIds)) {
+        throw timedOut();
       }
     });
   }
 
-  private static SqlError givenUp() {
+  private static SqlError timedOut() {
     return new SqlError(
         SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
         "the restore timed out and its loaded data was discarded: run it again");
@@ -96,53 +96,54 @@ public final class TableRestore {
 
   /// Writes the catalog entries that reference the loaded keys. Idempotent.
   ///
-  /// @param transaction the transaction that changes the catalog; see `StoredEngine.changeCatalog`
+  /// @param transaction the transaction that changes the catalog; see
+  ///   `DistributedSqlEngine.changeCatalog`
   /// @param level the cluster version
-  /// @param numbers the result of {@link #begin}
+  /// @param storageIds the result of {@link #begin}
   /// @return the ids of the restored tables; empty if an earlier call succeeded but its response
   ///   was lost
   /// @throws SqlError if the tables can no longer be restored into the cluster
   public List<Integer> finish(
-      StorageTransaction transaction, int level, Map<Integer, Integer> numbers) {
-    CatalogSnapshot now = CatalogStore.load(transaction);
-    if (numbers.values().stream().anyMatch(number -> leads(now, number))) {
+      StorageTransaction transaction, int level, Map<Integer, Integer> storageIds) {
+    CatalogSnapshot current = CatalogStore.load(transaction);
+    if (storageIds.values().stream().anyMatch(number -> references(current, number))) {
       return List.of();
     }
-    Wanted wanted = wanted(now);
-    if (!numbers.keySet().equals(numbers(wanted.objects()))) {
+    SelectedObjects selected = selectObjects(current);
+    if (!storageIds.keySet().equals(storageIds(selected.objects()))) {
       throw new SqlError(
           SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
           "the cluster's types or sequences have changed since the restore began: run it "
               + "again");
     }
-    if (!StorageNumbers.publishAll(transaction, numbers.values())) {
-      throw givenUp();
+    if (!StorageIdAllocator.publishAll(transaction, storageIds.values())) {
+      throw timedOut();
     }
-    var placement = new RestoredPlacement(saved.snapshot(), now, wanted.objects());
-    placement.requireCurrent(numbers);
-    Map<Integer, Integer> ids = ids(transaction, wanted);
+    var placement = new RestoredPlacement(saved.snapshot(), current, selected.objects());
+    placement.requireCurrent(storageIds);
+    Map<Integer, Integer> ids = ids(transaction, selected);
     ids.putAll(placement.tablespaceIds());
-    Renumbering renumbering = new Renumbering(ids, numbers);
+    Renumbering renumbering = new Renumbering(ids, storageIds);
     if (scope.isAll()) {
       saved.takeIds(transaction);
     }
-    List<Descriptor> objects = wanted.objects().stream().map(renumbering::of).toList();
+    List<Descriptor> objects = selected.objects().stream().map(renumbering::of).toList();
     int implied = SchemaDescriptor.PUBLIC.id();
     boolean dropped = scope.isAll() && saved.snapshot().find(implied) == null;
-    CatalogEdit edit = new CatalogEdit(now);
+    CatalogEdit edit = new CatalogEdit(current);
     edit.replace(objects, dropped ? List.of(implied) : List.of());
     if (!scope.database().isEmpty()) {
       edit.replace(
-          new RestoredDatabase(saved.snapshot(), scope, now).grantees(renumbering), List.of());
+          new RestoredDatabase(saved.snapshot(), scope, current).grantees(renumbering), List.of());
     } else if (!scope.isAll()) {
-      new RestoredOwners(saved.snapshot(), now, wanted.objects()).record(edit, renumbering);
+      new RestoredOwners(saved.snapshot(), current, selected.objects()).record(edit, renumbering);
     }
     edit.write(transaction, level, _ -> false);
     return objects.stream().filter(TableDescriptor.class::isInstance).map(Descriptor::id).toList();
   }
 
-  private static boolean leads(CatalogSnapshot catalog, int number) {
-    return catalog.leadsTo(number)
+  private static boolean references(CatalogSnapshot catalog, int number) {
+    return catalog.usesStorageId(number)
         || Lists.any(catalog.tablespaces().all(), each -> each.reservation() == number)
         || catalog.withPart(number).stream()
             .anyMatch(object ->
@@ -152,10 +153,10 @@ public final class TableRestore {
   /// The objects to write to the catalog.
   ///
   /// @param objects the objects as they are in the backup
-  /// @param known the ids of existing cluster objects that replace objects of the backup
-  private record Wanted(List<Descriptor> objects, Map<Integer, Integer> known) {}
+  /// @param existingIds the ids of existing cluster objects that replace objects of the backup
+  private record SelectedObjects(List<Descriptor> objects, Map<Integer, Integer> existingIds) {}
 
-  private Wanted wanted(CatalogSnapshot target) {
+  private SelectedObjects selectObjects(CatalogSnapshot target) {
     if (scope.isAll()) {
       requireNone(target);
       List<Descriptor> objects = new ArrayList<>(saved.objects());
@@ -164,36 +165,38 @@ public final class TableRestore {
       if (!objects.contains(first) && !first.equals(target.database())) {
         objects.add(first);
       }
-      return new Wanted(objects, Map.of());
+      return new SelectedObjects(objects, Map.of());
     }
     CatalogSnapshot backup = saved.snapshot();
     if (!scope.database().isEmpty()) {
       RestoredDatabase database = new RestoredDatabase(backup, scope, target);
-      return new Wanted(database.objects(), database.roles());
+      return new SelectedObjects(database.objects(), database.roles());
     }
     Map<DatabaseDescriptor, List<String>> byDatabase =
         scope.tables().stream()
             .collect(Collectors.groupingBy(name -> backup.databaseNamedIn(QuotedName.parts(name))));
-    Wanted all = new Wanted(new ArrayList<>(), new HashMap<>());
+    SelectedObjects all = new SelectedObjects(new ArrayList<>(), new HashMap<>());
     byDatabase.forEach((database, tables) -> {
       int there =
           database.id() == DatabaseDescriptor.FIRST_ID
               ? database.id()
               : target.requireDatabase(database.name()).id();
-      Choice choice = choose(backup.in(database.id()), tables, target.in(there));
-      all.objects().addAll(choice.taken());
-      all.known().putAll(choice.known());
+      TableSelection selection = choose(backup.in(database.id()), tables, target.in(there));
+      all.objects().addAll(selection.selected());
+      all.existingIds().putAll(selection.existingIds());
     });
     new RestoredOwners(backup, target, all.objects()).requireSafe();
     return all;
   }
 
-  private Choice choose(CatalogSnapshot backup, List<String> tables, CatalogSnapshot target) {
+  private TableSelection choose(
+      CatalogSnapshot backup, List<String> tables, CatalogSnapshot target) {
     if (scope.newName().isEmpty()) {
-      return new Choice(backup, tables, target);
+      return new TableSelection(backup, tables, target);
     }
-    var renamed = new RenamedTable(backup, Choice.find(backup, tables.getFirst()), scope.newName());
-    return new Choice(renamed.catalog(), List.of(renamed.qualifiedName()), target);
+    var renamed =
+        new RenamedTable(backup, TableSelection.find(backup, tables.getFirst()), scope.newName());
+    return new TableSelection(renamed.catalog(), List.of(renamed.qualifiedName()), target);
   }
 
   /// Built-in objects, such as the initial superuser, do not prevent the restore.
@@ -210,32 +213,32 @@ public final class TableRestore {
   }
 
   /// Returns the storage ids of the objects' keys.
-  private static NavigableSet<Integer> numbers(List<Descriptor> objects) {
-    NavigableSet<Integer> numbers = new TreeSet<>();
+  private static NavigableSet<Integer> storageIds(List<Descriptor> objects) {
+    NavigableSet<Integer> storageIds = new TreeSet<>();
     for (Descriptor object : objects) {
       if (object instanceof TableDescriptor table) {
-        numbers.add(table.storage());
+        storageIds.add(table.storage());
         table.indexes().stream()
             .map(IndexDescriptor::storage)
             .filter(storage -> storage != 0)
-            .forEach(numbers::add);
+            .forEach(storageIds::add);
       } else if (object instanceof SequenceDescriptor sequence) {
-        numbers.add(sequence.positionKey());
+        storageIds.add(sequence.positionKey());
       } else if (object instanceof TablespaceDescriptor tablespace) {
-        numbers.addAll(List.of(tablespace.id(), tablespace.reservation()));
+        storageIds.addAll(List.of(tablespace.id(), tablespace.reservation()));
       }
     }
-    return numbers;
+    return storageIds;
   }
 
   /// Returns the new object ids. A whole catalog keeps its ids.
-  private Map<Integer, Integer> ids(StorageTransaction transaction, Wanted wanted) {
-    Map<Integer, Integer> ids = new HashMap<>(wanted.known());
+  private Map<Integer, Integer> ids(StorageTransaction transaction, SelectedObjects selected) {
+    Map<Integer, Integer> ids = new HashMap<>(selected.existingIds());
     if (!scope.isAll()) {
       // Sorted, because the ids of a composite type must stay consecutive.
       Set<Integer> old = new TreeSet<>();
-      wanted.objects().forEach(object -> old.addAll(Choice.ids(object)));
-      int next = CatalogStore.takeIds(transaction, old.size());
+      selected.objects().forEach(object -> old.addAll(TableSelection.ids(object)));
+      int next = CatalogStore.allocateIds(transaction, old.size());
       for (int id : old) {
         ids.put(id, next++);
       }

@@ -2,7 +2,7 @@ package io.halcyon.sql.role;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.Difference;
+import io.halcyon.sql.catalog.DescriptorDiff;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,7 +22,8 @@ public final class Audit {
     if (!log.isInfoEnabled()) {
       return;
     }
-    List<String> names = Lists.map(Difference.between(before, after), each -> each.latest().name());
+    List<String> names =
+        Lists.map(DescriptorDiff.between(before, after), each -> each.latest().name());
     log.atInfo()
         .addKeyValue("user", user)
         .addKeyValue("database", after.database().name())

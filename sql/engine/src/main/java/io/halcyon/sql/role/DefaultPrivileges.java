@@ -78,7 +78,7 @@ final class DefaultPrivileges {
             : alter.roles();
     Set<DefaultPrivilege> named = new HashSet<>();
     for (RoleSpec spec : owners) {
-      RoleDescriptor owner = Owners.own(transaction.snapshot(), session, spec);
+      RoleDescriptor owner = Owners.requireMembership(transaction.snapshot(), session, spec);
       for (int schema : schemas(alter, kind)) {
         for (Privilege privilege : PrivilegeChanges.privileges(alter.action(), kind)) {
           named.add(new DefaultPrivilege(owner.id(), schema, kind, privilege, false, false));
@@ -133,7 +133,7 @@ final class DefaultPrivileges {
   }
 
   /// Returns whether any default privilege names the role, as grantee or as owner.
-  static boolean name(RoleDescriptor role, CatalogSnapshot catalog) {
+  static boolean referencesRole(RoleDescriptor role, CatalogSnapshot catalog) {
     return catalog.roles().stream()
         .anyMatch(grantee ->
             grantee.defaults().stream()
@@ -142,7 +142,7 @@ final class DefaultPrivileges {
   }
 
   /// Removes the default privileges on objects that a role creates in this database.
-  static void endOf(RoleDescriptor owner, CatalogEdit edit) {
+  static void removeOwnedBy(RoleDescriptor owner, CatalogEdit edit) {
     for (RoleDescriptor role : List.copyOf(edit.snapshot().roles())) {
       Set<DefaultPrivilege> left = new HashSet<>(role.defaults());
       if (left.removeIf(each -> each.owner() == owner.id() && each.holdsIn(edit.snapshot()))) {

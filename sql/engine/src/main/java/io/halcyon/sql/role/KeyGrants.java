@@ -8,8 +8,8 @@ import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.privilege.Authority;
-import io.halcyon.sql.privilege.KeyRights;
+import io.halcyon.sql.privilege.KeyPrivileges;
+import io.halcyon.sql.privilege.PrivilegeChecker;
 import io.halcyon.sql.table.DdlTransaction;
 import java.util.EnumSet;
 import java.util.List;
@@ -23,19 +23,20 @@ import java.util.Set;
 record KeyGrants(DdlTransaction transaction, SessionContext session) {
   /// @return the command tag
   String run(GrantKeys grant) {
-    if (!Authority.of(transaction.snapshot(), session).isSuperuser()) {
+    if (!PrivilegeChecker.of(transaction.snapshot(), session).isSuperuser()) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE,
           "permission denied for keys: only superusers grant privileges on them");
     }
-    Set<KeyRight> rights = rights(grant);
-    List<String> prefixes = grant.prefixes().stream().map(KeyRights::prefix).toList();
+    Set<KeyRight> privileges = privileges(grant);
+    List<String> prefixes = grant.prefixes().stream().map(KeyPrivileges::parsePrefix).toList();
     for (RoleSpec grantee : grant.grantees()) {
       for (String prefix : prefixes) {
         RoleDescriptor role = RoleChanges.role(transaction.snapshot(), session, grantee);
         EnumSet<KeyRight> allowed = EnumSet.noneOf(KeyRight.class);
         allowed.addAll(role.keys().getOrDefault(prefix, Set.of()));
-        boolean changes = grant.grant() ? allowed.addAll(rights) : allowed.removeAll(rights);
+        boolean changes =
+            grant.grant() ? allowed.addAll(privileges) : allowed.removeAll(privileges);
         if (changes) {
           transaction.edit().put(role.withKeys(prefix, allowed));
         }
@@ -44,11 +45,11 @@ record KeyGrants(DdlTransaction transaction, SessionContext session) {
     return grant.grant() ? "GRANT" : "REVOKE";
   }
 
-  private static Set<KeyRight> rights(GrantKeys grant) {
-    EnumSet<KeyRight> rights = EnumSet.noneOf(KeyRight.class);
+  private static Set<KeyRight> privileges(GrantKeys grant) {
+    EnumSet<KeyRight> privileges = EnumSet.noneOf(KeyRight.class);
     for (RoleStatement.Privilege named : grant.privileges()) {
       String name = named.name().toUpperCase(Locale.ROOT);
-      KeyRight right =
+      KeyRight privilege =
           switch (name) {
             case "READ" -> KeyRight.READ;
             case "WRITE" -> KeyRight.WRITE;
@@ -57,9 +58,9 @@ record KeyGrants(DdlTransaction transaction, SessionContext session) {
       if (!named.columns().isEmpty()) {
         throw invalid("keys have no columns", named);
       }
-      rights.add(right);
+      privileges.add(privilege);
     }
-    return rights.isEmpty() ? EnumSet.allOf(KeyRight.class) : rights;
+    return privileges.isEmpty() ? EnumSet.allOf(KeyRight.class) : privileges;
   }
 
   private static SqlError invalid(String message, RoleStatement.Privilege at) {

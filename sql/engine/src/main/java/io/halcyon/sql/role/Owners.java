@@ -15,7 +15,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.privilege.Acl;
-import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.privilege.PrivilegeChecker;
 import io.halcyon.sql.table.DdlTransaction;
 import java.util.HashSet;
 import java.util.List;
@@ -31,14 +31,14 @@ public final class Owners {
   ///
   /// @throws SqlError 42501 if the session's user does not own the object or is not a member of the
   ///   role; 42704 if the role does not exist
-  public static void give(
+  public static void changeOwner(
       DdlTransaction transaction, SessionContext session, Descriptor object, RoleSpec to) {
     CatalogSnapshot catalog = transaction.snapshot();
-    Authority authority = Authority.of(catalog, session);
-    authority.requireOwner(object.id());
-    RoleDescriptor owner = own(catalog, session, to);
-    if (object instanceof Relation relation && !authority.isSuperuser()) {
-      Authority.of(catalog, owner.name()).require(Privilege.CREATE, relation.schema());
+    PrivilegeChecker privilegeChecker = PrivilegeChecker.of(catalog, session);
+    privilegeChecker.requireOwner(object.id());
+    RoleDescriptor owner = requireMembership(catalog, session, to);
+    if (object instanceof Relation relation && !privilegeChecker.isSuperuser()) {
+      PrivilegeChecker.of(catalog, owner.name()).require(Privilege.CREATE, relation.schema());
     }
     Set<Integer> given = new TreeSet<>(Set.of(object.id()));
     catalog.sequencesOf(object.id()).forEach(sequence -> given.add(sequence.id()));
@@ -80,7 +80,7 @@ public final class Owners {
       if (former.privileges().containsKey(object)) {
         edit.put(former.with(object, Set.of()));
       }
-      passForgone(edit, object, owner.id());
+      transferRevokedPrivileges(edit, object, owner.id());
     }
     for (RoleDescriptor role : List.copyOf(edit.snapshot().roles())) {
       if (Lists.any(given, role.owns()::contains)) {
@@ -99,15 +99,15 @@ public final class Owners {
 
   /// Privileges revoked from the former owner are also revoked from the new one, unless the new
   /// owner was granted them.
-  private static void passForgone(CatalogEdit edit, int object, int to) {
+  private static void transferRevokedPrivileges(CatalogEdit edit, int object, int to) {
     RoleDescriptor former = edit.snapshot().owner(object);
     Set<Privilege> forgone = new HashSet<>(former.forgoneOn(object));
     if (!forgone.isEmpty()
         && former.id() != to
-        && edit.snapshot().find(to) instanceof RoleDescriptor heir) {
-      forgone.removeIf(privilege -> heir.has(privilege, object));
+        && edit.snapshot().find(to) instanceof RoleDescriptor newOwner) {
+      forgone.removeIf(privilege -> newOwner.has(privilege, object));
       edit.put(former.forgoing(object, Set.of()));
-      edit.put(heir.forgoing(object, forgone));
+      edit.put(newOwner.forgoing(object, forgone));
     }
   }
 
@@ -115,20 +115,21 @@ public final class Owners {
   /// authentication, a user that has no role acts as the bootstrap superuser.
   ///
   /// @throws SqlError 42501 if the user is not a member; 42704 if the role does not exist
-  public static RoleDescriptor own(CatalogSnapshot catalog, SessionContext session, RoleSpec spec) {
-    Authority authority = Authority.of(catalog, session);
+  public static RoleDescriptor requireMembership(
+      CatalogSnapshot catalog, SessionContext session, RoleSpec spec) {
+    PrivilegeChecker privilegeChecker = PrivilegeChecker.of(catalog, session);
     boolean self =
         spec.kind() == RoleSpec.Kind.NAMED
             ? session.user().equals(spec.name())
             : spec.kind() != RoleSpec.Kind.PUBLIC;
-    if (self && authority.role() == null && authority.isSuperuser()) {
+    if (self && privilegeChecker.role() == null && privilegeChecker.isSuperuser()) {
       return RoleDescriptor.FIRST;
     }
     RoleDescriptor role = RoleChanges.role(catalog, session, spec);
     if (role.id() == RoleDescriptor.PUBLIC.id()) {
       throw new SqlError(SqlState.UNDEFINED_OBJECT, "role \"public\" does not exist", spec.at());
     }
-    if (!authority.isMemberOf(role)) {
+    if (!privilegeChecker.isMemberOf(role)) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE,
           "must be member of role \"%s\"".formatted(role.name()),
@@ -141,13 +142,14 @@ public final class Owners {
   /// privileges stay with their grantees.
   static String reassign(
       DdlTransaction transaction, SessionContext session, RoleStatement.ReassignOwned reassign) {
-    RoleDescriptor heir = own(transaction.snapshot(), session, reassign.to());
+    RoleDescriptor newOwner = requireMembership(transaction.snapshot(), session, reassign.to());
     for (RoleSpec spec : reassign.from()) {
-      RoleDescriptor role = leaving(transaction, session, spec, "reassign ownership of");
+      RoleDescriptor role =
+          requireNonBuiltInRole(transaction, session, spec, "reassign ownership of");
       Set<Integer> here = new HashSet<>(role.owns());
       here.removeIf(id -> transaction.snapshot().find(id) == null);
       here.addAll(temporaryOf(role, transaction.snapshot()));
-      transfer(transaction.edit(), here, heir);
+      transfer(transaction.edit(), here, newOwner);
     }
     return "REASSIGN OWNED";
   }
@@ -155,28 +157,29 @@ public final class Owners {
   /// Revokes all privileges of the given roles, except those in other databases, for `DROP OWNED`.
   ///
   /// @return the objects that the roles own
-  public static List<Descriptor> dispossess(
+  public static List<Descriptor> revokeAll(
       DdlTransaction transaction, SessionContext session, List<RoleSpec> roles) {
     Set<Integer> owned = new TreeSet<>();
     for (RoleSpec spec : roles) {
-      RoleDescriptor role = leaving(transaction, session, spec, "drop");
-      Authority authority = Authority.of(transaction.snapshot(), session);
+      RoleDescriptor role = requireNonBuiltInRole(transaction, session, spec, "drop");
+      PrivilegeChecker privilegeChecker = PrivilegeChecker.of(transaction.snapshot(), session);
       // As with REVOKE, members may not revoke privileges that other roles granted to their group.
       for (int object : role.privileges().keySet()) {
         if (transaction.snapshot().find(object) != null) {
-          authority.requireOwner(object);
+          privilegeChecker.requireOwner(object);
         }
       }
-      if (!authority.isSuperuser() && !(role.keys().isEmpty() && role.defaults().isEmpty())) {
+      if (!privilegeChecker.isSuperuser()
+          && !(role.keys().isEmpty() && role.defaults().isEmpty())) {
         throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to drop objects");
       }
       owned.addAll(role.owns());
       owned.addAll(temporaryOf(role, transaction.snapshot()));
       transaction.edit().put(role.unprivilegedIn(transaction.snapshot()));
-      DefaultPrivileges.endOf(role, transaction.edit());
+      DefaultPrivileges.removeOwnedBy(role, transaction.edit());
       for (int object : withAclItems(role, transaction.snapshot())) {
         if (transaction.snapshot().find(object) != null && !owned.contains(object)) {
-          authority.requireOwner(object);
+          privilegeChecker.requireOwner(object);
           Acl acl = Acl.of(transaction.snapshot(), object);
           acl.revoke(each -> each.grantee() == role.id(), false, true);
           acl.changes().forEach(transaction.edit()::put);
@@ -207,9 +210,9 @@ public final class Owners {
     return Stream.concat(role.entries().keySet().stream(), temporary).toList();
   }
 
-  private static RoleDescriptor leaving(
+  private static RoleDescriptor requireNonBuiltInRole(
       DdlTransaction transaction, SessionContext session, RoleSpec spec, String doing) {
-    RoleDescriptor role = own(transaction.snapshot(), session, spec);
+    RoleDescriptor role = requireMembership(transaction.snapshot(), session, spec);
     if (role.isBuiltIn()) {
       throw new SqlError(
           SqlState.DEPENDENT_OBJECTS_STILL_EXIST,

@@ -21,7 +21,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.privilege.Acl;
-import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.privilege.PrivilegeChecker;
 import io.halcyon.sql.table.DdlTransaction;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -50,7 +50,7 @@ final class PrivilegeChanges {
   /// @return the command tag
   String run(GrantPrivileges grant) {
     requireOwnGrant(grant);
-    Authority user = Authority.of(transaction.snapshot(), session);
+    PrivilegeChecker user = PrivilegeChecker.of(transaction.snapshot(), session);
     List<Descriptor> objects = objects(grant.target());
     List<Integer> grantees =
         Lists.map(
@@ -69,13 +69,17 @@ final class PrivilegeChanges {
 
   /// A statement applied to one of its objects.
   private record Change(
-      GrantPrivileges grant, List<Integer> grantees, Authority user, Descriptor object, Acl acl) {}
+      GrantPrivileges grant,
+      List<Integer> grantees,
+      PrivilegeChecker user,
+      Descriptor object,
+      Acl acl) {}
 
   private void apply(Change change, int column, Set<Privilege> named) {
     GrantPrivileges grant = change.grant();
     int object = change.object().id();
     int grantor = change.user().grantor(named, object, column);
-    List<Privilege> allowed = change.user().options(grantor, named, object, column);
+    List<Privilege> allowed = change.user().grantOptions(grantor, named, object, column);
     if (allowed.size() < named.size()) {
       lacksOptions(change, column, allowed.isEmpty());
     }
@@ -116,11 +120,11 @@ final class PrivilegeChanges {
           "column \"%s\" of relation %s"
               .formatted(((Relation) object).numberedColumns().get(column), what);
     }
-    if (!Lists.any(possible, each -> change.user().mayOnColumn(each, object.id(), column))) {
+    if (!Lists.any(possible, each -> change.user().hasColumnPrivilege(each, object.id(), column))) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE,
           "permission denied for "
-              + (column == AclEntry.WHOLE ? change.user().described(object.id()) : what));
+              + (column == AclEntry.WHOLE ? change.user().describe(object.id()) : what));
     }
     boolean grants = change.grant().grant();
     if (all || !change.grant().privileges().isEmpty()) {

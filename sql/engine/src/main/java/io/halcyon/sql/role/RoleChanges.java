@@ -14,13 +14,13 @@ import io.halcyon.sql.catalog.Policy;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.context.Acting;
+import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.context.Skips;
+import io.halcyon.sql.context.SkipNotices;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
-import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.privilege.PrivilegeChecker;
 import io.halcyon.sql.table.DdlTransaction;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.Types;
@@ -53,10 +53,10 @@ public final class RoleChanges {
 
   private final DdlTransaction transaction;
   private final SessionContext session;
-  private final int level;
+  private final int clusterVersion;
 
-  public RoleChanges(DdlTransaction transaction, SessionContext session, int level) {
-    this.level = level;
+  public RoleChanges(DdlTransaction transaction, SessionContext session, int clusterVersion) {
+    this.clusterVersion = clusterVersion;
     this.transaction = transaction;
     this.session = session;
   }
@@ -65,8 +65,8 @@ public final class RoleChanges {
     return transaction.snapshot();
   }
 
-  private Authority authority() {
-    return Authority.of(catalog(), session);
+  private PrivilegeChecker privilegeChecker() {
+    return PrivilegeChecker.of(catalog(), session);
   }
 
   private void put(RoleDescriptor role) {
@@ -84,7 +84,7 @@ public final class RoleChanges {
           new PrivilegeChanges(transaction, session).run(grant);
       case RoleStatement.GrantKeys grant -> new KeyGrants(transaction, session).run(grant);
       case RoleStatement.AlterSettings settings ->
-          new SettingChanges(transaction, session, level).run(settings);
+          new SettingChanges(transaction, session, clusterVersion).run(settings);
       case RoleStatement.AlterDefaultPrivileges defaults ->
           new DefaultPrivileges(transaction, session).run(defaults);
       case RoleStatement.ReassignOwned reassign -> Owners.reassign(transaction, session, reassign);
@@ -100,7 +100,7 @@ public final class RoleChanges {
         switch (spec.kind()) {
           case NAMED -> spec.name();
           case CURRENT_ROLE, CURRENT_USER -> session.user();
-          case SESSION_USER -> Acting.of(session).sessionUser();
+          case SESSION_USER -> SecurityContext.of(session).sessionUser();
           case PUBLIC -> RoleDescriptor.PUBLIC.name();
         };
     RoleDescriptor found = catalog.role(name);
@@ -119,7 +119,7 @@ public final class RoleChanges {
   }
 
   private String create(CreateRole create) {
-    if (!authority().mayMakeRoles()) {
+    if (!privilegeChecker().mayCreateRoles()) {
       throw denied("permission denied to create role");
     }
     String name = create.name();
@@ -160,7 +160,7 @@ public final class RoleChanges {
   private String alter(AlterRole alter) {
     RoleDescriptor role = role(catalog(), session, alter.role());
     requireAltering(
-        authority(),
+        privilegeChecker(),
         role,
         alter.options().stream().allMatch(option -> option.name().equals("password")));
     RoleDescriptor changed = changed(role, alter.options());
@@ -174,12 +174,13 @@ public final class RoleChanges {
 
   /// @param personal whether a role may make this change to itself
   /// @throws SqlError 42501 if the user may not alter the role
-  static void requireAltering(Authority authority, RoleDescriptor role, boolean personal) {
-    boolean self = authority.role() != null && authority.role().id() == role.id();
-    if (!self && !authority.isSuperuser() && authority.of(role).mayBeSuperuser()) {
+  static void requireAltering(
+      PrivilegeChecker privilegeChecker, RoleDescriptor role, boolean personal) {
+    boolean self = privilegeChecker.role() != null && privilegeChecker.role().id() == role.id();
+    if (!self && !privilegeChecker.isSuperuser() && privilegeChecker.of(role).mayBeSuperuser()) {
       throw denied("must be superuser to alter superuser roles or change superuser attribute");
     }
-    if (!authority.mayMakeRoles() && !(self && personal)) {
+    if (!privilegeChecker.mayCreateRoles() && !(self && personal)) {
       throw denied("permission denied");
     }
   }
@@ -220,11 +221,11 @@ public final class RoleChanges {
       }
     }
     boolean promoted = attributes.contains(Attribute.SUPERUSER) && !role.is(Attribute.SUPERUSER);
-    if (promoted && !authority().isSuperuser()) {
+    if (promoted && !privilegeChecker().isSuperuser()) {
       throw denied("must be superuser to create superusers");
     }
     if (attributes.contains(Attribute.BYPASS_ROW_SECURITY) != role.is(Attribute.BYPASS_ROW_SECURITY)
-        && !authority().isSuperuser()) {
+        && !privilegeChecker().isSuperuser()) {
       throw denied("must be superuser to change bypassrls attribute");
     }
     return role.with(attributes, password).expiring(validUntil).limited(connections, requests);
@@ -273,9 +274,9 @@ public final class RoleChanges {
         for (RoleSpec spec : roles) {
           RoleDescriptor other = role(catalog(), session, spec);
           switch (option.name()) {
-            case "in role" -> join(role, other, true);
-            case "drop user" -> join(other, role, false);
-            case "role", "user", "add user" -> join(other, role, true);
+            case "in role" -> setMembership(role, other, true);
+            case "drop user" -> setMembership(other, role, false);
+            case "role", "user", "add user" -> setMembership(other, role, true);
             default -> throw SqlError.unsupported("ADMIN of a role", option.at());
           }
         }
@@ -294,21 +295,22 @@ public final class RoleChanges {
     for (Privilege named : grant.roles()) {
       RoleSpec spec = new RoleSpec(named.at(), RoleSpec.Kind.NAMED, named.name());
       for (RoleSpec grantee : grant.grantees()) {
-        join(role(catalog(), session, grantee), role(catalog(), session, spec), grant.grant());
+        setMembership(
+            role(catalog(), session, grantee), role(catalog(), session, spec), grant.grant());
       }
     }
     return grant.grant() ? "GRANT ROLE" : "REVOKE ROLE";
   }
 
   /// Adds a role to a group or removes it.
-  private void join(RoleDescriptor given, RoleDescriptor group, boolean member) {
-    Authority authority = authority();
-    Authority ofGroup = authority.of(group);
+  private void setMembership(RoleDescriptor given, RoleDescriptor group, boolean member) {
+    PrivilegeChecker privilegeChecker = privilegeChecker();
+    PrivilegeChecker ofGroup = privilegeChecker.of(group);
     if (ofGroup.mayBeSuperuser() || group.isBuiltIn()) {
-      if (!authority.isSuperuser()) {
+      if (!privilegeChecker.isSuperuser()) {
         throw denied("must be superuser to alter superusers");
       }
-    } else if (!authority.mayMakeRoles()) {
+    } else if (!privilegeChecker.mayCreateRoles()) {
       throw denied("must have admin option on role \"%s\"".formatted(group.name()));
     }
     RoleDescriptor role =
@@ -330,7 +332,7 @@ public final class RoleChanges {
   }
 
   private String drop(DropRole drop) {
-    if (!authority().mayMakeRoles()) {
+    if (!privilegeChecker().mayCreateRoles()) {
       throw denied("permission denied to drop role");
     }
     for (RoleSpec spec : drop.roles()) {
@@ -338,7 +340,7 @@ public final class RoleChanges {
           && spec.kind() == RoleSpec.Kind.NAMED
           && catalog().role(spec.name()) == null) {
         String missing = "role \"%s\" does not exist".formatted(spec.name());
-        Skips.skip(new SqlError(SqlState.UNDEFINED_OBJECT, missing), session);
+        SkipNotices.skip(new SqlError(SqlState.UNDEFINED_OBJECT, missing), session);
         continue;
       }
       drop(role(catalog(), session, spec));
@@ -350,10 +352,10 @@ public final class RoleChanges {
     if (role.name().equals(session.user())) {
       throw new SqlError(SqlState.OBJECT_IN_USE, "current user cannot be dropped");
     }
-    if (role.name().equals(Acting.of(session).sessionUser())) {
+    if (role.name().equals(SecurityContext.of(session).sessionUser())) {
       throw new SqlError(SqlState.OBJECT_IN_USE, "session user cannot be dropped");
     }
-    if (role.is(Attribute.SUPERUSER) && !authority().isSuperuser()) {
+    if (role.is(Attribute.SUPERUSER) && !privilegeChecker().isSuperuser()) {
       throw denied("must be superuser to drop superusers");
     }
     boolean holds =
@@ -372,7 +374,7 @@ public final class RoleChanges {
     if (holds
         || !policies.isEmpty()
         || role.isBuiltIn()
-        || DefaultPrivileges.name(role, catalog())) {
+        || DefaultPrivileges.referencesRole(role, catalog())) {
       throw new SqlError(
               SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
               "role \"%s\" cannot be dropped because some objects depend on it"

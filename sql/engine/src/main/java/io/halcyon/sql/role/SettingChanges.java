@@ -8,32 +8,33 @@ import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.privilege.PrivilegeChecker;
 import io.halcyon.sql.settings.StoredSettings;
 import io.halcyon.sql.table.DdlTransaction;
 import java.util.Map;
 
 /// Executes `ALTER ROLE … SET` and `ALTER DATABASE … SET`, which set the defaults of later
 /// sessions.
-record SettingChanges(DdlTransaction transaction, SessionContext session, int level) {
+record SettingChanges(DdlTransaction transaction, SessionContext session, int clusterVersion) {
   /// @return the command tag
   String run(RoleStatement.AlterSettings alter) {
     CatalogSnapshot catalog = transaction.snapshot();
-    Authority authority = Authority.of(catalog, session);
+    PrivilegeChecker privilegeChecker = PrivilegeChecker.of(catalog, session);
     RoleSpec spec = alter.role();
     String name = alter.database();
     DatabaseDescriptor database = name == null ? null : catalog.requireDatabase(name);
-    RoleDescriptor role = spec == null ? catalog.everybody() : named(spec);
+    RoleDescriptor role = spec == null ? catalog.publicRole() : named(spec);
     if (spec != null) {
-      RoleChanges.requireAltering(authority, role, true);
+      RoleChanges.requireAltering(privilegeChecker, role, true);
     } else if (database != null) {
-      authority.requireOwner(database.id());
-    } else if (!authority.isSuperuser()) {
+      privilegeChecker.requireOwner(database.id());
+    } else if (!privilegeChecker.isSuperuser()) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE, "must be superuser to alter settings globally");
     }
     Map<String, String> before = database == null ? role.settings() : database.settingsOf(role);
-    Map<String, String> after = StoredSettings.changed(before, alter.setting(), session, level);
+    Map<String, String> after =
+        StoredSettings.changed(before, alter.setting(), session, clusterVersion);
     if (!after.equals(before)) {
       transaction
           .edit()

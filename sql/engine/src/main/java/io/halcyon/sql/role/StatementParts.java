@@ -21,10 +21,10 @@ final class StatementParts {
   }
 
   /// A value recorded while a part was being bound.
-  record Noted<T>(Part part, T value) {}
+  record PartValue<T>(Part part, T value) {}
 
-  <T> Noted<T> note(T value) {
-    return new Noted<>(current, value);
+  <T> PartValue<T> attach(T value) {
+    return new PartValue<>(current, value);
   }
 
   <T> T inCommonTable(Object table, Supplier<T> binding) {
@@ -46,10 +46,10 @@ final class StatementParts {
   }
 
   /// Returns the values recorded in the parts that can execute.
-  <T> List<T> running(List<Noted<T>> all) {
+  <T> List<T> reachable(List<PartValue<T>> all) {
     Set<Part> running = commonTables.isEmpty() ? Set.of(root) : reached();
     List<T> values = new ArrayList<>(all.size());
-    for (Noted<T> each : all) {
+    for (PartValue<T> each : all) {
       if (running.contains(each.part())) {
         values.add(each.value());
       }

@@ -7,21 +7,21 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.privilege.PrivilegeChecker;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Set;
 
 /// The columns of one relation on which a statement needs a privilege. Serves one statement.
 final class UsedColumns implements ColumnUse {
-  final Authority user;
+  final PrivilegeChecker user;
   final Privilege privilege;
   final RelationDescriptor relation;
   private final BitSet places = new BitSet();
   private boolean wholeRow;
   private boolean system;
 
-  UsedColumns(Authority user, Privilege privilege, RelationDescriptor relation) {
+  UsedColumns(PrivilegeChecker user, Privilege privilege, RelationDescriptor relation) {
     this.user = user;
     this.privilege = privilege;
     this.relation = relation;
@@ -38,9 +38,9 @@ final class UsedColumns implements ColumnUse {
 
   /// @throws io.halcyon.sql.error.SqlError 42501 if the role lacks the privilege on one of the
   ///   columns
-  void requireOf(Authority role, CatalogSnapshot catalog) {
+  void requireOf(PrivilegeChecker role, CatalogSnapshot catalog) {
     int id = (int) relation.id();
-    if (role.may(privilege, id) || !(catalog.find(id) instanceof Relation stored)) {
+    if (role.hasPrivilege(privilege, id) || !(catalog.find(id) instanceof Relation stored)) {
       return;
     }
     Set<Integer> numbers = new HashSet<>();

@@ -13,18 +13,19 @@ import java.util.Locale;
 final class AlterSystem {
   private AlterSystem() {}
 
-  static void run(SessionStatement.AlterSystem statement, SqlSession session, boolean inBlock) {
-    if (inBlock || session.state() != SqlSession.State.IDLE) {
+  static void run(
+      SessionStatement.AlterSystem statement, SqlSession session, boolean inExplicitTransaction) {
+    if (inExplicitTransaction || session.state() != SqlSession.State.IDLE) {
       throw new SqlError(
           SqlState.ACTIVE_SQL_TRANSACTION, "ALTER SYSTEM cannot run inside a transaction block");
     }
     Settings settings = session.settings();
-    String user = settings.parsed().acting().described();
+    String user = settings.parsed().securityContext().describe();
     String did = statement.values().isEmpty() ? "ALTER SYSTEM RESET" : "ALTER SYSTEM SET";
     String name = statement.name() == null ? null : statement.name().toLowerCase(Locale.ROOT);
     String value = null;
     try {
-      if (!session.consult(context -> context.services().superuser())) {
+      if (!session.lookUp(context -> context.services().superuser())) {
         throw new SqlError(
             SqlState.INSUFFICIENT_PRIVILEGE, "must be a superuser to run ALTER SYSTEM");
       }

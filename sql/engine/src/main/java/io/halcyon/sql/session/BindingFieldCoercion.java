@@ -11,17 +11,18 @@ import org.jspecify.annotations.Nullable;
 public final class BindingFieldCoercion implements FieldCoercion {
   @Override
   public Object applyModifier(TypeDetails.Field field, Object value) {
-    return Fitted.to(field.type(), field.modifier(), value, SessionContext.FOR_TEXTS);
+    return TypeModifierCoercion.coerce(
+        field.type(), field.modifier(), value, SessionContext.FOR_TEXTS);
   }
 
   @Override
   public @Nullable Object toField(
       TypeDetails.Field field, @Nullable Object value, SessionContext session) {
-    return Fitted.to(field, value, session);
+    return TypeModifierCoercion.coerce(field, value, session);
   }
 
   @Override
   public Row toRowType(Row row, SqlType type, SessionContext session) {
-    return Fitted.assigned(row, type, session);
+    return TypeModifierCoercion.coerceRow(row, type, session);
   }
 }

@@ -19,7 +19,7 @@ public final class ClientParameters {
   /// @throws SqlError 42704 if there is no such type
   public static SqlType type(int oid, SqlSession session) {
     SqlType builtIn = oid == 0 ? Types.UNKNOWN : Types.find(oid);
-    return builtIn == null ? session.consult(context -> own(oid, context)) : builtIn;
+    return builtIn == null ? session.lookUp(context -> own(oid, context)) : builtIn;
   }
 
   /// Returns the OIDs that describe parameters. A user-defined type that the client declared keeps
@@ -50,7 +50,7 @@ public final class ClientParameters {
   /// @throws SqlError if the text is not a valid value
   public static Object value(SqlType type, String text, SqlSession session) {
     return Types.namesObjects(type.isArray() ? Types.elementOf(type) : type)
-        ? session.consult(context -> TextFormats.read(type, -1, text, context))
+        ? session.lookUp(context -> TextFormats.read(type, -1, text, context))
         : TextFormats.read(type, -1, text, session.context());
   }
 
@@ -58,10 +58,10 @@ public final class ClientParameters {
   public static Object byCurrentType(
       SqlType type, SqlSession session, Function<SqlType, Object> reader) {
     return type.isAlterable()
-        ? session.consult(context -> {
+        ? session.lookUp(context -> {
           SqlType current = own(type.oid(), context);
           Object value = reader.apply(current);
-          Fitted.requireFields(current, value, context);
+          TypeModifierCoercion.requireFields(current, value, context);
           return value;
         })
         : reader.apply(type);

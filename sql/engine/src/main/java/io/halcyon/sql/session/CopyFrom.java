@@ -7,7 +7,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.copy.BinaryCopyReader;
 import io.halcyon.sql.copy.CopyFormat;
 import io.halcyon.sql.copy.CopyReader;
-import io.halcyon.sql.copy.Forced;
+import io.halcyon.sql.copy.ForceOptions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.Batches;
@@ -53,12 +53,12 @@ final class CopyFrom {
   }
 
   /// @return how many rows were inserted
-  long run(Forced forced) {
+  long run(ForceOptions forceOptions) {
     client.copyIn(columns.size(), format.binary());
     if (format.binary()) {
       readBinary();
     } else {
-      readText(forced);
+      readText(forceOptions);
     }
     flush();
     return sink.finish();
@@ -80,11 +80,11 @@ final class CopyFrom {
     }
   }
 
-  private void readText(Forced forced) {
+  private void readText(ForceOptions forceOptions) {
     CopyReader reader =
         new CopyReader(
             format,
-            forced,
+            forceOptions,
             new CopyReader.Rows() {
               @Override
               public void header(List<@Nullable String> names) {
@@ -102,17 +102,17 @@ final class CopyFrom {
     }
     reader.finish();
     if (reader.skippedMark()) {
-      tell("NOTICE", "the byte-order mark at the start of the COPY data was skipped");
+      sendNotice("NOTICE", "the byte-order mark at the start of the COPY data was skipped");
     }
     if (reader.ignoredFrom() > 0) {
-      tell(
+      sendNotice(
           "WARNING",
           "COPY data from line %d on was ignored: it follows the end-of-data marker \\."
               .formatted(reader.ignoredFrom()));
     }
   }
 
-  private void tell(String severity, String message) {
+  private void sendNotice(String severity, String message) {
     session
         .settings()
         .notice(client, severity, new SqlError(SqlState.SUCCESSFUL_COMPLETION, message));
@@ -154,7 +154,7 @@ final class CopyFrom {
     if (rows.isEmpty()) {
       modifiers =
           columns.stream()
-              .map(each -> Fitted.compiled(each.type(), each.modifier(), context))
+              .map(each -> TypeModifierCoercion.coercer(each.type(), each.modifier(), context))
               .toList();
     }
     @Nullable Object[] row = new @Nullable Object[columns.size()];

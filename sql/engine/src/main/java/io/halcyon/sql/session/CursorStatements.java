@@ -6,8 +6,8 @@ import io.halcyon.sql.context.Client;
 import io.halcyon.sql.context.SessionServices.NamedCursor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.memory.PreparedMemory;
+import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.Rows;
@@ -23,15 +23,15 @@ final class CursorStatements {
   /// The memory that the operators of a small query use while it is open.
   private static final int CURSOR_BYTES = 8 << 10;
 
-  private record Declared(NamedCursor named, FetchedRows rows) {}
+  private record Declared(NamedCursor named, PositionedCursor rows) {}
 
   private final SqlSession session;
-  private final KeptByName<Declared> cursors;
+  private final NamedObjectMap<Declared> cursors;
   private Function<String, @Nullable Cursor> portals = _ -> null;
   private long unnamed;
 
   CursorStatements(SqlSession session, PreparedMemory memory) {
-    this.cursors = new KeptByName<>(memory);
+    this.cursors = new NamedObjectMap<>(memory);
     this.session = session;
   }
 
@@ -53,17 +53,17 @@ final class CursorStatements {
 
   /// Returns the columns of a cursor; null if there is no such cursor.
   @Nullable List<OutputColumn> columns(String name) {
-    FetchedRows rows = rows(name);
+    PositionedCursor rows = rows(name);
     return rows == null ? null : rows.columns();
   }
 
-  private @Nullable FetchedRows rows(String name) {
-    FetchedRows declared = find(name);
+  private @Nullable PositionedCursor rows(String name) {
+    PositionedCursor declared = find(name);
     if (declared != null) {
       return declared;
     }
     Cursor portal = portals.apply(name);
-    return portal == null ? null : new FetchedRows(portal, null);
+    return portal == null ? null : new PositionedCursor(portal, null);
   }
 
   /// @param types the types of the query's parameters, if the protocol supplied any
@@ -80,7 +80,7 @@ final class CursorStatements {
       throw new SqlError(
           SqlState.INVALID_CURSOR_DEFINITION, "cannot specify both SCROLL and NO SCROLL");
     }
-    if (session.state() != SqlSession.State.BLOCK && !declare.hold()) {
+    if (session.state() != SqlSession.State.EXPLICIT && !declare.hold()) {
       throw new SqlError(
           SqlState.NO_ACTIVE_SQL_TRANSACTION,
           "DECLARE CURSOR can only be used in transaction blocks");
@@ -96,7 +96,7 @@ final class CursorStatements {
     }
     session.beginImplicit();
     Prepared prepared = session.engine().prepare(declare.query(), types, session.context());
-    Rows rows = session.open(new Runs.Filled(prepared, parameters, false));
+    Rows rows = session.open(new AutocommitRetryLoop.Invocation(prepared, parameters, false));
     rows.takeSnapshot();
     if (declare.hold()) {
       rows.hold();
@@ -108,14 +108,15 @@ final class CursorStatements {
             session.statementMicros(),
             declare.hold(),
             scrolls);
-    add(named, rows, Footprint.of(parameters));
+    add(named, rows, SizeEstimator.of(parameters));
     client.done("DECLARE CURSOR");
   }
 
   /// Opens a cursor for PL/pgSQL.
-  void open(String name, String query, boolean scrolls, Supplier<BlockQueries.Opened> opener) {
+  void open(
+      String name, String query, boolean scrolls, Supplier<PlpgsqlSqlExecutor.OpenQuery> opener) {
     requireFree(name);
-    BlockQueries.Opened opened = opener.get();
+    PlpgsqlSqlExecutor.OpenQuery opened = opener.get();
     try {
       // A function that the query calls may have taken the name.
       requireFree(name);
@@ -139,12 +140,14 @@ final class CursorStatements {
   private void add(NamedCursor named, Rows rows, long bytes) {
     long size =
         CURSOR_BYTES
-            + Footprint.ofOne(named.name())
+            + SizeEstimator.ofValue(named.name())
             + PreparedMemory.estimate(named.text())
             + bytes;
     try {
-      ReadRows kept = named.scrolls() ? new ReadRows(rows.columns(), rows.room()) : null;
-      cursors.put(named.name(), new Declared(named, new FetchedRows(new Cursor(rows), kept)), size);
+      CursorRowBuffer buffer =
+          named.scrolls() ? new CursorRowBuffer(rows.columns(), rows.bufferMemory()) : null;
+      cursors.put(
+          named.name(), new Declared(named, new PositionedCursor(new Cursor(rows), buffer)), size);
     } catch (SqlError e) {
       rows.close();
       throw e;
@@ -158,8 +161,8 @@ final class CursorStatements {
   /// Returns a declared cursor, ignoring the protocol's portals.
   ///
   /// @throws SqlError 34000 if there is none
-  FetchedRows declared(String name) {
-    FetchedRows declared = find(name);
+  PositionedCursor declared(String name) {
+    PositionedCursor declared = find(name);
     if (declared == null) {
       throw unknown(name);
     }
@@ -167,13 +170,13 @@ final class CursorStatements {
   }
 
   /// Returns an open cursor, or null. A closed cursor may still be in the map.
-  private @Nullable FetchedRows find(String name) {
+  private @Nullable PositionedCursor find(String name) {
     Declared declared = cursors.get(name);
     return declared != null && declared.rows().isOpen() ? declared.rows() : null;
   }
 
   void fetch(SessionStatement.Fetch fetch, Client client) {
-    FetchedRows cursor = rows(fetch.cursor());
+    PositionedCursor cursor = rows(fetch.cursor());
     if (cursor == null) {
       throw unknown(fetch.cursor());
     }
@@ -197,7 +200,7 @@ final class CursorStatements {
     if (name == null) {
       cursors.clear().forEach(declared -> declared.rows().close());
     } else {
-      FetchedRows rows = declared(name);
+      PositionedCursor rows = declared(name);
       rows.requireUnused(name);
       rows.close();
       var _ = cursors.remove(name);

@@ -6,9 +6,9 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Cast;
 import io.halcyon.sql.function.Coercibility;
-import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.memory.MemoryBudget;
-import io.halcyon.sql.session.BlockQueries.Typed;
+import io.halcyon.sql.memory.SizeEstimator;
+import io.halcyon.sql.session.PlpgsqlSqlExecutor.TypedValue;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class FunctionResult {
   private final List<OutputColumn> columns;
   private final boolean isRow;
-  private final BlockQueries queries;
+  private final PlpgsqlSqlExecutor sqlExecutor;
   private final MemoryBudget memory;
   private final List<Variables.Variable> parameters;
 
@@ -37,23 +37,23 @@ final class FunctionResult {
       List<OutputColumn> columns,
       boolean isRow,
       List<Variables.Variable> parameters,
-      BlockQueries queries,
+      PlpgsqlSqlExecutor sqlExecutor,
       MemoryBudget memory) {
     this.columns = columns;
     this.isRow = isRow;
     this.parameters = parameters;
-    this.queries = queries;
+    this.sqlExecutor = sqlExecutor;
     this.memory = memory;
   }
 
   /// Adds the value of an expression.
   void add(String expression) {
-    if (queries.variables().named(expression) instanceof Variables.Composite row
+    if (sqlExecutor.variables().named(expression) instanceof Variables.Composite row
         && isRow
         && row.has(columns)) {
       keep(row.values());
     } else {
-      add(List.of(queries.value(expression)), true);
+      add(List.of(sqlExecutor.value(expression)), true);
     }
   }
 
@@ -86,9 +86,9 @@ final class FunctionResult {
       long count = 0;
       for (Batch batch = query.next(); batch != null; batch = all ? query.next() : null) {
         for (int row = 0; row < (all ? batch.size() : 1); row++, count++) {
-          List<Typed> values = new ArrayList<>();
+          List<TypedValue> values = new ArrayList<>();
           for (OutputColumn column : query.columns()) {
-            values.add(new Typed(column.type(), batch.columns().get(values.size()).get(row)));
+            values.add(new TypedValue(column.type(), batch.columns().get(values.size()).get(row)));
           }
           add(takesRow(values) ? List.of(row(query.columns(), values)) : values, false);
         }
@@ -98,28 +98,28 @@ final class FunctionResult {
   }
 
   /// Returns whether the columns of a query are the fields of the one value that is returned.
-  private boolean takesRow(List<Typed> given) {
+  private boolean takesRow(List<TypedValue> given) {
     return !isRow
         && columns.getFirst().type().isRow()
         && (given.size() > 1 || !given.getFirst().type().isRow());
   }
 
-  private static Typed row(List<OutputColumn> columns, List<Typed> fields) {
-    return new Typed(
+  private static TypedValue row(List<OutputColumn> columns, List<TypedValue> fields) {
+    return new TypedValue(
         Types.RECORD,
         new Row(
             Lists.map(columns, OutputColumn::name),
-            Lists.map(fields, Typed::type),
-            fields.stream().<@Nullable Object>map(Typed::value).toArray()));
+            Lists.map(fields, TypedValue::type),
+            fields.stream().<@Nullable Object>map(TypedValue::value).toArray()));
   }
 
   /// @param lenient whether to convert a value through text if necessary
-  private void add(List<Typed> given, boolean lenient) {
-    List<Typed> values = given;
+  private void add(List<TypedValue> given, boolean lenient) {
+    List<TypedValue> values = given;
     if (isRow && given.size() == 1 && given.getFirst().value() instanceof Row row) {
       values =
           IntStream.range(0, row.types().size())
-              .mapToObj(i -> new Typed(row.types().get(i), row.values()[i]))
+              .mapToObj(i -> new TypedValue(row.types().get(i), row.values()[i]))
               .toList();
     } else if (isRow
         && given.size() == 1
@@ -139,7 +139,7 @@ final class FunctionResult {
     }
     @Nullable Object[] row = new @Nullable Object[values.size()];
     for (int i = 0; i < row.length; i++) {
-      Typed value = values.get(i);
+      TypedValue value = values.get(i);
       SqlType type = columns.get(i).type();
       if (!lenient
           && value.value() != null
@@ -150,7 +150,7 @@ final class FunctionResult {
                 "Column %d is of type %s, where %s is expected."
                     .formatted(i + 1, value.type(), type));
       }
-      row[i] = queries.converted(value, type, columns.get(i).modifier());
+      row[i] = sqlExecutor.converted(value, type, columns.get(i).modifier());
     }
     keep(row);
   }
@@ -161,7 +161,8 @@ final class FunctionResult {
   }
 
   private void keep(@Nullable Object @Nullable [] row) {
-    var _ = memory.reserve(Footprint.ofOne(row == null ? null : Row.anonymous(List.of(), row)));
+    var _ =
+        memory.reserve(SizeEstimator.ofValue(row == null ? null : Row.anonymous(List.of(), row)));
     rows.add(row);
   }
 

@@ -9,19 +9,19 @@ import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.TriggerDescriptor;
-import io.halcyon.sql.context.Acting;
-import io.halcyon.sql.context.Firing;
+import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.context.TriggerContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Polymorphism;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.plpgsql.FunctionBodyParser;
+import io.halcyon.sql.plpgsql.PlpgsqlParser;
+import io.halcyon.sql.plpgsql.Step;
 import io.halcyon.sql.privilege.ReplicationRole;
-import io.halcyon.sql.procedural.BlockReader;
-import io.halcyon.sql.procedural.Bodies;
-import io.halcyon.sql.procedural.Step;
-import io.halcyon.sql.session.BlockQueries.Typed;
+import io.halcyon.sql.session.PlpgsqlSqlExecutor.TypedValue;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -47,71 +47,85 @@ final class FunctionRunner {
   private final Body body;
   private final MemoryBudget memory;
   private final Variables variables;
-  private final BlockQueries queries;
+  private final PlpgsqlSqlExecutor sqlExecutor;
 
   /// A parsed function body.
   ///
   /// @param block null for a SQL function
   private record Body(Step.@Nullable Block block, Map<String, List<Statement>> statements) {}
 
-  private FunctionRunner(BlockHost host, Routine routine, MemoryBudget memory) {
+  private FunctionRunner(PlpgsqlEnvironment environment, Routine routine, MemoryBudget memory) {
     this.routine = routine;
     this.memory = memory;
     this.body =
         BODIES.computeIfAbsent(
             routine.descriptor(),
-            function -> new Body(Bodies.block(function), new ConcurrentHashMap<>()));
+            function -> new Body(FunctionBodyParser.block(function), new ConcurrentHashMap<>()));
     this.variables = new Variables(memory, body.block() == null);
-    this.queries = new BlockQueries(host, variables, body.statements());
+    this.sqlExecutor = new PlpgsqlSqlExecutor(environment, variables, body.statements());
   }
 
   /// See {@link SessionServices#call}.
   static @Nullable Object run(
-      BlockHost host, Routine routine, @Nullable Object[] arguments, @Nullable Firing firing) {
-    return host.session()
+      PlpgsqlEnvironment environment,
+      Routine routine,
+      @Nullable Object[] arguments,
+      @Nullable TriggerContext triggerContext) {
+    return environment
+        .session()
         .stackDepth
-        .<@Nullable Object>call(() -> runWithSettings(host, routine, arguments, firing));
+        .<@Nullable Object>call(
+            () -> runWithSettings(environment, routine, arguments, triggerContext));
   }
 
   private static @Nullable Object runWithSettings(
-      BlockHost host, Routine routine, @Nullable Object[] arguments, @Nullable Firing firing) {
+      PlpgsqlEnvironment environment,
+      Routine routine,
+      @Nullable Object[] arguments,
+      @Nullable TriggerContext triggerContext) {
     Map<String, String> own = routine.descriptor().settings();
     String definer = routine.definer();
     if (own.isEmpty() && definer == null) {
-      return runBody(host, routine, arguments, firing);
+      return runBody(environment, routine, arguments, triggerContext);
     }
-    Settings settings = host.session().settings();
+    Settings settings = environment.session().settings();
     Supplier<@Nullable Object> body =
         () -> {
           if (Lists.any(
               own.entrySet(), each -> ReplicationRole.isReplica(each.getKey(), each.getValue()))) {
             ReplicationRole.require(
-                host.session().consult(context -> context.services().superuser()));
+                environment.session().lookUp(context -> context.services().superuser()));
           }
-          return settings.<@Nullable Object>with(
-              own, () -> runBody(host, routine, arguments, firing));
+          return settings.<@Nullable Object>runWithSettings(
+              own, () -> runBody(environment, routine, arguments, triggerContext));
         };
     if (definer == null) {
-      return host.<@Nullable Object>atomically(body);
+      return environment.<@Nullable Object>atomically(body);
     }
-    Acting owner = new Acting(definer, host.session().identity().user(), Acting.Reason.DEFINER);
-    return host.<@Nullable Object>atomically(() -> settings.<@Nullable Object>as(owner, body));
+    SecurityContext owner =
+        new SecurityContext(
+            definer, environment.session().identity().user(), SecurityContext.Reason.DEFINER);
+    return environment.<@Nullable Object>atomically(
+        () -> settings.<@Nullable Object>runAs(owner, body));
   }
 
   private static @Nullable Object runBody(
-      BlockHost host, Routine routine, @Nullable Object[] arguments, @Nullable Firing firing) {
-    FunctionDescriptor caller = host.session().runningFunction;
-    host.session().runningFunction = routine.descriptor();
-    try (MemoryBudget memory = host.session().engine().memory()) {
-      FunctionRunner runner = new FunctionRunner(host, routine, memory);
-      return runner.variables.<@Nullable Object>within(
+      PlpgsqlEnvironment environment,
+      Routine routine,
+      @Nullable Object[] arguments,
+      @Nullable TriggerContext triggerContext) {
+    FunctionDescriptor caller = environment.session().runningFunction;
+    environment.session().runningFunction = routine.descriptor();
+    try (MemoryBudget memory = environment.session().engine().memory()) {
+      FunctionRunner runner = new FunctionRunner(environment, routine, memory);
+      return runner.variables.<@Nullable Object>inNewScope(
           routine.descriptor().name(),
-          () -> firing == null ? runner.call(arguments) : runner.fire(firing));
+          () -> triggerContext == null ? runner.call(arguments) : runner.fire(triggerContext));
     } catch (SqlError e) {
       // The error's position would refer to a text that the client did not send.
-      throw e.nowhere();
+      throw e.withoutPosition();
     } finally {
-      host.session().runningFunction = caller;
+      environment.session().runningFunction = caller;
     }
   }
 
@@ -123,7 +137,7 @@ final class FunctionRunner {
     FunctionDescriptor function = routine.descriptor();
     FunctionResult result =
         new FunctionResult(
-            routine.results(), routine.returnsRow(), declare(arguments), queries, memory);
+            routine.results(), routine.returnsRow(), declare(arguments), sqlExecutor, memory);
     if (Polymorphism.isPolymorphic(routine.signature().result()) && !routine.returnsRow()) {
       variables.declare("$0", new Variables.Single(routine.results().getFirst()));
     }
@@ -132,10 +146,11 @@ final class FunctionRunner {
     if (block == null) {
       runStatements(nothing ? null : result);
     } else {
-      boolean returned = new BlockRunner(queries, memory, result).outermost(block, this::signature);
+      boolean returned =
+          new PlpgsqlInterpreter(sqlExecutor, memory, result).runOutermost(block, this::signature);
       if (function.givesParameters() && !function.returnsSet()) {
         result.addParameters();
-      } else if (!returned && Bodies.returns(function) == BlockReader.Returns.VALUE) {
+      } else if (!returned && FunctionBodyParser.returns(function) == PlpgsqlParser.Returns.VALUE) {
         throw noReturn("function");
       }
     }
@@ -163,7 +178,8 @@ final class FunctionRunner {
         variables.declare("$" + ((body.block() == null ? given : i) + 1), variable);
       }
       if (mode.takes()) {
-        queries.assign(variable, new Typed(column.type().declaredAs(null), arguments[given++]));
+        sqlExecutor.assign(
+            variable, new TypedValue(column.type().declaredAs(null), arguments[given++]));
       }
       if (mode.gives()) {
         outputs.add(variable);
@@ -174,8 +190,8 @@ final class FunctionRunner {
 
   /// @param result receives the rows of the last statement; null to discard them
   private void runStatements(@Nullable FunctionResult result) {
-    List<Statement> statements = queries.statements(routine.descriptor().body());
-    CallStack stack = queries.host().session().callStack;
+    List<Statement> statements = sqlExecutor.statements(routine.descriptor().body());
+    CallStack stack = sqlExecutor.environment().session().callStack;
     for (int i = 0; i < statements.size(); i++) {
       int number = i + 1;
       stack.push(
@@ -188,9 +204,9 @@ final class FunctionRunner {
               !all && statements.get(i) instanceof Query query && !query.changesRows()
                   ? query.limitedByDefault(1)
                   : statements.get(i);
-          var _ = result.addAll(queries.open(last, List.of(), true), all);
+          var _ = result.addAll(sqlExecutor.open(last, List.of(), true), all);
         } else {
-          var _ = queries.run(statements.get(i), List.of(), true);
+          var _ = sqlExecutor.run(statements.get(i), List.of(), true);
         }
       } catch (SqlError error) {
         throw stack.attachTo(error);
@@ -205,26 +221,26 @@ final class FunctionRunner {
     return QuotedName.of(routine.descriptor().name()) + "(" + String.join(",", types) + ")";
   }
 
-  private @Nullable Object fire(Firing firing) {
-    TriggerDescriptor trigger = firing.trigger();
-    List<OutputColumn> columns = firing.columns();
-    SqlType type = RowTypes.withoutFields((Descriptor) firing.table());
-    variables.declare("old", columns, firing.old()).named = type;
-    variables.declare("new", columns, firing.now()).named = type;
-    variables.declareTable(trigger.oldTable(), columns, firing.transitions().old());
-    variables.declareTable(trigger.newTable(), columns, firing.transitions().now());
+  private @Nullable Object fire(TriggerContext triggerContext) {
+    TriggerDescriptor trigger = triggerContext.trigger();
+    List<OutputColumn> columns = triggerContext.columns();
+    SqlType type = RowTypes.withoutFields((Descriptor) triggerContext.table());
+    variables.declare("old", columns, triggerContext.oldRow()).named = type;
+    variables.declare("new", columns, triggerContext.newRow()).named = type;
+    variables.declareTable(trigger.oldTable(), columns, triggerContext.transitions().oldRows());
+    variables.declareTable(trigger.newTable(), columns, triggerContext.transitions().newRows());
     Map.of(
-            "tg_op", firing.event().name(),
-            "tg_when", trigger.timing(firing.table()),
+            "tg_op", triggerContext.event().name(),
+            "tg_when", trigger.timing(triggerContext.table()),
             "tg_level", trigger.eachRow() ? "ROW" : "STATEMENT")
         .forEach((name, value) -> variables.declare(name, Types.TEXT, value));
     Map.of(
             "tg_name", trigger.name(),
-            "tg_table_name", firing.table().name(),
-            "tg_relname", firing.table().name(),
-            "tg_table_schema", firing.schema())
+            "tg_table_name", triggerContext.table().name(),
+            "tg_relname", triggerContext.table().name(),
+            "tg_table_schema", triggerContext.schema())
         .forEach((name, value) -> variables.declare(name, Types.NAME, value));
-    var _ = variables.declare("tg_relid", Types.OID, (long) firing.table().id());
+    var _ = variables.declare("tg_relid", Types.OID, (long) triggerContext.table().id());
     Object[] words = trigger.arguments().toArray();
     var _ = variables.declare("tg_nargs", Types.INT4, words.length);
     var _ =
@@ -234,9 +250,9 @@ final class FunctionRunner {
             words.length == 0
                 ? null
                 : new SqlArray(Types.TEXT, new int[] {words.length}, new int[] {0}, words));
-    FunctionResult result = new FunctionResult(columns, true, List.of(), queries, memory);
-    if (!new BlockRunner(queries, memory, result)
-        .outermost(Objects.requireNonNull(body.block()), this::signature)) {
+    FunctionResult result = new FunctionResult(columns, true, List.of(), sqlExecutor, memory);
+    if (!new PlpgsqlInterpreter(sqlExecutor, memory, result)
+        .runOutermost(Objects.requireNonNull(body.block()), this::signature)) {
       throw noReturn("trigger procedure");
     }
     return result.first();

@@ -14,10 +14,10 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.monitor.StatementText;
 import io.halcyon.sql.parser.Scripts;
+import io.halcyon.sql.pgcatalog.DdlDeparser;
 import io.halcyon.sql.printer.Printer;
-import io.halcyon.sql.session.BlockQueries.Typed;
+import io.halcyon.sql.session.PlpgsqlSqlExecutor.TypedValue;
 import io.halcyon.sql.statement.Prepared;
-import io.halcyon.sql.system.SystemTexts;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
@@ -38,24 +38,24 @@ public final class NamedStatements {
 
   private final SqlSession session;
   private final PreparedMemory memory;
-  private final KeptByName<Named> named;
-  private KeptByName<?> ofProtocol;
+  private final NamedObjectMap<Named> named;
+  private NamedObjectMap<?> ofProtocol;
   private Supplier<Stream<NamedStatement>> shownOfProtocol = Stream::empty;
   private Runnable closePortals = () -> {};
 
   NamedStatements(SqlSession session, PreparedMemory memory) {
     this.session = session;
     this.memory = memory;
-    this.named = new KeptByName<>(memory);
-    this.ofProtocol = new KeptByName<>(memory);
+    this.named = new NamedObjectMap<>(memory);
+    this.ofProtocol = new NamedObjectMap<>(memory);
   }
 
   /// Creates the map for the protocol's prepared statements, where `DEALLOCATE` and `DISCARD ALL`
   /// find them. Call it once. The unnamed statement has the empty name.
   ///
   /// @param shown returns a statement's row in `pg_prepared_statements`
-  public <T> KeptByName<T> ofProtocol(Function<T, NamedStatement> shown) {
-    KeptByName<T> statements = new KeptByName<>(memory);
+  public <T> NamedObjectMap<T> createProtocolStatements(Function<T, NamedStatement> shown) {
+    NamedObjectMap<T> statements = new NamedObjectMap<>(memory);
     ofProtocol = statements;
     shownOfProtocol = () -> statements.values().map(shown);
     return statements;
@@ -64,8 +64,8 @@ public final class NamedStatements {
   /// Creates the map for the protocol's portals. Call it once.
   ///
   /// @param closer receives the portals that remain when the session ends
-  public <T> KeptByName<T> portals(Consumer<T> closer) {
-    KeptByName<T> made = new KeptByName<>(memory);
+  public <T> NamedObjectMap<T> createPortals(Consumer<T> closer) {
+    NamedObjectMap<T> made = new NamedObjectMap<>(memory);
     closePortals = () -> made.clear().forEach(closer);
     return made;
   }
@@ -79,7 +79,7 @@ public final class NamedStatements {
 
   /// Releases all statements and portals when the session ends.
   void close() {
-    List.of(named, ofProtocol).forEach(KeptByName::clear);
+    List.of(named, ofProtocol).forEach(NamedObjectMap::clear);
     closePortals.run();
   }
 
@@ -180,7 +180,7 @@ public final class NamedStatements {
   }
 
   /// Prepares a statement that {@link #executes}, and evaluates its arguments.
-  Runs.Filled filled(Statement executing) {
+  AutocommitRetryLoop.Invocation invocationOf(Statement executing) {
     SessionStatement.Execute execute = execute(executing);
     Named statement = find(execute);
     Prepared prepared = prepared(statement, executing);
@@ -200,13 +200,13 @@ public final class NamedStatements {
       parameters[i] =
           i < statement.declared().size() ? checked(value, statement.declared().get(i)) : value;
     }
-    return new Runs.Filled(prepared, parameters, false);
+    return new AutocommitRetryLoop.Invocation(prepared, parameters, false);
   }
 
   /// Evaluates an argument by running it as a query.
   private @Nullable Object argument(Expression expression, SqlType type) {
     String sql = "SELECT CAST((" + Printer.print(expression) + ") AS " + fullName(type) + ")";
-    return OwnQuery.run(session, sql).value();
+    return InternalQuery.run(session, sql).value();
   }
 
   /// Checks a value against the type's domain, if the type has one, and returns the value.
@@ -218,9 +218,11 @@ public final class NamedStatements {
     SqlType plain = type.declaredAs(null);
     // The cast alone would truncate a value that is too long.
     Object fitted =
-        value == null ? null : Fitted.to(plain, domain.modifier(), value, session.context());
-    List<Typed> given = List.of(new Typed(plain, fitted));
-    return OwnQuery.run(session, "SELECT $1::" + fullName(type), given).value();
+        value == null
+            ? null
+            : TypeModifierCoercion.coerce(plain, domain.modifier(), value, session.context());
+    List<TypedValue> given = List.of(new TypedValue(plain, fitted));
+    return InternalQuery.run(session, "SELECT $1::" + fullName(type), given).value();
   }
 
   /// Qualifies a user-defined type, because its bare name may resolve to another type on the search
@@ -229,9 +231,11 @@ public final class NamedStatements {
     if (Types.find(type.declaredOid()) != null) {
       return TypeNames.display(type, -1);
     }
-    return session.consult(context ->
-        SystemTexts.typeName(
-            type, List.of(), Objects.requireNonNull(context.services().seen()).snapshot()));
+    return session.lookUp(context ->
+        DdlDeparser.typeName(
+            type,
+            List.of(),
+            Objects.requireNonNull(context.services().lastCatalogView()).snapshot()));
   }
 
   /// @param name null for all statements

@@ -17,7 +17,7 @@ final class Notices {
 
   private static final int CHARS_OF_EACH = 100;
 
-  private final List<Notice> untold = new ArrayList<>();
+  private final List<Notice> pending = new ArrayList<>();
   private long chars;
   private long leftOut;
 
@@ -34,24 +34,24 @@ final class Notices {
     }
     chars +=
         CHARS_OF_EACH + notice.message().length() + length(notice.detail()) + length(notice.hint());
-    untold.add(new Notice(severity, notice));
+    pending.add(new Notice(severity, notice));
   }
 
   private static long length(@Nullable String text) {
     return text == null ? 0 : text.length();
   }
 
-  void tell(Client client, Settings settings) {
-    untold.forEach(notice -> settings.notice(client, notice.severity(), notice.what()));
+  void sendTo(Client client, Settings settings) {
+    pending.forEach(notice -> settings.notice(client, notice.severity(), notice.what()));
     if (leftOut > 0) {
       settings.warn(
           client, SqlState.PROGRAM_LIMIT_EXCEEDED, leftOut + " more notices are left out");
     }
-    forget();
+    clear();
   }
 
-  void forget() {
-    untold.clear();
+  void clear() {
+    pending.clear();
     chars = 0;
     leftOut = 0;
   }

@@ -10,7 +10,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.Batches;
-import io.halcyon.sql.session.BlockQueries.Typed;
+import io.halcyon.sql.session.PlpgsqlSqlExecutor.TypedValue;
 import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.Rows;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param arguments the values of the input parameters
 record ProcedureCall(
     RoutineStatement.CallProcedure statement,
-    BlockHost host,
+    PlpgsqlEnvironment environment,
     Routine procedure,
     @Nullable Object[] arguments) {
   /// Evaluates the arguments in the current transaction.
@@ -36,17 +36,17 @@ record ProcedureCall(
   /// @param variables null if no variables are in scope
   static ProcedureCall of(
       RoutineStatement.CallProcedure statement,
-      BlockHost host,
-      List<Typed> parameters,
+      PlpgsqlEnvironment environment,
+      List<TypedValue> parameters,
       @Nullable Variables variables) {
-    EngineSession engine = host.session().engine();
-    SessionContext context = host.session().context(variables);
-    Prepared prepared = BlockQueries.prepare(engine, statement, parameters, context);
+    EngineSession engine = environment.session().engine();
+    SessionContext context = environment.session().context(variables);
+    Prepared prepared = PlpgsqlSqlExecutor.prepare(engine, statement, parameters, context);
     try (Rows rows =
-        engine.execute(prepared, parameters.stream().map(Typed::value).toArray(), context)) {
+        engine.execute(prepared, parameters.stream().map(TypedValue::value).toArray(), context)) {
       @Nullable Object[] row = Objects.requireNonNull(rows.next()).row(0);
       return new ProcedureCall(
-          statement, host, prepared.procedure(), Arrays.copyOfRange(row, 1, row.length));
+          statement, environment, prepared.procedure(), Arrays.copyOfRange(row, 1, row.length));
     }
   }
 
@@ -96,18 +96,18 @@ record ProcedureCall(
   }
 
   /// Runs the body, and returns the output parameters.
-  BlockQueries.Result run() {
+  PlpgsqlSqlExecutor.Result run() {
 
-    Object result = FunctionRunner.run(host, procedure, arguments, null);
+    Object result = FunctionRunner.run(environment, procedure, arguments, null);
     List<OutputColumn> columns = columns(procedure);
     if (columns.isEmpty()) {
-      return BlockQueries.Result.NONE;
+      return PlpgsqlSqlExecutor.Result.NONE;
     }
     @Nullable Object[] row =
         procedure.returnsRow() && result instanceof Row several
             ? several.values()
             : Arrays.copyOf(new @Nullable Object[] {result}, columns.size());
-    return new BlockQueries.Result(
+    return new PlpgsqlSqlExecutor.Result(
         columns, Batches.of(List.<@Nullable Object[]>of(row), columns), 1, false, List.of());
   }
 }

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 final class SessionStatements {
   private final SqlSession session;
   private final @Nullable Client client;
-  private boolean within;
-  private boolean amongOthers;
+  private boolean inRoutine;
+  private boolean inMultiStatement;
 
   /// @param client null inside a function, or if only the result columns are needed
   SessionStatements(SqlSession session, @Nullable Client client) {
@@ -42,27 +42,27 @@ final class SessionStatements {
   }
 
   private void done(String tag) {
-    if (!within) {
+    if (!inRoutine) {
       client().done(tag);
     }
   }
 
   /// Runs a statement without rows inside a `DO` or a function, whose transaction counts as
   /// explicit.
-  void runWithin(SessionStatement statement) {
-    within = true;
+  void runInRoutine(SessionStatement statement) {
+    inRoutine = true;
     run(statement);
   }
 
   /// @param alone whether it is the only statement of its message; several statements count as an
   ///   explicit transaction
   void run(SessionStatement statement, boolean alone) {
-    amongOthers = !alone;
+    inMultiStatement = !alone;
     run(statement);
   }
 
-  private boolean inBlock() {
-    return within || amongOthers || session.state() == SqlSession.State.BLOCK;
+  private boolean inExplicitTransaction() {
+    return inRoutine || inMultiStatement || session.state() == SqlSession.State.EXPLICIT;
   }
 
   /// Returns a statement's result columns; empty if it returns no rows.
@@ -91,7 +91,7 @@ final class SessionStatements {
       case SessionStatement.Reset(_, String name) -> reset(name);
       case SessionStatement.Show show -> show(show);
       case SessionStatement.AlterSystem alter -> {
-        AlterSystem.run(alter, session, inBlock());
+        AlterSystem.run(alter, session, inExplicitTransaction());
         done("ALTER SYSTEM");
       }
       case SessionStatement.Prepare prepare -> {
@@ -125,7 +125,7 @@ final class SessionStatements {
       case SessionStatement.Notify notify -> {
         int processId = session.context().services().processId();
         String payload = notify.payload() == null ? "" : notify.payload();
-        notifications().tell(processId, notify.channel(), payload);
+        notifications().addNotification(processId, notify.channel(), payload);
         done("NOTIFY");
       }
     }
@@ -139,7 +139,7 @@ final class SessionStatements {
   }
 
   private void setConstraints(SessionStatement.SetConstraints set) {
-    if (!inBlock()) {
+    if (!inExplicitTransaction()) {
       session
           .settings()
           .warn(
@@ -154,8 +154,8 @@ final class SessionStatements {
             set.names().stream().map(QualifiedName::parts).toList(),
             set.deferred(),
             session.context());
-    if (!within) {
-      session.tellNotices(client());
+    if (!inRoutine) {
+      session.sendNotices(client());
     }
     done("SET CONSTRAINTS");
   }
@@ -167,15 +167,18 @@ final class SessionStatements {
     // those statements.
     session.beginImplicit();
     String value = set.values().isEmpty() ? null : SettingText.of(name, set.values());
-    PlpgsqlSettings.requireRight(
-        name, value, () -> session.consult(context -> context.services().superuser()));
+    PlpgsqlSettings.requirePrivilege(
+        name, value, () -> session.lookUp(context -> context.services().superuser()));
     if (ReplicationRole.isReplica(name, value)) {
-      ReplicationRole.require(session.consult(context -> context.services().superuser()));
+      ReplicationRole.require(session.lookUp(context -> context.services().superuser()));
     }
-    if (value != null && SetRole.names(name, value)) {
-      session.consult(context -> {
+    if (value != null && SetRole.namesRole(name, value)) {
+      session.lookUp(context -> {
         SetRole.requireSetting(
-            Objects.requireNonNull(context.services().seen()).snapshot(), context, name, value);
+            Objects.requireNonNull(context.services().lastCatalogView()).snapshot(),
+            context,
+            name,
+            value);
         return true;
       });
     }
@@ -213,7 +216,7 @@ final class SessionStatements {
 
   private void local(String name, String value) {
     session.settings().setLocal(name, value);
-    if (!inBlock()) {
+    if (!inExplicitTransaction()) {
       session
           .settings()
           .warn(
@@ -240,15 +243,16 @@ final class SessionStatements {
     if (name == null) {
       for (Map.Entry<String, String> entry : session.settings().all().entrySet()) {
         rows.add(
-            List.of(entry.getKey(), SettingValues.shown(entry.getKey(), entry.getValue()), ""));
+            List.of(
+                entry.getKey(), SettingValues.formatForShow(entry.getKey(), entry.getValue()), ""));
       }
     } else {
-      rows.add(List.of(SettingValues.shown(name, session.settings().get(name))));
+      rows.add(List.of(SettingValues.formatForShow(name, session.settings().get(name))));
     }
     List<OutputColumn> columns = columns(show);
     List<Vector> vectors = new ArrayList<>();
     for (int column = 0; column < columns.size(); column++) {
-      VectorBuilder builder = new VectorBuilder(Types.TEXT.carrier(), rows.size());
+      VectorBuilder builder = new VectorBuilder(Types.TEXT.physicalType(), rows.size());
       for (List<String> row : rows) {
         builder.add(row.get(column));
       }

@@ -128,7 +128,7 @@ public final class SessionStatistics {
   /// is not recorded, so the text of a misquoted password is never stored.
   public final class Execution {
     private final @Nullable StatementText text;
-    private final String user = session.settings().parsed().acting().user();
+    private final String user = session.settings().parsed().securityContext().user();
     private Stage stage = Stage.PAUSED;
     private long nanos;
     private long rows;

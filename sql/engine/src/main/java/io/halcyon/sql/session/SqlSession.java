@@ -49,7 +49,7 @@ public final class SqlSession implements AutoCloseable {
   public enum State {
     IDLE,
     IMPLICIT,
-    BLOCK,
+    EXPLICIT,
     FAILED
   }
 
@@ -62,10 +62,10 @@ public final class SqlSession implements AutoCloseable {
   private final LongSupplier nowMicros;
   private final Timeouts timeouts;
   private final Sessions sessions;
-  private final Runs runs;
+  private final AutocommitRetryLoop retryLoop;
   private final NamedStatements named;
   private final CursorStatements cursors;
-  private final Cancels cancels;
+  private final RequestCancellation cancellation;
   private final Notices notices = new Notices();
   private final SessionStatistics statistics = new SessionStatistics(this);
   private State state = State.IDLE;
@@ -90,17 +90,17 @@ public final class SqlSession implements AutoCloseable {
       Timeouts timeouts,
       Sessions sessions,
       PreparedMemory memory) {
-    settings.memory().keepIn(memory);
+    settings.memory().reserveFrom(memory);
     this.engine = engine;
     this.settings = settings;
     this.identity = identity;
     this.nowMicros = nowMicros;
     this.timeouts = timeouts;
     this.sessions = sessions;
-    this.runs = new Runs(this, timeouts);
+    this.retryLoop = new AutocommitRetryLoop(this, timeouts);
     this.named = new NamedStatements(this, memory);
     this.cursors = new CursorStatements(this, memory);
-    this.cancels = new Cancels(engine, timeouts);
+    this.cancellation = new RequestCancellation(engine, timeouts);
   }
 
   public Identity identity() {
@@ -119,49 +119,49 @@ public final class SqlSession implements AutoCloseable {
     return settings;
   }
 
-  /// Starts a client request, which can be cancelled until {@link #answered}. If the previous
+  /// Starts a client request, which can be cancelled until {@link #endRequest}. If the previous
   /// request has not ended, this one counts as part of it.
-  public void asked() {
-    cancels.asked();
+  public void beginRequest() {
+    cancellation.beginRequest();
     settings.refresh();
   }
 
   /// Ends the current request; the session now waits for its client.
-  public void answered() {
-    cancels.answered();
+  public void endRequest() {
+    cancellation.endRequest();
   }
 
   /// Makes the current request fail soon, if there is one. A commit that has begun may still
   /// succeed; 57014 means that nothing was committed. Any thread may call it.
   public void cancel() {
-    cancels.cancel();
+    cancellation.cancel();
   }
 
   /// Sets a callback that runs on a cancel, and again each second until the request ends.
   ///
-  /// @param reminded called by any thread; must not block
-  public void whileCancelled(Runnable reminded) {
-    cancels.whileCancelled(reminded);
+  /// @param callback called by any thread; must not block
+  public void setCancelCallback(Runnable callback) {
+    cancellation.setCancelCallback(callback);
   }
 
   /// Enforces `statement_timeout` until the result is closed. Does nothing inside a statement that
   /// is already timed.
-  public Timeouts.Watch watch() {
-    return cancels.watch(parsed().statementTimeoutMillis());
+  public Timeouts.Watch startStatementTimeout() {
+    return cancellation.startTimeout(parsed().statementTimeoutMillis());
   }
 
   /// Enforces `idle_in_transaction_session_timeout` until the result is closed.
-  public Timeouts.Watch watchIdle(Runnable late) {
-    boolean inTransaction = state == State.BLOCK || state == State.FAILED;
+  public Timeouts.Watch startIdleTimeout(Runnable onTimeout) {
+    boolean inTransaction = state == State.EXPLICIT || state == State.FAILED;
     return timeouts.watch(
         inTransaction ? Long.parseLong(settings.get("idle_in_transaction_session_timeout")) : 0,
-        late);
+        onTimeout);
   }
 
   /// Returns an error as the client should see it: a cancel caused by the statement timeout is
   /// reported as such.
-  public SqlError explained(SqlError error) {
-    return error.sqlState().equals(SqlState.QUERY_CANCELED) && cancels.isLate()
+  public SqlError withTimeoutReason(SqlError error) {
+    return error.sqlState().equals(SqlState.QUERY_CANCELED) && cancellation.hasTimedOut()
         ? new SqlError(SqlState.QUERY_CANCELED, "canceling statement due to statement timeout")
         : error;
   }
@@ -180,11 +180,11 @@ public final class SqlSession implements AutoCloseable {
         statementMicros,
         parsed.dateOrder(),
         parsed.extraFloatDigits(),
-        parsed.acting().user(),
+        parsed.securityContext().user(),
         identity.database(),
         parsed.searchPath(),
         random,
-        new OwnServices(this, sessions, notices, variables));
+        new SqlSessionServices(this, sessions, notices, variables));
   }
 
   /// Returns when the last statement arrived, in microseconds since 2000-01-01 UTC.
@@ -199,7 +199,7 @@ public final class SqlSession implements AutoCloseable {
   /// Runs the statements of a text, as the simple protocol sends it. When this returns or throws,
   /// no implicit transaction is in progress.
   public void query(String sql, Client client) {
-    statementBegins();
+    beginStatement();
     try {
       Script script = Scripts.parse(sql);
       for (Notice each : script.notices()) {
@@ -221,40 +221,40 @@ public final class SqlSession implements AutoCloseable {
           throw e.message().equals(NO_PARAMETER) ? Scripts.atFirstParameter(e, sql, part) : e;
         }
       }
-      endImplicit();
+      commitImplicit();
     } catch (SqlError e) {
-      failed();
+      onStatementFailed();
       throw e;
     }
   }
 
   /// Commits the implicit transaction, if one is in progress.
-  public void endImplicit() {
+  public void commitImplicit() {
     if (state == State.IMPLICIT) {
       try {
         commit();
       } catch (SqlError e) {
-        failed();
+        onStatementFailed();
         throw e;
       }
     }
   }
 
   /// Sends the client the notices of the statement that has just succeeded.
-  public void tellNotices(Client client) {
-    notices.tell(client, settings);
+  public void sendNotices(Client client) {
+    notices.sendTo(client, settings);
   }
 
   /// Handles a failed statement: rolls back an implicit transaction, or marks an explicit one as
   /// failed.
-  public void failed() {
-    notices.forget();
+  public void onStatementFailed() {
+    notices.clear();
     switch (state) {
       case IMPLICIT -> {
         engine.rollback();
-        over(false);
+        onTransactionEnd(false);
       }
-      case BLOCK -> {
+      case EXPLICIT -> {
         state = State.FAILED;
         engine.abort();
       }
@@ -265,45 +265,49 @@ public final class SqlSession implements AutoCloseable {
   }
 
   /// Records the statement's start time, which is also the transaction's if none is in progress.
-  public void statementBegins() {
+  public void beginStatement() {
     statementMicros = nowMicros.getAsLong();
     if (state == State.IDLE) {
       transactionMicros = statementMicros;
     }
   }
 
-  void run(Statement statement, Client client, boolean alone, boolean last) {
-    try (var _ = watch()) {
-      dispatch(statement, client, alone, last);
+  void run(Statement statement, Client client, boolean onlyStatement, boolean last) {
+    try (var _ = startStatementTimeout()) {
+      dispatch(statement, client, onlyStatement, last);
     }
   }
 
-  private void dispatch(Statement statement, Client client, boolean alone, boolean last) {
+  private void dispatch(Statement statement, Client client, boolean onlyStatement, boolean last) {
     switch (statement) {
       case TransactionStatement control -> new TransactionStatements(this, client).run(control);
       case Statement _ when NamedStatements.executes(statement) -> {
-        requireSound();
-        runs.execute(() -> named.filled(statement), client, alone && state == State.IDLE, last);
+        requireNotAborted();
+        retryLoop.execute(
+            () -> named.invocationOf(statement),
+            client,
+            onlyStatement && state == State.IDLE,
+            last);
       }
       case SessionStatement ofSession -> {
-        requireSound();
-        new SessionStatements(this, client).run(ofSession, alone);
+        requireNotAborted();
+        new SessionStatements(this, client).run(ofSession, onlyStatement);
       }
-      case RoutineStatement routine when OwnStatements.isOne(routine) ->
-          run(routine, List.of(), client, alone, last);
+      case RoutineStatement routine when UtilityStatements.isUtility(routine) ->
+          run(routine, List.of(), client, onlyStatement, last);
       case DataStatement.Copy copy -> {
-        requireSound();
+        requireNotAborted();
         beginImplicit();
-        String tag = new Copying(this, client).run(copy);
+        String tag = new CopyRunner(this, client).run(copy);
         if (last) {
-          endImplicit();
+          commitImplicit();
         }
         client.done(statistics.completed(tag));
       }
       default -> {
-        requireSound();
-        runs.execute(
-            () -> withoutParameters(statement), client, alone && state == State.IDLE, last);
+        requireNotAborted();
+        retryLoop.execute(
+            () -> withoutParameters(statement), client, onlyStatement && state == State.IDLE, last);
       }
     }
   }
@@ -311,58 +315,59 @@ public final class SqlSession implements AutoCloseable {
   /// Runs a `DO` or a `CALL`.
   void run(
       RoutineStatement routine,
-      List<BlockQueries.Typed> parameters,
+      List<PlpgsqlSqlExecutor.TypedValue> parameters,
       Client client,
-      boolean alone,
+      boolean onlyStatement,
       boolean last) {
-    requireSound();
-    runs.routine(routine, parameters, client, alone && state == State.IDLE, last);
+    requireNotAborted();
+    retryLoop.executeRoutine(
+        routine, parameters, client, onlyStatement && state == State.IDLE, last);
   }
 
   /// Runs one statement as a complete message. No implicit transaction is in progress afterwards.
-  void runWhole(Supplier<Runs.Filled> statement, Client client) {
-    statementBegins();
-    try (var _ = watch()) {
-      requireSound();
-      runs.execute(statement, client, state == State.IDLE, true);
+  void runAsMessage(Supplier<AutocommitRetryLoop.Invocation> statement, Client client) {
+    beginStatement();
+    try (var _ = startStatementTimeout()) {
+      requireNotAborted();
+      retryLoop.execute(statement, client, state == State.IDLE, true);
     } catch (SqlError e) {
-      failed();
+      onStatementFailed();
       throw e;
     }
   }
 
-  private Runs.Filled withoutParameters(Statement statement) {
+  private AutocommitRetryLoop.Invocation withoutParameters(Statement statement) {
     Prepared prepared = engine.prepare(statement, List.of(), context());
     if (!prepared.parameters().isEmpty()) {
       throw new SqlError(SqlState.UNDEFINED_PARAMETER, NO_PARAMETER);
     }
-    return new Runs.Filled(prepared, new @Nullable Object[0], false);
+    return new AutocommitRetryLoop.Invocation(prepared, new @Nullable Object[0], false);
   }
 
   /// Opens the rows of a statement in the current transaction.
-  Rows open(Runs.Filled statement) {
+  Rows open(AutocommitRetryLoop.Invocation statement) {
     Prepared prepared = statement.prepared();
-    PastTime.goBack(this, prepared);
+    AsOfSystemTime.applyTo(this, prepared);
     Rows rows = engine.execute(prepared, statement.parameters(), context());
     return statement.described() ? prepared.asDescribed(rows) : rows;
   }
 
   /// Rolls back an autocommit statement after a serialization failure or deadlock, so that it can
   /// be retried.
-  void startsAgain() {
-    failed();
-    engine.runsAgain();
+  void prepareRetry() {
+    onStatementFailed();
+    engine.markRetry();
     transactionMicros = nowMicros.getAsLong();
   }
 
   /// Prepares a statement of the extended protocol; null for those that the session itself runs.
   public @Nullable Prepared prepare(Statement statement, List<SqlType> declared) {
-    statementBegins();
-    requireSound();
-    if (OwnStatements.isOne(statement)) {
+    beginStatement();
+    requireNotAborted();
+    if (UtilityStatements.isUtility(statement)) {
       return null;
     }
-    try (var _ = watch()) {
+    try (var _ = startStatementTimeout()) {
       return engine.prepare(statement, declared, context());
     }
   }
@@ -370,8 +375,8 @@ public final class SqlSession implements AutoCloseable {
   /// Checks that a prepared statement can still be bound, and has the columns that it was described
   /// with.
   public void revalidate(Prepared prepared) {
-    requireSound();
-    try (var _ = watch()) {
+    requireNotAborted();
+    try (var _ = startStatementTimeout()) {
       engine.revalidate(prepared, context());
     }
     if (prepared.isStale()) {
@@ -380,15 +385,15 @@ public final class SqlSession implements AutoCloseable {
   }
 
   /// Returns the object through which a protocol describes and runs utility statements.
-  public OwnStatements own() {
-    return new OwnStatements(this);
+  public UtilityStatements utilityStatements() {
+    return new UtilityStatements(this);
   }
 
-  /// Looks up names or privileges, as {@link EngineSession#consult} does.
-  <T> T consult(Function<SessionContext, T> question) {
-    requireSound();
-    try (var _ = watch()) {
-      return engine.consult(context(), question);
+  /// Looks up names or privileges, as {@link EngineSession#lookUp} does.
+  <T> T lookUp(Function<SessionContext, T> lookup) {
+    requireNotAborted();
+    try (var _ = startStatementTimeout()) {
+      return engine.lookUp(context(), lookup);
     }
   }
 
@@ -396,23 +401,23 @@ public final class SqlSession implements AutoCloseable {
   ///
   /// @param described whether the client has received the result's description and relies on it
   public Rows open(Prepared prepared, @Nullable Object[] parameters, boolean described) {
-    statementBegins();
-    requireSound();
+    beginStatement();
+    requireNotAborted();
     beginImplicit();
-    return open(new Runs.Filled(prepared, parameters, described));
+    return open(new AutocommitRetryLoop.Invocation(prepared, parameters, described));
   }
 
   /// See {@link EngineSession#executeEach}.
   public List<Rows> openEach(Prepared prepared, List<@Nullable Object[]> parameters) {
-    statementBegins();
+    beginStatement();
     return engine.executeEach(prepared, parameters, context());
   }
 
   /// Runs a prepared statement of the extended protocol as an autocommit statement. When this
   /// returns or throws, no implicit transaction is in progress.
-  public void runAlone(
+  public void runAutocommit(
       Prepared prepared, @Nullable Object[] parameters, boolean described, Client client) {
-    runWhole(() -> new Runs.Filled(prepared, parameters, described), client);
+    runAsMessage(() -> new AutocommitRetryLoop.Invocation(prepared, parameters, described), client);
   }
 
   void beginImplicit() {
@@ -422,7 +427,7 @@ public final class SqlSession implements AutoCloseable {
   }
 
   /// Begins the next transaction after a `COMMIT` or `ROLLBACK` inside a procedure or `DO`.
-  void beginAnother(TransactionMode wanted) {
+  void beginNext(TransactionMode wanted) {
     transactionMicros = nowMicros.getAsLong();
     begin(wanted, true);
   }
@@ -432,13 +437,13 @@ public final class SqlSession implements AutoCloseable {
     transactionMicros = Math.max(transactionMicros, statementMicros);
     engine.begin(wanted, implicit);
     settings.begin(wanted, this::changeAtEngine);
-    state = implicit ? State.IMPLICIT : State.BLOCK;
+    state = implicit ? State.IMPLICIT : State.EXPLICIT;
   }
 
   // Creates a savepoint. Here and in the next two methods the engine is called first, because it
   // rejects an unknown name.
   void savepoint(String name) {
-    settings.requireSavepoint();
+    settings.reserveSavepoint();
     engine.savepoint(name);
     settings.savepoint(name);
   }
@@ -463,15 +468,15 @@ public final class SqlSession implements AutoCloseable {
     boolean committed = false;
     // Unlike in PostgreSQL, the commit writes rows and waits for other transactions, so it is
     // timed.
-    try (var _ = watch()) {
+    try (var _ = startStatementTimeout()) {
       engine.commit(this::context);
       committed = true;
     } finally {
-      over(committed);
+      onTransactionEnd(committed);
     }
   }
 
-  private void over(boolean committed) {
+  private void onTransactionEnd(boolean committed) {
     statistics.transactionEnded(committed);
     cursors.forgetClosed();
     settings.end(committed);
@@ -479,7 +484,7 @@ public final class SqlSession implements AutoCloseable {
   }
 
   /// @throws SqlError if a statement of the current explicit transaction has failed
-  public void requireSound() {
+  public void requireNotAborted() {
     if (state == State.FAILED) {
       throw new SqlError(
           SqlState.IN_FAILED_SQL_TRANSACTION,
@@ -496,7 +501,7 @@ public final class SqlSession implements AutoCloseable {
   }
 
   /// Changes the mode of the current transaction.
-  void change(TransactionMode wanted) {
+  void changeMode(TransactionMode wanted) {
     settings.mode(wanted);
   }
 
@@ -510,14 +515,14 @@ public final class SqlSession implements AutoCloseable {
   }
 
   /// Turns the implicit or failed transaction into an active explicit transaction.
-  void block() {
-    state = State.BLOCK;
+  void makeExplicit() {
+    state = State.EXPLICIT;
   }
 
   /// Rolls back the transaction.
   void rollback() {
     engine.rollback();
-    over(false);
+    onTransactionEnd(false);
   }
 
   /// Restores the state in which the session was opened, for the next user of a pooled session.

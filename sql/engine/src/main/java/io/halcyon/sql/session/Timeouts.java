@@ -6,23 +6,23 @@ public interface Timeouts {
   Timeouts NEVER =
       new Timeouts() {
         @Override
-        public Watch watch(long millis, Runnable late) {
+        public Watch watch(long millis, Runnable onTimeout) {
           return () -> {};
         }
 
         @Override
-        public void pause(int attempt) {}
+        public void backOff(int attempt) {}
       };
 
   /// Runs a callback unless the result is closed in time.
   ///
   /// @param millis 0 for no timeout
-  Watch watch(long millis, Runnable late);
+  Watch watch(long millis, Runnable onTimeout);
 
   /// Waits before a retry, with growing backoff and jitter.
   ///
   /// @param attempt counted from 0
-  void pause(int attempt);
+  void backOff(int attempt);
 
   /// A running timer; closing it cancels the callback.
   interface Watch extends AutoCloseable {

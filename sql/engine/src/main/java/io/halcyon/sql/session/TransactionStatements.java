@@ -8,7 +8,7 @@ import io.halcyon.sql.context.SnapshotName;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.SqlSession.State;
-import io.halcyon.sql.settings.Modes;
+import io.halcyon.sql.settings.TransactionModes;
 import io.halcyon.sql.storage.TransactionMode;
 import org.jspecify.annotations.Nullable;
 
@@ -28,21 +28,21 @@ final class TransactionStatements {
       case TransactionStatement.Commit(_, boolean chain) -> end(true, chain);
       case TransactionStatement.Rollback(_, boolean chain) -> end(false, chain);
       case TransactionStatement.Savepoint(_, String name) -> {
-        requireBlock("SAVEPOINT");
-        session.requireSound();
+        requireExplicitTransaction("SAVEPOINT");
+        session.requireNotAborted();
         session.savepoint(name);
         client.done("SAVEPOINT");
       }
       case TransactionStatement.Release(_, String name) -> {
-        requireBlock("RELEASE SAVEPOINT");
-        session.requireSound();
+        requireExplicitTransaction("RELEASE SAVEPOINT");
+        session.requireNotAborted();
         session.release(name);
         client.done("RELEASE");
       }
       case TransactionStatement.RollbackTo(_, String name) -> {
-        requireBlock("ROLLBACK TO SAVEPOINT");
+        requireExplicitTransaction("ROLLBACK TO SAVEPOINT");
         session.rollbackTo(name);
-        session.block();
+        session.makeExplicit();
         client.done("ROLLBACK");
       }
       case TransactionStatement.SetModes set -> setModes(set);
@@ -51,8 +51,8 @@ final class TransactionStatements {
     }
   }
 
-  private void requireBlock(String command) {
-    if (session.state() != State.BLOCK && session.state() != State.FAILED) {
+  private void requireExplicitTransaction(String command) {
+    if (session.state() != State.EXPLICIT && session.state() != State.FAILED) {
       throw new SqlError(
           SqlState.NO_ACTIVE_SQL_TRANSACTION, command + " can only be used in transaction blocks");
     }
@@ -61,36 +61,36 @@ final class TransactionStatements {
   private void begin(TransactionStatement.Begin begin) {
     switch (session.state()) {
       case IDLE -> {
-        session.begin(Modes.with(session.defaultMode(), begin.modes()), false);
-        goBack(begin.asOf());
+        session.begin(TransactionModes.with(session.defaultMode(), begin.modes()), false);
+        applyAsOf(begin.asOf());
       }
       case IMPLICIT -> {
         // The earlier statements of this message become part of the explicit transaction.
-        session.block();
-        session.change(Modes.with(session.mode(), begin.modes()));
-        goBack(begin.asOf());
+        session.makeExplicit();
+        session.changeMode(TransactionModes.with(session.mode(), begin.modes()));
+        applyAsOf(begin.asOf());
       }
-      case BLOCK ->
+      case EXPLICIT ->
           session
               .settings()
               .warn(
                   client,
                   SqlState.ACTIVE_SQL_TRANSACTION,
                   "there is already a transaction in progress");
-      case FAILED -> session.requireSound();
+      case FAILED -> session.requireNotAborted();
     }
     client.done("BEGIN");
   }
 
-  private void goBack(@Nullable Expression time) {
+  private void applyAsOf(@Nullable Expression time) {
     if (time != null) {
-      session.change(session.mode().asOf(PastTime.timestamp(session, time)));
+      session.changeMode(session.mode().asOf(AsOfSystemTime.timestamp(session, time)));
     }
   }
 
   private void end(boolean wantsCommit, boolean chain) {
     if (chain) {
-      requireBlock((wantsCommit ? "COMMIT" : "ROLLBACK") + " AND CHAIN");
+      requireExplicitTransaction((wantsCommit ? "COMMIT" : "ROLLBACK") + " AND CHAIN");
     }
     TransactionMode was = session.mode();
     String tag = wantsCommit && session.state() != State.FAILED ? "COMMIT" : "ROLLBACK";
@@ -102,10 +102,10 @@ final class TransactionStatements {
                   client,
                   SqlState.NO_ACTIVE_SQL_TRANSACTION,
                   "there is no transaction in progress");
-      case IMPLICIT, BLOCK -> {
+      case IMPLICIT, EXPLICIT -> {
         if (wantsCommit) {
           session.commit();
-          session.tellNotices(client);
+          session.sendNotices(client);
         } else {
           session.rollback();
         }
@@ -121,18 +121,18 @@ final class TransactionStatements {
   }
 
   private void setModes(TransactionStatement.SetModes set) {
-    session.requireSound();
+    session.requireNotAborted();
     if (set.session()) {
-      Modes.remember(session.settings(), set.modes());
+      TransactionModes.setSessionDefaults(session.settings(), set.modes());
     } else {
       beginToSet();
-      session.change(Modes.with(session.mode(), set.modes()));
+      session.changeMode(TransactionModes.with(session.mode(), set.modes()));
     }
     client.done("SET");
   }
 
   private void beginToSet() {
-    if (session.state() != State.BLOCK) {
+    if (session.state() != State.EXPLICIT) {
       session
           .settings()
           .warn(
@@ -145,7 +145,7 @@ final class TransactionStatements {
   }
 
   private void setSnapshot(TransactionStatement.SetSnapshot set) {
-    session.requireSound();
+    session.requireNotAborted();
     if (set.scope() == SessionStatement.Scope.LOCAL) {
       throw SqlError.unsupported("SET LOCAL TRANSACTION SNAPSHOT", set.at());
     }
@@ -155,7 +155,7 @@ final class TransactionStatements {
           SqlState.FEATURE_NOT_SUPPORTED,
           "a snapshot-importing transaction must have isolation level SERIALIZABLE or REPEATABLE READ");
     }
-    session.change(session.mode().asOf(SnapshotName.parse(set.id())));
+    session.changeMode(session.mode().asOf(SnapshotName.parse(set.id())));
     client.done("SET");
   }
 }

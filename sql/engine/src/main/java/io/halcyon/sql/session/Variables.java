@@ -7,10 +7,10 @@ import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.memory.MemoryBudget;
-import io.halcyon.sql.procedural.Step;
-import io.halcyon.sql.session.BlockQueries.Typed;
+import io.halcyon.sql.memory.SizeEstimator;
+import io.halcyon.sql.plpgsql.Step;
+import io.halcyon.sql.session.PlpgsqlSqlExecutor.TypedValue;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
@@ -40,13 +40,13 @@ final class Variables {
   private boolean hideColumns;
   // Collects the variables that a statement references, during {@link #usedBy}; otherwise null.
   private @Nullable Map<String, Variable> used;
-  private final Deque<Level> levels = new ArrayDeque<>();
-  private Map<String, BoundQuery.Given> tables = Map.of();
+  private final Deque<VariableScope> scopes = new ArrayDeque<>();
+  private Map<String, BoundQuery.TransitionTable> tables = Map.of();
   private long boundBytes;
   private @Nullable SqlType ofCall;
 
   /// The scope of one block or loop.
-  private record Level(
+  private record VariableScope(
       @Nullable String label, Map<String, Variable> variables, Set<String> aliases) {}
 
   /// A scalar or row variable.
@@ -62,15 +62,15 @@ final class Variables {
     Step.@Nullable BoundCursor bound;
 
     private @Nullable Object value;
-    private long bytes = Footprint.ofOne(null);
+    private long bytes = SizeEstimator.ofValue(null);
     private @Nullable Composite owner;
 
     Single(OutputColumn column) {
       this.column = column;
     }
 
-    Typed typed() {
-      return new Typed(column.type(), value);
+    TypedValue typed() {
+      return new TypedValue(column.type(), value);
     }
   }
 
@@ -184,34 +184,34 @@ final class Variables {
   int position(Variable variable) {
     Variable declared =
         variable instanceof Single field && field.owner != null ? field.owner : variable;
-    return levels.reversed().stream()
+    return scopes.reversed().stream()
         .flatMap(level -> level.variables().values().stream())
         .toList()
         .indexOf(declared);
   }
 
   /// Runs `body` in a new scope.
-  <T extends @Nullable Object> T within(@Nullable String label, Supplier<T> body) {
-    levels.push(new Level(label, new LinkedHashMap<>(), new HashSet<>()));
+  <T extends @Nullable Object> T inNewScope(@Nullable String label, Supplier<T> body) {
+    scopes.push(new VariableScope(label, new LinkedHashMap<>(), new HashSet<>()));
     try {
       return body.get();
     } finally {
-      Level ended = levels.pop();
+      VariableScope ended = scopes.pop();
       ended.variables().keySet().removeAll(ended.aliases());
       ended.variables().values().forEach(this::clear);
     }
   }
 
   /// Runs `body` with only the scopes that were visible where a variable was declared.
-  <T> T besides(Single variable, Supplier<T> body) {
-    Deque<Level> later = new ArrayDeque<>();
-    while (!variable.equals(levels.element().variables().get(variable.column.name()))) {
-      later.push(levels.pop());
+  <T> T inScopeOf(Single variable, Supplier<T> body) {
+    Deque<VariableScope> later = new ArrayDeque<>();
+    while (!variable.equals(scopes.element().variables().get(variable.column.name()))) {
+      later.push(scopes.pop());
     }
     try {
       return body.get();
     } finally {
-      later.forEach(levels::push);
+      later.forEach(scopes::push);
     }
   }
 
@@ -226,18 +226,18 @@ final class Variables {
           "variable \"%s\" does not exist".formatted(String.join(".", other)));
     }
     declare(name, found);
-    levels.element().aliases().add(name);
+    scopes.element().aliases().add(name);
   }
 
   /// Declares a transition table; does nothing if it has no name.
   void declareTable(@Nullable String name, List<OutputColumn> columns, List<Batch> rows) {
     if (name != null) {
       tables = new HashMap<>(tables);
-      tables.put(name, new BoundQuery.Given(name, columns, rows));
+      tables.put(name, new BoundQuery.TransitionTable(name, columns, rows));
     }
   }
 
-  BoundQuery.@Nullable Given table(String name) {
+  BoundQuery.@Nullable TransitionTable table(String name) {
     return tables.get(name);
   }
 
@@ -249,7 +249,7 @@ final class Variables {
   }
 
   void declare(String name, Variable variable) {
-    levels.element().variables().put(name, variable);
+    scopes.element().variables().put(name, variable);
   }
 
   /// Declares a variable with a value that already has its type.
@@ -263,7 +263,7 @@ final class Variables {
   /// @param value a value of the variable's type
   /// @throws SqlError 53200 if there is not enough memory
   void set(Single variable, @Nullable Object value) {
-    long bytes = Footprint.ofOne(value);
+    long bytes = SizeEstimator.ofValue(value);
     long more = bytes - variable.bytes;
     if (more > 0) {
       var _ = memory.reserve(more);
@@ -382,7 +382,7 @@ final class Variables {
 
   /// Finds `variable` or `variable.field`, optionally qualified by a label.
   private @Nullable Variable find(List<String> name, boolean required) {
-    for (Level level : levels) {
+    for (VariableScope level : scopes) {
       Variable found = find(level, name, required);
       if (found == null && name.size() > 1 && name.getFirst().equals(level.label())) {
         found = find(level, name.subList(1, name.size()), required);
@@ -394,7 +394,7 @@ final class Variables {
     return null;
   }
 
-  private static @Nullable Variable find(Level level, List<String> name, boolean required) {
+  private static @Nullable Variable find(VariableScope level, List<String> name, boolean required) {
     Variable found = level.variables().get(name.getFirst());
     if (name.size() == 1) {
       return found;

@@ -1,7 +1,7 @@
 package io.halcyon.sql.settings;
 
 import io.halcyon.sql.catalog.SchemaDescriptor;
-import io.halcyon.sql.context.Acting;
+import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.storage.TransactionMode;
@@ -14,7 +14,7 @@ import java.util.List;
 ///
 /// @param mode the default transaction mode
 public record ParsedSettings(
-    Acting acting,
+    SecurityContext securityContext,
     ZoneId zone,
     SessionContext.DateOrder dateOrder,
     int extraFloatDigits,
@@ -22,22 +22,22 @@ public record ParsedSettings(
     TransactionMode mode,
     long statementTimeoutMillis,
     Encoding clientEncoding) {
-  static ParsedSettings of(Settings settings, Acting acting) {
+  static ParsedSettings of(Settings settings, SecurityContext securityContext) {
     return new ParsedSettings(
-        acting,
+        securityContext,
         ZoneSetting.zone(settings.get("TimeZone")),
         SessionContext.DateOrder.valueOf(settings.get("DateStyle").split(", ")[1]),
         Integer.parseInt(settings.get("extra_float_digits")),
-        path(settings.get("search_path"), acting),
-        Modes.ofSettings(settings),
+        path(settings.get("search_path"), securityContext),
+        TransactionModes.ofSettings(settings),
         Long.parseLong(settings.get("statement_timeout")),
         Encoding.valueOf(settings.get("client_encoding")));
   }
 
-  private static List<String> path(String text, Acting acting) {
+  private static List<String> path(String text, SecurityContext securityContext) {
     List<String> path = new ArrayList<>();
     for (String name : QuotedName.list(text)) {
-      String meant = name.equals("$user") ? acting.user() : name;
+      String meant = name.equals("$user") ? securityContext.user() : name;
       if (!meant.isEmpty()) {
         path.add(meant);
       }
@@ -45,7 +45,7 @@ public record ParsedSettings(
     // In a definer's function, the temporary schema is searched last. Otherwise a caller could
     // shadow a table with a temporary one that has a trigger.
     String temporary = SchemaDescriptor.TEMPORARY.name();
-    if (acting.reason() == Acting.Reason.DEFINER && !path.contains(temporary)) {
+    if (securityContext.reason() == SecurityContext.Reason.DEFINER && !path.contains(temporary)) {
       path.add(temporary);
     }
     return List.copyOf(path);

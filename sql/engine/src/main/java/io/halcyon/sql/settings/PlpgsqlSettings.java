@@ -75,7 +75,7 @@ public final class PlpgsqlSettings {
       case VARIABLE_CONFLICT ->
           SettingValues.oneOf(name, text, "error", "use_variable", "use_column");
       case EXTRA_ERRORS, EXTRA_WARNINGS -> checks(name, text);
-      default -> SettingValues.truth(name, text);
+      default -> SettingValues.parseBoolean(name, text);
     };
   }
 
@@ -101,7 +101,8 @@ public final class PlpgsqlSettings {
   ///
   /// @param value null for the default
   /// @throws SqlError 42501 if the user may not set the setting
-  public static void requireRight(String name, @Nullable String value, BooleanSupplier superuser) {
+  public static void requirePrivilege(
+      String name, @Nullable String value, BooleanSupplier superuser) {
     if (value != null && name.equalsIgnoreCase(VARIABLE_CONFLICT) && !superuser.getAsBoolean()) {
       throw new SqlError(
               SqlState.INSUFFICIENT_PRIVILEGE,

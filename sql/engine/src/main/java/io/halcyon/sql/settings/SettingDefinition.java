@@ -78,7 +78,7 @@ public record SettingDefinition(
   /// @throws SqlError 22023 if it is not of the setting's type and range
   String parse(String text) {
     return switch (type) {
-      case "bool" -> SettingValues.truth(name, text);
+      case "bool" -> SettingValues.parseBoolean(name, text);
       case "integer", "real" -> number(text);
       case "enum" -> choice(text);
       default -> text;

@@ -17,12 +17,12 @@ public final class SettingMemory {
   /// The allowance that needs no reservation. Few sessions exceed it.
   private static final long FREE_BYTES = 32 << 10;
 
-  private static final int PLACE_BYTES = 40;
+  private static final int ENTRY_BYTES = 40;
   private static final int TEXT_BYTES = 48;
 
   private final LongSupplier count;
   private @Nullable PreparedMemory memory;
-  private long atMost;
+  private long upperBoundBytes;
   private long reserved;
 
   /// @param count measures the current size in bytes
@@ -35,7 +35,7 @@ public final class SettingMemory {
     Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     long bytes = 0;
     for (Map<String, String> map : maps.filter(seen::add).toList()) {
-      bytes += places(map.size());
+      bytes += entryBytes(map.size());
       for (Map.Entry<String, String> each : map.entrySet()) {
         bytes += seen.add(each.getKey()) ? of(each.getKey()) : 0;
         bytes += seen.add(each.getValue()) ? of(each.getValue()) : 0;
@@ -49,14 +49,14 @@ public final class SettingMemory {
   }
 
   /// Returns the size in bytes of `count` map entries, without their names and values.
-  static long places(int count) {
-    return (long) PLACE_BYTES * count;
+  static long entryBytes(int count) {
+    return (long) ENTRY_BYTES * count;
   }
 
   /// Starts reserving memory from the shared pool.
   ///
   /// @throws SqlError 53200 if the pool cannot hold the current settings
-  public void keepIn(PreparedMemory shared) {
+  public void reserveFrom(PreparedMemory shared) {
     memory = shared;
     recount(0);
   }
@@ -65,8 +65,8 @@ public final class SettingMemory {
   ///
   /// @throws SqlError 53200 if the pool is exhausted
   void grow(long bytes) {
-    if (atMost + bytes <= FREE_BYTES + reserved) {
-      atMost += bytes;
+    if (upperBoundBytes + bytes <= FREE_BYTES + reserved) {
+      upperBoundBytes += bytes;
     } else {
       recount(bytes);
     }
@@ -75,19 +75,19 @@ public final class SettingMemory {
   /// Releases the part of the reservation that is no longer needed.
   void shrink() {
     if (reserved > 0) {
-      atMost = count.getAsLong();
-      reserve(Math.min(reserved, wanted(atMost)));
+      upperBoundBytes = count.getAsLong();
+      reserve(Math.min(reserved, reservationFor(upperBoundBytes)));
     }
   }
 
   private void recount(long more) {
     long bytes = count.getAsLong() + more;
-    reserve(wanted(bytes));
-    atMost = bytes;
+    reserve(reservationFor(bytes));
+    upperBoundBytes = bytes;
   }
 
   /// Adds a quarter as headroom, so that measuring takes amortized constant time per byte set.
-  private static long wanted(long bytes) {
+  private static long reservationFor(long bytes) {
     return Math.max(0, bytes + bytes / 4 - FREE_BYTES);
   }
 

@@ -260,7 +260,7 @@ public final class SettingValues {
         }
         yield value;
       }
-      case "default_with_oids" -> only(name, truth(name, text), "off");
+      case "default_with_oids" -> only(name, parseBoolean(name, text), "off");
       // Every dump by PostgreSQL 17 and later switches it off.
       case "transaction_timeout" -> only(name, Long.toString(millis(name, text)), "0");
       case RuleName.SETTING -> {
@@ -279,11 +279,11 @@ public final class SettingValues {
           "synchronize_seqscans",
           "transaction_deferrable",
           "transaction_read_only" ->
-          truth(name, text);
+          parseBoolean(name, text);
       case "default_transaction_isolation", "transaction_isolation" -> isolation(name, text);
       case "extra_float_digits" -> digits(text);
       case Configuration.SETTING -> "pg_catalog." + Configuration.named(text).sqlName();
-      case Trigrams.THRESHOLD -> share(name, text);
+      case Trigrams.THRESHOLD -> parseFraction(name, text);
       case "hnsw.iterative_scan" -> oneOf(name, text, "off", "relaxed_order", "strict_order");
       case "ivfflat.iterative_scan" -> oneOf(name, text, "off", "relaxed_order");
       case MAX_STALENESS -> staleness(text);
@@ -328,7 +328,7 @@ public final class SettingValues {
     return Integer.valueOf(text.strip()).toString();
   }
 
-  private static String share(String name, String text) {
+  private static String parseFraction(String name, String text) {
     String number = text.strip();
     if (!number.matches("([0-9]{1,20}(\\.[0-9]{0,20})?|\\.[0-9]{1,20})([eE]-?[0-9]{1,2})?")
         || Double.parseDouble(number) > 1) {
@@ -387,13 +387,13 @@ public final class SettingValues {
   }
 
   private static String onlyOn(String name, String text) {
-    if (!truth(name, text).equals("on")) {
+    if (!parseBoolean(name, text).equals("on")) {
       throw SqlError.unsupported("switching off " + name);
     }
     return "on";
   }
 
-  static String truth(String name, String text) {
+  static String parseBoolean(String name, String text) {
     return switch (text.toLowerCase(Locale.ROOT)) {
       case "on", "true", "yes", "1", "t", "y" -> "on";
       case "off", "false", "no", "0", "f", "n" -> "off";
@@ -423,7 +423,7 @@ public final class SettingValues {
   }
 
   /// Formats a value for `SHOW`. A quantity uses the largest unit in which it is a whole number.
-  public static String shown(String name, String value) {
+  public static String formatForShow(String name, String value) {
     SettingDefinition definition = SettingDefinition.find(name);
     return definition == null ? value : SettingUnits.format(value, definition.unit());
   }

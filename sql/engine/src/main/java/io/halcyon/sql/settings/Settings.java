@@ -1,7 +1,7 @@
 package io.halcyon.sql.settings;
 
-import io.halcyon.sql.context.Acting;
 import io.halcyon.sql.context.Client;
+import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -49,7 +49,7 @@ public final class Settings {
 
   private final String user;
   // Overrides the session's security context while a function runs as another user.
-  private @Nullable Acting pinned;
+  private @Nullable SecurityContext securityContextOverride;
   private final Map<String, String> initial = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   // The current values. Transactions copy this map, so it contains an ignored setting only once
   // that has been set.
@@ -66,8 +66,8 @@ public final class Settings {
   private @Nullable Map<String, String> saved;
   private final Savepoints<Savepoint> savepoints = new Savepoints<>();
 
-  private final Map<String, String> told = new HashMap<>();
-  private boolean allTold;
+  private final Map<String, String> lastReported = new HashMap<>();
+  private boolean allReported;
   // Whether a value may differ from its initial one.
   private boolean modified;
   private final SettingMemory memory = new SettingMemory(this::bytes);
@@ -76,7 +76,7 @@ public final class Settings {
   private SystemSettings.Values applied = SystemSettings.Values.NONE;
   // The settings that override ALTER SYSTEM: connection parameters, and those assigned by SET
   // since.
-  private final Set<String> ofConnection;
+  private final Set<String> connectionSettings;
   private Set<String> assigned = Set.of();
   private Set<String> assignedBeforeTransaction = Set.of();
 
@@ -86,19 +86,19 @@ public final class Settings {
       TransactionMode mode,
       Set<String> assigned) {}
 
-  public Settings(String user, Map<String, String> asked) {
+  public Settings(String user, Map<String, String> requested) {
     this.user = user;
     initial.putAll(SettingValues.defaults());
     initial.put("session_authorization", user);
     values.putAll(initial);
-    asked.forEach((name, value) -> {
+    requested.forEach((name, value) -> {
       if (name.equalsIgnoreCase(SetRole.AUTHORIZATION) && !value.equals(user)) {
         throw SqlError.unsupported("session_authorization as a connection parameter");
       }
       set(name, StoredSettings.usable(name, value));
       initial.put(name, get(name));
     });
-    ofConnection = assigned;
+    connectionSettings = assigned;
     assigned = Set.of();
   }
 
@@ -119,11 +119,12 @@ public final class Settings {
       return;
     }
     Stream.concat(applied.altered().keySet().stream(), now.altered().keySet().stream())
-        .filter(name -> SystemSettingRules.isSessionDefault(name) && !ofConnection.contains(name))
+        .filter(
+            name -> SystemSettingRules.isSessionDefault(name) && !connectionSettings.contains(name))
         .forEach(name -> {
           initial.put(name, valueIn(now.altered(), name));
           if (!assigned.contains(name)) {
-            changing().put(name, valueIn(initial, name));
+            mutableValues().put(name, valueIn(initial, name));
           }
         });
     applied = now;
@@ -144,7 +145,7 @@ public final class Settings {
       return "session";
     }
     if (applied.altered().containsKey(name) && !beforeLocal.containsKey(name)) {
-      return ofConnection.contains(name) ? "client" : "configuration file";
+      return connectionSettings.contains(name) ? "client" : "configuration file";
     }
     return applied.ofRouter().containsKey(name) ? "default" : null;
   }
@@ -198,13 +199,16 @@ public final class Settings {
     if (SystemSettingRules.isOfRouter(name) && !applied.ofRouter().isEmpty()) {
       return applied.ofRouter().get(name.toLowerCase(Locale.ROOT));
     }
-    String value = Modes.isProperty(name) ? Modes.property(mode(), name) : values.get(name);
+    String value =
+        TransactionModes.isProperty(name)
+            ? TransactionModes.property(mode(), name)
+            : values.get(name);
     return value == null ? SettingValues.defaultOf(name) : value;
   }
 
   /// Returns the mode of the current transaction, or else the default for the next one.
   public TransactionMode mode() {
-    return mode == null ? Modes.ofSettings(this) : mode;
+    return mode == null ? TransactionModes.ofSettings(this) : mode;
   }
 
   /// Changes the mode of the current transaction.
@@ -218,66 +222,71 @@ public final class Settings {
   /// Returns the parsed form of the settings that every statement needs.
   public ParsedSettings parsed() {
     if (parsed == null) {
-      parsed = ParsedSettings.of(this, acting());
+      parsed = ParsedSettings.of(this, securityContext());
     }
     return parsed;
   }
 
-  private Acting acting() {
-    if (pinned != null) {
-      return pinned;
+  private SecurityContext securityContext() {
+    if (securityContextOverride != null) {
+      return securityContextOverride;
     }
     String role = get(SetRole.SETTING);
     String sessionUser = get(SetRole.AUTHORIZATION);
     String current = role.equals(SetRole.NONE) ? sessionUser : role;
     boolean itself = current.equals(user) && sessionUser.equals(user);
-    return new Acting(
-        current, sessionUser, itself ? Acting.Reason.LOGIN : Acting.Reason.ROLE, user);
+    return new SecurityContext(
+        current,
+        sessionUser,
+        itself ? SecurityContext.Reason.LOGIN : SecurityContext.Reason.ROLE,
+        user);
   }
 
   /// Runs `work` in the given security context, regardless of the session's role.
-  public <R extends @Nullable Object> R as(Acting acting, Supplier<R> work) {
-    Acting outer = pinned;
-    pinned = new Acting(acting.user(), get(SetRole.AUTHORIZATION), acting.reason(), user);
+  public <R extends @Nullable Object> R runAs(SecurityContext securityContext, Supplier<R> work) {
+    SecurityContext outer = securityContextOverride;
+    securityContextOverride =
+        new SecurityContext(
+            securityContext.user(), get(SetRole.AUTHORIZATION), securityContext.reason(), user);
     parsed = null;
     try {
       return work.get();
     } finally {
-      pinned = outer;
+      securityContextOverride = outer;
       parsed = null;
     }
   }
 
   /// Returns the values for modification, after saving them for rollback and invalidating derived
   /// state.
-  private Map<String, String> changing() {
+  private Map<String, String> mutableValues() {
     if (mode != null && beforeTransaction == null) {
       beforeTransaction = new TreeMap<>(values);
     }
     parsed = null;
     saved = null;
-    allTold = false;
+    allReported = false;
     modified = true;
     return values;
   }
 
   private void put(String name, String value) {
-    if (Modes.isProperty(name)) {
+    if (TransactionModes.isProperty(name)) {
       if (mode != null) {
-        mode(Modes.withProperty(mode, name, value));
+        mode(TransactionModes.withProperty(mode, name, value));
       }
       return;
     }
-    if (pinned != null && SetRole.isIdentity(name)) {
+    if (securityContextOverride != null && SetRole.isIdentity(name)) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE,
           "cannot set parameter \"%s\" within security-definer function"
               .formatted(canonical(name)));
     }
     SettingBounds.require(values, name, value);
-    memory.grow(SettingMemory.places(2) + SettingMemory.of(name) + SettingMemory.of(value));
+    memory.grow(SettingMemory.entryBytes(2) + SettingMemory.of(name) + SettingMemory.of(value));
     beforeLocal.remove(name);
-    changing().put(name, value);
+    mutableValues().put(name, value);
   }
 
   /// Returns all settings with their metadata.
@@ -339,7 +348,7 @@ public final class Settings {
   }
 
   /// Runs `work` with a function's own settings. A `SET` without `LOCAL` inside it persists.
-  public <R extends @Nullable Object> R with(Map<String, String> own, Supplier<R> work) {
+  public <R extends @Nullable Object> R runWithSettings(Map<String, String> own, Supplier<R> work) {
     Map<String, String> outer = new HashMap<>();
     Map<String, String> outerLocal = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     outerLocal.putAll(beforeLocal);
@@ -352,7 +361,7 @@ public final class Settings {
     } finally {
       outer.forEach((name, value) -> {
         if (beforeLocal.containsKey(name)) {
-          changing().put(name, value);
+          mutableValues().put(name, value);
           beforeLocal.compute(name, (_, _) -> outerLocal.get(name));
         }
       });
@@ -361,7 +370,7 @@ public final class Settings {
 
   /// Runs another role's code and then restores all settings, so that it cannot affect the
   /// session's later work, for example through the search path.
-  public <R> R undoneAfter(Supplier<R> work) {
+  public <R> R runAndRestore(Supplier<R> work) {
     Map<String, String> outer = Map.copyOf(values);
     Map<String, String> outerLocal = Map.copyOf(beforeLocal);
     Set<String> outerAssigned = assigned;
@@ -374,7 +383,7 @@ public final class Settings {
   }
 
   private void restore(Map<String, String> earlier, Map<String, String> earlierLocal) {
-    changing().replaceAll((setting, _) -> valueIn(earlier, setting));
+    mutableValues().replaceAll((setting, _) -> valueIn(earlier, setting));
     beforeLocal.clear();
     beforeLocal.putAll(earlierLocal);
   }
@@ -397,14 +406,15 @@ public final class Settings {
   public void resetAll() {
     assigned = Set.of();
     beforeLocal.keySet().removeIf(name -> !SetRole.isIdentity(name));
-    changing().replaceAll((name, now) -> SetRole.isIdentity(name) ? now : valueIn(initial, name));
+    mutableValues()
+        .replaceAll((name, now) -> SetRole.isIdentity(name) ? now : valueIn(initial, name));
   }
 
   /// Restores all initial values, including the role, and undefines the custom settings that were
   /// set since. No transaction may be in progress.
   public void restoreInitial() {
     if (modified) {
-      changing().clear();
+      mutableValues().clear();
       values.putAll(initial);
       beforeLocal.clear();
       assigned = Set.of();
@@ -428,10 +438,10 @@ public final class Settings {
   /// Reserves memory for a savepoint.
   ///
   /// @throws SqlError 54000 if there are too many savepoints; 53200 if memory is exhausted
-  public void requireSavepoint() {
+  public void reserveSavepoint() {
     SettingBounds.requireSavepoint(savepoints.count());
     int copied = beforeLocal.size() + (saved == null ? values.size() : 0);
-    memory.grow(SettingBounds.SAVEPOINT_BYTES + SettingMemory.places(copied));
+    memory.grow(SettingBounds.SAVEPOINT_BYTES + SettingMemory.entryBytes(copied));
   }
 
   public SettingMemory memory() {
@@ -481,10 +491,10 @@ public final class Settings {
       }
       values = beforeTransaction;
       assigned = assignedBeforeTransaction;
-      allTold = false;
+      allReported = false;
       parsed = null;
     } else if (!beforeLocal.isEmpty()) {
-      changing().putAll(beforeLocal);
+      mutableValues().putAll(beforeLocal);
     }
     mode = null;
     savepoints.clear();
@@ -497,12 +507,12 @@ public final class Settings {
   /// Sends the client each reported setting whose value differs from the last one sent, for any
   /// reason. Must be called before the client is notified that the session is ready for the next
   /// query.
-  public void tell(Client client) {
-    if (!allTold) {
-      allTold = true;
+  public void reportChanges(Client client) {
+    if (!allReported) {
+      allReported = true;
       for (String name : REPORTED) {
         String value = get(name);
-        if (!value.equals(told.put(name, value))) {
+        if (!value.equals(lastReported.put(name, value))) {
           client.setting(name, value);
         }
       }

@@ -1,7 +1,7 @@
 package io.halcyon.sql.settings;
 
 import io.halcyon.sql.ast.SessionStatement;
-import io.halcyon.sql.catalog.CatalogLevel;
+import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -69,11 +69,14 @@ public final class StoredSettings {
 
   /// Returns the settings after a `SET` or `RESET`.
   ///
-  /// @param level the cluster version
+  /// @param clusterVersion the cluster version
   /// @throws SqlError if the setting does not exist, the value is invalid, or the user may not set
   ///   it
   public static Map<String, String> changed(
-      Map<String, String> before, SessionStatement change, SessionContext session, int level) {
+      Map<String, String> before,
+      SessionStatement change,
+      SessionContext session,
+      int clusterVersion) {
     Map<String, String> after = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     after.putAll(before);
     switch (change) {
@@ -90,22 +93,23 @@ public final class StoredSettings {
               session);
       default -> throw SqlError.unsupported("storing this kind of setting", change.at());
     }
-    if (level < ALL_SETTINGS
+    if (clusterVersion < ALL_SETTINGS
         && after.entrySet().stream().anyMatch(each -> isNew(each.getKey(), each.getValue()))) {
-      throw CatalogLevel.tooLow();
+      throw CatalogVersionGate.versionTooLow();
     }
     return Map.copyOf(after);
   }
 
   private static void put(
       Map<String, String> all, String name, String value, SessionContext session) {
-    if (OF_ONE_SESSION.contains(name.toLowerCase(Locale.ROOT)) || Modes.isProperty(name)) {
+    if (OF_ONE_SESSION.contains(name.toLowerCase(Locale.ROOT))
+        || TransactionModes.isProperty(name)) {
       throw SqlError.unsupported("storing the parameter \"%s\"".formatted(name));
     }
     if (ReplicationRole.isReplica(name, value)) {
       ReplicationRole.require(session.services().superuser());
     }
-    PlpgsqlSettings.requireRight(name, value, session.services()::superuser);
+    PlpgsqlSettings.requirePrivilege(name, value, session.services()::superuser);
     Settings checked = new Settings(session.user(), Map.of());
     checked.set(name, value);
     // A dump would write an empty list, which is a syntax error.

@@ -27,7 +27,7 @@ public final class SystemSettingRules {
   static boolean isSessionDefault(String name) {
     return SettingValues.defaults().containsKey(name)
         && !SettingValues.isFixed(name)
-        && !Modes.isProperty(name)
+        && !TransactionModes.isProperty(name)
         && !OF_ONE_SESSION.contains(name);
   }
 

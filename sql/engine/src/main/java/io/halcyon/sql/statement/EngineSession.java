@@ -37,7 +37,7 @@ public interface EngineSession extends AutoCloseable {
   void revalidate(Prepared prepared, SessionContext context);
 
   /// Looks up names or privileges in the catalog that {@link #prepare} would use.
-  <T> T consult(SessionContext context, Function<SessionContext, T> question);
+  <T> T lookUp(SessionContext context, Function<SessionContext, T> lookup);
 
   /// Runs a prepared statement in the current transaction. Rebinds a statement that was prepared
   /// for an older catalog version.
@@ -65,7 +65,7 @@ public interface EngineSession extends AutoCloseable {
   RowSink insertInto(List<String> table, List<String> columns, SessionContext context);
 
   /// Runs several statements as one unit without client interaction, such as a `DO`.
-  <T> T asOne(Supplier<T> work);
+  <T> T runAsUnit(Supplier<T> work);
 
   /// Begins a transaction, or changes the mode of the current one.
   ///
@@ -77,20 +77,20 @@ public interface EngineSession extends AutoCloseable {
 
   /// Declares that the current transaction is an autocommit statement: it has one statement, and
   /// commits if that succeeds.
-  void standsAlone();
+  void markAutocommit();
 
   /// Hints that the transaction ends after the next executed statement. It changes no result.
-  default void endsWithNext() {}
+  default void commitAfterNextStatement() {}
 
   /// Declares that the next transaction is a retry after a serialization failure or deadlock.
-  void runsAgain();
+  void markRetry();
 
   /// Records the state of the session-level advisory locks, which a rollback does not change.
-  void markLocks();
+  void markAdvisoryLocks();
 
-  /// Releases the advisory locks acquired since {@link #markLocks}. Does nothing and returns false
-  /// if an earlier lock has been released since.
-  boolean revertLocks();
+  /// Releases the advisory locks acquired since {@link #markAdvisoryLocks}. Does nothing and
+  /// returns false if an earlier lock has been released since.
+  boolean revertAdvisoryLocks();
 
   /// Materializes the remaining rows of {@link #execute}, so that they outlast the transaction
   /// however it ends.

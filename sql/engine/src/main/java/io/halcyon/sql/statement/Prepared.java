@@ -33,7 +33,7 @@ public interface Prepared {
   boolean onlyReads();
 
   /// Returns whether {@link EngineSession#executeEach} may be faster than separate executions.
-  boolean runsInSeries();
+  boolean isBatchable();
 
   /// Returns whether the last attempt to bind it to a newer catalog has failed, or has changed its
   /// columns.
@@ -44,7 +44,7 @@ public interface Prepared {
   ///
   /// @throws SqlError if they differ; the rows are then closed
   default Rows asDescribed(Rows rows) {
-    if (alike(rows.columns(), columns())) {
+    if (areCompatible(rows.columns(), columns())) {
       return rows;
     }
     rows.close();
@@ -55,12 +55,13 @@ public interface Prepared {
     return new SqlError(SqlState.FEATURE_NOT_SUPPORTED, RESULT_CHANGED);
   }
 
-  /// Returns whether a client that has the description `told` decodes rows with the columns `now`
-  /// correctly.
-  static boolean alike(List<OutputColumn> now, List<OutputColumn> told) {
-    return now.equals(told)
-        || (types(now).equals(types(told))
-            && Lists.map(now, OutputColumn::name).equals(Lists.map(told, OutputColumn::name)));
+  /// Returns whether a client that has the description `described` decodes rows with the columns
+  /// `actual` correctly.
+  static boolean areCompatible(List<OutputColumn> actual, List<OutputColumn> described) {
+    return actual.equals(described)
+        || (types(actual).equals(types(described))
+            && Lists.map(actual, OutputColumn::name)
+                .equals(Lists.map(described, OutputColumn::name)));
   }
 
   private static List<SqlType> types(List<OutputColumn> columns) {

@@ -49,7 +49,7 @@ public interface Rows extends AutoCloseable {
   }
 
   /// Returns memory for buffering rows to read again, which is released when this result is closed.
-  default OperatorMemory room() {
+  default OperatorMemory bufferMemory() {
     throw new IllegalStateException("these are not the rows of a whole statement");
   }
 

@@ -18,13 +18,13 @@ public final class PrefixScan {
   ///
   /// @param prefix the prefix of keys without a distribution part, which are all on one shard
   public static void forEach(
-      StorageTransaction transaction, byte[] prefix, BiConsumer<byte[], byte[]> taker) {
+      StorageTransaction transaction, byte[] prefix, BiConsumer<byte[], byte[]> consumer) {
     byte[] start = prefix;
     byte[] end = Objects.requireNonNull(StoredKey.prefixEnd(prefix));
     while (true) {
       ScanPage page = transaction.scan(new ScanRequest(start, end, NO_PART, PAGE, false));
       for (int row = 0; row < page.keys().size(); row++) {
-        taker.accept(page.keys().get(row), page.values().get(row));
+        consumer.accept(page.keys().get(row), page.values().get(row));
       }
       if (!page.more()) {
         return;

@@ -32,13 +32,13 @@ public interface ReadOnlySnapshot extends StorageTransaction {
   }
 
   @Override
-  default void relyOn(KeyRange keys, long until) {}
+  default void assumeUnchanged(KeyRange keys, long until) {}
 
   @Override
   default void lockTimeout(LongSupplier millis) {}
 
   @Override
-  default byte[] knownToShardsUpTo(byte[] start, byte[] end) {
+  default byte[] firstBufferedKey(byte[] start, byte[] end) {
     return end;
   }
 
@@ -54,7 +54,7 @@ public interface ReadOnlySnapshot extends StorageTransaction {
   }
 
   @Override
-  default boolean presumeVacant(List<byte[]> keys) {
+  default boolean assumeAbsent(List<byte[]> keys) {
     throw readOnly();
   }
 
@@ -69,7 +69,7 @@ public interface ReadOnlySnapshot extends StorageTransaction {
   }
 
   @Override
-  default void putFor(byte[] key, byte[] value, Duration life) {
+  default void putWithTtl(byte[] key, byte[] value, Duration life) {
     throw readOnly();
   }
 

@@ -15,7 +15,7 @@ public interface ShardScan extends AutoCloseable {
   /// Has each shard evaluate one page, and returns the smallest key at which a shard stopped; null
   /// if all reached the end. This splits a range into chunks of bounded size without transferring
   /// its rows. Use it instead of {@link #next}, not in addition.
-  byte @Nullable [] stride();
+  byte @Nullable [] chunkEnd();
 
   /// Has {@link #next} report the rows that shards have read for each page.
   void onPage(Consumer<PageCounts> listener);

@@ -1,8 +1,8 @@
 package io.halcyon.sql.storage;
 
-import io.halcyon.core.sequence.Progression;
+import io.halcyon.core.sequence.SequenceSpec;
 import io.halcyon.core.sequence.SequenceState;
-import io.halcyon.sql.catalog.ClusterLevel;
+import io.halcyon.sql.catalog.ClusterVersionSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The transactional key-value store as the SQL engine sees it. Thread-safe.
-public interface Storage extends ClusterLevel {
+public interface Storage extends ClusterVersionSource {
   /// Begins a transaction; nothing is sent yet.
   ///
   /// @throws io.halcyon.core.failure.HalcyonException if that is refused
@@ -26,7 +26,7 @@ public interface Storage extends ClusterLevel {
   /// Begins a transaction for a client's autocommit query, which reads current data and neither
   /// writes nor locks. It may be a {@link ReadOnlySnapshot}.
   default StorageTransaction beginQuery() {
-    return beginForClient(TransactionMode.LOOK);
+    return beginForClient(TransactionMode.READ_ONLY_SNAPSHOT);
   }
 
   /// Begins a client's read-only transaction at a snapshot that nearby replicas can probably serve.
@@ -48,7 +48,7 @@ public interface Storage extends ClusterLevel {
   ///
   /// @param lockTimeout the time after which a call that waits for a lock fails
   /// @throws io.halcyon.core.failure.HalcyonException if that is refused
-  StorageTransaction keeper(Duration lockTimeout);
+  StorageTransaction beginLockHolder(Duration lockTimeout);
 
   ClusterPlacement placement();
 
@@ -77,11 +77,11 @@ public interface Storage extends ClusterLevel {
 
   /// Returns whether the timestamp bound of a load is enforced. At an older cluster version it is
   /// not.
-  boolean boundsLoads();
+  boolean supportsLoadDeadlines();
 
   /// Returns whether the cluster version supports out-of-line values, and the other features
   /// introduced with them.
-  boolean hasValuesApart();
+  boolean supportsOutOfLineValues();
 
   /// Removes all keys from `start`, which is their common prefix, up to but excluding `end`.
   /// Idempotent.
@@ -96,7 +96,7 @@ public interface Storage extends ClusterLevel {
   ///
   /// @param count the number of values; 0 only reads the state
   /// @return the previous state; null if leaders do not serve sequences, and nothing was done
-  default @Nullable SequenceState advanceSequence(byte[] key, Progression progression, long count) {
+  default @Nullable SequenceState advanceSequence(byte[] key, SequenceSpec spec, long count) {
     return null;
   }
 
@@ -113,7 +113,7 @@ public interface Storage extends ClusterLevel {
   }
 
   /// Runs `work` in a new transaction, and commits it.
-  default void change(Consumer<StorageTransaction> work) {
+  default void update(Consumer<StorageTransaction> work) {
     var _ =
         transact(transaction -> {
           work.accept(transaction);
@@ -122,8 +122,8 @@ public interface Storage extends ClusterLevel {
   }
 
   /// Runs `work` in a new read-only snapshot, and returns the result.
-  default <R extends @Nullable Object> R look(Function<StorageTransaction, R> work) {
-    StorageTransaction transaction = begin(TransactionMode.LOOK);
+  default <R extends @Nullable Object> R readSnapshot(Function<StorageTransaction, R> work) {
+    StorageTransaction transaction = begin(TransactionMode.READ_ONLY_SNAPSHOT);
     try {
       return work.apply(transaction);
     } finally {
@@ -132,7 +132,7 @@ public interface Storage extends ClusterLevel {
   }
 
   /// Runs `work` in a snapshot at a past timestamp, and returns the result.
-  default <R> R lookAt(long timestamp, Function<StorageTransaction, R> work) {
+  default <R> R readSnapshotAt(long timestamp, Function<StorageTransaction, R> work) {
     StorageTransaction transaction = beginAt(timestamp);
     try {
       return work.apply(transaction);

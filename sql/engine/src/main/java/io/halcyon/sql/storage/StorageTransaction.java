@@ -83,15 +83,15 @@ public interface StorageTransaction {
 
   /// Returns the first key of a range with a buffered write, which the shards do not know yet;
   /// `end` if there is none.
-  byte[] knownToShardsUpTo(byte[] start, byte[] end);
+  byte[] firstBufferedKey(byte[] start, byte[] end);
 
   /// Returns whether the transaction has written or removed a key.
   default boolean hasWritten(byte[] key) {
-    return Arrays.equals(knownToShardsUpTo(key, Arrays.copyOf(key, key.length + 1)), key);
+    return Arrays.equals(firstBufferedKey(key, Arrays.copyOf(key, key.length + 1)), key);
   }
 
   /// Has the shards evaluate a fragment over their rows of a range, which must have {@linkplain
-  /// #knownToShardsUpTo no buffered writes}.
+  /// #firstBufferedKey no buffered writes}.
   ///
   /// @param part as in {@link ScanRequest}
   /// @param fragment an encoded {@link io.halcyon.sql.fragment.Fragment}
@@ -138,7 +138,7 @@ public interface StorageTransaction {
   /// exists.
   ///
   /// @return false, without effect, if a blind write is not possible
-  boolean presumeVacant(List<byte[]> keys);
+  boolean assumeAbsent(List<byte[]> keys);
 
   /// Buffers a blind update of a row that the transaction has neither read nor written. The commit
   /// must come next, and fails if the row does not exist.
@@ -148,12 +148,12 @@ public interface StorageTransaction {
   boolean patch(byte[] key, byte @Nullable [] patch);
 
   /// Returns the result of the patch from the commit's response; empty if there is none.
-  default byte[] patchAnswer() {
+  default byte[] patchResult() {
     return new byte[0];
   }
 
-  /// As {@link Storage#hasValuesApart}.
-  boolean hasValuesApart();
+  /// As {@link Storage#supportsOutOfLineValues}.
+  boolean supportsOutOfLineValues();
 
   /// Buffers a write.
   void put(byte[] key, byte[] value);
@@ -165,7 +165,7 @@ public interface StorageTransaction {
   }
 
   /// Buffers a write that expires some time after the commit.
-  void putFor(byte[] key, byte[] value, Duration life);
+  void putWithTtl(byte[] key, byte[] value, Duration life);
 
   /// Buffers a delete.
   void delete(byte[] key);
@@ -173,7 +173,7 @@ public interface StorageTransaction {
   /// Buffers a write, or with null a delete, of a derived key such as an index entry. Any writer of
   /// that key also writes a base key, such as the row, which this transaction writes too. The
   /// conflict check of the base key covers both.
-  default void derive(byte[] key, byte @Nullable [] value) {
+  default void putDerived(byte[] key, byte @Nullable [] value) {
     if (value == null) {
       delete(key);
     } else {
@@ -204,7 +204,7 @@ public interface StorageTransaction {
 
   /// Records, without reading, that keys are known to be unchanged up to a timestamp. A commit
   /// above that timestamp validates that they still are.
-  void relyOn(KeyRange keys, long until);
+  void assumeUnchanged(KeyRange keys, long until);
 
   /// Commits, and returns the commit timestamp; 0 if nothing was written. The transaction has ended
   /// even if this throws.

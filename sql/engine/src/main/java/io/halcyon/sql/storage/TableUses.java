@@ -25,23 +25,23 @@ public final class TableUses {
   /// Replaces a holder's previous record.
   ///
   /// @param tables the table ids, negated for the writers' lock
-  public synchronized void note(Object holder, Kind kind, Collection<Integer> tables) {
+  public synchronized void record(Object holder, Kind kind, Collection<Integer> tables) {
     byHolder.put(holder, new Use(kind, List.copyOf(tables)));
   }
 
-  public synchronized void forget(Object holder) {
+  public synchronized void remove(Object holder) {
     byHolder.remove(holder);
   }
 
   /// Returns the ids of the tables with a kind of use.
   public List<Integer> tables(Kind kind) {
-    return noted(kind).stream().map(Math::abs).distinct().toList();
+    return recorded(kind).stream().map(Math::abs).distinct().toList();
   }
 
   /// Returns those of the {@link #tables} that the session writes, or on which it blocks only
   /// writers.
   public List<Integer> writing(Kind kind) {
-    Set<Integer> noted = Set.copyOf(noted(kind));
+    Set<Integer> noted = Set.copyOf(recorded(kind));
     boolean uses = kind == Kind.USES || kind == Kind.AWAITS_USE;
     return noted.stream()
         .filter(id -> id < 0 && (uses || !noted.contains(-id)))
@@ -49,7 +49,7 @@ public final class TableUses {
         .toList();
   }
 
-  private synchronized List<Integer> noted(Kind kind) {
+  private synchronized List<Integer> recorded(Kind kind) {
     return byHolder.values().stream()
         .filter(use -> use.kind() == kind)
         .flatMap(use -> use.tables().stream())

@@ -12,11 +12,11 @@ public record TransactionMode(
       new TransactionMode(Isolation.SERIALIZABLE, false, false, null);
 
   /// A read-only snapshot.
-  public static final TransactionMode LOOK =
+  public static final TransactionMode READ_ONLY_SNAPSHOT =
       new TransactionMode(Isolation.SNAPSHOT, true, false, null);
 
   /// Returns whether another mode has the same isolation level and read timestamp.
-  public boolean readsAs(TransactionMode other) {
+  public boolean hasSameSnapshotRules(TransactionMode other) {
     return isolation == other.isolation && Objects.equals(readAt, other.readAt);
   }
 

@@ -18,7 +18,7 @@ final class ColumnConditions {
   private ColumnConditions() {}
 
   /// Returns the predicate `column = ANY (values)`.
-  static BoundExpression among(RelationDescriptor relation, int ordinal, Object[] values) {
+  static BoundExpression equalsAny(RelationDescriptor relation, int ordinal, Object[] values) {
     RelationDescriptor.Column column = relation.columns().get(ordinal);
     SqlType type = column.type();
     BoundExpression left =

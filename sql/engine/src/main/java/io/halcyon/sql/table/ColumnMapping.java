@@ -84,7 +84,8 @@ public final class ColumnMapping {
   }
 
   Vector constants(int ordinal, int rows) {
-    return Vector.repeat(table.columns().get(ordinal).sqlType().carrier(), constant(ordinal), rows);
+    return Vector.repeat(
+        table.columns().get(ordinal).sqlType().physicalType(), constant(ordinal), rows);
   }
 
   /// Converts rows of the partition to the table's column layout.
@@ -99,7 +100,8 @@ public final class ColumnMapping {
         up,
         down.length,
         ordinal ->
-            Vector.repeat(partition.columns().get(ordinal).sqlType().carrier(), null, rows.size()));
+            Vector.repeat(
+                partition.columns().get(ordinal).sqlType().physicalType(), null, rows.size()));
   }
 
   /// Rewrites an expression over the table's columns to use the partition's columns.

@@ -30,9 +30,9 @@ public interface DdlTransaction {
 
   TableLayout layout(long id);
 
-  StoredTables tables();
+  TableReader tables();
 
-  Changes changes();
+  TableModifier tableModifier();
 
   /// Returns the session's temporary tables.
   Temporary temporary();

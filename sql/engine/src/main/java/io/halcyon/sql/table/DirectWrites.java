@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes index entries directly to a transaction, without buffering.
 ///
-/// @param taken receives the keys of unique indexes that are about to be written
-record DirectWrites(StorageTransaction transaction, Consumer<List<byte[]>> taken)
+/// @param onUniqueKeys receives the keys of unique indexes that are about to be written
+record DirectWrites(StorageTransaction transaction, Consumer<List<byte[]>> onUniqueKeys)
     implements EntryWrites {
   @Override
   public void put(byte[] key, byte[] value) {
@@ -23,7 +23,7 @@ record DirectWrites(StorageTransaction transaction, Consumer<List<byte[]>> taken
 
   @Override
   public List<byte @Nullable []> get(List<byte[]> keys) {
-    taken.accept(keys);
+    onUniqueKeys.accept(keys);
     return transaction.get(keys);
   }
 
@@ -33,7 +33,7 @@ record DirectWrites(StorageTransaction transaction, Consumer<List<byte[]>> taken
   }
 
   @Override
-  public boolean mayHaveValuesApart() {
-    return transaction.hasValuesApart();
+  public boolean allowsOutOfLineValues() {
+    return transaction.supportsOutOfLineValues();
   }
 }

@@ -58,13 +58,14 @@ final class EntrySource {
   /// @param reverse whether to scan backwards
   /// @param rowsMax how many entries the consumer is expected to take
   /// @param rowsEach how many leading entries of each range are needed; more may be returned
-  record Manner(boolean reverse, long rowsMax, int rowsEach) {
-    static final Manner ALL = new Manner(false, Long.MAX_VALUE, Integer.MAX_VALUE);
+  record RangeReadOptions(boolean reverse, long rowsMax, int rowsEach) {
+    static final RangeReadOptions ALL =
+        new RangeReadOptions(false, Long.MAX_VALUE, Integer.MAX_VALUE);
   }
 
   private final StorageTransaction transaction;
-  private final Deque<KeyRange> left;
-  private final Manner manner;
+  private final Deque<KeyRange> remaining;
+  private final RangeReadOptions options;
   private final @Nullable RowLock lock;
   private @Nullable Postings postings;
   private boolean peeks;
@@ -86,22 +87,22 @@ final class EntrySource {
   EntrySource(
       StorageTransaction transaction,
       List<KeyRange> ranges,
-      Manner manner,
+      RangeReadOptions options,
       @Nullable RowLock lock) {
     this.transaction = transaction;
-    this.left = new ArrayDeque<>(ranges);
-    this.manner = manner;
+    this.remaining = new ArrayDeque<>(ranges);
+    this.options = options;
     this.lock = lock;
     // A query that lists many values is likely to consume the rows of all of them.
     int first = ranges.size() < FIRST_PAGE ? FIRST_PAGE : Batch.ROWS;
-    this.pageRows = (int) Math.min(manner.rowsMax(), first);
+    this.pageRows = (int) Math.min(options.rowsMax(), first);
   }
 
   /// Returns a source of the rows that an inverted index search finds, in primary key order.
   static EntrySource of(StorageTransaction transaction, Postings postings, long rowsMax) {
     EntrySource rows =
         new EntrySource(
-            transaction, List.of(), new Manner(false, rowsMax, Integer.MAX_VALUE), null);
+            transaction, List.of(), new RangeReadOptions(false, rowsMax, Integer.MAX_VALUE), null);
     rows.postings = postings;
     return rows;
   }
@@ -119,17 +120,17 @@ final class EntrySource {
   }
 
   private boolean hasMore() {
-    if (left.isEmpty() && postings != null) {
-      left.addAll(postings.next(pageRows));
+    if (remaining.isEmpty() && postings != null) {
+      remaining.addAll(postings.next(pageRows));
       pageRows = Math.min(Batch.ROWS, pageRows * 4);
     }
-    return !left.isEmpty();
+    return !remaining.isEmpty();
   }
 
   /// Returns the next non-empty page; null at the end.
   @Nullable Page next() {
     while (hasMore()) {
-      Page page = left.getFirst().end() == null ? points() : ranges();
+      Page page = remaining.getFirst().end() == null ? points() : ranges();
       if (!page.keys().isEmpty()) {
         return page;
       }
@@ -139,33 +140,33 @@ final class EntrySource {
 
   /// Returns the unread part of a long range, up to the transaction's first own write in it. Shards
   /// can evaluate that part. Returns null if there is no such part.
-  @Nullable KeyRange longRest() {
-    if (rangeRows < LONG_ROWS || manner.reverse() || left.isEmpty()) {
+  @Nullable KeyRange pushableRemainder() {
+    if (rangeRows < LONG_ROWS || options.reverse() || remaining.isEmpty()) {
       return null;
     }
-    KeyRange rest = left.getFirst();
+    KeyRange rest = remaining.getFirst();
     // If the last page contained an own write, the next one is probably too near for pushdown to
     // pay off.
     byte[] since = lastPage == null ? rest.start() : lastPage;
-    byte[] end = transaction.knownToShardsUpTo(since, rest.toBefore());
+    byte[] end = transaction.firstBufferedKey(since, rest.toBefore());
     return Arrays.compareUnsigned(end, rest.start()) <= 0
         ? null
         : new KeyRange(rest.start(), end, rest.part());
   }
 
-  /// Skips the range that {@link #longRest} returned, because the caller reads it. The remainder
-  /// must qualify as long again.
-  void skip(KeyRange stretch) {
-    KeyRange rest = left.removeFirst();
-    if (!Arrays.equals(stretch.end(), rest.end())) {
-      left.addFirst(new KeyRange(stretch.toBefore(), rest.end(), rest.part()));
+  /// Skips the range that {@link #pushableRemainder} returned, because the caller reads it. The
+  /// remainder must qualify as long again.
+  void skip(KeyRange range) {
+    KeyRange rest = remaining.removeFirst();
+    if (!Arrays.equals(range.end(), rest.end())) {
+      remaining.addFirst(new KeyRange(range.toBefore(), rest.end(), rest.part()));
     }
     rangeRows = 0;
   }
 
   private Page points() {
     List<byte[]> wanted = new ArrayList<>();
-    for (KeyRange point : left) {
+    for (KeyRange point : remaining) {
       if (wanted.size() == pointsMax || point.end() != null) {
         break;
       }
@@ -175,7 +176,7 @@ final class EntrySource {
     List<byte[]> keys = new ArrayList<>();
     List<byte[]> values = new ArrayList<>();
     for (int i = 0; i < found.size(); i++) {
-      left.removeFirst();
+      remaining.removeFirst();
       byte[] value = found.get(i);
       if (value != null) {
         keys.add(wanted.get(i));
@@ -226,17 +227,17 @@ final class EntrySource {
   }
 
   private Page ranges() {
-    int count = Math.min(together(), left.size());
-    Page page = count == 1 ? range(left.removeFirst()) : ranges(count);
+    int count = Math.min(rangesPerPage(), remaining.size());
+    Page page = count == 1 ? range(remaining.removeFirst()) : ranges(count);
     rows += page.keys().size();
     // A consumer that reads more than expected may read much more.
-    long expected = rows < manner.rowsMax() ? manner.rowsMax() : Long.MAX_VALUE;
+    long expected = rows < options.rowsMax() ? options.rowsMax() : Long.MAX_VALUE;
     pageRows = Math.clamp(expected, 1, Math.min(Batch.ROWS, pageRows * 4));
     return page;
   }
 
   /// Estimates from the ranges read so far how many ranges fill one page.
-  private int together() {
+  private int rangesPerPage() {
     long expected =
         rows == 0
             ? Math.max(pageRows, FIRST_PAGE + finished)
@@ -245,13 +246,13 @@ final class EntrySource {
   }
 
   private Page range(KeyRange range) {
-    int most = Math.min(pageRows, manner.rowsEach());
+    int most = Math.min(pageRows, options.rowsEach());
     ScanPage page =
         transaction.scan(
             new ScanRequest(
-                range.start(), range.toBefore(), range.part(), most, manner.reverse(), hint));
-    if (page.more() && page.keys().size() < manner.rowsEach()) {
-      left.addFirst(range.behind(page.keys().getLast(), manner.reverse()));
+                range.start(), range.toBefore(), range.part(), most, options.reverse(), hint));
+    if (page.more() && page.keys().size() < options.rowsEach()) {
+      remaining.addFirst(range.behind(page.keys().getLast(), options.reverse()));
       rangeRows += page.keys().size();
       lastPage = range.behind(page.keys().getFirst(), false).start();
     } else {
@@ -264,14 +265,14 @@ final class EntrySource {
   private Page ranges(int count) {
     List<KeyRange> ranges = new ArrayList<>(count);
     while (ranges.size() < count) {
-      ranges.add(left.removeFirst());
+      ranges.add(remaining.removeFirst());
     }
     List<byte[]> keys = new ArrayList<>();
     List<byte[]> values = new ArrayList<>();
     List<KeyRange> rests = new ArrayList<>();
     for (RangePart part :
         transaction.scanAll(
-            new RangesRequest(ranges, pageRows, manner.rowsEach(), manner.reverse(), hint))) {
+            new RangesRequest(ranges, pageRows, options.rowsEach(), options.reverse(), hint))) {
       keys.addAll(part.keys());
       values.addAll(part.values());
       if (part.rest() != null) {
@@ -282,7 +283,7 @@ final class EntrySource {
     rangeRows = rests.isEmpty() ? 0 : rangeRows;
     lastPage = null;
     finished += ranges.size() - rests.size();
-    rests.reversed().forEach(left::addFirst);
+    rests.reversed().forEach(remaining::addFirst);
     return new Page(keys, values, null);
   }
 }

@@ -10,9 +10,9 @@ import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.EntryLayout.KeyPart;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.encoding.RangeKeys;
-import io.halcyon.sql.memory.ValueRoom;
+import io.halcyon.sql.memory.ExpressionMemory;
 import io.halcyon.sql.storage.StorageTransaction;
-import io.halcyon.sql.table.EntrySource.Manner;
+import io.halcyon.sql.table.EntrySource.RangeReadOptions;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
@@ -44,23 +44,23 @@ final class ExclusionIndex {
 
   private final StorageTransaction transaction;
   private final EntryLayout layout;
-  private final ValueRoom room;
+  private final ExpressionMemory expressionMemory;
   private final List<Operator> operators;
 
   /// The number of leading `=` parts, which define a group.
-  private final int equal;
+  private final int equalityParts;
 
   /// Whether the entries of a group are sorted by the lower bound of their next part.
   private final boolean byStart;
 
   /// Whether the entries of a group are also disjoint.
-  private final boolean apart;
+  private final boolean disjoint;
 
   /// The number of entries that the active sweeps hold in memory.
-  private long remembered;
+  private long retainedEntries;
 
   /// The keys of two conflicting entries, in key order.
-  record Rivals(byte[] first, byte[] second) {}
+  record ConflictingKeys(byte[] first, byte[] second) {}
 
   /// @param group the key prefix that all entries of the group share
   /// @param others the remaining parts: decoded ranges for range operators, and bytes otherwise
@@ -71,117 +71,122 @@ final class ExclusionIndex {
     }
   }
 
-  ExclusionIndex(StorageTransaction transaction, EntryLayout layout, ValueRoom room) {
+  ExclusionIndex(
+      StorageTransaction transaction, EntryLayout layout, ExpressionMemory expressionMemory) {
     this.transaction = transaction;
     this.layout = layout;
-    this.room = room;
+    this.expressionMemory = expressionMemory;
     this.operators = Lists.map(layout.index().parts(), IndexDescriptor.Part::operator);
-    this.equal = operators.lastIndexOf(Operator.EQUAL) + 1;
-    this.byStart = equal < operators.size() && operators.get(equal) == Operator.OVERLAPS;
-    this.apart =
+    this.equalityParts = operators.lastIndexOf(Operator.EQUAL) + 1;
+    this.byStart =
+        equalityParts < operators.size() && operators.get(equalityParts) == Operator.OVERLAPS;
+    this.disjoint =
         byStart
-            && equal == operators.size() - 1
-            && layout.parts().get(equal).type().kind() == SqlType.Kind.RANGE;
+            && equalityParts == operators.size() - 1
+            && layout.parts().get(equalityParts).type().kind() == SqlType.Kind.RANGE;
   }
 
   /// Returns a conflict among all entries; null if there is none.
-  @Nullable Rivals amongAll() {
+  @Nullable ConflictingKeys findConflict() {
     Sweep sweep = new Sweep();
-    return within(List.of(layout.all()), _ -> sweep);
+    return findConflictIn(List.of(layout.all()), _ -> sweep);
   }
 
   /// Returns a conflict around the entries that the transaction has written; null if there is none.
-  @Nullable Rivals at(List<byte[]> keys) {
+  @Nullable ConflictingKeys findConflictAt(List<byte[]> keys) {
     List<byte[]> sorted =
         keys.stream().map(Bytes::new).sorted().distinct().map(Bytes::array).toList();
     Entry last = null;
     for (int from = 0; from < sorted.size(); from += Batch.ROWS) {
-      List<Entry> own =
+      List<Entry> written =
           entries(sorted.subList(from, Math.min(sorted.size(), from + Batch.ROWS)).stream());
-      remembered = 0;
-      Rivals found = own.isEmpty() ? null : at(last, own);
+      retainedEntries = 0;
+      ConflictingKeys found = written.isEmpty() ? null : findConflictAt(last, written);
       if (found != null) {
         return found;
       }
-      last = own.isEmpty() ? last : own.getLast();
+      last = written.isEmpty() ? last : written.getLast();
     }
     return null;
   }
 
   /// @param last the preceding entry, which has already been checked
-  private @Nullable Rivals at(@Nullable Entry last, List<Entry> own) {
-    if (!apart) {
+  private @Nullable ConflictingKeys findConflictAt(@Nullable Entry last, List<Entry> written) {
+    if (!disjoint) {
       // A page of several ranges is ordered only within each range.
       Map<Bytes, Sweep> sweeps = new HashMap<>();
-      return within(
-          groups(Lists.filter(own, each -> last == null || !last.group().equals(each.group()))),
+      return findConflictIn(
+          groups(Lists.filter(written, each -> last == null || !last.group().equals(each.group()))),
           group -> sweeps.computeIfAbsent(group, _ -> new Sweep()));
     }
-    List<byte @Nullable []> found = transaction.get(Lists.map(own, Entry::key));
+    List<byte @Nullable []> found = transaction.get(Lists.map(written, Entry::key));
     // An entry that was deleted again may have separated two conflicting entries when the second
     // was checked.
-    IntFunction<Cut> reach = i -> found.get(i) == null ? Cut.ABOVE_ALL : own.get(i).span().upper();
+    IntFunction<Cut> reach =
+        i -> found.get(i) == null ? Cut.ABOVE_ALL : written.get(i).span().upper();
     Sweep sweep = new Sweep();
-    return first(neighbours(last, own, reach), _ -> sweep);
+    return firstConflict(neighbours(last, written, reach), _ -> sweep);
   }
 
   /// Returns whether an entry would conflict if it were written.
   ///
   /// @param writes the statement's buffered writes, which count although range scans do not see
   ///   them
-  boolean wouldExclude(byte[] key, HeldWrites writes) {
-    List<Entry> own = entries(Stream.of(key));
-    if (own.isEmpty()) {
+  boolean wouldConflict(byte[] key, StatementWriteBuffer writes) {
+    List<Entry> written = entries(Stream.of(key));
+    if (written.isEmpty()) {
       return false;
     }
-    Entry wanted = own.getFirst();
-    Function<List<byte[]>, @Nullable Entry> rival =
+    Entry wanted = written.getFirst();
+    Function<List<byte[]>, @Nullable Entry> conflicting =
         keys ->
             entries(keys.stream()).stream()
-                .filter(other -> areRivals(wanted, other))
+                .filter(other -> areConflicting(wanted, other))
                 .findAny()
                 .orElse(null);
     byte[] group = wanted.group().array();
-    if (rival.apply(writes.heldIn(group, false)) != null) {
+    if (conflicting.apply(writes.bufferedKeys(group, false)) != null) {
       return true;
     }
     // A conflicting entry may lie beyond any number of neighbours whose deletion is buffered.
-    return (apart && writes.heldIn(group, true).isEmpty()
-            ? rival.apply(neighbours(null, own, _ -> wanted.span().upper()))
+    return (disjoint && writes.bufferedKeys(group, true).isEmpty()
+            ? conflicting.apply(neighbours(null, written, _ -> wanted.span().upper()))
             : read(
-                groups(own),
-                Manner.ALL,
-                keys -> rival.apply(Lists.filter(keys, each -> !writes.has(each)))))
+                groups(written),
+                RangeReadOptions.ALL,
+                keys -> conflicting.apply(Lists.filter(keys, each -> !writes.isBuffered(each)))))
         != null;
   }
 
   /// Returns one lock key for each group of the entries. No entry that can conflict has such a key.
-  List<byte[]> tokens(List<byte[]> keys) {
+  List<byte[]> groupLockKeys(List<byte[]> keys) {
     return keys.stream()
         .map(this::entry)
         .filter(Objects::nonNull)
         .map(Entry::group)
         .distinct()
         .sorted()
-        .map(this::token)
+        .map(this::groupLockKey)
         .toList();
   }
 
-  private byte[] token(Bytes group) {
-    KeyEncoder key = extended(group).appendNull(layout.parts().getFirst().order());
-    byte[] shard = shard(group);
+  private byte[] groupLockKey(Bytes group) {
+    KeyEncoder key = groupPrefix(group).appendNull(layout.parts().getFirst().order());
+    byte[] shard = shardKey(group);
     return key.distributedBy(
             0, shard == null ? key.length() - StoredKey.SQL_PREFIX_BYTES : shard.length)
         .toBytes();
   }
 
-  private @Nullable Rivals within(List<KeyRange> ranges, Function<Bytes, Sweep> ofGroup) {
-    return read(ranges, Manner.ALL, keys -> first(keys, ofGroup));
+  private @Nullable ConflictingKeys findConflictIn(
+      List<KeyRange> ranges, Function<Bytes, Sweep> ofGroup) {
+    return read(ranges, RangeReadOptions.ALL, keys -> firstConflict(keys, ofGroup));
   }
 
-  private @Nullable Rivals first(List<byte[]> keys, Function<Bytes, Sweep> ofGroup) {
+  private @Nullable ConflictingKeys firstConflict(
+      List<byte[]> keys, Function<Bytes, Sweep> ofGroup) {
     for (Entry entry : entries(keys.stream())) {
-      Rivals found = ofGroup.apply(entry.group()).meet(entry);
+      ConflictingKeys found = ofGroup.apply(entry.group()).add(entry);
       if (found != null) {
         return found;
       }
@@ -193,7 +198,8 @@ final class ExclusionIndex {
     return entries.stream()
         .map(Entry::group)
         .distinct()
-        .map(group -> new KeyRange(group.array(), StoredKey.prefixEnd(group.array()), shard(group)))
+        .map(group ->
+            new KeyRange(group.array(), StoredKey.prefixEnd(group.array()), shardKey(group)))
         .toList();
   }
 
@@ -206,7 +212,7 @@ final class ExclusionIndex {
     List<KeyRange> within = new ArrayList<>();
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
-      byte[] shard = shard(entry.group());
+      byte[] shard = shardKey(entry.group());
       byte[] from = beginningAt(entry.group(), Cut.BELOW_ALL);
       byte[] to = beginningAt(entry.group(), reach.apply(i));
       Entry before = i == 0 ? last : entries.get(i - 1);
@@ -225,23 +231,23 @@ final class ExclusionIndex {
           found.addAll(keys);
           return null;
         };
-    var _ = read(below.reversed(), new Manner(true, entries.size(), 1), keep);
-    var _ = read(within, new Manner(false, 2L * entries.size(), 2), keep);
+    var _ = read(below.reversed(), new RangeReadOptions(true, entries.size(), 1), keep);
+    var _ = read(within, new RangeReadOptions(false, 2L * entries.size(), 2), keep);
     return found;
   }
 
   private byte[] beginningAt(Bytes group, Cut cut) {
-    KeyPart part = layout.parts().get(equal);
-    return extended(group)
+    KeyPart part = layout.parts().get(equalityParts);
+    return groupPrefix(group)
         .append(part.keyType(), RangeKeys.beginningAt(part.type(), cut), part.order())
         .toBytes();
   }
 
   /// Returns an encoder that holds a group's key prefix, ready for more parts.
-  private KeyEncoder extended(Bytes group) {
+  private KeyEncoder groupPrefix(Bytes group) {
     KeyDecoder decoder = decoder(group.array());
     KeyEncoder key = layout.prefix();
-    for (KeyPart part : layout.parts().subList(0, equal)) {
+    for (KeyPart part : layout.parts().subList(0, equalityParts)) {
       key.append(part.keyType(), decoder.next(part.keyType(), part.order()), part.order());
     }
     return key;
@@ -249,8 +255,8 @@ final class ExclusionIndex {
 
   /// Returns a group's shard key, which is its first part; null if its entries are spread over all
   /// shards.
-  private byte @Nullable [] shard(Bytes group) {
-    if (equal == 0) {
+  private byte @Nullable [] shardKey(Bytes group) {
+    if (equalityParts == 0) {
       return null;
     }
     KeyDecoder decoder = decoder(group.array());
@@ -268,10 +274,10 @@ final class ExclusionIndex {
   /// Applies `search` to the keys in the ranges, page by page. Returns its first non-null result,
   /// or null.
   private <T> @Nullable T read(
-      List<KeyRange> ranges, Manner manner, Function<List<byte[]>, @Nullable T> search) {
+      List<KeyRange> ranges, RangeReadOptions options, Function<List<byte[]>, @Nullable T> search) {
     boolean validated = transaction.validateReads(true);
     try {
-      EntrySource source = new EntrySource(transaction, ranges, manner, null);
+      EntrySource source = new EntrySource(transaction, ranges, options, null);
       for (EntrySource.Page page = source.next(); page != null; page = source.next()) {
         T found = search.apply(page.keys());
         if (found != null) {
@@ -305,7 +311,7 @@ final class ExclusionIndex {
       if (value == null) {
         return null;
       }
-      if (i < equal) {
+      if (i < equalityParts) {
         groupEnd = decoder.position();
       } else if (!operators.get(i).isOfRanges()) {
         others.add(new Bytes(Arrays.copyOfRange(key, start, decoder.position())));
@@ -318,13 +324,13 @@ final class ExclusionIndex {
     return new Entry(key, new Bytes(Arrays.copyOf(key, groupEnd)), others);
   }
 
-  private boolean areRivals(Entry one, Entry other) {
+  private boolean areConflicting(Entry one, Entry other) {
     boolean all = one.group().equals(other.group());
     for (int i = 0; all && i < one.others().size(); i++) {
       Object left = one.others().get(i);
       Object right = other.others().get(i);
       all =
-          switch (operators.get(equal + i)) {
+          switch (operators.get(equalityParts + i)) {
             case EQUAL -> left.equals(right);
             case UNEQUAL -> !left.equals(right);
             case OVERLAPS -> ((Ranges) left).overlaps((Ranges) right);
@@ -337,23 +343,23 @@ final class ExclusionIndex {
   /// A sweep line over entries in key order. It compares each entry with the earlier entries that
   /// can still conflict.
   private final class Sweep {
-    private final List<Entry> open = new ArrayList<>();
+    private final List<Entry> active = new ArrayList<>();
 
-    @Nullable Rivals meet(Entry next) {
-      room.requireGoing();
-      remembered -= open.size();
-      open.removeIf(each ->
+    @Nullable ConflictingKeys add(Entry next) {
+      expressionMemory.checkNotCancelled();
+      retainedEntries -= active.size();
+      active.removeIf(each ->
           !each.group().equals(next.group()) || (byStart && each.span().isBefore(next.span())));
-      remembered += open.size();
-      for (Entry each : open) {
-        if (areRivals(each, next)) {
-          return new Rivals(each.key(), next.key());
+      retainedEntries += active.size();
+      for (Entry each : active) {
+        if (areConflicting(each, next)) {
+          return new ConflictingKeys(each.key(), next.key());
         }
       }
-      if (open.isEmpty() || !open.getLast().others().equals(next.others())) {
-        open.add(next);
-        remembered++;
-        room.holding(remembered * (ENTRY_BYTES + 2L * next.key().length));
+      if (active.isEmpty() || !active.getLast().others().equals(next.others())) {
+        active.add(next);
+        retainedEntries++;
+        expressionMemory.onRowsHeld(retainedEntries * (ENTRY_BYTES + 2L * next.key().length));
       }
       return null;
     }

@@ -12,8 +12,8 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.memory.Footprint;
-import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.memory.SizeEstimator;
+import io.halcyon.sql.privilege.PrivilegeChecker;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode.Isolation;
 import io.halcyon.sql.type.SqlType;
@@ -50,17 +50,17 @@ final class ForeignKeys {
 
   /// The same limit at other isolation levels, where applications are less prepared for a failed
   /// validation.
-  private static final int LOCKED_MAX_OF_OTHERS = 250_000;
+  private static final int LOCKED_MAX_NON_SERIALIZABLE = 250_000;
 
-  private final Changes changes;
-  private final Children children;
-  private final Violations violations;
-  private PendingChecks ofStatement;
-  private final PendingChecks ofTransaction;
+  private final TableModifier tableModifier;
+  private final ReferencingRowFinder childFinder;
+  private final ForeignKeyErrors errors;
+  private PendingChecks statementChecks;
+  private final PendingChecks transactionChecks;
   // The parent keys that the current statement has locked.
   private final Set<Bytes> locked = new HashSet<>();
   // The pairs of constraint id and parent key that were read but are not locked yet.
-  private final Set<List<Object>> unheld = new HashSet<>();
+  private final Set<List<Object>> notYetLocked = new HashSet<>();
   // Whether the current statement validates existing rows against a new constraint.
   private boolean validating;
 
@@ -77,30 +77,31 @@ final class ForeignKeys {
       List<SqlType> types,
       boolean parentSide) {}
 
-  ForeignKeys(Changes changes) {
-    this.changes = changes;
-    this.ofStatement = new PendingChecks(changes);
-    this.ofTransaction = new PendingChecks(changes);
-    this.children = new Children(changes);
-    this.violations = new Violations(changes);
+  ForeignKeys(TableModifier tableModifier) {
+    this.tableModifier = tableModifier;
+    this.statementChecks = new PendingChecks(tableModifier);
+    this.transactionChecks = new PendingChecks(tableModifier);
+    this.childFinder = new ReferencingRowFinder(tableModifier);
+    this.errors = new ForeignKeyErrors(tableModifier);
   }
 
   /// Schedules the checks for inserted or updated child rows.
   ///
   /// @param before the old rows; null for an insert
-  void childrenCame(TableDescriptor child, @Nullable Batch before, Batch rows) {
-    childrenCame(child, enforced(child), before, rows);
+  void onChildrenWritten(TableDescriptor child, @Nullable Batch before, Batch rows) {
+    onChildrenWritten(child, enforced(child), before, rows);
   }
 
   /// Returns the primary keys of the parents that a small insert will lock when the statement ends.
   List<byte[]> parentRows(TableDescriptor child, Batch rows) {
     List<byte[]> keys = new ArrayList<>();
-    if (changes.now().rows + rows.size() > Prefetches.ROWS_MAX) {
+    if (tableModifier.currentStatement().modifiedRows + rows.size() > Prefetches.ROWS_MAX) {
       return keys;
     }
     try {
       for (ForeignKeyDescriptor key : enforced(child)) {
-        if (key.index() == IndexDescriptor.PRIMARY && !changes.deferrals().deferred(key)) {
+        if (key.index() == IndexDescriptor.PRIMARY
+            && !tableModifier.deferredConstraints().isDeferred(key)) {
           checks(child, key, null, rows).stream()
               .map(this::parentKey)
               .filter(Objects::nonNull)
@@ -116,36 +117,36 @@ final class ForeignKeys {
   /// Schedules the checks of existing rows against a new constraint.
   void validate(TableDescriptor child, ForeignKeyDescriptor key, Batch rows) {
     validating = true;
-    childrenCame(child, List.of(key), null, rows);
+    onChildrenWritten(child, List.of(key), null, rows);
   }
 
-  private void childrenCame(
+  private void onChildrenWritten(
       TableDescriptor child, List<ForeignKeyDescriptor> keys, @Nullable Batch before, Batch rows) {
-    keys.forEach(key -> checks(child, key, before, rows).forEach(this::note));
+    keys.forEach(key -> checks(child, key, before, rows).forEach(this::schedule));
   }
 
   /// Checks bulk-loaded rows of a statement that modifies nothing else. The checks might not fit in
   /// memory, so parents are looked up immediately, unless they are being loaded too.
   ///
   /// @return the number of checks that remain pending
-  int childrenLoaded(TableDescriptor child, Batch rows) {
+  int onChildrenLoaded(TableDescriptor child, Batch rows) {
     int left = 0;
     for (ForeignKeyDescriptor key : enforced(child)) {
       List<Check> open = checks(child, key, null, rows);
-      if (!changes.catalog().partitions().isWithin(child, key.table())) {
+      if (!tableModifier.catalog().partitions().isWithin(child, key.table())) {
         open = withoutParent(open, true);
-        if (!open.isEmpty() && !changes.deferrals().deferred(key)) {
-          throw violations.missing(open.getFirst());
+        if (!open.isEmpty() && !tableModifier.deferredConstraints().isDeferred(key)) {
+          throw errors.missingParent(open.getFirst());
         }
       }
-      open.forEach(this::note);
+      open.forEach(this::schedule);
       left += open.size();
     }
     return left;
   }
 
   private List<ForeignKeyDescriptor> enforced(TableDescriptor child) {
-    return child.foreignKeys().isEmpty() || changes.asReplica()
+    return child.foreignKeys().isEmpty() || tableModifier.isReplicaRole()
         ? List.of()
         : child.foreignKeys().stream().filter(key -> !key.childDisabled()).toList();
   }
@@ -157,7 +158,7 @@ final class ForeignKeys {
     List<Check> checks = new ArrayList<>();
     for (int row = 0; row < rows.size(); row++) {
       Object[] values = values(rows, row, ordinals, child, key);
-      if (values != null && (before == null || changed(child, before, rows, row, ordinals))) {
+      if (values != null && (before == null || hasChanged(child, before, rows, row, ordinals))) {
         checks.add(new Check(child, key, values, types, false));
       }
     }
@@ -173,7 +174,7 @@ final class ForeignKeys {
   }
 
   /// As in PostgreSQL, an update from 1.5 to 1.50 counts as a change.
-  static boolean changed(
+  static boolean hasChanged(
       TableDescriptor table, Batch before, Batch after, int row, List<Integer> ordinals) {
     return Lists.any(
         ordinals,
@@ -211,27 +212,30 @@ final class ForeignKeys {
     return nulls > 0 ? null : values;
   }
 
-  private void note(Check check) {
-    (changes.deferrals().deferred(check.key()) ? ofTransaction : ofStatement).add(check);
+  private void schedule(Check check) {
+    (tableModifier.deferredConstraints().isDeferred(check.key())
+            ? transactionChecks
+            : statementChecks)
+        .add(check);
   }
 
   /// Runs the referential actions for deleted or updated parent rows.
   ///
   /// @param after the new rows; null for a delete
-  void parentsWent(TableDescriptor parent, Batch before, @Nullable Batch after) {
-    for (TableDescriptor child : changes.catalog().referring(parent.id())) {
+  void onParentsChanged(TableDescriptor parent, Batch before, @Nullable Batch after) {
+    for (TableDescriptor child : tableModifier.catalog().referring(parent.id())) {
       for (ForeignKeyDescriptor key : child.foreignKeys()) {
         // The key of a partitioned table covers the rows of its partitions.
         if (key.table() == parent.id()
             && !key.parentDisabled()
             && child.inheritedFrom(key.id()) == 0) {
-          parentsWent(parent, child, key, before, after);
+          onParentsChanged(parent, child, key, before, after);
         }
       }
     }
   }
 
-  private void parentsWent(
+  private void onParentsChanged(
       TableDescriptor parent,
       TableDescriptor child,
       ForeignKeyDescriptor key,
@@ -242,7 +246,7 @@ final class ForeignKeys {
     List<SqlType> types = types(parent, ordinals);
     Map<Integer, Check> byRow = new LinkedHashMap<>();
     for (int row = 0; row < before.size(); row++) {
-      if (after != null && !changed(parent, before, after, row, ordinals)) {
+      if (after != null && !hasChanged(parent, before, after, row, ordinals)) {
         continue;
       }
       Object[] values = new Object[ordinals.size()];
@@ -258,23 +262,23 @@ final class ForeignKeys {
       byRow.put(row, new Check(child, key, values, types, true));
     }
     if (after != null && action == ActionKind.CASCADE) {
-      carryAlong(parent, key, before, after, byRow);
+      cascadeUpdate(parent, key, before, after, byRow);
       return;
     }
-    List<Check> went = List.copyOf(byRow.values());
+    List<Check> removed = List.copyOf(byRow.values());
     // Only ON DELETE names columns.
     List<Integer> set =
         after == null && !key.setColumns().isEmpty() ? key.setColumns() : key.columns();
     switch (action) {
-      case NO_ACTION -> went.forEach(this::note);
-      case RESTRICT -> requireNoChildren(went);
+      case NO_ACTION -> removed.forEach(this::schedule);
+      case RESTRICT -> requireNoChildren(removed);
       case CASCADE, SET_NULL, SET_DEFAULT ->
-          Children.together(went)
-              .forEach(checks -> act(checks, children.of(checks), action, set, null));
+          ReferencingRowFinder.groupByScan(removed)
+              .forEach(checks -> applyAction(checks, childFinder.find(checks), action, set, null));
     }
     if (action == ActionKind.SET_DEFAULT) {
       // The default may equal the parent key that was just removed.
-      went.forEach(ofStatement::add);
+      removed.forEach(statementChecks::add);
     }
   }
 
@@ -283,7 +287,7 @@ final class ForeignKeys {
   /// updated to it.
   ///
   /// @param byRow the old keys that have changed, by row
-  private void carryAlong(
+  private void cascadeUpdate(
       TableDescriptor parent,
       ForeignKeyDescriptor key,
       Batch before,
@@ -292,27 +296,28 @@ final class ForeignKeys {
     Map<Integer, List<Supplier<Batch>>> early = new HashMap<>();
     if (byRow.size() > 1) {
       Set<Bytes> taken = new HashSet<>();
-      changes
+      tableModifier
           .keys(parent, key.index(), after)
-          .forEach(now -> taken.add(new Bytes(Objects.requireNonNull(now))));
-      List<byte @Nullable []> old = changes.keys(parent, key.index(), before);
+          .forEach(newKey -> taken.add(new Bytes(Objects.requireNonNull(newKey))));
+      List<byte @Nullable []> old = tableModifier.keys(parent, key.index(), before);
 
       long bytes = 0;
       for (Map.Entry<Integer, Check> each : byRow.entrySet()) {
         if (taken.contains(new Bytes(Objects.requireNonNull(old.get(each.getKey()))))) {
-          List<Supplier<Batch>> found = children.of(List.of(each.getValue()));
-          long size = found.stream().mapToLong(rows -> Footprint.of(rows.get())).sum();
-          bytes += Math.min(size, changes.transaction().spillBytes());
-          changes.context().room().holding(bytes);
+          List<Supplier<Batch>> found = childFinder.find(List.of(each.getValue()));
+          long size = found.stream().mapToLong(rows -> SizeEstimator.of(rows.get())).sum();
+          bytes += Math.min(size, tableModifier.transaction().spillBytes());
+          tableModifier.context().expressionMemory().onRowsHeld(bytes);
           early.put(each.getKey(), found);
         }
       }
     }
     List<Integer> ordinals = ordinals(parent, key.referenced());
     byRow.forEach((row, check) ->
-        act(
+        applyAction(
             List.of(check),
-            Objects.requireNonNullElseGet(early.remove(row), () -> children.of(List.of(check))),
+            Objects.requireNonNullElseGet(
+                early.remove(row), () -> childFinder.find(List.of(check))),
             ActionKind.CASCADE,
             key.columns(),
             ordinals.stream().map(o -> after.columns().get(o).get(row)).toArray()));
@@ -320,10 +325,10 @@ final class ForeignKeys {
 
   /// Applies a referential action to the children of removed parent keys.
   ///
-  /// @param checks one group from {@link Children#together}
+  /// @param checks one group from {@link ReferencingRowFinder#groupByScan}
   /// @param chosen the ids of the columns to set
   /// @param replacement the parent's new values for `ON UPDATE CASCADE`; null otherwise
-  private void act(
+  private void applyAction(
       List<Check> checks,
       List<Supplier<Batch>> found,
       ActionKind action,
@@ -334,19 +339,19 @@ final class ForeignKeys {
     boolean deletes = action == ActionKind.CASCADE && replacement == null;
     // The action needs the privileges of the child table's owner, who may have made the table
     // append-only.
-    Authority.ofOwner(changes.catalog(), child.id())
+    PrivilegeChecker.ofOwner(tableModifier.catalog(), child.id())
         .require(deletes ? Privilege.DELETE : Privilege.UPDATE, child.id());
-    boolean triggered = !changes.catalog().partitions().withTriggers(child).isEmpty();
+    boolean triggered = !tableModifier.catalog().partitions().withTriggers(child).isEmpty();
     if (triggered) {
       // A trigger may skip the change of a row.
-      checks.forEach(ofStatement::add);
+      checks.forEach(statementChecks::add);
     }
     Runnable change = () -> change(check, found, action, chosen, replacement);
     if (found.isEmpty() || (deletes && !triggered)) {
       // No expression is evaluated.
       change.run();
     } else {
-      changes.asOwnerOf(child, change);
+      tableModifier.runAsOwnerOf(child, change);
     }
   }
 
@@ -361,8 +366,8 @@ final class ForeignKeys {
     for (Supplier<Batch> retained : found) {
       Batch rows = retained.get();
       if (deletes) {
-        changes.triggered().statement(child, Event.DELETE, Set.of());
-        var _ = changes.triggered().delete(child, rows);
+        tableModifier.triggers().fireBeforeStatement(child, Event.DELETE, Set.of());
+        var _ = tableModifier.triggers().delete(child, rows);
         continue;
       }
       Map<Integer, @Nullable Object> set = new LinkedHashMap<>();
@@ -372,41 +377,44 @@ final class ForeignKeys {
         if (action == ActionKind.CASCADE && replacement != null) {
           set.put(
               ordinal,
-              ReferringTypes.stored(
-                  child.columns().get(ordinal), replacement[i], changes.context()));
+              ForeignKeyTypes.convertForAssignment(
+                  child.columns().get(ordinal), replacement[i], tableModifier.context()));
         } else if (chosen.contains(columns.get(i))) {
           set.put(
-              ordinal, action == ActionKind.SET_NULL ? null : changes.defaultOf(child, ordinal));
+              ordinal,
+              action == ActionKind.SET_NULL ? null : tableModifier.defaultOf(child, ordinal));
         }
       }
-      changes.update(child, rows, set);
+      tableModifier.update(child, rows, set);
     }
   }
 
   /// Runs the checks of the statement that has ended.
-  void statementEnded() {
-    ofStatement.drain(due -> make(changes.holdsParentsLate() ? withoutThoseSeen(due) : due));
+  void endStatement() {
+    statementChecks.drain(
+        due -> runChecks(tableModifier.locksParentsAtCommit() ? deferExistingParents(due) : due));
     validating = false;
   }
 
   /// Defers to the commit the checks whose parents currently exist, and returns the other checks.
-  private List<Check> withoutThoseSeen(List<Check> checks) {
+  private List<Check> deferExistingParents(List<Check> checks) {
     List<Check> others = new ArrayList<>();
-    List<Check> asked = new ArrayList<>();
+    List<Check> lookedUp = new ArrayList<>();
     List<byte[]> keys = new ArrayList<>();
     for (Check check : checks) {
       byte[] key = check.parentSide() || current(check) == null ? null : parentKey(check);
-      (key == null ? others : asked).add(check);
+      (key == null ? others : lookedUp).add(check);
       if (key != null) {
         keys.add(key);
       }
     }
-    List<byte @Nullable []> found = keys.isEmpty() ? List.of() : changes.transaction().peek(keys);
-    for (int i = 0; i < asked.size(); i++) {
+    List<byte @Nullable []> found =
+        keys.isEmpty() ? List.of() : tableModifier.transaction().peek(keys);
+    for (int i = 0; i < lookedUp.size(); i++) {
       if (found.get(i) == null) {
-        others.add(asked.get(i));
-      } else if (unheld.add(List.of(asked.get(i).key().id(), new Bytes(keys.get(i))))) {
-        ofTransaction.add(asked.get(i));
+        others.add(lookedUp.get(i));
+      } else if (notYetLocked.add(List.of(lookedUp.get(i).key().id(), new Bytes(keys.get(i))))) {
+        transactionChecks.add(lookedUp.get(i));
       }
     }
     return others;
@@ -414,47 +422,49 @@ final class ForeignKeys {
 
   /// Runs the deferred checks that `SET CONSTRAINTS` has made immediate. They run again at commit,
   /// because a rollback to a savepoint may undo the rows that satisfied them.
-  void modesChanged() {
-    ofTransaction.forEachChunk(
-        checks -> make(Lists.filter(checks, check -> !changes.deferrals().deferred(check.key()))));
+  void runNewlyImmediateChecks() {
+    transactionChecks.forEachChunk(checks ->
+        runChecks(
+            Lists.filter(
+                checks, check -> !tableModifier.deferredConstraints().isDeferred(check.key()))));
   }
 
-  boolean anyDeferred() {
-    return !ofTransaction.isEmpty();
+  boolean hasDeferredChecks() {
+    return !transactionChecks.isEmpty();
   }
 
   /// Runs all deferred checks.
-  void committing() {
-    ofTransaction.drain(this::make);
+  void beforeCommit() {
+    transactionChecks.drain(this::runChecks);
   }
 
   /// Suspends the pending checks of the current statement. The returned action restores them.
-  Runnable setAside() {
-    PendingChecks outer = ofStatement;
-    ofStatement = new PendingChecks(changes);
+  Runnable suspend() {
+    PendingChecks outer = statementChecks;
+    statementChecks = new PendingChecks(tableModifier);
     return () -> {
-      ofStatement.clear();
-      ofStatement = outer;
+      statementChecks.clear();
+      statementChecks = outer;
     };
   }
 
   /// Discards the pending checks of a failed statement.
-  void forgetStatement() {
+  void discardStatement() {
     locked.clear();
     validating = false;
-    ofStatement.clear();
+    statementChecks.clear();
   }
 
   /// Runs checks against the current rows. The rows that caused a check may have been deleted, and
   /// the constraint may have been dropped.
-  private void make(List<Check> noted) {
-    if (noted.isEmpty()) {
+  private void runChecks(List<Check> scheduled) {
+    if (scheduled.isEmpty()) {
       return;
     }
-    if (noted.stream().anyMatch(Check::parentSide)) {
-      changes.seeLatest();
+    if (scheduled.stream().anyMatch(Check::parentSide)) {
+      tableModifier.refreshSnapshot();
     }
-    List<Check> due = noted.stream().map(this::current).filter(Objects::nonNull).toList();
+    List<Check> due = scheduled.stream().map(this::current).filter(Objects::nonNull).toList();
     requireNoChildren(
         withoutParent(due.stream().filter(each -> !each.parentSide()).toList(), validating));
     requireNoChildren(withoutParent(due.stream().filter(Check::parentSide).toList(), false));
@@ -465,21 +475,21 @@ final class ForeignKeys {
   /// @param bulk whether the checks are for a bulk load or for all rows of a table
   private List<Check> withoutParent(List<Check> checks, boolean bulk) {
     List<Check> without = new ArrayList<>();
-    List<Check> asked = new ArrayList<>();
+    List<Check> lookedUp = new ArrayList<>();
     List<ReferencedEntry> entries = new ArrayList<>();
     for (Check check : checks) {
       ReferencedEntry entry = parentEntry(check);
       if (entry == null) {
         without.add(check);
       } else {
-        asked.add(check);
+        lookedUp.add(check);
         entries.add(entry);
       }
     }
-    Set<Bytes> found = present(asked, entries, bulk);
-    for (int i = 0; i < asked.size(); i++) {
+    Set<Bytes> found = lockExistingParents(lookedUp, entries, bulk);
+    for (int i = 0; i < lookedUp.size(); i++) {
       if (!found.contains(new Bytes(entries.get(i).key()))) {
-        without.add(asked.get(i));
+        without.add(lookedUp.get(i));
       }
     }
     return without;
@@ -488,7 +498,7 @@ final class ForeignKeys {
   /// Returns a check with the current descriptors of its table and constraint; null if either was
   /// dropped.
   private @Nullable Check current(Check check) {
-    if (!(changes.catalog().find(check.child().id()) instanceof TableDescriptor child)) {
+    if (!(tableModifier.catalog().find(check.child().id()) instanceof TableDescriptor child)) {
       return null;
     }
     for (ForeignKeyDescriptor key : child.foreignKeys()) {
@@ -503,7 +513,8 @@ final class ForeignKeys {
   ///
   /// @param checks either all parent-side or all child-side
   /// @param entries the index entry of each check's parent
-  private Set<Bytes> present(List<Check> checks, List<ReferencedEntry> entries, boolean bulk) {
+  private Set<Bytes> lockExistingParents(
+      List<Check> checks, List<ReferencedEntry> entries, boolean bulk) {
     List<byte[]> keys = Lists.map(entries, ReferencedEntry::key);
     Map<List<Integer>, Set<Bytes>> byIndex = new LinkedHashMap<>();
     for (int i = 0; i < checks.size(); i++) {
@@ -512,15 +523,15 @@ final class ForeignKeys {
           .computeIfAbsent(List.of(entry.table(), entry.index()), _ -> new LinkedHashSet<>())
           .add(new Bytes(keys.get(i)));
     }
-    StorageTransaction transaction = changes.transaction();
-    boolean serializable = changes.isolation() == Isolation.SERIALIZABLE;
+    StorageTransaction transaction = tableModifier.transaction();
+    boolean serializable = tableModifier.isolation() == Isolation.SERIALIZABLE;
     if (byIndex.size() > 1
         && !bulk
         && keys.size() <= Prefetches.ROWS_MAX
         && !checks.getFirst().parentSide()) {
-      changes
+      tableModifier
           .prefetches()
-          .ofParents(
+          .prefetchParents(
               IntStream.range(0, keys.size())
                   .filter(i -> checks.get(i).key().index() == IndexDescriptor.PRIMARY)
                   .mapToObj(keys::get)
@@ -536,8 +547,8 @@ final class ForeignKeys {
           checks.getFirst().parentSide()
               || (serializable && (bulk || lockedThen > LOCKED_MAX || !transaction.hasLockModes()));
       if (!reads && transaction.hasLockModes()) {
-        ParentLocks parents = new ParentLocks(changes, index.getFirst(), index.getLast());
-        if (lockedThen > LOCKED_MAX_OF_OTHERS) {
+        ParentLocks parents = new ParentLocks(tableModifier, index.getFirst(), index.getLast());
+        if (lockedThen > LOCKED_MAX_NON_SERIALIZABLE) {
           present.addAll(parents.validate(wanted));
         } else {
           locked.addAll(distinct);
@@ -556,11 +567,11 @@ final class ForeignKeys {
       }
     });
     byIndex.forEach((index, distinct) ->
-        changes
+        tableModifier
             .tables()
             .counts()
             .lookedUp(
-                changes.catalog().table(index.getFirst()),
+                tableModifier.catalog().table(index.getFirst()),
                 index.getLast(),
                 distinct.size(),
                 distinct.stream().filter(present::contains).count()));
@@ -574,15 +585,18 @@ final class ForeignKeys {
   }
 
   private @Nullable ReferencedEntry parentEntry(Check check) {
-    return ReferencedEntry.of(changes, check.key(), check.values(), changes.context());
+    return ReferencedEntry.of(tableModifier, check.key(), check.values(), tableModifier.context());
   }
 
   private void requireNoChildren(List<Check> absent) {
-    for (List<Check> checks : Children.together(absent)) {
-      if (children.any(checks)) {
+    for (List<Check> checks : ReferencingRowFinder.groupByScan(absent)) {
+      if (childFinder.exists(checks)) {
         Check first =
-            checks.stream().filter(each -> children.any(List.of(each))).findFirst().orElseThrow();
-        throw first.parentSide() ? violations.referenced(first) : violations.missing(first);
+            checks.stream()
+                .filter(each -> childFinder.exists(List.of(each)))
+                .findFirst()
+                .orElseThrow();
+        throw first.parentSide() ? errors.stillReferenced(first) : errors.missingParent(first);
       }
     }
   }

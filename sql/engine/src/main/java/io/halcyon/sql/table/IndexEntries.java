@@ -26,25 +26,27 @@ public record IndexEntries(
   /// Checks that the index has exactly the expected entries. This scans the table and the index.
   /// Only if they differ is each row looked up, to locate the difference.
   ///
-  /// @param working called periodically; may throw
+  /// @param heartbeat called periodically; may throw
   /// @throws SqlError XX002
-  public void check(StorageTransaction snapshot, Runnable working) {
-    EntryDigest due = new EntryDigest();
-    forEachDue(
+  public void check(StorageTransaction snapshot, Runnable heartbeat) {
+    EntryDigest expected = new EntryDigest();
+    forEachExpected(
         snapshot,
-        working,
-        entries -> entries.forEach(e -> due.add(e.key().array(), compared(e.value().array()))));
+        heartbeat,
+        entries ->
+            entries.forEach(e -> expected.add(e.key().array(), compared(e.value().array()))));
     EntryDigest stored = new EntryDigest();
-    EntrySource source = new EntrySource(snapshot, List.of(range()), EntrySource.Manner.ALL, null);
+    EntrySource source =
+        new EntrySource(snapshot, List.of(range()), EntrySource.RangeReadOptions.ALL, null);
     for (EntrySource.Page page = source.next(); page != null; page = source.next()) {
-      working.run();
+      heartbeat.run();
       for (int i = 0; i < page.keys().size(); i++) {
         stored.add(page.keys().get(i), compared(page.values().get(i)));
       }
     }
-    if (!stored.isOfSameEntriesAs(due)) {
-      forEachDue(snapshot, working, entries -> requireStored(entries, snapshot));
-      throw differs("It has %d entries for %d rows.".formatted(stored.count(), due.count()));
+    if (!stored.isOfSameEntriesAs(expected)) {
+      forEachExpected(snapshot, heartbeat, entries -> requireStored(entries, snapshot));
+      throw mismatch("It has %d entries for %d rows.".formatted(stored.count(), expected.count()));
     }
   }
 
@@ -53,8 +55,8 @@ public record IndexEntries(
     return entries.index().vector() == null ? entries.all() : layout.vectorIndex(index).allLists();
   }
 
-  private void forEachDue(
-      StorageTransaction snapshot, Runnable working, Consumer<List<Entry>> taker) {
+  private void forEachExpected(
+      StorageTransaction snapshot, Runnable heartbeat, Consumer<List<Entry>> consumer) {
     TableWriter writer =
         new TableWriter(new DirectWrites(snapshot, _ -> {}), layout, schema, context);
     EntryLayout of = layout.indexNumbered(index).entries();
@@ -64,7 +66,7 @@ public record IndexEntries(
         List.of(layout.rows().all()),
         context,
         batch -> {
-          working.run();
+          heartbeat.run();
           List<Entry> entries = new ArrayList<>();
           writer.forEachKey(
               index,
@@ -72,12 +74,12 @@ public record IndexEntries(
               (key, row) -> {
                 entries.add(new Entry(new Bytes(key), new Bytes(of.value(batch.row(row), null))));
                 if (entries.size() == Batch.ROWS) {
-                  taker.accept(entries);
+                  consumer.accept(entries);
                   entries.clear();
                 }
               });
           if (!entries.isEmpty()) {
-            taker.accept(entries);
+            consumer.accept(entries);
           }
         });
   }
@@ -89,7 +91,7 @@ public record IndexEntries(
       Entry entry = entries.get(i);
       byte[] value = found.get(i);
       if (value == null || !Arrays.equals(compared(value), compared(entry.value().array()))) {
-        throw differs(
+        throw mismatch(
             "The entry %s is %s."
                 .formatted(
                     HexFormat.of().formatHex(entry.key().array()),
@@ -104,7 +106,7 @@ public record IndexEntries(
     return index == IndexDescriptor.PRIMARY ? new byte[0] : value;
   }
 
-  private SqlError differs(String how) {
+  private SqlError mismatch(String how) {
     return new SqlError(
             SqlState.INDEX_CORRUPTED,
             "index \"%s\" differs from table \"%s\""

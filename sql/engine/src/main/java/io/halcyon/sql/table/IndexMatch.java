@@ -97,7 +97,7 @@ record IndexMatch(
   }
 
   /// Returns the predicates that bound the keys.
-  List<BoundExpression> among(List<BoundExpression> conditions) {
+  List<BoundExpression> boundingPredicates(List<BoundExpression> conditions) {
     List<BoundExpression> bounding = new ArrayList<>();
     for (BoundExpression condition : conditions) {
       Comparison comparison = Comparison.of(condition);
@@ -122,19 +122,19 @@ record IndexMatch(
   }
 
   /// Returns whether nothing bounds the keys.
-  boolean unbounded() {
+  boolean isUnbounded() {
     return equal.isEmpty() && lower == null && upper == null;
   }
 
   /// Returns whether each combination of equality values matches at most one row.
-  boolean unique() {
+  boolean isUnique() {
     return layout.index().alwaysUnique()
         && equal.size() == layout.parts().size()
         && !Lists.any(equal, point -> point.kind() == Comparison.Kind.IS_NULL);
   }
 
   /// Returns whether one shard has all the keys.
-  boolean oneShard() {
+  boolean isSingleShard() {
     int from = layout.index().partFrom();
     int to = from + layout.index().partCount();
     if (equal.size() < to) {

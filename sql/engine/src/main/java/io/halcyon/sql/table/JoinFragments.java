@@ -77,7 +77,7 @@ record JoinFragments(
             Integer.MAX_VALUE,
             joins);
     byte[] bytes = fragment.toBytes();
-    return bytes.length > ShardRows.FRAGMENT_BYTES_MAX
+    return bytes.length > PushdownScan.FRAGMENT_BYTES_MAX
         ? null
         : new ShardJoinSource(
             start(scans, bytes),
@@ -85,7 +85,7 @@ record JoinFragments(
             fragment,
             access,
             keys -> rows(access.table().access(), keys),
-            context.room());
+            context.expressionMemory());
   }
 
   private ShardScan start(List<RangeScan> scans, byte[] fragment) {
@@ -125,15 +125,14 @@ record JoinFragments(
       return null;
     }
     IndexMatch match =
-        StoredTables.match(
+        TableReader.match(
             layout.indexNumbered(path.index()), Comparison.among(access.conditions()));
     List<KeyRange> ranges = KeyRanges.of(match, context).ranges();
     if (ranges.size() != 1 || ranges.getFirst().end() == null) {
       return null;
     }
     KeyRange range = ranges.getFirst();
-    return Arrays.equals(
-            transaction.knownToShardsUpTo(range.start(), range.toBefore()), range.end())
+    return Arrays.equals(transaction.firstBufferedKey(range.start(), range.toBefore()), range.end())
         ? new RangeScan(
             new Fragment(
                 layout.table(),
@@ -144,7 +143,7 @@ record JoinFragments(
                 null,
                 Integer.MAX_VALUE),
             range,
-            counts.scan(layout, path.index(), match.unbounded(), 1, access))
+            counts.scan(layout, path.index(), match.isUnbounded(), 1, access))
         : null;
   }
 
@@ -154,7 +153,7 @@ record JoinFragments(
 
   private Fragment.@Nullable Groups groups(JoinAccess access) {
     Fragment.Groups groups =
-        access.groups() == null ? null : ShardRows.groups(access.groups(), context);
+        access.groups() == null ? null : PushdownScan.groups(access.groups(), context);
     UnaryOperator<BoundExpression> placed =
         each ->
             BoundTrees.remap(each, column -> Objects.requireNonNull(access.columns().get(column)));
@@ -171,7 +170,7 @@ record JoinFragments(
         transaction,
         layout,
         layout.rows(),
-        new EntrySource(transaction, KeyRange.points(keys), EntrySource.Manner.ALL, null),
+        new EntrySource(transaction, KeyRange.points(keys), EntrySource.RangeReadOptions.ALL, null),
         access,
         context);
   }

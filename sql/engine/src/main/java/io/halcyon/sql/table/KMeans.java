@@ -13,22 +13,22 @@ final class KMeans {
   /// Returns at most `count` centroids.
   ///
   /// @param sample points in random order; the first distinct points are the initial centroids
-  /// @param working called for each point; may throw
-  static List<DenseVector> centres(List<DenseVector> sample, int count, Runnable working) {
+  /// @param heartbeat called for each point; may throw
+  static List<DenseVector> centres(List<DenseVector> sample, int count, Runnable heartbeat) {
     List<DenseVector> centres = sample.stream().distinct().limit(count).toList();
     for (int i = 0; i < ITERATIONS; i++) {
-      centres = means(sample, new Centroids(centres, sample.size()), working);
+      centres = means(sample, new Centroids(centres, sample.size()), heartbeat);
     }
     return centres;
   }
 
   /// Returns the mean of each cluster that has points.
   private static List<DenseVector> means(
-      List<DenseVector> sample, Centroids clusters, Runnable working) {
+      List<DenseVector> sample, Centroids clusters, Runnable heartbeat) {
     double[][] sums = new double[clusters.lists()][sample.getFirst().dimensions()];
     int[] sizes = new int[sums.length];
     for (DenseVector point : sample) {
-      working.run();
+      heartbeat.run();
       int list = clusters.listOf(point);
       sizes[list]++;
       for (int i = 0; i < point.dimensions(); i++) {

@@ -48,7 +48,7 @@ record KeyRanges(List<KeyRange> ranges, boolean exact) {
       used++;
     }
     List<KeyRange> ranges = new ArrayList<>();
-    boolean point = used == layout.parts().size() && match.unique();
+    boolean point = used == layout.parts().size() && match.isUnique();
     boolean bounded =
         used == match.equal().size() && (match.lower() != null || match.upper() != null);
     for (Prefix prefix : prefixes) {

@@ -4,8 +4,8 @@ import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.RowOrder;
-import io.halcyon.sql.memory.Footprint;
-import io.halcyon.sql.memory.ValueRoom;
+import io.halcyon.sql.memory.ExpressionMemory;
+import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ final class MergeAppend implements BatchSource {
   private final List<Supplier<BatchSource>> unopened;
   private final List<Integer> keyColumns;
   private final List<OutputColumn> columns;
-  private final ValueRoom room;
+  private final ExpressionMemory expressionMemory;
   private final List<BatchSource> opened = new ArrayList<>();
   private final Queue<Head> heads;
   private @Nullable BatchSource drained;
@@ -37,11 +37,11 @@ final class MergeAppend implements BatchSource {
       List<SortKey> order,
       List<Integer> keyColumns,
       List<OutputColumn> columns,
-      ValueRoom room) {
+      ExpressionMemory expressionMemory) {
     this.unopened = new ArrayList<>(inputs);
     this.keyColumns = keyColumns;
     this.columns = columns;
-    this.room = room;
+    this.expressionMemory = expressionMemory;
     Comparator<@Nullable Object[]> keys = RowOrder.rows(order);
     this.heads = new PriorityQueue<>((one, other) -> keys.compare(one.key(), other.key()));
   }
@@ -63,7 +63,7 @@ final class MergeAppend implements BatchSource {
       if (head.row() + 1 < head.page().size()) {
         offer(head.source(), head.page(), head.row() + 1);
       } else {
-        heldBytes -= Footprint.of(head.page());
+        heldBytes -= SizeEstimator.of(head.page());
         drained = head.source();
       }
     }
@@ -73,8 +73,8 @@ final class MergeAppend implements BatchSource {
   private void readPage(BatchSource source) {
     Batch page = source.next();
     if (page != null) {
-      heldBytes += Footprint.of(page);
-      room.holding(heldBytes);
+      heldBytes += SizeEstimator.of(page);
+      expressionMemory.onRowsHeld(heldBytes);
       offer(source, page, 0);
     }
   }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// placement group. Owned by the session's thread.
 public final class MovedRows {
   /// The time to live of a record: the default limit on how long a statement may read.
-  private static final Duration LIFE = Duration.ofDays(1);
+  private static final Duration TIME_TO_LIVE = Duration.ofDays(1);
 
   private static final int RECORDS_MAX = 10_000;
   private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES;
@@ -70,11 +70,11 @@ public final class MovedRows {
         continue;
       }
       if (records == RECORDS_MAX) {
-        transaction.putFor(keyOfTable(table), value(new byte[0]), LIFE);
+        transaction.putWithTtl(keyOfTable(table), value(new byte[0]), TIME_TO_LIVE);
         return;
       }
       records++;
-      transaction.putFor(key(table, from.get(row)), value(to.get(row)), LIFE);
+      transaction.putWithTtl(key(table, from.get(row)), value(to.get(row)), TIME_TO_LIVE);
     }
   }
 
@@ -90,17 +90,17 @@ public final class MovedRows {
       StorageTransaction transaction, TableDescriptor table, List<byte[]> rows) {
     List<byte[]> keys = new ArrayList<>(Lists.map(rows, row -> key(table, row)));
     keys.add(keyOfTable(table));
-    List<byte @Nullable []> now = transaction.peekLatest(keys);
-    if (now.stream().allMatch(value -> value == null)) {
+    List<byte @Nullable []> latest = transaction.peekLatest(keys);
+    if (latest.stream().allMatch(value -> value == null)) {
       return Collections.nCopies(rows.size(), null);
     }
     List<byte @Nullable []> before = transaction.peek(keys);
-    if (now.getLast() != null && !Arrays.equals(now.getLast(), before.getLast())) {
-      throw StoredRowLocker.concurrentUpdate();
+    if (latest.getLast() != null && !Arrays.equals(latest.getLast(), before.getLast())) {
+      throw TableRowLocker.concurrentUpdate();
     }
     List<@Nullable Move> moves = new ArrayList<>(rows.size());
     for (int i = 0; i < rows.size(); i++) {
-      byte[] value = now.get(i);
+      byte[] value = latest.get(i);
       moves.add(value == null || Arrays.equals(value, before.get(i)) ? null : move(value));
     }
     return moves;
@@ -125,7 +125,7 @@ public final class MovedRows {
       byte[] ofTable = key(StoredKey.group(key), table, new byte[0]);
       if (!Arrays.equals(key, ofTable)) {
         transaction.delete(key);
-        transaction.putFor(ofTable, moves.value(new byte[0]), LIFE);
+        transaction.putWithTtl(ofTable, moves.value(new byte[0]), TIME_TO_LIVE);
       }
     }
   }

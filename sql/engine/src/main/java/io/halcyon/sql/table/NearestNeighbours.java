@@ -4,9 +4,9 @@ import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Comparison;
-import io.halcyon.sql.bound.Ranking;
 import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.table.TableLayout.IndexLayout;
 import io.halcyon.sql.type.Types;
@@ -17,17 +17,17 @@ import org.jspecify.annotations.Nullable;
 
 /// A top-N by distance that a vector index can serve.
 ///
-/// @param ranking its first key is the distance; any other keys are columns stored in the index
+/// @param topN its first key is the distance; any other keys are columns stored in the index
 /// @param query the operand of the distance that is the same for all rows
-record NearestNeighbours(VectorIndex index, Ranking ranking, BoundExpression query) {
+record NearestNeighbours(VectorIndex index, TopN topN, BoundExpression query) {
   /// Returns a search on the first applicable index; null if there is none.
-  static @Nullable NearestNeighbours of(TableLayout table, TableAccess access, Ranking ranking) {
+  static @Nullable NearestNeighbours of(TableLayout table, TableAccess access, TopN topN) {
     for (IndexLayout index : table.indexes()) {
       if (index.index().vector() != null
           && index.index().isPublic()
           && access.lock() == null
-          && StoredTables.covers(index, access.conditions())) {
-        NearestNeighbours search = of(table.vectorIndex(index.index().number()), ranking);
+          && TableReader.containsAllRows(index, access.conditions())) {
+        NearestNeighbours search = of(table.vectorIndex(index.index().number()), topN);
         if (search != null) {
           return search;
         }
@@ -37,39 +37,39 @@ record NearestNeighbours(VectorIndex index, Ranking ranking, BoundExpression que
   }
 
   /// Returns null unless the index provides the order of the top-N.
-  static @Nullable NearestNeighbours of(VectorIndex index, Ranking ranking) {
-    if (ranking.count() == 0 || ranking.keys().isEmpty()) {
+  static @Nullable NearestNeighbours of(VectorIndex index, TopN topN) {
+    if (topN.count() == 0 || topN.keys().isEmpty()) {
       return null;
     }
-    SortKey first = ranking.keys().getFirst();
+    SortKey first = topN.keys().getFirst();
     if (first.descending()
         || first.nullsFirst()
         || !(first.expression() instanceof BoundExpression.Call call)
         || call.function().isOfUsers()
         || !call.function().name().equals(index.distance().function())
-        || !ranking.expressions().stream().skip(1).allMatch(key -> isHeld(key, index))) {
+        || !topN.expressions().stream().skip(1).allMatch(key -> isCovered(key, index))) {
       return null;
     }
     BoundExpression subject = Comparison.subject(index.layout().subjects().getFirst());
     for (List<BoundExpression> operands : List.of(call.arguments(), call.arguments().reversed())) {
       if (Comparison.subject(operands.getFirst()).equals(subject)
           && Comparison.isFixed(operands.getLast())) {
-        return new NearestNeighbours(index, ranking, operands.getLast());
+        return new NearestNeighbours(index, topN, operands.getLast());
       }
     }
     return null;
   }
 
-  private static boolean isHeld(BoundExpression key, VectorIndex index) {
+  private static boolean isCovered(BoundExpression key, VectorIndex index) {
     return key instanceof BoundExpression.Column column
         && column.levelsUp() == 0
-        && StoredTables.holds(index.layout().entries(), Set.of(column.index()));
+        && TableReader.coversColumns(index.layout().entries(), Set.of(column.index()));
   }
 
   /// Returns the top-N with the query vector as a constant, so that shards can evaluate it.
-  Ranking around(DenseVector value) {
+  TopN withQueryVector(DenseVector value) {
     BoundExpression constant = new BoundExpression.Constant(query.at(), Types.VECTOR, -1, value);
-    return ranking.with(key ->
+    return topN.with(key ->
         BoundTrees.replaceChildren(key, operand -> operand.equals(query) ? constant : operand));
   }
 
@@ -79,13 +79,13 @@ record NearestNeighbours(VectorIndex index, Ranking ranking, BoundExpression que
   AccessPath path(double tableRows) {
     IndexDescriptor described = index.layout().index();
     double cost =
-        Math.pow(tableRows, 0.75) * StoredTables.SHARD_ROW_COST
-            + ranking.count() * StoredTables.entryCost(false);
+        Math.pow(tableRows, 0.75) * TableReader.SHARD_ROW_COST
+            + topN.count() * TableReader.entryCost(false);
     return new AccessPath(
         "Vector Index Scan using " + described.name(),
         described.number(),
         false,
-        ranking.count(),
+        topN.count(),
         cost,
         List.of());
   }

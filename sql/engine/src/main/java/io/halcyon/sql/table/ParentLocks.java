@@ -28,10 +28,10 @@ final class ParentLocks {
   private final RowDecoder decoder;
   private final Set<Bytes> present = new HashSet<>();
 
-  ParentLocks(Changes changes, int table, int index) {
-    this.transaction = changes.transaction();
-    this.isolation = changes.isolation();
-    this.parent = changes.layout(table);
+  ParentLocks(TableModifier tableModifier, int table, int index) {
+    this.transaction = tableModifier.transaction();
+    this.isolation = tableModifier.isolation();
+    this.parent = tableModifier.layout(table);
     this.index = parent.indexNumbered(index).entries();
     this.decoder =
         new RowDecoder(
@@ -39,7 +39,7 @@ final class ParentLocks {
             parent.rows(),
             Set.of(),
             parent.table().columns().size(),
-            changes.context());
+            tableModifier.context());
   }
 
   /// Returns the index keys that belong to an existing row. The locks keep these keys valid until
@@ -60,7 +60,7 @@ final class ParentLocks {
     }
 
     if (isolation != Isolation.READ_COMMITTED && !existing(absent(open)).isEmpty()) {
-      throw StoredRowLocker.concurrentUpdate();
+      throw TableRowLocker.concurrentUpdate();
     }
     return present;
   }
@@ -103,7 +103,7 @@ final class ParentLocks {
     List<byte[]> open = keys;
     for (int rounds = 0; !open.isEmpty(); rounds++) {
       if (rounds == ROUNDS_MAX) {
-        throw StoredRowLocker.concurrentUpdate();
+        throw TableRowLocker.concurrentUpdate();
       }
       Page entries = found(open, transaction.peekLatest(open));
       lockRows(entries.keys(), parent.primaryKeys(decoder.keyColumns(index, entries)));

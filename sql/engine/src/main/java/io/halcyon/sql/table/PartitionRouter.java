@@ -154,7 +154,7 @@ public record PartitionRouter(
             layout.partitionKey(),
             part ->
                 CompiledExpression.of(part, rows.columns().size())
-                    .evaluate(rows, layout.ofInvariants(context))));
+                    .evaluate(rows, layout.invariantContext(context))));
   }
 
   /// Returns the positions of the rows that violate the table's partition constraint.
@@ -180,7 +180,7 @@ public record PartitionRouter(
       throw violation(
               "new row for relation \"%s\" violates partition constraint".formatted(table.name()),
               table)
-          .withDetail(RowConditions.failing(table, rows, row, context))
+          .withDetail(RowConstraints.failingRowDetail(table, rows, row, context))
           .inRow(row);
     }
   }

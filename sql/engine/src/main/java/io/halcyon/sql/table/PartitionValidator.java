@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 /// Checks existing rows before a partition is attached or detached. The reads are part of the DDL
 /// transaction, which therefore cannot commit if another transaction has concurrently written
 /// violating rows.
-public record PartitionValidator(Changes changes, EvaluationContext context) {
+public record PartitionValidator(TableModifier tableModifier, EvaluationContext context) {
   /// Returns a leaf of a partition that has a row outside its bounds; null if none has.
   public @Nullable TableDescriptor violating(TableDescriptor partition) {
-    PartitionRouter router = changes.tables().router();
+    PartitionRouter router = tableModifier.tables().router();
     for (TableDescriptor leaf : router.trees().leaves(partition)) {
       Set<Integer> columns = new TreeSet<>();
       for (TableDescriptor ancestor : router.trees().ancestors(leaf)) {
@@ -50,7 +50,7 @@ public record PartitionValidator(Changes changes, EvaluationContext context) {
   /// @throws SqlError 23503 if a foreign key to one of the partition's ancestors references a row
   ///   in the partition
   public void requireUnreferenced(TableDescriptor partition) {
-    CatalogSnapshot catalog = changes.catalog();
+    CatalogSnapshot catalog = tableModifier.catalog();
     for (TableDescriptor ancestor : catalog.partitions().ancestors(partition)) {
       for (TableDescriptor child : catalog.referring(ancestor.id())) {
         for (ForeignKeyDescriptor key : child.foreignKeys()) {
@@ -71,7 +71,7 @@ public record PartitionValidator(Changes changes, EvaluationContext context) {
 
   private boolean leadsInto(
       TableDescriptor child, ForeignKeyDescriptor key, TableDescriptor partition) {
-    CatalogSnapshot catalog = changes.catalog();
+    CatalogSnapshot catalog = tableModifier.catalog();
     List<Integer> columns = ForeignKeys.ordinals(child, key.columns());
     return any(
         child,
@@ -86,7 +86,7 @@ public record PartitionValidator(Changes changes, EvaluationContext context) {
                   ReferencedEntry entry =
                       values.length < columns.size()
                           ? null
-                          : ReferencedEntry.of(changes, key, values, context);
+                          : ReferencedEntry.of(tableModifier, key, values, context);
                   return entry != null
                       && catalog
                           .partitions()
@@ -96,12 +96,12 @@ public record PartitionValidator(Changes changes, EvaluationContext context) {
 
   /// @param test receives full-width rows in which only `columns` are filled
   private boolean any(TableDescriptor table, List<Integer> columns, Predicate<Batch> test) {
-    RelationDescriptor relation = changes.catalog().described(table);
+    RelationDescriptor relation = tableModifier.catalog().described(table);
     TableAccess access = new TableAccess(relation, columns, List.of(), Long.MAX_VALUE, null);
     try (BatchSource source =
-        changes
+        tableModifier
             .tables()
-            .open(access, changes.tables().paths(access).getFirst().inAnyOrder(), context)) {
+            .open(access, tableModifier.tables().paths(access).getFirst().inAnyOrder(), context)) {
       for (Batch rows = source.next(); rows != null; rows = source.next()) {
         List<Vector> wide =
             new ArrayList<>(Batches.nulls(relation.outputs(), rows.size()).columns());

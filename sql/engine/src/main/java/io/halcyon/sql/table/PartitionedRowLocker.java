@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Locks rows of a partitioned table in the partitions that they were read from. Owned by the
 /// session's thread.
 final class PartitionedRowLocker implements RowLocker {
-  private final StoredTables tables;
+  private final TableReader tables;
   private final StorageTransaction transaction;
   private final TableDescriptor table;
   private final TableAccess access;
@@ -25,7 +25,7 @@ final class PartitionedRowLocker implements RowLocker {
   private @Nullable Long snapshot;
 
   PartitionedRowLocker(
-      StoredTables tables,
+      TableReader tables,
       StorageTransaction transaction,
       TableDescriptor table,
       TableAccess access,
@@ -39,7 +39,7 @@ final class PartitionedRowLocker implements RowLocker {
 
   @Override
   public Locked lock(Batch rows) {
-    Reassembly all = new Reassembly();
+    RowOrderRestorer all = new RowOrderRestorer();
     BitSet changedPlaces = new BitSet();
     for (PartitionRouter.Slice slice : tables.router().origins(table, rows)) {
       Locked locked =
@@ -50,7 +50,7 @@ final class PartitionedRowLocker implements RowLocker {
       all.add(slice.mapping().toTable(locked.rows()), place);
       locked.changed().stream().map(place).forEach(changedPlaces::set);
     }
-    int[] places = all.places();
+    int[] places = all.positions();
     BitSet changed = new BitSet();
     for (int row = 0; row < places.length; row++) {
       changed.set(row, changedPlaces.get(places[row]));

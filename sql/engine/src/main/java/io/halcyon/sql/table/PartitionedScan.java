@@ -4,9 +4,9 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.Comparison;
-import io.halcyon.sql.bound.Ranking;
 import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.PartitionKey;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// The optimizer sees a single table with the parent's indexes and statistics, so a plan's size
 /// does not depend on the number of partitions. Each execution prunes again with its own values,
 /// and chooses an index for each remaining partition. Nested partitions recurse through {@link
-/// StoredTables}. Owned by the session's thread.
+/// TableReader}. Owned by the session's thread.
 final class PartitionedScan {
   /// A merge holds one page of each partition in memory. More partitions than this are sorted
   /// instead, which can spill.
@@ -44,14 +44,14 @@ final class PartitionedScan {
   private static final int NAMES_SHOWN_MAX = 4;
   private static final double PARTITION_COST = 30;
 
-  private final StoredTables tables;
+  private final TableReader tables;
   private final CatalogSnapshot catalog;
   private final TableDescriptor table;
   private final TableAccess access;
   private final PartitionScheme scheme;
   private final List<BoundExpression> key;
 
-  PartitionedScan(StoredTables tables, TableLayout layout, TableAccess access) {
+  PartitionedScan(TableReader tables, TableLayout layout, TableAccess access) {
     this.tables = tables;
     this.catalog = tables.router().catalog().get();
     this.table = layout.table();
@@ -99,7 +99,7 @@ final class PartitionedScan {
               opening + scale * path.costInAnyOrder(),
               path.guessed(),
               ordered ? order : List.of(),
-              path.apart(),
+              path.orderedPerValue(),
               path.oneShard(),
               path.points(),
               path.rowsEach()));
@@ -126,7 +126,7 @@ final class PartitionedScan {
             && !scheme.partition(positions.length() - 1).defaultPartition());
   }
 
-  BatchSource open(AccessPath path, ShardWork work, EvaluationContext context) {
+  BatchSource open(AccessPath path, PushdownSpec pushdown, EvaluationContext context) {
     PartitionPruner pruner = new PartitionPruner(scheme, key, context);
     BitSet left = pruner.prune(access.conditions());
     List<IntFunction<BoundExpression>> predicates = Lists.map(access.conditions(), pruner::split);
@@ -153,7 +153,7 @@ final class PartitionedScan {
                         access.rowsMax(),
                         access.lock()),
                     path,
-                    work,
+                    pushdown,
                     context)));
     if (merges) {
       return new MergeAppend(
@@ -161,7 +161,7 @@ final class PartitionedScan {
           order,
           Lists.map(order, each -> columns.indexOf(RowOrder.column(each))),
           Lists.map(access.columns(), access.relation().outputs()::get),
-          context.room());
+          context.expressionMemory());
     }
     return new Append(
         (!order.isEmpty() && order.getFirst().descending() ? inputs.reversed() : inputs)
@@ -172,7 +172,7 @@ final class PartitionedScan {
       TableDescriptor partition,
       TableAccess wanted,
       AccessPath path,
-      ShardWork work,
+      PushdownSpec pushdown,
       EvaluationContext context) {
     // A cursor may reach a partition after its transaction has adopted a later catalog.
     if (!(tables.router().catalog().get().find(partition.id()) instanceof TableDescriptor now)
@@ -182,15 +182,19 @@ final class PartitionedScan {
     }
     ColumnMapping mapping = new ColumnMapping(table, partition);
     TableAccess own = mapping.toPartition(wanted, catalog);
-    ShardWork ownWork = workIn(mapping, work);
+    PushdownSpec partitionPushdown = workIn(mapping, pushdown);
     boolean approximate =
         Objects.requireNonNull(table.indexNumbered(path.index())).vector() != null;
     AccessPath nearest =
-        approximate && ownWork.ranking() != null
-            ? tables.nearestPath(own, ownWork.ranking())
+        approximate && partitionPushdown.topN() != null
+            ? tables.nearestPath(own, partitionPushdown.topN())
             : null;
     return new Widened(
-        tables.open(own, nearest == null ? pathIn(mapping, own, path) : nearest, ownWork, context),
+        tables.open(
+            own,
+            nearest == null ? pathIn(mapping, own, path) : nearest,
+            partitionPushdown,
+            context),
         mapping,
         wanted.columns());
   }
@@ -237,7 +241,7 @@ final class PartitionedScan {
             each ->
                 new SortKey(
                     mapping.toPartition(each.expression()), each.descending(), each.nullsFirst())),
-        path.apart(),
+        path.orderedPerValue(),
         path.oneShard(),
         path.points(),
         path.rowsEach());
@@ -245,14 +249,14 @@ final class PartitionedScan {
 
   /// Partial aggregates use the parent's ordinals, so the router groups the rows of a partition
   /// whose columns are in another order.
-  private ShardWork workIn(ColumnMapping mapping, ShardWork work) {
-    Ranking ranking = work.ranking();
-    return new ShardWork(
-        Lists.any(access.columns(), at -> mapping.ordinal(at) != at) ? null : work.groups(),
-        ranking == null || Lists.any(access.columns(), at -> !mapping.has(at))
+  private PushdownSpec workIn(ColumnMapping mapping, PushdownSpec pushdown) {
+    TopN topN = pushdown.topN();
+    return new PushdownSpec(
+        Lists.any(access.columns(), at -> mapping.ordinal(at) != at) ? null : pushdown.groups(),
+        topN == null || Lists.any(access.columns(), at -> !mapping.has(at))
             ? null
-            : ranking.with(mapping::toPartition),
-        work.samples());
+            : topN.with(mapping::toPartition),
+        pushdown.samples());
   }
 
   /// Adds the parent's hidden columns to a partition's rows.

@@ -4,7 +4,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.table.PartitionRouter.Slice;
-import io.halcyon.sql.table.Triggers.Done;
+import io.halcyon.sql.table.Triggers.ModifiedRows;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 /// Applies DML on a partitioned table to its leaf partitions, with the contracts of {@link
 /// Triggers}. Input and output rows use the partitioned table's column layout. Owned by the
 /// session's thread.
-record PartitionedWrites(Changes changes, TableDescriptor table) {
+record PartitionedWrites(TableModifier tableModifier, TableDescriptor table) {
   private PartitionRouter router() {
-    return changes.tables().router();
+    return tableModifier.tables().router();
   }
 
   private Triggers triggers() {
-    return changes.triggered();
+    return tableModifier.triggers();
   }
 
   /// Returns the stored keys of rows that were read from the table.
@@ -34,7 +34,7 @@ record PartitionedWrites(Changes changes, TableDescriptor table) {
     List<byte @Nullable []> keys =
         new ArrayList<>(Collections.<byte @Nullable []>nCopies(rows.size(), null));
     for (Slice slice : router().origins(table, rows)) {
-      List<byte[]> own = changes.layout(slice.leaf().id()).primaryKeys(slice.of(rows));
+      List<byte[]> own = tableModifier.layout(slice.leaf().id()).primaryKeys(slice.of(rows));
       for (int row = 0; row < own.size(); row++) {
         keys.set(slice.places()[row], own.get(row));
       }
@@ -42,29 +42,29 @@ record PartitionedWrites(Changes changes, TableDescriptor table) {
     return keys;
   }
 
-  Batch insert(Batch rows, Consumer<Batch> admission) {
-    Reassembly all = new Reassembly();
-    for (Slice slice : router().route(table, rows, false, changes.context())) {
+  Batch insert(Batch rows, Consumer<Batch> rowCheck) {
+    RowOrderRestorer all = new RowOrderRestorer();
+    for (Slice slice : router().route(table, rows, false, tableModifier.context())) {
       Batch inserted =
           triggers()
               .insert(
                   slice.leaf(),
-                  router().newRows(slice, rows, changes.context()),
-                  proposed -> admission.accept(slice.mapping().toTable(proposed)));
+                  router().newRows(slice, rows, tableModifier.context()),
+                  proposed -> rowCheck.accept(slice.mapping().toTable(proposed)));
       // If a trigger has skipped rows, the slice is consecutive, so the order is still correct.
       all.add(captured(Event.INSERT, slice, inserted), row -> slice.places()[row]);
     }
-    return done(all).rows();
+    return result(all).rows();
   }
 
-  Done delete(Batch rows) {
-    Reassembly all = new Reassembly();
+  ModifiedRows delete(Batch rows) {
+    RowOrderRestorer all = new RowOrderRestorer();
     for (Slice slice : router().origins(table, rows)) {
-      Done deleted = triggers().delete(slice.leaf(), slice.of(rows));
+      ModifiedRows deleted = triggers().delete(slice.leaf(), slice.of(rows));
       all.add(
           captured(Event.DELETE, slice, deleted.rows()), row -> slice.places()[deleted.place(row)]);
     }
-    return done(all);
+    return result(all);
   }
 
   private Batch captured(Event event, Slice slice, Batch changed) {
@@ -75,18 +75,18 @@ record PartitionedWrites(Changes changes, TableDescriptor table) {
     return rows;
   }
 
-  Done update(Batch before, Batch after, Set<Integer> assigned, Consumer<Batch> admission) {
-    Reassembly all = new Reassembly();
+  ModifiedRows update(Batch before, Batch after, Set<Integer> assigned, Consumer<Batch> rowCheck) {
+    RowOrderRestorer all = new RowOrderRestorer();
     for (Slice slice : router().origins(table, before)) {
       Set<Integer> own =
           assigned.stream().map(slice.mapping()::ordinal).collect(Collectors.toSet());
-      for (Slice portion : portions(slice)) {
-        update(portion, portion.of(before), portion.of(after), own, admission, all);
+      for (Slice portion : writeBatches(slice)) {
+        update(portion, portion.of(before), portion.of(after), own, rowCheck, all);
       }
     }
-    Done done = done(all);
-    triggers().capture(table, Event.UPDATE, done.of(before), done.rows());
-    return done;
+    ModifiedRows modified = result(all);
+    triggers().capture(table, Event.UPDATE, modified.of(before), modified.rows());
+    return modified;
   }
 
   private void update(
@@ -94,34 +94,36 @@ record PartitionedWrites(Changes changes, TableDescriptor table) {
       Batch before,
       Batch after,
       Set<Integer> assigned,
-      Consumer<Batch> admission,
-      Reassembly all) {
+      Consumer<Batch> rowCheck,
+      RowOrderRestorer all) {
     TableDescriptor leaf = slice.leaf();
-    Done wanted = triggers().before(leaf, Event.UPDATE, assigned, before, after);
+    ModifiedRows wanted = triggers().fireBeforeRows(leaf, Event.UPDATE, assigned, before, after);
     Batch old = wanted.of(before);
-    Batch now = Generated.fill(changes.layout(leaf.id()), wanted.rows(), changes.context());
-    BitSet leaving = router().rejected(leaf, now, changes.context());
-    int[] staying = IntStream.range(0, now.size()).filter(row -> !leaving.get(row)).toArray();
+    Batch newRows =
+        GeneratedColumns.fill(
+            tableModifier.layout(leaf.id()), wanted.rows(), tableModifier.context());
+    BitSet leaving = router().rejected(leaf, newRows, tableModifier.context());
+    int[] staying = IntStream.range(0, newRows.size()).filter(row -> !leaving.get(row)).toArray();
     if (staying.length > 0) {
       Batch was = select(old, staying);
-      Batch is = select(now, staying);
-      admission.accept(slice.mapping().toTable(is));
-      changes.update(leaf, was, is);
-      triggers().after(leaf, Event.UPDATE, assigned, was, is);
+      Batch is = select(newRows, staying);
+      rowCheck.accept(slice.mapping().toTable(is));
+      tableModifier.update(leaf, was, is);
+      triggers().scheduleAfterRows(leaf, Event.UPDATE, assigned, was, is);
       all.add(slice.mapping().toTable(is), row -> slice.places()[wanted.place(staying[row])]);
     }
     if (!leaving.isEmpty()) {
       int[] moving = leaving.stream().toArray();
-      Batch rows = slice.mapping().toTable(select(now, moving));
+      Batch rows = slice.mapping().toTable(select(newRows, moving));
       Batch was = select(old, moving);
-      for (Slice target : router().route(table, rows, false, changes.context())) {
+      for (Slice target : router().route(table, rows, false, tableModifier.context())) {
         Batch moved =
             move(
                 leaf,
                 select(was, target.places()),
                 target,
-                router().newRows(target, rows, changes.context()),
-                admission);
+                router().newRows(target, rows, tableModifier.context()),
+                rowCheck);
         all.add(moved, row -> slice.places()[wanted.place(moving[target.places()[row]])]);
       }
     }
@@ -129,8 +131,8 @@ record PartitionedWrites(Changes changes, TableDescriptor table) {
 
   /// A trigger sees the effects of earlier rows and may skip any row, so rows are processed one at
   /// a time if there are triggers.
-  private List<Slice> portions(Slice slice) {
-    return changes.catalog().routines().betweenRows(table).isEmpty()
+  private List<Slice> writeBatches(Slice slice) {
+    return tableModifier.catalog().routines().betweenRows(table).isEmpty()
         ? List.of(slice)
         : Arrays.stream(slice.places())
             .mapToObj(place -> new Slice(slice.mapping(), new int[] {place}))
@@ -142,32 +144,32 @@ record PartitionedWrites(Changes changes, TableDescriptor table) {
   ///
   /// @return all the new rows, or no rows if a trigger skipped the only one
   private Batch move(
-      TableDescriptor source, Batch old, Slice target, Batch rows, Consumer<Batch> admission) {
+      TableDescriptor source, Batch old, Slice target, Batch rows, Consumer<Batch> rowCheck) {
     if (triggers()
-            .before(source, Event.DELETE, Set.of(), old, TableWriter.narrowed(source, old))
+            .fireBeforeRows(source, Event.DELETE, Set.of(), old, TableWriter.narrowed(source, old))
             .rows()
             .size()
         == 0) {
       return target.mapping().toTable(rows.between(0, 0));
     }
-    changes.moveOut(source, old);
-    triggers().after(source, Event.DELETE, Set.of(), old, null);
+    tableModifier.moveOut(source, old);
+    triggers().scheduleAfterRows(source, Event.DELETE, Set.of(), old, null);
     Batch inserted =
         triggers()
             .insert(
                 target.leaf(),
                 rows,
-                proposed -> admission.accept(target.mapping().toTable(proposed)));
-    changes.referencedChanged(source, old, null);
+                proposed -> rowCheck.accept(target.mapping().toTable(proposed)));
+    tableModifier.scheduleReferentialActions(source, old, null);
     for (TableDescriptor ancestor : router().trees().ancestors(source)) {
       if (router().trees().isWithin(target.leaf(), ancestor.id())) {
-        changes.referencedChanged(
+        tableModifier.scheduleReferentialActions(
             ancestor,
             new ColumnMapping(ancestor, source).toTable(old),
             inserted.size() == 0
                 ? null
                 : new ColumnMapping(ancestor, target.leaf()).toTable(inserted));
-      } else if (!changes.catalog().referring(ancestor.id()).isEmpty()) {
+      } else if (!tableModifier.catalog().referring(ancestor.id()).isEmpty()) {
         throw SqlError.unsupported(
                 "moving a row out of partition \"%s\", which a foreign key references,"
                     .formatted(ancestor.name()))
@@ -181,7 +183,8 @@ record PartitionedWrites(Changes changes, TableDescriptor table) {
     return places.length == rows.size() ? rows : rows.select(places, places.length);
   }
 
-  private Done done(Reassembly all) {
-    return new Done(all.places(), all.rows(changes.catalog().described(table).outputs()));
+  private ModifiedRows result(RowOrderRestorer all) {
+    return new ModifiedRows(
+        all.positions(), all.rows(tableModifier.catalog().described(table).outputs()));
   }
 }

@@ -22,13 +22,13 @@ final class PendingChecks {
   /// @param first the template for all checks of the chunk, which differ only in their values
   private record Chunk(Check first, Supplier<Batch> values) {}
 
-  private final Changes changes;
+  private final TableModifier tableModifier;
   private final List<Chunk> chunks = new ArrayList<>();
   private final List<Check> recent = new ArrayList<>();
   private @Nullable RetainedRows rows;
 
-  PendingChecks(Changes changes) {
-    this.changes = changes;
+  PendingChecks(TableModifier tableModifier) {
+    this.tableModifier = tableModifier;
   }
 
   void add(Check check) {
@@ -50,11 +50,14 @@ final class PendingChecks {
     Check first = checks.getFirst();
     List<Vector> columns = new ArrayList<>();
     for (SqlType type : first.types()) {
-      VectorBuilder column = new VectorBuilder(type.carrier(), checks.size());
+      VectorBuilder column = new VectorBuilder(type.physicalType(), checks.size());
       checks.forEach(check -> column.add(check.values()[columns.size()]));
       columns.add(column.build());
     }
-    rows = rows == null ? new RetainedRows(changes.transaction(), changes.deferrals()) : rows;
+    rows =
+        rows == null
+            ? new RetainedRows(tableModifier.transaction(), tableModifier.deferredConstraints())
+            : rows;
     chunks.add(new Chunk(first, rows.retain(new Batch(checks.size(), columns), first::types)));
   }
 

@@ -39,7 +39,7 @@ final class Postings {
 
   private final StorageTransaction transaction;
   private final KeyRange within;
-  private final double patience;
+  private final double costLimit;
 
   // The active lists in key order. Exhausted and abandoned lists are removed.
   private final List<Cursor> lists = new ArrayList<>();
@@ -66,16 +66,16 @@ final class Postings {
   }
 
   /// @param within the range of primary keys to search
-  /// @param patience the cost after which the search falls back to scanning all remaining rows
+  /// @param costLimit the cost after which the search falls back to scanning all remaining rows
   Postings(
       StorageTransaction transaction,
       EntryLayout index,
       TermSearch search,
       KeyRange within,
-      double patience) {
+      double costLimit) {
     this.transaction = transaction;
     this.within = within;
-    this.patience = patience;
+    this.costLimit = costLimit;
     this.needed = search.needed();
     for (long term :
         Stream.concat(search.terms().stream(), Stream.of(Terms.MANY)).sorted().toList()) {
@@ -112,26 +112,26 @@ final class Postings {
 
   /// Returns the next primary keys in order, as points. After a fallback, returns one range of all
   /// remaining rows. Returns an empty list at the end.
-  List<KeyRange> next(int most) {
+  List<KeyRange> next(int count) {
     List<byte[]> found = new ArrayList<>();
-    while (found.size() < most && !lists.isEmpty()) {
-      if (spent > patience && last != null && found.isEmpty()) {
+    while (found.size() < count && !lists.isEmpty()) {
+      if (spent > costLimit && last != null && found.isEmpty()) {
         lists.clear();
         return List.of(within.behind(last, false));
       } else if (ready.size() == lists.size()) {
-        passNextRow(found);
+        mergeNextRow(found);
       } else if (found.isEmpty()) {
-        giveUpDense();
-        read();
+        abandonDenseLists();
+        refill();
       } else {
         break;
       }
     }
-    spent += found.size() * StoredTables.entryCost(false);
+    spent += found.size() * TableReader.entryCost(false);
     return KeyRange.points(found);
   }
 
-  private void passNextRow(List<byte[]> found) {
+  private void mergeNextRow(List<byte[]> found) {
     byte[] row = ready.element().rows.element();
     int count = 0;
     boolean ended = false;
@@ -150,44 +150,44 @@ final class Postings {
     }
     last = row;
     if (ended) {
-      tidy();
+      removeExhausted();
     }
   }
 
   /// Removes the exhausted lists, and all term lists if too few remain for a match.
-  private void tidy() {
+  private void removeExhausted() {
     lists.removeIf(list -> list.rows.isEmpty() && list.rest == null);
-    if (ofTerms().size() < needed) {
+    if (termLists().size() < needed) {
       lists.removeIf(list -> !list.suffices);
       ready.removeIf(list -> !list.suffices);
     }
   }
 
-  private List<Cursor> ofTerms() {
+  private List<Cursor> termLists() {
     return Lists.filter(lists, list -> !list.suffices);
   }
 
   /// Abandons a list that costs more to read than the rows it could eliminate, and assumes that all
   /// rows have its term. Every matching row is in one of the k + 1 sparsest lists, where k is the
   /// number of terms that a row may lack.
-  private void giveUpDense() {
-    List<Cursor> sparseFirst = new ArrayList<>(ofTerms());
+  private void abandonDenseLists() {
+    List<Cursor> sparseFirst = new ArrayList<>(termLists());
     sparseFirst.sort(Comparator.comparingLong(list -> list.passed));
     int sparse = Math.max(0, sparseFirst.size() - needed + 1);
     long rowsMax = sparseFirst.subList(0, sparse).stream().mapToLong(list -> list.passed).sum();
     for (Cursor list : sparseFirst.subList(sparse, sparseFirst.size())) {
-      if (list.passed >= FIRST_PAGE / 2.0 + rowsMax * StoredTables.entryCost(false)) {
+      if (list.passed >= FIRST_PAGE / 2.0 + rowsMax * TableReader.entryCost(false)) {
         lists.remove(list);
         ready.remove(list);
         needed--;
       }
     }
-    tidy();
+    removeExhausted();
   }
 
   /// Refills all lists whose buffers are low in one request, so that they do not run empty one
   /// after another.
-  private void read() {
+  private void refill() {
     int each = Math.clamp(BUFFERED_MAX / Math.max(1, lists.size()), 1, pageRows);
     List<Cursor> low =
         lists.stream()
@@ -215,6 +215,6 @@ final class Postings {
       }
     }
     pageRows = Math.min(Batch.ROWS, pageRows * 4);
-    tidy();
+    removeExhausted();
   }
 }

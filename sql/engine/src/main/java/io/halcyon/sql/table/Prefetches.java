@@ -1,6 +1,6 @@
 package io.halcyon.sql.table;
 
-import io.halcyon.sql.bound.BoundChange;
+import io.halcyon.sql.bound.BoundDml;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.error.SqlError;
@@ -20,13 +20,13 @@ public final class Prefetches {
   static final int ROWS_MAX = 256;
 
   private final StorageTransaction transaction;
-  private final ChangeLocks locks;
+  private final DmlLockPolicy locks;
   private final Isolation isolation;
   private @Nullable Supplier<List<byte[]>> parents;
   private int batchedStatements;
   private boolean locked;
 
-  Prefetches(StorageTransaction transaction, ChangeLocks locks, Isolation isolation) {
+  Prefetches(StorageTransaction transaction, DmlLockPolicy locks, Isolation isolation) {
     this.transaction = transaction;
     this.locks = locks;
     this.isolation = isolation;
@@ -35,8 +35,8 @@ public final class Prefetches {
   /// Prefetches the rows of a batch of statements, if the statements identify them by primary key.
   ///
   /// @param runs one context with the parameters of each statement
-  public void ofBatch(BoundChange change, TableLayout layout, List<EvaluationContext> runs) {
-    IndexMatch match = NamedRow.match(layout, change.source());
+  public void prefetchBatch(BoundDml dml, TableLayout layout, List<EvaluationContext> runs) {
+    IndexMatch match = BlindWriteTarget.match(layout, dml.source());
     if (match == null) {
       return;
     }
@@ -46,9 +46,9 @@ public final class Prefetches {
     } catch (SqlError _) {
       // That statement fails in the same way when it runs, and ends the batch.
     }
-    RowLock lock = change instanceof BoundChange.Delete ? RowLock.REMOVAL : RowLock.CHANGE;
+    RowLock lock = dml instanceof BoundDml.Delete ? RowLock.REMOVAL : RowLock.CHANGE;
     batchedStatements = runs.size();
-    fetch(keys, locks.ofPoints(lock, 1) == null ? locks.ofFound(lock) : lock, List.of());
+    fetch(keys, locks.lockForPoints(lock, 1) == null ? locks.lockAfterRead(lock) : lock, List.of());
   }
 
   /// Runs a write whose uniqueness check also prefetches the parent rows of its foreign keys.
@@ -74,7 +74,7 @@ public final class Prefetches {
   }
 
   /// Prefetches the parent rows in several tables that foreign key checks are about to lock.
-  void ofParents(List<byte[]> keys) {
+  void prefetchParents(List<byte[]> keys) {
     fetch(List.of(), null, keys);
   }
 
@@ -93,7 +93,7 @@ public final class Prefetches {
   }
 
   /// Releases unused prefetched locks after the last statement of the batch.
-  void statementEnded() {
+  void endStatement() {
     batchedStatements = Math.max(0, batchedStatements - 1);
     if (locked && batchedStatements == 0) {
       locked = false;
@@ -102,7 +102,7 @@ public final class Prefetches {
   }
 
   /// Ends the batch after a rollback to a savepoint, which has already released its locks.
-  public void rolledBack() {
+  public void onRollbackToSavepoint() {
     batchedStatements = 0;
   }
 }

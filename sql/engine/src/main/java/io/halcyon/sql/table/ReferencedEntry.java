@@ -18,24 +18,27 @@ import org.jspecify.annotations.Nullable;
 record ReferencedEntry(int table, int index, byte[] key) {
   /// Returns null if no row can have the values.
   static @Nullable ReferencedEntry of(
-      Changes changes, ForeignKeyDescriptor key, Object[] values, EvaluationContext context) {
-    TableDescriptor table = changes.layout(key.table()).table();
+      TableModifier tableModifier,
+      ForeignKeyDescriptor key,
+      Object[] values,
+      EvaluationContext context) {
+    TableDescriptor table = tableModifier.layout(key.table()).table();
     @Nullable Object[] row = new @Nullable Object[table.columns().size()];
     for (int i = 0; i < values.length; i++) {
       int ordinal = table.ordinal(key.referenced().get(i));
-      row[ordinal] = ReferringTypes.of(table.columns().get(ordinal).sqlType(), values[i]);
+      row[ordinal] = ForeignKeyTypes.convert(table.columns().get(ordinal).sqlType(), values[i]);
       if (row[ordinal] == null) {
         return null;
       }
     }
     if (!table.partitioned()) {
-      return in(changes.layout(table.id()), key.index(), row);
+      return in(tableModifier.layout(table.id()), key.index(), row);
     }
     // A unique index has the partition keys of all levels among its columns.
-    CatalogSnapshot catalog = changes.catalog();
+    CatalogSnapshot catalog = tableModifier.catalog();
     Batch rows = Batches.of(List.<@Nullable Object[]>of(row), catalog.described(table).outputs());
     TableDescriptor leaf =
-        catalog.table(changes.tables().router().descend(table, rows, context)[0]);
+        catalog.table(tableModifier.tables().router().descend(table, rows, context)[0]);
     if (leaf.partitioned()) {
       return null;
     }
@@ -44,7 +47,7 @@ record ReferencedEntry(int table, int index, byte[] key) {
             .partitions()
             .indexIn(leaf, table, Objects.requireNonNull(table.indexNumbered(key.index())));
     return in(
-        changes.layout(leaf.id()),
+        tableModifier.layout(leaf.id()),
         Objects.requireNonNull(index).number(),
         new ColumnMapping(table, leaf).toPartition(rows).row(0));
   }

@@ -4,7 +4,7 @@ import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.bytes.RowsCodec;
 import io.halcyon.sql.bytes.ValueCodec;
-import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.type.SqlType;
@@ -21,27 +21,27 @@ final class RetainedRows implements AutoCloseable {
   private static final int HANDLE_BYTES = 128;
 
   private final StorageTransaction transaction;
-  private final Deferrals deferrals;
+  private final DeferredConstraints deferredConstraints;
   private final SpillingMap encoded;
   private long batches;
   private long memoryBytes;
   private long reservedBytes;
 
-  RetainedRows(StorageTransaction transaction, Deferrals deferrals) {
+  RetainedRows(StorageTransaction transaction, DeferredConstraints deferredConstraints) {
     this.transaction = transaction;
-    this.deferrals = deferrals;
+    this.deferredConstraints = deferredConstraints;
     this.encoded = new SpillingMap(transaction);
   }
 
   /// Retains rows, and returns a supplier of them that is valid until {@link #close}.
   Supplier<Batch> retain(Batch rows, Supplier<List<SqlType>> columns) {
-    long bytes = Footprint.of(rows);
+    long bytes = SizeEstimator.of(rows);
     List<SqlType> types = memoryBytes + bytes > transaction.spillBytes() ? columns.get() : null;
     if (types == null || !types.stream().allMatch(ValueCodec::writes)) {
-      inMemory(bytes);
+      accountMemory(bytes);
       return () -> rows;
     }
-    inMemory(HANDLE_BYTES);
+    accountMemory(HANDLE_BYTES);
     ByteSink sink = new ByteSink();
     RowsCodec.write(rows, types, sink);
     byte[] key = ByteBuffer.allocate(Long.BYTES).putLong(batches++).array();
@@ -52,10 +52,10 @@ final class RetainedRows implements AutoCloseable {
   /// Accounts for per-row state that cannot spill.
   ///
   /// @throws io.halcyon.sql.error.SqlError 53200 if the memory cannot be reserved
-  void inMemory(long bytes) {
+  void accountMemory(long bytes) {
     memoryBytes += bytes;
     if (memoryBytes > transaction.spillBytes()) {
-      reservedBytes += deferrals.memory().reserve(bytes);
+      reservedBytes += deferredConstraints.memory().reserve(bytes);
     }
   }
 
@@ -64,7 +64,7 @@ final class RetainedRows implements AutoCloseable {
   public void close() {
     encoded.close();
     if (reservedBytes > 0) {
-      deferrals.memory().release(reservedBytes);
+      deferredConstraints.memory().release(reservedBytes);
     }
     reservedBytes = 0;
     memoryBytes = 0;

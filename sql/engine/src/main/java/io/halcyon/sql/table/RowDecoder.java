@@ -5,13 +5,13 @@ import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.encoding.EntryLayout;
-import io.halcyon.sql.encoding.ValuesApart;
-import io.halcyon.sql.encoding.ValuesApart.Pointer;
+import io.halcyon.sql.encoding.OutOfLineValues;
+import io.halcyon.sql.encoding.OutOfLineValues.Pointer;
 import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.EntrySource.Page;
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
@@ -28,8 +28,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Decodes the entries that a {@link RowSource} has read into batches, and fetches their
-/// {@linkplain ValuesApart out-of-line values}. Batches have all columns of the relation; columns
-/// that are not needed are NULL. Owned by one thread.
+/// {@linkplain OutOfLineValues out-of-line values}. Batches have all columns of the relation;
+/// columns that are not needed are NULL. Owned by one thread.
 final class RowDecoder {
   private final StorageTransaction transaction;
   private final EntryLayout rows;
@@ -56,8 +56,9 @@ final class RowDecoder {
     Arrays.setAll(slots, ordinal -> needed.contains(ordinal) ? ordinal : -1);
   }
 
-  boolean needsValuesApart(byte[] value) {
-    return ValuesApart.any(value) && !rows.apart().among(value, slots).isEmpty();
+  boolean needsOutOfLineValues(byte[] value) {
+    return OutOfLineValues.hasOutOfLineValues(value)
+        && !rows.outOfLine().pointersOfColumns(value, slots).isEmpty();
   }
 
   /// Decodes the needed columns from entries that contain them.
@@ -80,11 +81,12 @@ final class RowDecoder {
 
   /// Returns the first row of a page, or an empty batch if the row fails the predicates.
   /// Out-of-line values are fetched only when they are needed.
-  Batch met(Page page, Conjunction conditions) {
-    Map<Integer, Pointer> unread = rows.apart().among(page.values().getFirst(), slots);
+  Batch firstRowIfMatching(Page page, Conjunction conditions) {
+    Map<Integer, Pointer> unread =
+        rows.outOfLine().pointersOfColumns(page.values().getFirst(), slots);
     Batch row = decoded(rows, page.first(1), slots, (_, _) -> null);
     // The previous row's values have been accounted for or released by now.
-    context.room().evaluating(row);
+    context.expressionMemory().beforeEvaluation(row);
     Batch[] loaded = {row};
     Batch met =
         conditions.filter(
@@ -112,8 +114,8 @@ final class RowDecoder {
 
   /// @param lock the row's lock, if any; a locked row may be newer than the snapshot
   private Object read(int ordinal, Pointer value, @Nullable RowLock lock) {
-    context.room().made(value.length());
-    return rows.apart()
+    context.expressionMemory().onAllocated(value.length());
+    return rows.outOfLine()
         .read(
             ordinal,
             value,
@@ -145,19 +147,20 @@ final class RowDecoder {
       } else if (ordinal == wanted.length && raw && index.index().primary()) {
         columns.add(stored(page.values()));
       } else {
-        Carrier carrier = ordinal < wanted.length ? carrier(ordinal) : Carrier.OBJECT;
-        columns.add(Vector.repeat(carrier, null, size));
+        PhysicalType physicalType =
+            ordinal < wanted.length ? carrier(ordinal) : PhysicalType.OBJECT;
+        columns.add(Vector.repeat(physicalType, null, size));
       }
     }
     return new Batch(size, columns);
   }
 
-  private Carrier carrier(int ordinal) {
-    return rows.table().columns().get(ordinal).sqlType().carrier();
+  private PhysicalType carrier(int ordinal) {
+    return rows.table().columns().get(ordinal).sqlType().physicalType();
   }
 
   private static Vector stored(List<byte[]> values) {
-    VectorBuilder builder = new VectorBuilder(Types.BYTEA.carrier(), values.size());
+    VectorBuilder builder = new VectorBuilder(Types.BYTEA.physicalType(), values.size());
     values.forEach(value -> builder.add(new Bytes(value)));
     return builder.build();
   }

@@ -31,11 +31,11 @@ final class RowSource implements BatchSource {
 
   /// A keyset predicate drops a few entries at the start of a page, so shards prefetch the rows of
   /// this many extra entries.
-  private static final int JOINED_SPARE = 4;
+  private static final int PREFETCH_SPARE = 4;
 
   /// The number of rows that shards prefetch for a scan without a limit, if index condition
   /// pushdown may drop entries.
-  private static final int SIEVED_JOINED_MAX = 24;
+  private static final int FILTERED_PREFETCH_MAX = 24;
 
   private final StorageTransaction transaction;
   private final TableLayout layout;
@@ -48,22 +48,22 @@ final class RowSource implements BatchSource {
   private final boolean raw;
   private final RowDecoder decoder;
   private final Conjunction conditions;
-  private @Nullable EntrySieve sieve;
+  private @Nullable IndexConditionPushdown indexFilter;
   private @Nullable RowLocker locker;
-  private boolean shardsHelp;
-  private ShardWork work = ShardWork.NONE;
+  private boolean pushesDownScan;
+  private PushdownSpec pushdown = PushdownSpec.NONE;
   // Created only when a range turns out to be long, because the setup costs more than reading a
   // short range.
-  private @Nullable ShardRows shards;
-  private Conjunction leftToCheck = Conjunction.TRUE;
+  private @Nullable PushdownScan shards;
+  private Conjunction residual = Conjunction.TRUE;
   // An error that is raised after the rows before the failing row have been returned.
   private @Nullable SqlError failure;
   private boolean atShards;
-  private boolean shardsSearch;
-  private @Nullable ShardSearch search;
+  private boolean pushesDownSearch;
+  private @Nullable PushdownKeySearch search;
   // Reads the rows whose keys the shards returned.
   private @Nullable EntrySource found;
-  private DoublePredicate goesOn = _ -> true;
+  private DoublePredicate shouldContinue = _ -> true;
   private Runnable onClose = () -> {};
   private ScanCounter counter = ScanCounter.NONE;
   private boolean started;
@@ -91,9 +91,9 @@ final class RowSource implements BatchSource {
     this.access = access;
     this.context = context;
     this.width = access.relation().columns().size();
-    Set<Integer> needed = StoredTables.needed(access);
+    Set<Integer> needed = TableReader.neededColumns(access);
     this.raw = needed.contains(layout.table().columns().size());
-    this.fetches = !StoredTables.holds(index, needed);
+    this.fetches = !TableReader.coversColumns(index, needed);
     if (access.lock() != null) {
       layout.rows().parts().forEach(part -> needed.add(part.ordinal()));
     }
@@ -114,39 +114,40 @@ final class RowSource implements BatchSource {
       TableLayout layout,
       List<KeyRange> ranges,
       EvaluationContext context,
-      Consumer<Batch> taker) {
+      Consumer<Batch> consumer) {
     TableAccess access = TableAccess.whole(layout.table().relation(""), List.of(), Long.MAX_VALUE);
-    EntrySource entries = new EntrySource(transaction, ranges, EntrySource.Manner.ALL, null);
+    EntrySource entries =
+        new EntrySource(transaction, ranges, EntrySource.RangeReadOptions.ALL, null);
     try (RowSource rows =
         new RowSource(transaction, layout, layout.rows(), entries, access, context)) {
       for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
-        taker.accept(batch);
+        consumer.accept(batch);
       }
     }
   }
 
   /// Enables pushdown for the remainder of long ranges. Rows are then returned in no particular
   /// order.
-  RowSource withShards(ShardWork work) {
-    this.shardsHelp = !fetches && !raw && access.lock() == null;
-    this.shardsSearch = !shardsHelp && index.index().primary();
-    this.work = work;
+  RowSource withPushdown(PushdownSpec pushdown) {
+    this.pushesDownScan = !fetches && !raw && access.lock() == null;
+    this.pushesDownSearch = !pushesDownScan && index.index().primary();
+    this.pushdown = pushdown;
     return this;
   }
 
   /// Enables index condition pushdown, which skips the row fetch for entries that fail a predicate.
   ///
   /// @param match the bounds of the scanned keys
-  RowSource sieved(IndexMatch match) {
+  RowSource withIndexFilter(IndexMatch match) {
     if (fetches && access.conditions().size() > match.equal().size()) {
       List<BoundExpression> unbounded = new ArrayList<>(access.conditions());
-      unbounded.removeAll(match.among(unbounded));
-      EntrySieve made = new EntrySieve(index, unbounded, width, context);
-      if (made.size() > 0) {
-        sieve = made;
+      unbounded.removeAll(match.boundingPredicates(unbounded));
+      IndexConditionPushdown filter = new IndexConditionPushdown(index, unbounded, width, context);
+      if (filter.size() > 0) {
+        indexFilter = filter;
         boolean limited = access.rowsMax() < Batch.ROWS;
-        limit = limited && made.size() == unbounded.size() ? access.rowsMax() : 0;
-        hint(limited ? access.rowsMax() + JOINED_SPARE : SIEVED_JOINED_MAX);
+        limit = limited && filter.size() == unbounded.size() ? access.rowsMax() : 0;
+        hint(limited ? access.rowsMax() + PREFETCH_SPARE : FILTERED_PREFETCH_MAX);
       }
     }
     return this;
@@ -154,8 +155,8 @@ final class RowSource implements BatchSource {
 
   /// Makes the scan stop when the callback returns false, as in {@link
   /// io.halcyon.sql.access.Tables#openWhile}.
-  RowSource onlyWhile(DoublePredicate goesOn) {
-    this.goesOn = goesOn;
+  RowSource onlyWhile(DoublePredicate shouldContinue) {
+    this.shouldContinue = shouldContinue;
     return this;
   }
 
@@ -175,10 +176,10 @@ final class RowSource implements BatchSource {
     return this;
   }
 
-  private ShardRows shards() {
+  private PushdownScan shards() {
     if (shards == null) {
-      shards = ShardRows.of(transaction, index, access, work, context);
-      leftToCheck = Conjunction.of(shards.left(), width);
+      shards = PushdownScan.of(transaction, index, access, pushdown, context);
+      residual = Conjunction.of(shards.residual(), width);
     }
     return shards;
   }
@@ -187,7 +188,7 @@ final class RowSource implements BatchSource {
   /// range if needed. Returns null if there are no such rows.
   private @Nullable Batch fromShards() {
     if (!atShards) {
-      KeyRange rest = entries.longRest();
+      KeyRange rest = entries.pushableRemainder();
       if (rest == null) {
         return null;
       }
@@ -210,15 +211,15 @@ final class RowSource implements BatchSource {
       if (failure != null) {
         throw failure;
       }
-      Batch evaluated = shardsHelp ? fromShards() : null;
+      Batch evaluated = pushesDownScan ? fromShards() : null;
       if (evaluated != null) {
-        Batch rows = leftToCheck.filter(evaluated, context);
+        Batch rows = residual.filter(evaluated, context);
         if (rows.size() > 0) {
           return projected(rows);
         }
         continue;
       }
-      if (!goesOn.test(examined * StoredTables.entryCost(!fetches))) {
+      if (!shouldContinue.test(examined * TableReader.entryCost(!fetches))) {
         return null;
       }
       EntrySource.Page page = undecoded == null ? nextFetched() : undecoded;
@@ -228,7 +229,7 @@ final class RowSource implements BatchSource {
       if (page.keys().isEmpty()) {
         continue;
       }
-      Batch rows = met(page);
+      Batch rows = matchingRows(page);
       passed += rows.size();
       counter.matched(rows.size());
       if (locker != null && page.lock() == null && rows.size() > 0) {
@@ -250,37 +251,37 @@ final class RowSource implements BatchSource {
     if (page == null) {
       return null;
     }
-    if (sieve != null && unfetched == null) {
+    if (indexFilter != null && unfetched == null) {
       int read = page.keys().size();
       examined += read;
-      page = sieve.pass(page, decoder);
-      if (read - page.keys().size() > JOINED_SPARE) {
+      page = indexFilter.filter(page, decoder);
+      if (read - page.keys().size() > PREFETCH_SPARE) {
         entries.hint(null);
       } else {
         hint(Batch.ROWS);
       }
       examined -= page.keys().size();
       if (page.keys().isEmpty()) {
-        context.room().requireGoing();
+        context.expressionMemory().checkNotCancelled();
         return page;
       }
     }
     EntrySource.Page whole = fetches ? fetched(page) : page;
-    context.room().paged(whole.bytes());
+    context.expressionMemory().onPageRead(whole.bytes());
     return whole;
   }
 
   /// Decodes the leading rows of a page and returns those that match. A row that needs out-of-line
   /// values is processed separately.
-  private Batch met(EntrySource.Page page) {
+  private Batch matchingRows(EntrySource.Page page) {
     int count = 0;
-    while (count < page.keys().size() && !decoder.needsValuesApart(page.values().get(count))) {
+    while (count < page.keys().size() && !decoder.needsOutOfLineValues(page.values().get(count))) {
       count++;
     }
     examined += Math.max(1, count);
     undecoded = page.after(Math.max(1, count));
     if (count == 0) {
-      return decoder.met(page, conditions);
+      return decoder.firstRowIfMatching(page, conditions);
     }
     EntryLayout holder = fetches ? layout.rows() : index;
     Batch rows = decoder.decoded(holder, page.first(count));
@@ -295,13 +296,13 @@ final class RowSource implements BatchSource {
   }
 
   private EntrySource.@Nullable Page nextPage() {
-    KeyRange rest = shardsSearch && search == null ? entries.longRest() : null;
+    KeyRange rest = pushesDownSearch && search == null ? entries.pushableRemainder() : null;
     if (rest != null && passed * SEARCHED_PER_ROW_MIN <= examined) {
       search =
-          ShardSearch.begin(
+          PushdownKeySearch.begin(
               transaction, index, access, rest, context, counter, layout::primaryKeys);
-      shardsSearch = search != null;
-      if (shardsSearch) {
+      pushesDownSearch = search != null;
+      if (pushesDownSearch) {
         entries.skip(rest);
       }
     }
@@ -310,23 +311,23 @@ final class RowSource implements BatchSource {
       if (page != null) {
         return page;
       }
-      List<KeyRange> keys = named();
+      List<KeyRange> keys = keysFromShards();
       if (keys.isEmpty()) {
         found = null;
         EntrySource.Page read = entries.next();
         counter.read(read == null ? 0 : read.keys().size());
         return read;
       }
-      found = new EntrySource(transaction, keys, EntrySource.Manner.ALL, null);
+      found = new EntrySource(transaction, keys, EntrySource.RangeReadOptions.ALL, null);
     }
   }
 
   /// Returns the next keys that shards have returned without their rows.
-  private List<KeyRange> named() {
+  private List<KeyRange> keysFromShards() {
     if (search == null) {
-      return shards == null ? List.of() : KeyRange.points(shards.passedOver());
+      return shards == null ? List.of() : KeyRange.points(shards.skippedKeys());
     }
-    List<KeyRange> keys = search.next(StoredRowLocker.CHANGES_LOCKED_MAX);
+    List<KeyRange> keys = search.next(TableRowLocker.CHANGES_LOCKED_MAX);
     search = keys.isEmpty() ? null : search;
     return keys;
   }

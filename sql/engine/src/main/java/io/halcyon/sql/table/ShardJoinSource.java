@@ -6,7 +6,7 @@ import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.fragment.Fragment;
 import io.halcyon.sql.fragment.FragmentOutput;
 import io.halcyon.sql.fragment.JoinPipeline;
-import io.halcyon.sql.memory.ValueRoom;
+import io.halcyon.sql.memory.ExpressionMemory;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
@@ -28,11 +28,11 @@ final class ShardJoinSource implements BatchSource {
   private final Fragment fragment;
   private final JoinAccess access;
   private final Function<List<byte[]>, BatchSource> rowsByKey;
-  private final ValueRoom room;
+  private final ExpressionMemory expressionMemory;
   private final Deque<Batch> joined = new ArrayDeque<>();
   private final Deque<Batch> unjoined = new ArrayDeque<>();
   // Reads the rows with out-of-line values, for which the shards returned only keys.
-  private @Nullable BatchSource named;
+  private @Nullable BatchSource skippedRows;
   private @Nullable BatchSource routerJoin;
 
   ShardJoinSource(
@@ -41,25 +41,26 @@ final class ShardJoinSource implements BatchSource {
       Fragment fragment,
       JoinAccess access,
       Function<List<byte[]>, BatchSource> rowsByKey,
-      ValueRoom room) {
+      ExpressionMemory expressionMemory) {
     this.scan = scan;
     this.counter = counter;
     this.fragment = fragment;
     this.access = access;
     this.rowsByKey = rowsByKey;
-    this.room = room;
+    this.expressionMemory = expressionMemory;
   }
 
   @Override
   public @Nullable Batch next() {
     while (joined.isEmpty()) {
-      room.requireGoing();
+      expressionMemory.checkNotCancelled();
       if (routerJoin != null) {
         routerJoin = pull(routerJoin, joined::add);
       } else if (!unjoined.isEmpty()) {
         routerJoin = access.router().apply(unjoined.remove());
-      } else if (named != null) {
-        named = pull(named, rows -> leaveToRouter(rows, access.table().access().columns()));
+      } else if (skippedRows != null) {
+        skippedRows =
+            pull(skippedRows, rows -> leaveToRouter(rows, access.table().access().columns()));
       } else if (!readPage()) {
         return null;
       }
@@ -84,10 +85,10 @@ final class ShardJoinSource implements BatchSource {
     if (page == null) {
       return false;
     }
-    room.paged(page.length);
+    expressionMemory.onPageRead(page.length);
     List<byte[]> keys = new ArrayList<>();
     ByteSource in = FragmentOutput.open(page, keys::add);
-    named = keys.isEmpty() ? null : rowsByKey.apply(keys);
+    skippedRows = keys.isEmpty() ? null : rowsByKey.apply(keys);
     JoinPipeline.Header header = JoinPipeline.readHeader(fragment, in);
     access.counts().accept(header.counts());
     header.unjoined().forEach(rows -> leaveToRouter(rows, JoinPipeline.tableColumns(fragment)));
@@ -113,8 +114,8 @@ final class ShardJoinSource implements BatchSource {
   public void close() {
     scan.close();
     counter.ended();
-    if (named != null) {
-      named.close();
+    if (skippedRows != null) {
+      skippedRows.close();
     }
     if (routerJoin != null) {
       routerJoin.close();

@@ -47,7 +47,7 @@ public final class TableCounts {
     boolean fetches =
         index.primary()
             || index.inverted()
-            || !StoredTables.holds(entries, StoredTables.needed(access));
+            || !TableReader.coversColumns(entries, TableReader.neededColumns(access));
     return new ScanCounter.OfIndex(counters, index.id(), ranges, fetches);
   }
 

@@ -47,7 +47,7 @@ public final class TableLayout {
   private final List<@Nullable BoundExpression> defaults;
   private final List<BoundExpression> checks;
   private final List<BoundExpression> partitionKey;
-  private final Set<Integer> loose;
+  private final Set<Integer> independentColumns;
   // Cached by index number on first use.
   private final Map<Integer, byte[]> rowKeyMappings = new ConcurrentHashMap<>();
   private final Map<Integer, VectorIndex> vectorIndexes = new ConcurrentHashMap<>();
@@ -107,7 +107,7 @@ public final class TableLayout {
     this.indexes = indexes;
     this.defaults = defaults;
     this.checks = checks;
-    this.loose = NamedRow.looseColumns(this);
+    this.independentColumns = BlindWriteTarget.independentColumns(this);
     this.keyColumns =
         indexes.stream()
             .filter(each ->
@@ -142,7 +142,7 @@ public final class TableLayout {
   }
 
   /// Returns the context in which a statement evaluates the {@link #invariants}.
-  EvaluationContext ofInvariants(EvaluationContext statement) {
+  EvaluationContext invariantContext(EvaluationContext statement) {
     if (callsFunctions) {
       return statement.in(statement.session().services().sealed(table));
     }
@@ -161,7 +161,7 @@ public final class TableLayout {
 
   /// Returns whether one of the {@link #keyColumns} differs between two versions of a row.
   boolean changesKey(Batch before, Batch after, int row) {
-    return ForeignKeys.changed(table, before, after, row, keyColumns);
+    return ForeignKeys.hasChanged(table, before, after, row, keyColumns);
   }
 
   /// Returns the storage keys of rows. Only their primary key columns are read.
@@ -182,9 +182,9 @@ public final class TableLayout {
     return index.key(values, new @Nullable Object[0]);
   }
 
-  /// See {@link NamedRow#looseColumns}.
-  Set<Integer> loose() {
-    return loose;
+  /// See {@link BlindWriteTarget#independentColumns}.
+  Set<Integer> independentColumns() {
+    return independentColumns;
   }
 
   /// @param expressions binds the expressions of the table's columns
@@ -354,7 +354,7 @@ public final class TableLayout {
           case BoundExpression.And(_, var operands) -> operands;
           default -> List.of(condition);
         };
-    return StoredTables.covers(indexNumbered(index), conditions);
+    return TableReader.containsAllRows(indexNumbered(index), conditions);
   }
 
   /// Returns whether an index's keys consist of exactly the given columns and expressions, in any

@@ -20,7 +20,7 @@ public final class TableLoad implements AutoCloseable {
   private static final int RUN_BYTES = 8 << 20;
 
   private final KeyLoad load;
-  private final LoadedWrites writes;
+  private final BulkLoadWrites writes;
   private final TableWriter writer;
 
   /// @param bytesMax the memory limit
@@ -34,11 +34,12 @@ public final class TableLoad implements AutoCloseable {
       LongSupplier notAfter) {
     this.load = new SortingLoad(storage.load(notAfter), (int) Math.min(RUN_BYTES, bytesMax / 8));
     long hashBytes = Math.min(bytesMax, Runtime.getRuntime().maxMemory() / HEAP_PART);
-    this.writes = new LoadedWrites(storage, load, (int) Math.min(1 << 29, hashBytes / HASH_BYTES));
+    this.writes =
+        new BulkLoadWrites(storage, load, (int) Math.min(1 << 29, hashBytes / HASH_BYTES));
     this.writer = new TableWriter(writes, layout, schema, context);
   }
 
-  LoadedWrites writes() {
+  BulkLoadWrites writes() {
     return writes;
   }
 

@@ -35,12 +35,12 @@ import org.jspecify.annotations.Nullable;
 /// of old rows have an extra column with the stored values. Owned by the session's thread.
 final class TableWriter {
   private final EntryWrites writes;
-  private final @Nullable DisplacedEntries displaced;
+  private final @Nullable DeferredUniqueEntries deferredUnique;
   private final TableLayout layout;
   private final String schema;
   private final EvaluationContext context;
-  private final EvaluationContext ofKeys;
-  private final RowConditions conditions;
+  private final EvaluationContext keyContext;
+  private final RowConstraints constraints;
   private final List<Entries> indexes = new ArrayList<>();
   private final List<TermEntries> inverted = new ArrayList<>();
   private final Map<VectorIndex, Centroids> centroids = new HashMap<>();
@@ -65,22 +65,22 @@ final class TableWriter {
 
   TableWriter(
       EntryWrites writes,
-      @Nullable DisplacedEntries displaced,
+      @Nullable DeferredUniqueEntries deferredUnique,
       TableLayout layout,
       String schema,
       EvaluationContext context) {
-    this.displaced = displaced;
+    this.deferredUnique = deferredUnique;
     this.writes = writes;
     this.layout = layout;
     this.schema = schema;
     this.context = context;
-    this.ofKeys = layout.ofInvariants(context);
+    this.keyContext = layout.invariantContext(context);
     int width = layout.table().columns().size();
-    this.conditions = RowConditions.all(layout, schema, context);
+    this.constraints = RowConstraints.all(layout, schema, context);
     for (IndexLayout index : layout.indexes()) {
       boolean vector = index.index().vector() != null;
       if (index.index().inverted() && !vector) {
-        inverted.add(new TermEntries(index, ofKeys));
+        inverted.add(new TermEntries(index, keyContext));
         continue;
       }
       BoundExpression predicate = index.predicate();
@@ -104,7 +104,7 @@ final class TableWriter {
   void insert(Batch rows) {
     check(rows);
     List<Keys> keys = keys(rows, false);
-    claim(keys, rows, null);
+    claimKeys(keys, rows, null);
     put(keys, rows);
     inverted.forEach(index -> index.insert(rows, writes));
   }
@@ -116,7 +116,7 @@ final class TableWriter {
         if (key != null) {
           EntryLayout index = ofIndex.entries().layout();
           index
-              .apart()
+              .outOfLine()
               .write(
                   key, index.value(rows.row(row), null, writes.rowVersion()), null, false, writes);
         }
@@ -184,13 +184,13 @@ final class TableWriter {
     check(after);
     checked.run();
     List<Keys> old = keys(before, true);
-    List<Keys> now = keys(after, false);
-    now.replaceAll(each -> staying(each, after, old));
+    List<Keys> current = keys(after, false);
+    current.replaceAll(each -> withUnchangedKeys(each, after, old));
     for (Keys ofIndex : old) {
-      removeMoved(ofIndex, find(now, ofIndex.entries()), before);
+      removeMoved(ofIndex, find(current, ofIndex.entries()), before);
     }
-    claim(now, after, old);
-    for (Keys ofIndex : now) {
+    claimKeys(current, after, old);
+    for (Keys ofIndex : current) {
       put(ofIndex, find(old, ofIndex.entries()), before, after);
     }
     inverted.forEach(index -> index.update(before, after, writes));
@@ -205,35 +205,35 @@ final class TableWriter {
     return null;
   }
 
-  private void removeMoved(Keys old, @Nullable Keys now, Batch before) {
+  private void removeMoved(Keys old, @Nullable Keys current, Batch before) {
     List<byte[]> keys = new ArrayList<>();
     for (int row = 0; row < old.keys().size(); row++) {
       byte[] key = old.keys().get(row);
-      if (key != null && (now == null || !Arrays.equals(key, now.keys().get(row)))) {
+      if (key != null && (current == null || !Arrays.equals(key, current.keys().get(row)))) {
         remove(old.entries(), key, before, row);
         keys.add(key);
       }
     }
     IndexDescriptor index = old.entries().layout().index();
     if (index.unique() && !index.primary()) {
-      writes.givingUp(keys);
+      writes.releaseUniqueKeys(keys);
     }
   }
 
-  private void put(Keys now, @Nullable Keys old, Batch before, Batch after) {
-    boolean primary = now.entries().layout().index().primary();
+  private void put(Keys current, @Nullable Keys old, Batch before, Batch after) {
+    boolean primary = current.entries().layout().index().primary();
     for (int row = 0; row < after.size(); row++) {
-      byte[] key = now.keys().get(row);
+      byte[] key = current.keys().get(row);
       if (key == null) {
         continue;
       }
-      EntryLayout index = now.entries().layout();
+      EntryLayout index = current.entries().layout();
       byte[] stored = primary ? stored(before, row) : null;
       byte[] value = index.value(after.row(row), stored, writes.rowVersion());
       boolean same = old != null && Arrays.equals(key, old.keys().get(row));
       if (primary) {
         index
-            .apart()
+            .outOfLine()
             .write(
                 key,
                 value,
@@ -244,7 +244,7 @@ final class TableWriter {
         // Another row may compete for the same new key.
         writes.put(key, value);
       } else if (!same || !Arrays.equals(value, index.value(before.row(row), null))) {
-        writes.derive(key, value);
+        writes.writeDerived(key, value);
       }
     }
   }
@@ -265,25 +265,25 @@ final class TableWriter {
 
   private void remove(Entries index, byte[] key, Batch rows, int row) {
     if (index.layout().index().primary()) {
-      index.layout().apart().remove(key, stored(rows, row), writes);
+      index.layout().outOfLine().remove(key, stored(rows, row), writes);
     } else {
-      writes.derive(key, null);
+      writes.writeDerived(key, null);
     }
   }
 
   /// Passes the key of each entry that the rows have in one index to a consumer, with the row's
   /// position.
-  void forEachKey(int index, Batch rows, ObjIntConsumer<byte[]> taker) {
+  void forEachKey(int index, Batch rows, ObjIntConsumer<byte[]> consumer) {
     TermEntries terms = inverted(index);
     if (terms != null) {
-      terms.forEachKey(rows, taker);
+      terms.forEachKey(rows, consumer);
       return;
     }
     List<byte @Nullable []> keys = keys(index, rows);
     for (int row = 0; row < rows.size(); row++) {
       byte[] key = keys.get(row);
       if (key != null) {
-        taker.accept(key, row);
+        consumer.accept(key, row);
       }
     }
   }
@@ -328,13 +328,13 @@ final class TableWriter {
   private List<Keys> keys(Batch rows, boolean removing) {
     List<Keys> keys = new ArrayList<>(indexes.size());
     for (Entries entries : indexes) {
-      if (displaced != null && mayWait(entries)) {
+      if (deferredUnique != null && isDeferrable(entries)) {
         // New keys are assigned after the old entries have been deleted.
         keys.add(
             new Keys(
                 entries,
                 removing
-                    ? displaced.located(places(entries, rows))
+                    ? deferredUnique.currentKeys(places(entries, rows))
                     : Arrays.asList(new byte[rows.size()][])));
       } else if (removing || !entries.removesOnly()) {
         keys.add(keys(entries, rows));
@@ -343,9 +343,9 @@ final class TableWriter {
     return keys;
   }
 
-  private boolean mayWait(Entries entries) {
+  private boolean isDeferrable(Entries entries) {
     IndexDescriptor index = entries.layout().index();
-    return displaced != null && index.unique() && index.deferrable();
+    return deferredUnique != null && index.unique() && index.deferrable();
   }
 
   private static List<EntryLayout.Places> places(Entries entries, Batch rows) {
@@ -355,22 +355,23 @@ final class TableWriter {
   }
 
   /// For a deferrable index, only the unchanged keys are known at this point.
-  private Keys staying(Keys now, Batch rows, List<Keys> old) {
-    Keys before = mayWait(now.entries()) ? find(old, now.entries()) : null;
+  private Keys withUnchangedKeys(Keys current, Batch rows, List<Keys> old) {
+    Keys before = isDeferrable(current.entries()) ? find(old, current.entries()) : null;
     return before == null
-        ? now
+        ? current
         : new Keys(
-            now.entries(), DisplacedEntries.staying(places(now.entries(), rows), before.keys()));
+            current.entries(),
+            DeferredUniqueEntries.unchangedKeys(places(current.entries(), rows), before.keys()));
   }
 
   /// Checks that the rows' unique keys are free, and assigns the missing keys of deferrable
   /// indexes.
-  private void claim(List<Keys> keys, Batch rows, @Nullable List<Keys> old) {
-    requireAbsent(Lists.filter(keys, each -> !mayWait(each.entries())), rows, old);
+  private void claimKeys(List<Keys> keys, Batch rows, @Nullable List<Keys> old) {
+    requireAbsent(Lists.filter(keys, each -> !isDeferrable(each.entries())), rows, old);
     for (Keys each : keys) {
       Entries entries = each.entries();
-      if (displaced != null && mayWait(entries)) {
-        displaced.place(
+      if (deferredUnique != null && isDeferrable(entries)) {
+        deferredUnique.assignKeys(
             entries.layout(),
             places(entries, rows),
             each.keys(),
@@ -385,9 +386,9 @@ final class TableWriter {
     BooleanVector has =
         entries.predicate() == null
             ? null
-            : (BooleanVector) entries.predicate().evaluate(columns, ofKeys);
+            : (BooleanVector) entries.predicate().evaluate(columns, keyContext);
     List<Vector> values =
-        Lists.map(entries.expressions(), each -> each.evaluate(columns, has, ofKeys));
+        Lists.map(entries.expressions(), each -> each.evaluate(columns, has, keyContext));
     boolean vector = entries.layout().index().vector() != null;
     List<byte @Nullable []> keys = new ArrayList<>(rows.size());
     for (int row = 0; row < rows.size(); row++) {
@@ -436,10 +437,10 @@ final class TableWriter {
 
   /// @param old the rows' previous keys; null for new rows
   private void requireAbsent(List<Keys> keys, Batch rows, @Nullable List<Keys> old) {
-    List<EntryWrites.Wanted> wanted = new ArrayList<>();
+    List<EntryWrites.KeyClaim> wanted = new ArrayList<>();
     for (Keys ofIndex : keys) {
       EntryLayout entries = ofIndex.entries().layout();
-      if (!entries.index().unique() || (isDrawn(entries) && writes.maySkipReads())) {
+      if (!entries.index().unique() || (isRandomKey(entries) && writes.maySkipReads())) {
         continue;
       }
       Keys before = old == null ? null : find(old, ofIndex.entries());
@@ -454,14 +455,15 @@ final class TableWriter {
           throw duplicate(ofIndex.entries(), rows, index);
         }
         if (before == null || !Arrays.equals(key, before.keys().get(row))) {
-          wanted.add(new EntryWrites.Wanted(key, () -> duplicate(ofIndex.entries(), rows, index)));
+          wanted.add(
+              new EntryWrites.KeyClaim(key, () -> duplicate(ofIndex.entries(), rows, index)));
         }
       }
     }
-    if (wanted.isEmpty() || writes.presumeVacant(wanted)) {
+    if (wanted.isEmpty() || writes.tryDeferAbsenceCheck(wanted)) {
       return;
     }
-    SqlError taken = Presumed.firstTaken(wanted, writes::get);
+    SqlError taken = BlindWrites.firstDuplicate(wanted, writes::get);
     if (taken != null) {
       throw taken;
     }
@@ -469,7 +471,7 @@ final class TableWriter {
 
   /// Returns whether this is the hidden key of a table without a primary key. Such keys are random
   /// UUIDs, and are assumed to be free.
-  private boolean isDrawn(EntryLayout entries) {
+  private boolean isRandomKey(EntryLayout entries) {
     return entries.index().primary()
         && layout.table().columns().get(entries.parts().getFirst().ordinal()).hidden();
   }
@@ -488,7 +490,7 @@ final class TableWriter {
       values[i] =
           part.ordinal() >= 0
               ? one.columns().get(part.ordinal()).get(0)
-              : entries.expressions().get(part.expression()).evaluate(one, ofKeys).get(0);
+              : entries.expressions().get(part.expression()).evaluate(one, keyContext).get(0);
     }
     return values;
   }
@@ -511,6 +513,6 @@ final class TableWriter {
 
   /// Checks rows against the table's domain, `NOT NULL` and `CHECK` constraints.
   void check(Batch rows) {
-    conditions.require(rows);
+    constraints.require(rows);
   }
 }

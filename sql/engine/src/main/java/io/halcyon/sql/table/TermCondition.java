@@ -76,10 +76,11 @@ record TermCondition(
     for (BoundExpression condition : conditions) {
       for (int part = 0; part < subjects.size(); part++) {
         OperatorClass operators = Objects.requireNonNull(index.index().parts().get(part).terms());
-        Asked asked = Asked.of(condition, Comparison.subject(subjects.get(part)));
-        if (asked != null && serves(operators, asked.kind())) {
+        TermOperation operation =
+            TermOperation.of(condition, Comparison.subject(subjects.get(part)));
+        if (operation != null && serves(operators, operation.kind())) {
           TermCondition served =
-              new TermCondition(condition, part, operators, asked.kind(), asked.value());
+              new TermCondition(condition, part, operators, operation.kind(), operation.value());
           if (served.mayNarrow()) {
             found.add(served);
             break;
@@ -91,8 +92,8 @@ record TermCondition(
   }
 
   /// The relation and the value that a predicate applies to an indexed part.
-  private record Asked(Kind kind, BoundExpression value) {
-    static @Nullable Asked of(BoundExpression condition, BoundExpression subject) {
+  private record TermOperation(Kind kind, BoundExpression value) {
+    static @Nullable TermOperation of(BoundExpression condition, BoundExpression subject) {
       Comparison comparison = Comparison.of(condition);
       if (comparison != null && comparison.kind() == Comparison.Kind.EQUAL) {
         return IndexMatch.comparable(subject.type(), comparison.valueType())
@@ -117,11 +118,11 @@ record TermCondition(
       String function = call.function().implementation();
       BoundExpression left = call.arguments().getFirst();
       BoundExpression right = call.arguments().getLast();
-      Asked asked = of(KINDS.get(function), left, right, subject);
-      return asked == null ? of(SWAPPED.get(function), right, left, subject) : asked;
+      TermOperation operation = of(KINDS.get(function), left, right, subject);
+      return operation == null ? of(SWAPPED.get(function), right, left, subject) : operation;
     }
 
-    private static @Nullable Asked of(
+    private static @Nullable TermOperation of(
         @Nullable Kind kind,
         BoundExpression ofRow,
         BoundExpression value,
@@ -130,7 +131,7 @@ record TermCondition(
               && !value.type().isNondeterministic()
               && Comparison.isFixed(value)
               && isSame(Comparison.subject(ofRow), subject)
-          ? new Asked(kind, value)
+          ? new TermOperation(kind, value)
           : null;
     }
 
@@ -174,7 +175,7 @@ record TermCondition(
       case ANSWERS -> TermSearch.of((TsQuery) given, part);
       case IS_CONTAINED, OVERLAPS, HAS_ANY_KEY -> TermSearch.anyOf(terms);
       // Similar texts share at least the threshold fraction of either text's trigrams.
-      case IS_SIMILAR -> TermSearch.shareOf(terms, threshold.getAsDouble());
+      case IS_SIMILAR -> TermSearch.fractionOf(terms, threshold.getAsDouble());
       case CONTAINS, HAS_ELEMENT, HAS_KEY, HAS_ALL_KEYS, MATCHES, EQUALS ->
           TermSearch.allOf(terms.all());
     };

@@ -45,33 +45,33 @@ final class TermEntries {
   }
 
   /// Passes the key of each entry of the rows to a consumer, with the row's position.
-  void forEachKey(Batch rows, ObjIntConsumer<byte[]> taker) {
+  void forEachKey(Batch rows, ObjIntConsumer<byte[]> consumer) {
     List<Indexed> indexed = indexed(rows);
     for (int row = 0; row < rows.size(); row++) {
       for (long term : terms(indexed.get(row))) {
-        taker.accept(key(indexed.get(row), term), row);
+        consumer.accept(key(indexed.get(row), term), row);
       }
     }
   }
 
   void insert(Batch rows, EntryWrites writes) {
-    forEachKey(rows, (key, _) -> writes.derive(key, EntryLayout.NO_VALUE));
+    forEachKey(rows, (key, _) -> writes.writeDerived(key, EntryLayout.NO_VALUE));
   }
 
   void delete(Batch rows, EntryWrites writes) {
-    forEachKey(rows, (key, _) -> writes.derive(key, null));
+    forEachKey(rows, (key, _) -> writes.writeDerived(key, null));
   }
 
   /// Writes only the entries that differ.
   void update(Batch before, Batch after, EntryWrites writes) {
     List<Indexed> old = indexed(before);
-    List<Indexed> now = indexed(after);
+    List<Indexed> current = indexed(after);
     // All deletions come first, because a row may take another row's old primary key.
-    onlyOf(old, now, key -> writes.derive(key, null));
-    onlyOf(now, old, key -> writes.derive(key, EntryLayout.NO_VALUE));
+    onlyOf(old, current, key -> writes.writeDerived(key, null));
+    onlyOf(current, old, key -> writes.writeDerived(key, EntryLayout.NO_VALUE));
   }
 
-  private void onlyOf(List<Indexed> rows, List<Indexed> others, Consumer<byte[]> taker) {
+  private void onlyOf(List<Indexed> rows, List<Indexed> others, Consumer<byte[]> consumer) {
     for (int i = 0; i < rows.size(); i++) {
       Indexed row = rows.get(i);
       Indexed other = others.get(i);
@@ -80,7 +80,7 @@ final class TermEntries {
         Set<Long> shared = stays ? terms(other) : Set.of();
         for (long term : terms(row)) {
           if (!shared.contains(term)) {
-            taker.accept(key(row, term));
+            consumer.accept(key(row, term));
           }
         }
       }

@@ -16,16 +16,16 @@ import org.jspecify.annotations.Nullable;
 /// @param conditions at least one predicate
 record TermScan(IndexLayout index, List<TermCondition> conditions) {
   /// There are no statistics on terms, so this is PostgreSQL's default selectivity for equality.
-  static final double SHARE = 0.005;
+  static final double SELECTIVITY = 0.005;
 
   /// The cost of a row on which a shard evaluates such predicates, relative to reading an entry.
   private static final double SHARD_ROW_COST = 0.25;
 
   /// A search falls back to a full scan once it has cost this fraction of one. If the matches are
   /// spread evenly, it takes at most 1.6 times as long as the better of the two plans.
-  private static final double PATIENCE = 0.25;
+  private static final double COST_LIMIT_FRACTION = 0.25;
 
-  private static final double PATIENCE_MIN = 8_000;
+  private static final double COST_LIMIT_MIN = 8_000;
 
   /// Returns the scan through an index; null if the index serves none of the predicates.
   static @Nullable TermScan of(IndexLayout index, List<BoundExpression> conditions) {
@@ -39,30 +39,33 @@ record TermScan(IndexLayout index, List<TermCondition> conditions) {
   /// Returns the cost after which a search falls back to scanning all remaining rows.
   ///
   /// @param rows the table's row count
-  double patience(double rows, boolean inAnyOrder) {
+  double costLimit(double rows, boolean inAnyOrder) {
     // The similarity operator depends on a session setting, so shards cannot evaluate it.
     boolean atShards =
         inAnyOrder && !Lists.any(conditions, each -> each.kind() == TermCondition.Kind.IS_SIMILAR);
-    return Math.max(PATIENCE_MIN, PATIENCE * rows * (atShards ? SHARD_ROW_COST : 1));
+    return Math.max(COST_LIMIT_MIN, COST_LIMIT_FRACTION * rows * (atShards ? SHARD_ROW_COST : 1));
   }
 
   /// Returns a function that opens the scan in a transaction.
   ///
   /// @param ranges the ranges of the primary index
-  /// @param patience the cost after which the search falls back to a full scan
+  /// @param costLimit the cost after which the search falls back to a full scan
   Function<StorageTransaction, EntrySource> rows(
-      List<KeyRange> ranges, long rowsMax, double patience, EvaluationContext context) {
+      List<KeyRange> ranges, long rowsMax, double costLimit, EvaluationContext context) {
     TermSearch search = TermSearch.of(conditions, context);
     if (search == null || ranges.isEmpty() || ranges.getFirst().end() == null) {
       return in ->
           new EntrySource(
-              in, ranges, new EntrySource.Manner(false, rowsMax, Integer.MAX_VALUE), null);
+              in,
+              ranges,
+              new EntrySource.RangeReadOptions(false, rowsMax, Integer.MAX_VALUE),
+              null);
     }
     KeyRange within =
         ranges.size() == 1
             ? ranges.getFirst()
             : new KeyRange(ranges.getFirst().start(), ranges.getLast().end(), null);
     return in ->
-        EntrySource.of(in, new Postings(in, index.entries(), search, within, patience), rowsMax);
+        EntrySource.of(in, new Postings(in, index.entries(), search, within, costLimit), rowsMax);
   }
 }

@@ -37,8 +37,8 @@ record TermSearch(List<Long> terms, int needed) {
   /// Returns a search for rows that have a given fraction of the terms. The fraction is between 0
   /// and 1 and was computed in single precision. Returns null if the set of terms is incomplete or
   /// no term is required.
-  static @Nullable TermSearch shareOf(Terms terms, double share) {
-    int needed = (int) Math.ceil(terms.all().size() * share * (1 - 1e-6));
+  static @Nullable TermSearch fractionOf(Terms terms, double fraction) {
+    int needed = (int) Math.ceil(terms.all().size() * fraction * (1 - 1e-6));
     return terms.tooMany() || needed == 0 ? null : new TermSearch(List.copyOf(terms.all()), needed);
   }
 

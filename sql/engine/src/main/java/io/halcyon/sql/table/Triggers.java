@@ -11,13 +11,13 @@ import io.halcyon.sql.catalog.Routines;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
-import io.halcyon.sql.context.Acting;
-import io.halcyon.sql.context.Firing;
+import io.halcyon.sql.context.SecurityContext;
+import io.halcyon.sql.context.TriggerContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
-import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,17 +35,17 @@ import org.jspecify.annotations.Nullable;
 /// (docs/adr/0072). The generated columns of input rows have not been computed yet. Owned by the
 /// session's thread.
 public final class Triggers {
-  private final Changes changes;
+  private final TableModifier tableModifier;
 
-  Triggers(Changes changes) {
-    this.changes = changes;
+  Triggers(TableModifier tableModifier) {
+    this.tableModifier = tableModifier;
   }
 
   /// The rows that were modified.
   ///
   /// @param places their positions among the input rows; null if all input rows were modified
   /// @param rows the new rows, or the old rows for a delete
-  public record Done(int @Nullable [] places, Batch rows) {
+  public record ModifiedRows(int @Nullable [] places, Batch rows) {
     /// Selects the modified rows from a batch that has one row for each input row.
     public Batch of(Batch all) {
       return places == null ? all : all.select(places, places.length);
@@ -61,21 +61,27 @@ public final class Triggers {
   /// happens once for each table and event, regardless of the number of rows.
   ///
   /// @param assigned the ordinals of the columns that an update assigns
-  public void statement(TableDescriptor table, Event event, Set<Integer> assigned) {
+  public void fireBeforeStatement(TableDescriptor table, Event event, Set<Integer> assigned) {
     if (table.partitioned()) {
       // Rows are routed by this version of the table, so the commit must validate it.
-      var _ = changes.layout(table.id());
+      var _ = tableModifier.layout(table.id());
     }
-    if (table.triggers().isEmpty() || !changes.now().begun.add(List.of(table.id(), event))) {
+    if (table.triggers().isEmpty()
+        || !tableModifier
+            .currentStatement()
+            .firedStatementTriggers
+            .add(List.of(table.id(), event))) {
       return;
     }
     // `AFTER` triggers fire in the reverse order in which their events began.
-    begin(table, event, assigned).reversed().forEach(changes.now().afterStatement::addFirst);
+    begin(table, event, assigned)
+        .reversed()
+        .forEach(tableModifier.currentStatement().afterStatement::addFirst);
   }
 
-  /// As {@link #statement}, for one of the tables that `TRUNCATE` is about to empty.
-  public void truncating(TableDescriptor table) {
-    changes.now().afterStatement.addAll(begin(table, Event.TRUNCATE, Set.of()));
+  /// As {@link #fireBeforeStatement}, for one of the tables that `TRUNCATE` is about to empty.
+  public void fireBeforeTruncate(TableDescriptor table) {
+    tableModifier.currentStatement().afterStatement.addAll(begin(table, Event.TRUNCATE, Set.of()));
   }
 
   /// Fires the `BEFORE` statement triggers, and returns the calls of the `AFTER` statement
@@ -85,7 +91,7 @@ public final class Triggers {
     for (TriggerDescriptor trigger : of(table, event, assigned, false)) {
       Runnable call =
           () -> {
-            if (holds(trigger, table, null, null)) {
+            if (conditionHolds(trigger, table, null, null)) {
               var _ = call(firing(trigger, event, table, null, null));
             }
           };
@@ -100,44 +106,46 @@ public final class Triggers {
 
   /// Inserts rows, and returns the rows that were actually inserted.
   ///
-  /// @param admission receives the rows after the `BEFORE` triggers; may throw
-  public Batch insert(TableDescriptor table, Batch rows, Consumer<Batch> admission) {
+  /// @param rowCheck receives the rows after the `BEFORE` triggers; may throw
+  public Batch insert(TableDescriptor table, Batch rows, Consumer<Batch> rowCheck) {
     if (table.partitioned()) {
-      return new PartitionedWrites(changes, table).insert(rows, admission);
+      return new PartitionedWrites(tableModifier, table).insert(rows, rowCheck);
     }
     List<Batch> done = new ArrayList<>();
-    for (Batch portion : portions(table, rows)) {
-      Batch proposed = proposed(table, portion);
-      admission.accept(proposed);
-      add(table, proposed);
+    for (Batch batch : writeBatches(table, rows)) {
+      Batch proposed = fireBeforeInsert(table, batch);
+      rowCheck.accept(proposed);
+      insertProposed(table, proposed);
       done.add(proposed);
     }
-    return together(table, done);
+    return concat(table, done);
   }
 
   /// Splits rows into the batches in which they have to be written. A trigger that reads tables
   /// must see the earlier rows, so each row is then written before the trigger fires for the next.
-  public List<Batch> portions(TableDescriptor table, Batch rows) {
-    Routines routines = changes.catalog().routines();
-    boolean looks =
+  public List<Batch> writeBatches(TableDescriptor table, Batch rows) {
+    Routines routines = tableModifier.catalog().routines();
+    boolean readsTables =
         rows.size() > 1
             && Lists.any(routines.betweenRows(table), id -> routines.of(id).reach() != Reach.NONE);
-    return looks
+    return readsTables
         ? IntStream.range(0, rows.size()).mapToObj(row -> rows.select(new int[] {row}, 1)).toList()
         : List.of(rows);
   }
 
   /// Fires the `BEFORE INSERT` row triggers for one batch, and returns the resulting rows with
   /// their generated columns.
-  public Batch proposed(TableDescriptor table, Batch rows) {
-    Batch proposed = whole(table, before(table, Event.INSERT, Set.of(), null, rows).rows());
+  public Batch fireBeforeInsert(TableDescriptor table, Batch rows) {
+    Batch proposed =
+        withGeneratedColumns(
+            table, fireBeforeRows(table, Event.INSERT, Set.of(), null, rows).rows());
     if (table.partition() != null
         && Lists.any(
             of(table, Event.INSERT, Set.of(), true),
             each -> each.before() && table.inheritedFrom(each.id()) != 0)) {
-      PartitionRouter router = changes.tables().router();
-      if (!router.rejected(table, proposed, changes.context()).isEmpty()
-          && router.rejected(table, rows, changes.context()).isEmpty()) {
+      PartitionRouter router = tableModifier.tables().router();
+      if (!router.rejected(table, proposed, tableModifier.context()).isEmpty()
+          && router.rejected(table, rows, tableModifier.context()).isEmpty()) {
         throw SqlError.unsupported(
             "moving row to another partition during a BEFORE FOR EACH ROW trigger");
       }
@@ -145,37 +153,37 @@ public final class Triggers {
     return proposed;
   }
 
-  /// Inserts rows that {@link #proposed} returned.
-  public void add(TableDescriptor table, Batch rows) {
-    changes.insert(table, rows);
-    after(table, Event.INSERT, Set.of(), null, rows);
+  /// Inserts rows that {@link #fireBeforeInsert} returned.
+  public void insertProposed(TableDescriptor table, Batch rows) {
+    tableModifier.insert(table, rows);
+    scheduleAfterRows(table, Event.INSERT, Set.of(), null, rows);
   }
 
   /// Updates rows.
   ///
   /// @param before the old rows, with their stored values
   /// @param assigned the ordinals of the columns that the statement assigns
-  /// @param admission see {@link #insert}
-  public Done update(
+  /// @param rowCheck see {@link #insert}
+  public ModifiedRows update(
       TableDescriptor table,
       Batch before,
       Batch after,
       Set<Integer> assigned,
-      Consumer<Batch> admission) {
+      Consumer<Batch> rowCheck) {
     if (table.partitioned()) {
-      return new PartitionedWrites(changes, table).update(before, after, assigned, admission);
+      return new PartitionedWrites(tableModifier, table).update(before, after, assigned, rowCheck);
     }
-    List<Batch> olds = portions(table, before);
-    List<Batch> news = portions(table, after);
-    List<Done> done = new ArrayList<>();
+    List<Batch> olds = writeBatches(table, before);
+    List<Batch> news = writeBatches(table, after);
+    List<ModifiedRows> done = new ArrayList<>();
     for (int i = 0; i < olds.size(); i++) {
-      Done wanted = before(table, Event.UPDATE, assigned, olds.get(i), news.get(i));
+      ModifiedRows wanted = fireBeforeRows(table, Event.UPDATE, assigned, olds.get(i), news.get(i));
       Batch old = wanted.of(olds.get(i));
-      Batch now = whole(table, wanted.rows());
-      admission.accept(now);
-      changes.update(table, old, now);
-      after(table, Event.UPDATE, assigned, old, now);
-      done.add(new Done(wanted.places(), now));
+      Batch newValue = withGeneratedColumns(table, wanted.rows());
+      rowCheck.accept(newValue);
+      tableModifier.update(table, old, newValue);
+      scheduleAfterRows(table, Event.UPDATE, assigned, old, newValue);
+      done.add(new ModifiedRows(wanted.places(), newValue));
     }
     return joined(table, done);
   }
@@ -183,43 +191,43 @@ public final class Triggers {
   /// Deletes rows.
   ///
   /// @param rows the rows with their stored values
-  public Done delete(TableDescriptor table, Batch rows) {
+  public ModifiedRows delete(TableDescriptor table, Batch rows) {
     if (table.partitioned()) {
-      return new PartitionedWrites(changes, table).delete(rows);
+      return new PartitionedWrites(tableModifier, table).delete(rows);
     }
-    List<Done> done = new ArrayList<>();
-    for (Batch portion : portions(table, rows)) {
-      Done wanted =
-          before(table, Event.DELETE, Set.of(), portion, TableWriter.narrowed(table, portion));
-      Batch old = wanted.of(portion);
-      changes.delete(table, old);
-      after(table, Event.DELETE, Set.of(), old, null);
-      done.add(new Done(wanted.places(), TableWriter.narrowed(table, old)));
+    List<ModifiedRows> done = new ArrayList<>();
+    for (Batch batch : writeBatches(table, rows)) {
+      ModifiedRows wanted =
+          fireBeforeRows(table, Event.DELETE, Set.of(), batch, TableWriter.narrowed(table, batch));
+      Batch old = wanted.of(batch);
+      tableModifier.delete(table, old);
+      scheduleAfterRows(table, Event.DELETE, Set.of(), old, null);
+      done.add(new ModifiedRows(wanted.places(), TableWriter.narrowed(table, old)));
     }
     return joined(table, done);
   }
 
   /// @param done the result of the only batch, or one result for each row
-  private Done joined(TableDescriptor table, List<Done> done) {
+  private ModifiedRows joined(TableDescriptor table, List<ModifiedRows> done) {
     if (done.size() == 1) {
       return done.getFirst();
     }
     int[] places =
         IntStream.range(0, done.size()).filter(i -> done.get(i).rows().size() > 0).toArray();
-    return new Done(places, together(table, Lists.map(done, Done::rows)));
+    return new ModifiedRows(places, concat(table, Lists.map(done, ModifiedRows::rows)));
   }
 
-  private static Batch together(TableDescriptor table, List<Batch> parts) {
+  private static Batch concat(TableDescriptor table, List<Batch> parts) {
     return parts.size() == 1 ? parts.getFirst() : Batches.concat(parts, columns(table));
   }
 
-  private Batch whole(TableDescriptor table, Batch rows) {
-    return Generated.fill(changes.layout(table.id()), rows, changes.context());
+  private Batch withGeneratedColumns(TableDescriptor table, Batch rows) {
+    return GeneratedColumns.fill(tableModifier.layout(table.id()), rows, tableModifier.context());
   }
 
   private List<TriggerDescriptor> of(
       TableDescriptor table, Event event, Set<Integer> assigned, boolean eachRow) {
-    if (table.triggers().isEmpty() || changes.asReplica()) {
+    if (table.triggers().isEmpty() || tableModifier.isReplicaRole()) {
       return List.of();
     }
     return Lists.filter(
@@ -239,7 +247,7 @@ public final class Triggers {
   /// modifications.
   ///
   /// @param rows the new rows, or the old rows for a delete
-  Done before(
+  ModifiedRows fireBeforeRows(
       TableDescriptor table, Event event, Set<Integer> assigned, @Nullable Batch old, Batch rows) {
     List<TriggerDescriptor> triggers =
         Lists.filter(
@@ -250,50 +258,51 @@ public final class Triggers {
                         || !BuiltInTriggers.has(each.function())
                         || new TsVectorTrigger(table, each).readsAny(assigned)));
     if (triggers.isEmpty()) {
-      return new Done(null, rows);
+      return new ModifiedRows(null, rows);
     }
     List<@Nullable Object[]> left = new ArrayList<>();
     IntStream.Builder places = IntStream.builder();
     for (int row = 0; row < rows.size(); row++) {
-      @Nullable Object[] was = old == null ? null : old.row(row);
-      @Nullable Object[] now = rows.row(row);
-      for (int i = 0; now != null && i < triggers.size(); i++) {
+      @Nullable Object[] previous = old == null ? null : old.row(row);
+      @Nullable Object[] newValue = rows.row(row);
+      for (int i = 0; newValue != null && i < triggers.size(); i++) {
         @Nullable Object[] returned =
-            forRow(triggers.get(i), event, table, was, event == Event.DELETE ? null : now);
-        now = returned == null || event != Event.DELETE ? returned : now;
+            fireForRow(
+                triggers.get(i), event, table, previous, event == Event.DELETE ? null : newValue);
+        newValue = returned == null || event != Event.DELETE ? returned : newValue;
       }
-      if (now != null) {
-        left.add(now);
+      if (newValue != null) {
+        left.add(newValue);
         places.add(row);
       }
     }
-    return new Done(places.build().toArray(), Batches.of(left, columns(table)));
+    return new ModifiedRows(places.build().toArray(), Batches.of(left, columns(table)));
   }
 
   /// Adds changed rows to the transition tables of a table's triggers.
   public void capture(
-      TableDescriptor table, Event event, @Nullable Batch old, @Nullable Batch now) {
+      TableDescriptor table, Event event, @Nullable Batch old, @Nullable Batch newValue) {
     if (Lists.any(
         table.triggers(), each -> each.readsTransitions() && each.events().contains(event))) {
-      Firing.Transitions all =
-          changes
-              .now()
+      TriggerContext.Transitions all =
+          tableModifier
+              .currentStatement()
               .transitions
               .computeIfAbsent(
                   List.of(table.id(), event),
-                  _ -> new Firing.Transitions(new ArrayList<>(), new ArrayList<>()));
-      note(table, old, all.old());
-      note(table, now, all.now());
+                  _ -> new TriggerContext.Transitions(new ArrayList<>(), new ArrayList<>()));
+      addTransitionRows(table, old, all.oldRows());
+      addTransitionRows(table, newValue, all.newRows());
     }
   }
 
-  void after(
+  void scheduleAfterRows(
       TableDescriptor table,
       Event event,
       Set<Integer> assigned,
       @Nullable Batch old,
-      @Nullable Batch now) {
-    capture(table, event, old, now);
+      @Nullable Batch newValue) {
+    capture(table, event, old, newValue);
     List<TriggerDescriptor> triggers =
         Lists.filter(of(table, event, assigned, true), each -> !each.before());
     if (triggers.isEmpty()) {
@@ -301,7 +310,7 @@ public final class Triggers {
     }
     // A `WHEN` condition is evaluated now, as the row changes. Only the call waits for the end of
     // the statement.
-    int size = Objects.requireNonNull(old == null ? now : old).size();
+    int size = Objects.requireNonNull(old == null ? newValue : old).size();
     int count = triggers.size();
     BitSet due = new BitSet();
     for (int i = 0; i < size * count; i++) {
@@ -309,15 +318,15 @@ public final class Triggers {
       due.set(
           i,
           trigger.condition() == null
-              || holds(trigger, table, row(old, i / count), row(now, i / count)));
+              || conditionHolds(trigger, table, row(old, i / count), row(newValue, i / count)));
     }
     if (due.isEmpty()) {
       return;
     }
-    Supplier<Batch> keptOld = old == null ? null : changes.retain(table, old);
-    Supplier<Batch> keptNew = now == null ? null : changes.retain(table, now);
-    changes
-        .now()
+    Supplier<Batch> keptOld = old == null ? null : tableModifier.retain(table, old);
+    Supplier<Batch> keptNew = newValue == null ? null : tableModifier.retain(table, newValue);
+    tableModifier
+        .currentStatement()
         .afterRows
         .add(() -> {
           Batch before = keptOld == null ? null : keptOld.get();
@@ -337,12 +346,13 @@ public final class Triggers {
     return rows == null ? null : rows.row(index);
   }
 
-  private void note(TableDescriptor table, @Nullable Batch rows, List<Batch> all) {
+  private void addTransitionRows(TableDescriptor table, @Nullable Batch rows, List<Batch> all) {
     if (rows != null && rows.size() > 0) {
       all.add(
           new Batch(
-              rows.size(), Arrays.stream(shown(table)).mapToObj(rows.columns()::get).toList()));
-      changes.retained().inMemory(Footprint.of(all.getLast()));
+              rows.size(),
+              Arrays.stream(visibleColumns(table)).mapToObj(rows.columns()::get).toList()));
+      tableModifier.retained().accountMemory(SizeEstimator.of(all.getLast()));
     }
   }
 
@@ -351,70 +361,73 @@ public final class Triggers {
       Event event,
       TableDescriptor table,
       @Nullable Object @Nullable [] old,
-      @Nullable Object @Nullable [] now) {
-    Firing firing = firing(trigger, event, table, old, now);
-    if (changes.deferrals().deferred(trigger)) {
-      long bytes = bytes(firing.old()) + bytes(firing.now());
-      String writer = changes.context().session().user();
-      changes
-          .deferrals()
-          .runOrKeep(new Deferrals.Due(trigger, table.id(), bytes, () -> callLate(firing, writer)));
+      @Nullable Object @Nullable [] newValue) {
+    TriggerContext triggerContext = firing(trigger, event, table, old, newValue);
+    if (tableModifier.deferredConstraints().isDeferred(trigger)) {
+      long bytes = bytes(triggerContext.oldRow()) + bytes(triggerContext.newRow());
+      String writer = tableModifier.context().session().user();
+      tableModifier
+          .deferredConstraints()
+          .runOrDefer(
+              new DeferredConstraints.PendingAction(
+                  trigger, table.id(), bytes, () -> fireDeferred(triggerContext, writer)));
     } else {
-      var _ = call(firing);
+      var _ = call(triggerContext);
     }
   }
 
   private static long bytes(@Nullable Object @Nullable [] row) {
-    return row == null ? 0 : Footprint.of(row);
+    return row == null ? 0 : SizeEstimator.of(row);
   }
 
   /// Fires a deferred trigger. Objects may have been renamed since, and the trigger may have been
   /// dropped.
-  private void callLate(Firing was, String writer) {
-    Acting acting = Acting.of(changes.context().session());
-    if (acting.reason() == Acting.Reason.DEFINER && !acting.user().equals(writer)) {
+  private void fireDeferred(TriggerContext previous, String writer) {
+    SecurityContext securityContext = SecurityContext.of(tableModifier.context().session());
+    if (securityContext.reason() == SecurityContext.Reason.DEFINER
+        && !securityContext.user().equals(writer)) {
       throw new SqlError(
               SqlState.INSUFFICIENT_PRIVILEGE,
               "cannot fire another role's deferred trigger within a security-definer function")
           .withHint("Run SET CONSTRAINTS ALL IMMEDIATE before the call.");
     }
-    TableDescriptor table = changes.catalog().table(was.table().id());
+    TableDescriptor table = tableModifier.catalog().table(previous.table().id());
     for (TriggerDescriptor trigger :
-        Lists.filter(table.triggers(), each -> each.id() == was.trigger().id())) {
+        Lists.filter(table.triggers(), each -> each.id() == previous.trigger().id())) {
       var _ =
           call(
-              new Firing(
+              new TriggerContext(
                   trigger,
-                  was.event(),
+                  previous.event(),
                   table,
                   named(table),
-                  changes.schemaOf(table),
-                  was.old(),
-                  was.now(),
-                  was.transitions(),
-                  was.role()));
+                  tableModifier.schemaOf(table),
+                  previous.oldRow(),
+                  previous.newRow(),
+                  previous.transitions(),
+                  previous.role()));
     }
   }
 
   /// Fires a trigger for a row if its condition holds. Returns the row to continue with, or null to
   /// skip the row.
-  private @Nullable Object @Nullable [] forRow(
+  private @Nullable Object @Nullable [] fireForRow(
       TriggerDescriptor trigger,
       Event event,
       TableDescriptor table,
       @Nullable Object @Nullable [] old,
-      @Nullable Object @Nullable [] now) {
-    @Nullable Object[] given = Objects.requireNonNull(now == null ? old : now);
-    if (!holds(trigger, table, old, now)) {
+      @Nullable Object @Nullable [] newValue) {
+    @Nullable Object[] given = Objects.requireNonNull(newValue == null ? old : newValue);
+    if (!conditionHolds(trigger, table, old, newValue)) {
       return given;
     }
     if (BuiltInTriggers.has(trigger.function())) {
       return new TsVectorTrigger(table, trigger).apply(given);
     }
-    if (!(call(firing(trigger, event, table, old, now)) instanceof Object[] returned)) {
+    if (!(call(firing(trigger, event, table, old, newValue)) instanceof Object[] returned)) {
       return null;
     }
-    int[] shown = shown(table);
+    int[] shown = visibleColumns(table);
     @Nullable Object[] row = Arrays.copyOf(given, table.columns().size());
     for (int i = 0; i < shown.length; i++) {
       row[shown[i]] = returned[i];
@@ -422,60 +435,64 @@ public final class Triggers {
     return row;
   }
 
-  private static int[] shown(TableDescriptor table) {
+  private static int[] visibleColumns(TableDescriptor table) {
     return IntStream.range(0, table.columns().size())
         .filter(i -> !table.columns().get(i).hidden())
         .toArray();
   }
 
-  private Firing firing(
+  private TriggerContext firing(
       TriggerDescriptor trigger,
       Event event,
       TableDescriptor table,
       @Nullable Object @Nullable [] old,
-      @Nullable Object @Nullable [] now) {
-    int[] shown = shown(table);
-    Firing.Transitions transitions =
+      @Nullable Object @Nullable [] newValue) {
+    int[] shown = visibleColumns(table);
+    TriggerContext.Transitions transitions =
         trigger.readsTransitions()
-            ? changes
-                .now()
+            ? tableModifier
+                .currentStatement()
                 .transitions
-                .getOrDefault(List.of(table.id(), event), Firing.Transitions.NONE)
-            : Firing.Transitions.NONE;
-    return new Firing(
+                .getOrDefault(List.of(table.id(), event), TriggerContext.Transitions.NONE)
+            : TriggerContext.Transitions.NONE;
+    return new TriggerContext(
         trigger,
         event,
         table,
         named(table),
-        changes.schemaOf(table),
+        tableModifier.schemaOf(table),
         pick(old, shown),
-        pick(now, shown),
+        pick(newValue, shown),
         transitions,
-        changes.now().cascading
-            ? changes.catalog().callerFor(table.id(), trigger.function()).name()
+        tableModifier.currentStatement().cascading
+            ? tableModifier.catalog().callerFor(table.id(), trigger.function()).name()
             : null);
   }
 
-  private @Nullable Object call(Firing firing) {
-    return changes
+  private @Nullable Object call(TriggerContext triggerContext) {
+    return tableModifier
         .context()
         .session()
         .services()
-        .call(firing.trigger().function(), List.of(), new @Nullable Object[0], firing);
+        .call(
+            triggerContext.trigger().function(),
+            List.of(),
+            new @Nullable Object[0],
+            triggerContext);
   }
 
-  private boolean holds(
+  private boolean conditionHolds(
       TriggerDescriptor trigger,
       TableDescriptor table,
       @Nullable Object @Nullable [] old,
-      @Nullable Object @Nullable [] now) {
-    BoundExpression condition = changes.layout(table.id()).conditionOf(trigger);
+      @Nullable Object @Nullable [] newValue) {
+    BoundExpression condition = tableModifier.layout(table.id()).conditionOf(trigger);
     if (condition == null) {
       return true;
     }
-    Batch both = Batches.beside(one(table, old), one(table, now));
+    Batch both = Batches.beside(one(table, old), one(table, newValue));
     return CompiledExpression.of(condition, both.columns().size())
-            .filter(both, changes.context())
+            .filter(both, tableModifier.context())
             .size()
         > 0;
   }
@@ -511,7 +528,7 @@ public final class Triggers {
     }
     Set<Integer> sources = new HashSet<>(Set.of(column));
     BoundTrees.addColumns(
-        Objects.requireNonNull(changes.layout(table.id()).defaults().get(column)), sources);
+        Objects.requireNonNull(tableModifier.layout(table.id()).defaults().get(column)), sources);
     return Lists.any(sources, assigned::contains)
         || Lists.any(
             table.triggers(),

@@ -2,7 +2,7 @@ package io.halcyon.sql.table;
 
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.bound.BoundChange;
+import io.halcyon.sql.bound.BoundDml;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bytes.ByteSource;
@@ -18,8 +18,8 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.Folding;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Operators;
-import io.halcyon.sql.memory.Footprint;
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.memory.SizeEstimator;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
@@ -70,9 +70,9 @@ final class UpdatePushdown {
     this.columns = layout.table().columns();
   }
 
-  /// Returns the patch for an update that sets only {@linkplain NamedRow#looseColumns independent
-  /// columns}; null if the router has to read the row.
-  byte @Nullable [] patch(BoundChange.Update update, int rowVersion) {
+  /// Returns the patch for an update that sets only {@linkplain BlindWriteTarget#independentColumns
+  /// independent columns}; null if the router has to read the row.
+  byte @Nullable [] patch(BoundDml.Update update, int rowVersion) {
     Map<Integer, @Nullable Object> constants = new HashMap<>();
     try {
       if (!addAssignments(update.assignments(), constants)
@@ -102,11 +102,11 @@ final class UpdatePushdown {
       Map<Integer, BoundExpression> all, Map<Integer, @Nullable Object> constants) {
     for (Map.Entry<Integer, BoundExpression> set : all.entrySet()) {
       ColumnDescriptor column = columns.get(set.getKey());
-      BoundExpression value = resolved(set.getValue());
+      BoundExpression value = withKnownValues(set.getValue());
       if (value instanceof BoundExpression.Constant(_, _, _, @Nullable Object constant)) {
         if (constant == null
             ? column.notNull()
-            : Footprint.ofOne(constant) > StoredKey.VALUE_BYTES_MAX) {
+            : SizeEstimator.ofValue(constant) > StoredKey.VALUE_BYTES_MAX) {
           return false;
         }
         constants.put(set.getKey(), constant);
@@ -131,14 +131,14 @@ final class UpdatePushdown {
   /// still hold.
   private boolean addChecks(Set<Integer> assigned) {
     for (int i = 0; i < layout.checks().size(); i++) {
-      BoundExpression check = resolved(layout.checks().get(i));
+      BoundExpression check = withKnownValues(layout.checks().get(i));
       Set<Integer> read = new HashSet<>();
       BoundTrees.addColumns(check, read);
-      boolean holds =
+      boolean stillHolds =
           layout.table().checks().get(i).validated()
               && Collections.disjoint(read, assigned)
               && ExpressionCodec.writes(layout.checks().get(i), columns.size());
-      if (!holds && !addCheck(check)) {
+      if (!stillHolds && !addCheck(check)) {
         return false;
       }
     }
@@ -151,8 +151,8 @@ final class UpdatePushdown {
 
   /// The router evaluates `RETURNING` after the commit, so the leader first checks that the
   /// evaluation cannot fail.
-  private boolean addReturning(BoundExpression given) {
-    BoundExpression value = resolved(given);
+  private boolean addReturning(BoundExpression expression) {
+    BoundExpression value = withKnownValues(expression);
     returning.add(value);
     BoundTrees.addColumns(value, returned);
     return switch (value) {
@@ -167,7 +167,7 @@ final class UpdatePushdown {
 
   /// Replaces everything that the router can evaluate with constants, including primary key
   /// columns.
-  private BoundExpression resolved(BoundExpression expression) {
+  private BoundExpression withKnownValues(BoundExpression expression) {
     return withConstants(Folding.fold(expression, context));
   }
 
@@ -176,7 +176,8 @@ final class UpdatePushdown {
       Batch row = decode(new byte[] {RowCodec.FORMAT}, Set.of(column.index()));
       return constant(part, row.columns().get(column.index()).get(0));
     }
-    return NamedRow.isGiven(part) && !BoundTrees.has(part, BoundExpression.Placeholder.class)
+    return BlindWriteTarget.isRowIndependent(part)
+            && !BoundTrees.has(part, BoundExpression.Placeholder.class)
         ? constant(part, CompiledExpression.value(part, context))
         : BoundTrees.replaceChildren(part, this::withConstants);
   }
@@ -207,8 +208,8 @@ final class UpdatePushdown {
   }
 
   private static boolean isBounded(Function function) {
-    return (function.result().carrier() != Carrier.OBJECT
-            && !Lists.any(function.arguments(), type -> type.carrier() == Carrier.OBJECT))
+    return (function.result().physicalType() != PhysicalType.OBJECT
+            && !Lists.any(function.arguments(), type -> type.physicalType() == PhysicalType.OBJECT))
         || Operators.compares(function)
         || BOUNDED.matcher(function.implementation()).matches();
   }
@@ -228,19 +229,20 @@ final class UpdatePushdown {
 
   /// Returns the `RETURNING` row.
   ///
-  /// @param answer the patch result from the commit response
-  Batch returning(byte[] answer) {
-    if (answer.length == 0 && !returned.isEmpty()) {
+  /// @param patchResult the patch result from the commit response
+  Batch returning(byte[] patchResult) {
+    if (patchResult.length == 0 && !returned.isEmpty()) {
       throw new SqlError(
           SqlState.STATEMENT_COMPLETION_UNKNOWN,
           "the update has committed, but its result is older than the retry window");
     }
-    Batch row = decode(returned.isEmpty() ? new byte[] {RowCodec.FORMAT} : answer, returned);
+    Batch row = decode(returned.isEmpty() ? new byte[] {RowCodec.FORMAT} : patchResult, returned);
     return new Batch(
         1,
         Lists.map(
             returning,
-            each -> Vector.repeat(each.type().carrier(), ComputedPatch.evaluate(each, row), 1)));
+            each ->
+                Vector.repeat(each.type().physicalType(), ComputedPatch.evaluate(each, row), 1)));
   }
 
   /// Decodes the given columns into a full-width row. The other columns are NULL.
@@ -248,7 +250,7 @@ final class UpdatePushdown {
     int[] slots = new int[columns.size()];
     VectorBuilder[] out = new VectorBuilder[slots.length];
     for (int i = 0; i < slots.length; i++) {
-      out[i] = new VectorBuilder(columns.get(i).sqlType().carrier(), 1);
+      out[i] = new VectorBuilder(columns.get(i).sqlType().physicalType(), 1);
       slots[i] = ordinals.contains(i) ? i : -1;
       if (slots[i] < 0) {
         out[i].set(0, null);

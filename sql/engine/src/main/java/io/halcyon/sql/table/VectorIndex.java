@@ -6,7 +6,7 @@ import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ValueCodec;
 import io.halcyon.sql.catalog.OperatorClass;
 import io.halcyon.sql.catalog.VectorIndexOptions;
-import io.halcyon.sql.catalog.store.StorageNumbers;
+import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.table.TableLayout.IndexLayout;
@@ -89,7 +89,7 @@ final class VectorIndex {
       return known;
     }
     byte[] head =
-        StorageNumbers.isDraft(layout.entries().storage())
+        StorageIdAllocator.isShadow(layout.entries().storage())
             ? reader.apply(List.of(pieceKey(0))).getFirst()
             : null;
     if (head == null) {

@@ -2,7 +2,7 @@ package io.halcyon.sql.table;
 
 import io.halcyon.core.ring.Tokens;
 import io.halcyon.sql.catalog.VectorIndexOptions;
-import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.value.DenseVector;
 import java.util.Comparator;
 import java.util.List;
@@ -17,11 +17,12 @@ final class VectorSample {
   private static final int POINTS_PER_LIST_MIN = 8;
   private static final int OVERHEAD_BYTES = 32;
 
-  private record Drawn(long hash, DenseVector point) {}
+  private record SampledPoint(long hash, DenseVector point) {}
 
-  private static final Comparator<Drawn> BY_HASH = Comparator.comparingLong(Drawn::hash);
+  private static final Comparator<SampledPoint> BY_HASH =
+      Comparator.comparingLong(SampledPoint::hash);
 
-  private final PriorityQueue<Drawn> kept = new PriorityQueue<>(BY_HASH.reversed());
+  private final PriorityQueue<SampledPoint> kept = new PriorityQueue<>(BY_HASH.reversed());
   private final long bytesMax;
   private long seen;
 
@@ -31,15 +32,15 @@ final class VectorSample {
 
   void add(byte[] rowKey, DenseVector point) {
     seen++;
-    kept.add(new Drawn(Tokens.of(rowKey, 0, rowKey.length), point));
+    kept.add(new SampledPoint(Tokens.of(rowKey, 0, rowKey.length), point));
     if (kept.size() > POINTS_PER_LIST_MIN
-        && kept.size() * (Footprint.ofOne(point) + OVERHEAD_BYTES) > bytesMax) {
+        && kept.size() * (SizeEstimator.ofValue(point) + OVERHEAD_BYTES) > bytesMax) {
       kept.remove();
     }
   }
 
-  /// @param working called often; may throw
-  Centroids centroids(VectorIndexOptions options, Runnable working) {
+  /// @param heartbeat called often; may throw
+  Centroids centroids(VectorIndexOptions options, Runnable heartbeat) {
     if (seen <= VectorTraining.UNTRAINED_VECTORS_MAX) {
       return Centroids.UNTRAINED;
     }
@@ -54,8 +55,8 @@ final class VectorSample {
         kept.stream()
             .sorted(BY_HASH)
             .limit((long) lists * options.valueOf(VectorIndexOptions.EF_CONSTRUCTION))
-            .map(Drawn::point)
+            .map(SampledPoint::point)
             .toList();
-    return new Centroids(KMeans.centres(points, lists, working), seen);
+    return new Centroids(KMeans.centres(points, lists, heartbeat), seen);
   }
 }

@@ -2,8 +2,8 @@ package io.halcyon.sql.table;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
-import io.halcyon.sql.bound.Ranking;
 import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.catalog.VectorIndexOptions;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.VectorSettings;
@@ -11,7 +11,7 @@ import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.execute.Sources;
+import io.halcyon.sql.execute.BatchSources;
 import io.halcyon.sql.fragment.RankedPage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.value.Batch;
@@ -80,7 +80,7 @@ final class VectorScan implements BatchSource {
   /// Returns at least the requested number of rows, or null if an exact scan is needed.
   private @Nullable List<Batch> nearest(DenseVector query) {
     SessionContext session = context.session();
-    Ranking wanted = search.around(query);
+    TopN wanted = search.withQueryVector(query);
     int[] lists = index.probeOrder(index.centroids(transaction::peek), query);
     boolean hnsw = index.options().method() == VectorIndexOptions.Method.HNSW;
     int probes =
@@ -98,7 +98,7 @@ final class VectorScan implements BatchSource {
     while (true) {
       List<KeyRange> ranges =
           Arrays.stream(lists, 0, probes).sorted().mapToObj(index::list).toList();
-      Batch candidates = candidates(ranges, new Ranking(wanted.keys(), count));
+      Batch candidates = candidates(ranges, new TopN(wanted.keys(), count));
       List<Batch> rows = candidates.size() < wanted.count() ? List.of() : matching(candidates);
       if (rows.stream().mapToInt(Batch::size).sum() >= wanted.count()) {
         return rows;
@@ -117,7 +117,7 @@ final class VectorScan implements BatchSource {
   /// least the limit.
   private int hnswProbes(int lists) {
     double breadth =
-        Math.max(VectorSettings.EF_SEARCH.in(context.session()), search.ranking().count());
+        Math.max(VectorSettings.EF_SEARCH.in(context.session()), search.topN().count());
     double degree = index.options().valueOf(VectorIndexOptions.M);
     return (int)
         Math.ceil(
@@ -129,27 +129,27 @@ final class VectorScan implements BatchSource {
   }
 
   /// Returns the nearest entries in the given lists, as full-width rows.
-  private Batch candidates(List<KeyRange> lists, Ranking ranking) {
+  private Batch candidates(List<KeyRange> lists, TopN topN) {
     EntryLayout entries = index.layout().entries();
     List<OutputColumn> columns = access.relation().outputs();
     List<Integer> held =
         IntStream.range(0, table.table().columns().size()).filter(entries::holds).boxed().toList();
     TableAccess all = new TableAccess(access.relation(), held, List.of(), Long.MAX_VALUE, null);
-    ShardWork work = new ShardWork(null, ranking);
+    PushdownSpec pushdown = new PushdownSpec(null, topN);
     RankedPage first =
-        new RankedPage(ranking, Lists.map(columns, OutputColumn::type), columns.size(), context);
+        new RankedPage(topN, Lists.map(columns, OutputColumn::type), columns.size(), context);
     byte[] end = lists.getLast().toBefore();
     BatchSource source;
-    if (Arrays.equals(transaction.knownToShardsUpTo(lists.getFirst().start(), end), end)) {
-      ShardRows shards = ShardRows.of(transaction, entries, all, work, context);
+    if (Arrays.equals(transaction.firstBufferedKey(lists.getFirst().start(), end), end)) {
+      PushdownScan shards = PushdownScan.of(transaction, entries, all, pushdown, context);
       shards.begin(lists, counter);
       source = shards;
     } else {
       // Only ordinary reads see the transaction's own writes.
       source =
-          Sources.widened(
+          BatchSources.widened(
               new RowSource(transaction, table, entries, read(lists), all, context)
-                  .withShards(work),
+                  .withPushdown(pushdown),
               held,
               columns);
     }
@@ -164,19 +164,19 @@ final class VectorScan implements BatchSource {
   /// Returns the requested columns of the candidates that satisfy the predicates.
   private List<Batch> matching(Batch candidates) {
     if (access.conditions().isEmpty()
-        && StoredTables.holds(index.layout().entries(), StoredTables.needed(access))) {
+        && TableReader.coversColumns(index.layout().entries(), TableReader.neededColumns(access))) {
       return List.of(
           new Batch(candidates.size(), Lists.map(access.columns(), candidates.columns()::get)));
     }
     EntrySource rows = read(KeyRange.points(table.primaryKeys(candidates)));
-    return Gathered.from(
+    return BatchCollector.collect(
         new RowSource(transaction, table, table.rows(), rows, access, context),
-        search.ranking().count(),
-        context.room());
+        search.topN().count(),
+        context.expressionMemory());
   }
 
   private EntrySource read(List<KeyRange> ranges) {
-    return new EntrySource(transaction, ranges, EntrySource.Manner.ALL, null);
+    return new EntrySource(transaction, ranges, EntrySource.RangeReadOptions.ALL, null);
   }
 
   @Override

@@ -45,72 +45,81 @@ public final class VectorTraining {
 
   /// Trains the centroids. Reads the table once for each vector index that the backfill builds.
   ///
-  /// @param workers creates a row processor for the backfill when one is needed
+  /// @param processors creates a row processor for the backfill when one is needed
   /// @param bytesMax the memory limit
-  /// @param working called often; may throw
+  /// @param heartbeat called often; may throw
   public static VectorTraining of(
-      RowWork work, Supplier<RowWorker> workers, Storage storage, long bytesMax, Runnable working) {
+      BackfillPlan backfill,
+      Supplier<BackfillRowProcessor> processors,
+      Storage storage,
+      long bytesMax,
+      Runnable heartbeat) {
     Map<Integer, Centroids> byIndex = new HashMap<>();
-    RowWork.Rewrite rewrite = work.rewrite();
+    BackfillPlan.Rewrite rewrite = backfill.rewrite();
     // Converting non-repeatable rows twice would repeat side effects, such as those of nextval().
     boolean repeatable = rewrite == null || rewrite.repeatable();
-    for (IndexDescriptor index : work.after().indexes()) {
+    for (IndexDescriptor index : backfill.after().indexes()) {
       VectorIndexOptions options = index.vector();
-      if (options != null && repeatable && work.built().contains(index.number())) {
+      if (options != null && repeatable && backfill.indexesToBuild().contains(index.number())) {
         VectorSample sample =
             new VectorSample(Math.min(bytesMax / 2, Runtime.getRuntime().maxMemory() / HEAP_PART));
-        RowWorker worker = workers.get();
+        BackfillRowProcessor processor = processors.get();
         forEachBatch(
-            worker, storage, sampler(worker, index.number(), sample).andThen(_ -> working.run()));
-        byIndex.put(index.number(), sample.centroids(options, working));
+            processor,
+            storage,
+            sampler(processor, index.number(), sample).andThen(_ -> heartbeat.run()));
+        byIndex.put(index.number(), sample.centroids(options, heartbeat));
       }
     }
     return new VectorTraining(byIndex);
   }
 
-  private static Consumer<Batch> sampler(RowWorker worker, int number, VectorSample sample) {
-    VectorIndex index = worker.target().vectorIndex(number);
-    EvaluationContext context = worker.target().ofInvariants(worker.context());
-    int width = worker.target().table().columns().size();
+  private static Consumer<Batch> sampler(
+      BackfillRowProcessor processor, int number, VectorSample sample) {
+    VectorIndex index = processor.target().vectorIndex(number);
+    EvaluationContext context = processor.target().invariantContext(processor.context());
+    int width = processor.target().table().columns().size();
     BoundExpression condition = index.layout().predicate();
     CompiledExpression predicate =
         condition == null ? null : CompiledExpression.of(condition, width);
     CompiledExpression subject = CompiledExpression.of(index.layout().subjects().getFirst(), width);
     return read -> {
-      Batch rows = worker.converted(read);
+      Batch rows = processor.convert(read);
       BooleanVector has =
           predicate == null ? null : (BooleanVector) predicate.evaluate(rows, context);
       Vector values = subject.evaluate(rows, has, context);
       for (int row = 0; row < rows.size(); row++) {
         if ((has == null || Boolean.TRUE.equals(has.get(row)))
             && values.get(row) instanceof DenseVector vector) {
-          sample.add(worker.key(read, row), index.point(vector));
+          sample.add(processor.key(read, row), index.point(vector));
         }
       }
     };
   }
 
-  private static void forEachBatch(RowWorker worker, Storage storage, Consumer<Batch> taker) {
-    byte[] end = worker.rows().toBefore();
-    for (byte[] next = worker.rows().start(); !Arrays.equals(next, end); ) {
+  private static void forEachBatch(
+      BackfillRowProcessor processor, Storage storage, Consumer<Batch> consumer) {
+    byte[] end = processor.rows().toBefore();
+    for (byte[] next = processor.rows().start(); !Arrays.equals(next, end); ) {
       KeyRange left = new KeyRange(next, end, null);
       next =
-          storage.look(snapshot -> {
+          storage.readSnapshot(snapshot -> {
             byte[] stop =
-                Objects.requireNonNullElse(worker.stride(snapshot, left, ROWS_PER_SNAPSHOT), end);
-            worker.read(snapshot, List.of(new KeyRange(left.start(), stop, null)), taker);
+                Objects.requireNonNullElse(
+                    processor.chunkEnd(snapshot, left, ROWS_PER_SNAPSHOT), end);
+            processor.read(snapshot, List.of(new KeyRange(left.start(), stop, null)), consumer);
             return stop;
           });
     }
   }
 
-  /// Writes the centroids to the shadow indexes of `worker`, which must still be empty.
+  /// Writes the centroids to the shadow indexes of `processor`, which must still be empty.
   ///
   /// @param notAfter see {@link Storage#load(LongSupplier)}
-  public void store(RowWorker worker, Storage storage, LongSupplier notAfter) {
+  public void store(BackfillRowProcessor processor, Storage storage, LongSupplier notAfter) {
     byIndex.forEach((number, centroids) -> {
       try (KeyLoad load = storage.load(notAfter)) {
-        worker.target().vectorIndex(number).store(centroids, load);
+        processor.target().vectorIndex(number).store(centroids, load);
         load.finish();
       }
     });
@@ -136,11 +145,12 @@ public final class VectorTraining {
     TableAccess access =
         new TableAccess(table.table().relation(""), key, List.of(), Long.MAX_VALUE, null);
     EntrySource entries =
-        new EntrySource(snapshot, List.of(index.allLists()), EntrySource.Manner.ALL, null);
+        new EntrySource(
+            snapshot, List.of(index.allLists()), EntrySource.RangeReadOptions.ALL, null);
     long count = 0;
     try (RowSource rows =
         new RowSource(snapshot, table, index.layout().entries(), entries, access, context)
-            .withShards(ShardWork.NONE)) {
+            .withPushdown(PushdownSpec.NONE)) {
       for (Batch batch = rows.next(); batch != null && count <= limit; batch = rows.next()) {
         count += batch.size();
       }

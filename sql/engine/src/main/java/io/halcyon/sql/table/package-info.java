@@ -1,6 +1,6 @@
 /// Implements tables on the key-value store: it reads and writes rows and index entries, and keeps
-/// them consistent. Package `encoding` defines their byte formats. Start with `StoredTables` and
-/// `Changes`.
+/// them consistent. Package `encoding` defines their byte formats. Start with `TableReader` and
+/// `TableModifier`.
 @NullMarked
 package io.halcyon.sql.table;
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CopyFormatTest {
-  private static final Forced UNFORCED = new Forced(Set.of(), Set.of(), Set.of());
+  private static final ForceOptions UNFORCED = new ForceOptions(Set.of(), Set.of(), Set.of());
   private static final CopyFormat TEXT = CopyFormat.of(List.of(), true, Encoding.UTF8);
   private static final CopyFormat CSV =
       new CopyFormat(false, true, ',', "", Header.NONE, '"', '"', Encoding.UTF8);
@@ -103,7 +103,7 @@ class CopyFormatTest {
   private static Batch batch(List<List<@Nullable String>> rows) {
     List<Vector> vectors = new ArrayList<>();
     for (int column = 0; column < 3; column++) {
-      VectorBuilder builder = new VectorBuilder(Types.TEXT.carrier(), rows.size());
+      VectorBuilder builder = new VectorBuilder(Types.TEXT.physicalType(), rows.size());
       for (List<@Nullable String> row : rows) {
         builder.add(row.get(column));
       }
@@ -131,7 +131,7 @@ class CopyFormatTest {
     CopyReader reader =
         new CopyReader(
             CSV,
-            new Forced(Set.of(), Set.of(0), Set.of(1)),
+            new ForceOptions(Set.of(), Set.of(0), Set.of(1)),
             (row, _) -> rows.add(row),
             (error, _) -> error);
     reader.add(",\"\",,\"\"\n".getBytes(StandardCharsets.UTF_8));
@@ -140,7 +140,8 @@ class CopyFormatTest {
     List<OutputColumn> columns = Collections.nCopies(3, new OutputColumn("", Types.TEXT, -1));
     Batch row =
         Batches.of(List.<@Nullable Object[]>of(new @Nullable Object[] {"a", null, "c"}), columns);
-    CopyWriter writer = new CopyWriter(CSV, new Forced(Set.of(0, 1), Set.of(), Set.of()), columns);
+    CopyWriter writer =
+        new CopyWriter(CSV, new ForceOptions(Set.of(0, 1), Set.of(), Set.of()), columns);
     assertThat(new String(writer.rows(row, SESSION).getFirst(), StandardCharsets.UTF_8))
         .isEqualTo("\"a\",,c\n");
   }

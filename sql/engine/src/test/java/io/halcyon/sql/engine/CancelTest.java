@@ -6,7 +6,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.testing.FakeClock;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
-import io.halcyon.sql.context.Oversight;
+import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.PreparedMemory;
@@ -29,10 +29,11 @@ class CancelTest implements Timeouts {
   private final List<Runnable> alarms = new ArrayList<>();
   private final SqlSession session =
       new SqlSession(
-          new StoredEngine(other.storage, EngineConfig.DEFAULT, new FakeClock())
+          new DistributedSqlEngine(other.storage, EngineConfig.DEFAULT, new FakeClock())
               .open(DatabaseDescriptor.FIRST_ID),
           new Settings("test", Map.of()),
-          new Identity("test", "halcyon", DatabaseDescriptor.FIRST_ID, 1, false, Oversight.NONE),
+          new Identity(
+              "test", "halcyon", DatabaseDescriptor.FIRST_ID, 1, false, AuditAndQuotaHook.NONE),
           () -> 0,
           this,
           Sessions.NONE,
@@ -47,15 +48,15 @@ class CancelTest implements Timeouts {
 
   /// Returns the SQLSTATE of a request.
   private String ask(String sql) {
-    session.asked();
+    session.beginRequest();
     try {
       whenAsked.run();
       session.query(sql, other);
       return OK;
     } catch (SqlError e) {
-      return session.explained(e).sqlState();
+      return session.withTimeoutReason(e).sqlState();
     } finally {
-      session.answered();
+      session.endRequest();
     }
   }
 
@@ -129,5 +130,5 @@ class CancelTest implements Timeouts {
   }
 
   @Override
-  public void pause(int attempt) {}
+  public void backOff(int attempt) {}
 }

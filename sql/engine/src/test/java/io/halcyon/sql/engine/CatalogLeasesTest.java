@@ -32,7 +32,7 @@ class CatalogLeasesTest {
   private final AtomicLong nanos = new AtomicLong();
   private final CatalogLeases leases =
       new CatalogLeases(storage, CatalogLeasesTest::layouts, LENGTH, nanos::get);
-  private final Claims claims = new Claims(storage);
+  private final SharedMetadataLocks sharedLocks = new SharedMetadataLocks(storage);
   private final Semaphore asked = new Semaphore(0);
   private final Semaphore answered = new Semaphore(0);
   private int table;
@@ -57,20 +57,20 @@ class CatalogLeasesTest {
   }
 
   private boolean isLeased() {
-    Lease lease = leases.enter();
+    CatalogLease lease = leases.enter();
     if (lease != null) {
-      lease.leave(claims);
+      lease.leave(sharedLocks);
     }
     return lease != null;
   }
 
   private boolean isReturned() {
-    return storage.look(LeaseStore::leases).isEmpty();
+    return storage.readSnapshot(LeaseStore::leases).isEmpty();
   }
 
   private static void await(BooleanSupplier condition) {
     while (!condition.getAsBoolean()) {
-      Patience.pause(Duration.ofMillis(2));
+      LockWaitTimeout.sleep(Duration.ofMillis(2));
     }
   }
 
@@ -94,7 +94,7 @@ class CatalogLeasesTest {
         DatabaseDescriptor.FIRST_ID,
         leases,
         CatalogLeasesTest::layouts,
-        claims,
+        sharedLocks,
         new ReadVersions(storage),
         Objects.requireNonNull(leases.enter()));
   }
@@ -113,7 +113,7 @@ class CatalogLeasesTest {
 
   @Test
   void aFailedRenewalIsRepeatedBeforeTheLeaseExpires() {
-    Lease lease = Objects.requireNonNull(leases.enter());
+    CatalogLease lease = Objects.requireNonNull(leases.enter());
     long until = lease.until();
     storage.committing =
         _ -> {
@@ -135,14 +135,16 @@ class CatalogLeasesTest {
   @Test
   void anOpenTransactionTradesItsLeaseForLocksAndSeesLaterDdl() {
     SchemaBoundTransaction open = begin();
-    assertThat(open.claim(List.of(table), new Patience(SystemClock.INSTANCE, () -> false, 0)))
+    assertThat(
+            open.lockTablesShared(
+                List.of(table), new LockWaitTimeout(SystemClock.INSTANCE, () -> false, 0)))
         .isFalse();
 
-    leases.surrender();
+    leases.releaseForDdl();
     await(this::isReturned);
 
-    assertThat(claims.want(List.of(table))).as("has unlocked tables").isFalse();
-    assertThat(open.sheltered()).isFalse();
+    assertThat(sharedLocks.register(List.of(table))).as("has unlocked tables").isFalse();
+    assertThat(open.hasValidLease()).isFalse();
     new EngineRunner(storage).run("drop table t");
     pass(1);
     open.advance(storage.now);
@@ -160,8 +162,8 @@ class CatalogLeasesTest {
     Thread commit = Thread.startVirtualThread(writer::commit);
     asked.acquire();
 
-    leases.surrender();
-    await(() -> !idle.sheltered());
+    leases.releaseForDdl();
+    await(() -> !idle.hasValidLease());
 
     assertThat(commit.join(Duration.ofMillis(200))).isFalse();
     assertThat(isReturned()).isFalse();

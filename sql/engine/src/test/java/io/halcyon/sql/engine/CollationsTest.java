@@ -3,7 +3,7 @@ package io.halcyon.sql.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.sql.catalog.CatalogLevel;
+import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.store.SavedCatalog;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.restore.TableRestore;
@@ -200,7 +200,7 @@ class CollationsTest {
 
   @Test
   void anOlderClusterVersionStoresNothingNew() {
-    sql.storage.level = CatalogLevel.COLLATIONS - 1;
+    sql.storage.level = CatalogVersionGate.COLLATIONS - 1;
     sql.run(
         "create table t (w text collate \"C\"); create index on t (lower(w) collate \"C\"); create view v as select w collate \"C\" from t");
     sql.run("create database d locale 'en_US.UTF-8'");
@@ -237,7 +237,7 @@ class CollationsTest {
     sql.run("drop collation ci");
 
     Map<Integer, Integer> numbers = restore.begin(sql.storage);
-    sql.storage.change(transaction ->
+    sql.storage.update(transaction ->
         assertThat(restore.finish(transaction, sql.storage.level, numbers)).hasSize(1));
 
     SessionRunner restored = new SessionRunner(sql.storage);

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
-import io.halcyon.sql.catalog.CatalogLevel;
+import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.session.KeptStatement;
+import io.halcyon.sql.session.ReusableStatement;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -30,7 +30,8 @@ class CumulativeStatisticsTest {
           return SystemClock.INSTANCE.monotonicNanos();
         }
       };
-  private final StoredEngine engine = new StoredEngine(storage, EngineConfig.DEFAULT, clock);
+  private final DistributedSqlEngine engine =
+      new DistributedSqlEngine(storage, EngineConfig.DEFAULT, clock);
   private final SessionRunner sql = new SessionRunner(storage, engine, "test");
 
   private List<String> table(String name, String columns) {
@@ -61,7 +62,7 @@ class CumulativeStatisticsTest {
     assertThatThrownBy(() -> sql.run("insert into t values (1), (9)"))
         .hasMessageContaining("duplicate");
     sql.run("prepare p as select id from t where id > $1; execute p(0); execute p(2)");
-    sql.run(KeptStatement.of("delete from t", List.of()), () -> {});
+    sql.run(ReusableStatement.of("delete from t", List.of()), () -> {});
 
     assertThat(
             sql.run(
@@ -87,7 +88,7 @@ class CumulativeStatisticsTest {
 
   @Test
   void theExtensionIsNotStoredBeforeTheUpgradeIsFinalized() {
-    storage.level = CatalogLevel.STATEMENT_STATISTICS - 1;
+    storage.level = CatalogVersionGate.STATEMENT_STATISTICS - 1;
     sql.run("create extension pg_stat_statements");
 
     assertThat(sql.run("select extname from pg_extension")).containsExactly("plpgsql");
@@ -236,7 +237,8 @@ class CumulativeStatisticsTest {
   void afterARestartAnIndexIsUndeterminedForADay() {
     sql.run("create table t (a int); create index on t (a)");
     SessionRunner restarted =
-        new SessionRunner(storage, new StoredEngine(storage, EngineConfig.DEFAULT, clock), "test");
+        new SessionRunner(
+            storage, new DistributedSqlEngine(storage, EngineConfig.DEFAULT, clock), "test");
     restarted.run("insert into t values (1)");
     assertThat(advice(restarted)).containsExactly("undetermined,NULL");
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.role.Admission;
+import io.halcyon.sql.role.SessionStartup;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -30,7 +30,7 @@ class DatabasesTest {
         .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo(state));
   }
 
-  private Admission admit(String database, String user) {
+  private SessionStartup admit(String database, String user) {
     return first.engine.admit(database, user, true);
   }
 
@@ -114,7 +114,7 @@ class DatabasesTest {
     assertThat(first.engine.catalog().all())
         .extracting(Descriptor::name)
         .doesNotContain("t", "v", "mood", "t_id_seq", "late");
-    assertThat(first.engine.upkeep().removeUnused()).as("the table's rows").isPositive();
+    assertThat(first.engine.maintenance().removeUnused()).as("the table's rows").isPositive();
     first.run("drop role alice");
   }
 
@@ -284,7 +284,7 @@ class DatabasesTest {
     EngineRunner shop = first.in("shop");
     shop.run("create table t (a int)");
     shop.run("insert into t select generate_series(1, 100)");
-    assertThat(shop.engine.upkeep().analyzeChanged()).isOne();
+    assertThat(shop.engine.maintenance().analyzeChanged()).isOne();
 
     first.run("analyze");
 

@@ -138,7 +138,8 @@ class DdlCostTest {
     CatalogSnapshot refreshed = other.engine.catalog();
 
     assertThat(counts.rowsRead).as("three log entries and three tables").isEqualTo(6);
-    assertThat(refreshed.all()).containsExactlyElementsOf(storage.look(CatalogStore::load).all());
+    assertThat(refreshed.all())
+        .containsExactlyElementsOf(storage.readSnapshot(CatalogStore::load).all());
   }
 
   @Test

@@ -48,11 +48,11 @@ class DerivedCatalogTest {
       var _ =
           session.ask(
               Pattern.compile("#").matcher(change).replaceAll(_ -> NAMES.get(random.nextInt(4))));
-      seen.addAll(session.storage.look(CatalogStore::load).all());
+      seen.addAll(session.storage.readSnapshot(CatalogStore::load).all());
     }
     List<Descriptor> objects = seen.stream().distinct().toList();
     CatalogSnapshot derived =
-        session.storage.look(CatalogStore::load).in(DatabaseDescriptor.FIRST_ID);
+        session.storage.readSnapshot(CatalogStore::load).in(DatabaseDescriptor.FIRST_ID);
     for (int i = 0; i < 200; i++) {
       Descriptor any = objects.get(random.nextInt(objects.size()));
       derived =
@@ -73,7 +73,7 @@ class DerivedCatalogTest {
               catalog.relation(schema, name),
               catalog.tableOfIndex(schema, name),
               catalog.relationsNamed(schema, name),
-              catalog.taken(schema, name)));
+              catalog.isNameTaken(schema, name)));
     }
     objects.forEach(object -> answers.add(catalog.referring(object.id())));
     for (Descriptor object : catalog.all()) {

@@ -3,7 +3,7 @@ package io.halcyon.sql.engine;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
-import io.halcyon.sql.context.Oversight;
+import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.memory.ProcessMemory;
@@ -38,7 +38,7 @@ final class EngineRunner {
 
   final InMemoryStorage storage;
   private final SessionContext context;
-  final StoredEngine engine;
+  final DistributedSqlEngine engine;
   final EngineSession session;
 
   EngineRunner() {
@@ -55,22 +55,26 @@ final class EngineRunner {
     this(
         storage,
         CONTEXT,
-        new StoredEngine(
+        new DistributedSqlEngine(
             storage, EngineConfig.DEFAULT, memory, SystemClock.INSTANCE, NotificationFeed.NONE));
   }
 
   private EngineRunner(InMemoryStorage storage, SessionContext context) {
-    this(storage, context, new StoredEngine(storage, EngineConfig.DEFAULT, SystemClock.INSTANCE));
+    this(
+        storage,
+        context,
+        new DistributedSqlEngine(storage, EngineConfig.DEFAULT, SystemClock.INSTANCE));
   }
 
-  private EngineRunner(InMemoryStorage storage, SessionContext context, StoredEngine engine) {
+  private EngineRunner(
+      InMemoryStorage storage, SessionContext context, DistributedSqlEngine engine) {
     this.storage = storage;
     this.context = context;
     this.engine = engine;
     this.session = engine.open(databaseId(engine, context.database()));
   }
 
-  private static int databaseId(StoredEngine engine, String name) {
+  private static int databaseId(DistributedSqlEngine engine, String name) {
     return name.equals(CONTEXT.database())
         ? DatabaseDescriptor.FIRST_ID
         : engine.catalog().requireDatabase(name).id();
@@ -107,11 +111,11 @@ final class EngineRunner {
 
   /// Returns another session over the same data, of a user who has proved who he is.
   EngineRunner as(String user) {
-    return as(user, Oversight.NONE);
+    return as(user, AuditAndQuotaHook.NONE);
   }
 
   /// @param log is told what he does with tables
-  EngineRunner as(String user, Oversight log) {
+  EngineRunner as(String user, AuditAndQuotaHook log) {
     SessionServices proved =
         new SessionServices() {
           @Override
@@ -120,7 +124,7 @@ final class EngineRunner {
           }
 
           @Override
-          public Oversight oversight() {
+          public AuditAndQuotaHook auditHook() {
             return log;
           }
         };

@@ -5,19 +5,19 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
-import io.halcyon.sql.catalog.Difference;
+import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
-import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.PinnedFunctions;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.catalog.ViewDescriptor;
-import io.halcyon.sql.privilege.Authority;
+import io.halcyon.sql.privilege.PrivilegeChecker;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,10 +35,10 @@ import org.jspecify.annotations.Nullable;
 final class FullScans {
   private FullScans() {}
 
-  static List<Difference> differences(CatalogSnapshot before, CatalogSnapshot after) {
+  static List<DescriptorDiff> differences(CatalogSnapshot before, CatalogSnapshot after) {
     return ids(before, after)
-        .map(id -> new Difference(before.find(id), after.find(id)))
-        .filter(each -> !Objects.equals(each.old(), each.now()))
+        .map(id -> new DescriptorDiff(before.find(id), after.find(id)))
+        .filter(each -> !Objects.equals(each.oldDescriptor(), each.newDescriptor()))
         .toList();
   }
 
@@ -59,7 +59,7 @@ final class FullScans {
         .filter(table ->
             !table.equals(after.find(table.id()))
                 || !keysTo(table, before).equals(keysTo(table, after))
-                || all(before, OwnType.class)
+                || all(before, UserDefinedType.class)
                     .anyMatch(type -> isMadeOf(table, type) && !type.equals(after.find(type.id())))
                 || all(before, RoleDescriptor.class)
                     .anyMatch(role -> mayLoseAccess(role, table, after)))
@@ -84,8 +84,8 @@ final class FullScans {
 
   private static boolean keepsAccess(
       RoleDescriptor role, Descriptor object, CatalogSnapshot catalog) {
-    Authority authority = Authority.of(catalog, role.name());
-    return authority.owns(object.id())
+    PrivilegeChecker privilegeChecker = PrivilegeChecker.of(catalog, role.name());
+    return privilegeChecker.owns(object.id())
         && catalog.owner(object.id()).forgoneOn(object.id()).isEmpty();
   }
 
@@ -121,7 +121,7 @@ final class FullScans {
   static boolean dependsOn(Descriptor object, Descriptor on, CatalogSnapshot catalog) {
     int id = on.id();
     return parent(object) == id
-        || (on instanceof OwnType type
+        || (on instanceof UserDefinedType type
             && (isMadeOf(object, type) || Dependencies.names(object, type)))
         || (on instanceof FunctionDescriptor called && Dependencies.calls(object, called, catalog))
         || (on instanceof SequenceDescriptor
@@ -143,16 +143,16 @@ final class FullScans {
   private static int parent(Descriptor object) {
     return switch (object) {
       case Relation relation -> relation.schema();
-      case OwnType type -> type.schema();
+      case UserDefinedType type -> type.schema();
       case FunctionDescriptor function -> function.schema();
       case SchemaDescriptor schema -> schema.database();
       default -> 0;
     };
   }
 
-  private static boolean isMadeOf(Descriptor object, OwnType type) {
+  private static boolean isMadeOf(Descriptor object, UserDefinedType type) {
     return switch (object) {
-      case TableDescriptor table -> Lists.any(table.columns(), type::isOf);
+      case TableDescriptor table -> Lists.any(table.columns(), type::isUsedBy);
       case ViewDescriptor view -> Lists.any(view.types(), type::is);
       case DomainDescriptor domain -> type.is(domain.type());
       case CompositeDescriptor composite -> composite.has(type);

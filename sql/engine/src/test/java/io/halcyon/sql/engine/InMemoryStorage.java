@@ -162,11 +162,11 @@ final class InMemoryStorage implements Storage {
 
   @Override
   public StorageTransaction beginAt(long timestamp) {
-    return begin(TransactionMode.LOOK);
+    return begin(TransactionMode.READ_ONLY_SNAPSHOT);
   }
 
   @Override
-  public StorageTransaction keeper(Duration lockTimeout) {
+  public StorageTransaction beginLockHolder(Duration lockTimeout) {
     keeping.run();
     return new InMemoryTransaction(false);
   }
@@ -201,18 +201,18 @@ final class InMemoryStorage implements Storage {
   }
 
   @Override
-  public boolean hasValuesApart() {
+  public boolean supportsOutOfLineValues() {
     return true;
   }
 
   @Override
-  public int level() {
+  public int clusterVersion() {
     return level;
   }
 
   /// Without versions nothing can be rolled back.
   @Override
-  public boolean boundsLoads() {
+  public boolean supportsLoadDeadlines() {
     return false;
   }
 
@@ -336,7 +336,7 @@ final class InMemoryStorage implements Storage {
     }
 
     @Override
-    public void relyOn(KeyRange keys, long until) {}
+    public void assumeUnchanged(KeyRange keys, long until) {}
 
     @Override
     public ScanPage scan(ScanRequest request) {
@@ -394,7 +394,7 @@ final class InMemoryStorage implements Storage {
     }
 
     @Override
-    public byte[] knownToShardsUpTo(byte[] start, byte[] end) {
+    public byte[] firstBufferedKey(byte[] start, byte[] end) {
       byte[] first = evaluates ? written.ceiling(start) : start;
       return first == null || Arrays.compareUnsigned(first, end) > 0 ? end : first;
     }
@@ -466,7 +466,7 @@ final class InMemoryStorage implements Storage {
         }
 
         @Override
-        public byte @Nullable [] stride() {
+        public byte @Nullable [] chunkEnd() {
           return left.keySet().stream().skip(STRIDE).findFirst().orElse(null);
         }
 
@@ -502,12 +502,12 @@ final class InMemoryStorage implements Storage {
     }
 
     @Override
-    public boolean hasValuesApart() {
+    public boolean supportsOutOfLineValues() {
       return true;
     }
 
     @Override
-    public boolean presumeVacant(List<byte[]> keys) {
+    public boolean assumeAbsent(List<byte[]> keys) {
       return presumed.addAll(keys);
     }
 
@@ -515,19 +515,19 @@ final class InMemoryStorage implements Storage {
     public boolean patch(byte[] key, byte @Nullable [] patch) {
       byte[] row = now.get(key);
       byte[] patched = row == null || patch == null ? row : RowPatch.apply(row, patch);
-      if (patched == null || !RowPatch.isWhole(patched)) {
+      if (patched == null || !RowPatch.isFullyInline(patched)) {
         patchFailed = true;
       } else if (patch == null) {
         delete(key);
       } else {
         put(key, patched);
-        patchAnswer = RowPatch.answer(patched, patch);
+        patchAnswer = RowPatch.returnedValues(patched, patch);
       }
       return true;
     }
 
     @Override
-    public byte[] patchAnswer() {
+    public byte[] patchResult() {
       return Objects.requireNonNullElse(patchAnswer, new byte[0]);
     }
 
@@ -541,7 +541,7 @@ final class InMemoryStorage implements Storage {
     }
 
     @Override
-    public void putFor(byte[] key, byte[] value, Duration life) {
+    public void putWithTtl(byte[] key, byte[] value, Duration life) {
       put(key, value);
     }
 

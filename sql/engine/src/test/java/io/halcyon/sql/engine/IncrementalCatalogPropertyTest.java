@@ -4,23 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.testing.SeededTest;
-import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
-import io.halcyon.sql.catalog.Difference;
+import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.store.AffectedTables;
 import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.ChangeLog;
-import io.halcyon.sql.catalog.store.Concerned;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.ddl.DdlExecutor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.parser.Parser;
-import io.halcyon.sql.schema.Schema;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
 import java.nio.charset.StandardCharsets;
@@ -63,7 +63,7 @@ class IncrementalCatalogPropertyTest {
       }
       CatalogSnapshot after = admin.engine.catalog();
 
-      assertThat(Difference.between(before, after))
+      assertThat(DescriptorDiff.between(before, after))
           .as(sql)
           .isEqualTo(FullScans.differences(before, after));
       assertThat(FullScans.outdatesStoredResults(before, after)).as(sql).isFalse();
@@ -119,13 +119,14 @@ class IncrementalCatalogPropertyTest {
             DatabaseDescriptor.FIRST_ID,
             TransactionMode.DEFAULT,
             new TemporaryTables(admin.engine.memory()),
-            () -> new Patience(admin.engine.clock(), () -> false, 0));
+            () -> new LockWaitTimeout(admin.engine.clock(), () -> false, 0));
     try {
       SessionContext session =
-          ((StoredSession) admin.session).served(EngineRunner.CONTEXT, transaction);
-      transaction.changes().statement(Executor.contextWithoutTables(session));
-      Schema schema = new Schema(transaction, session, storage);
-      return succeeds(() -> schema.run(Parser.parse(sql).getFirst(), true))
+          ((DistributedEngineSession) admin.session)
+              .withServices(EngineRunner.CONTEXT, transaction);
+      transaction.tableModifier().beginStatement(Executor.contextWithoutTables(session));
+      DdlExecutor ddl = new DdlExecutor(transaction, session, storage);
+      return succeeds(() -> ddl.run(Parser.parse(sql).getFirst(), true))
               && !FullScans.differences(admin.engine.catalog(), transaction.snapshot()).isEmpty()
           ? transaction.snapshot()
           : null;
@@ -148,7 +149,7 @@ class IncrementalCatalogPropertyTest {
         changes.computeIfAbsent(RandomDdl.next(random), this::uncommitted);
       }
       changes.forEach((sql, first) -> {
-        assertThat(List.copyOf(Concerned.tables(base, first)))
+        assertThat(List.copyOf(AffectedTables.tables(base, first)))
             .as(sql)
             .isEqualTo(FullScans.concerned(base, first));
         changes.forEach(
@@ -158,15 +159,15 @@ class IncrementalCatalogPropertyTest {
     assertThat(outcomes).containsOnly(true, false);
   }
 
-  private static CatalogEdit edit(CatalogSnapshot base, List<Difference> change) {
+  private static CatalogEdit edit(CatalogSnapshot base, List<DescriptorDiff> change) {
     CatalogEdit edit = new CatalogEdit(base);
-    edit.replace(Difference.written(change), Lists.map(change, each -> each.latest().id()));
+    edit.replace(DescriptorDiff.written(change), Lists.map(change, each -> each.latest().id()));
     return edit;
   }
 
   private static boolean rebases(
       CatalogSnapshot base, CatalogSnapshot first, CatalogSnapshot second, String both) {
-    List<Difference> change = FullScans.differences(base, second);
+    List<DescriptorDiff> change = FullScans.differences(base, second);
     CatalogEdit edit = edit(base, change);
     boolean rebased = succeeds(() -> edit.rebase(first));
     if (FullScans.conflict(base, first, second)) {
@@ -188,7 +189,7 @@ class IncrementalCatalogPropertyTest {
   /// The cluster version is finalized on the way, and routers learn of that at different times.
   @SeededTest(runs = 4)
   void refreshingFromAnyVersionGivesWhatAFullLoadGives(RandomGenerator random) {
-    storage.level = CatalogLevel.INCREMENTAL - 1;
+    storage.level = CatalogVersionGate.INCREMENTAL - 1;
     RandomDdl.SETUP.forEach(admin::run);
     EngineRunner inline = new EngineRunner();
     inline.storage.level = storage.level;
@@ -196,13 +197,13 @@ class IncrementalCatalogPropertyTest {
     List<StorageTransaction> snapshots = new ArrayList<>();
     CatalogSnapshot known = admin.engine.catalog();
     for (int i = 0; i < 200; i++) {
-      storage.level = CatalogLevel.INCREMENTAL - (i < random.nextInt(20, 100) ? 1 : 0);
+      storage.level = CatalogVersionGate.INCREMENTAL - (i < random.nextInt(20, 100) ? 1 : 0);
       String sql = RandomDdl.next(random);
       String user = random.nextBoolean() ? "r0" : "halcyon";
       assertThat(succeeds(() -> admin.as(user).run(sql)))
           .as(sql)
           .isEqualTo(succeeds(() -> inline.as(user).run(sql)));
-      snapshots.add(storage.begin(TransactionMode.LOOK));
+      snapshots.add(storage.begin(TransactionMode.READ_ONLY_SNAPSHOT));
       StorageTransaction any = snapshots.get(random.nextInt(i / 2, i + 1));
 
       known = CatalogStore.load(storage, any, known);

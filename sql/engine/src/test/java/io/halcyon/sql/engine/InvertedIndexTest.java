@@ -81,7 +81,7 @@ class InvertedIndexTest {
   @Test
   void noReleaseTakesATableThatItCannotUnderstandForAnother() {
     Descriptor table =
-        sql.storage.look(CatalogStore::load).all().stream()
+        sql.storage.readSnapshot(CatalogStore::load).all().stream()
             .filter(TableDescriptor.class::isInstance)
             .findAny()
             .orElseThrow();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.parser.Scripts;
-import io.halcyon.sql.session.KeptStatement;
+import io.halcyon.sql.session.ReusableStatement;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.statement.Prepared;
 import java.util.List;
@@ -22,7 +22,7 @@ class KeptStatementTest {
 
     List<String> rows =
         reader.run(
-            KeptStatement.of("SELECT * FROM t", List.of()),
+            ReusableStatement.of("SELECT * FROM t", List.of()),
             () -> changer.run("ALTER TABLE t ADD COLUMN b text DEFAULT 'new'"));
 
     assertThat(rows).containsExactly("1,new");

@@ -11,9 +11,9 @@ import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.printer.Printer;
-import io.halcyon.sql.privilege.Authority;
-import io.halcyon.sql.privilege.KeyRights;
-import io.halcyon.sql.privilege.KeyUse;
+import io.halcyon.sql.privilege.KeyAccess;
+import io.halcyon.sql.privilege.KeyPrivileges;
+import io.halcyon.sql.privilege.PrivilegeChecker;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,22 +31,22 @@ class KeyPrivilegesTest {
     owner.run("create role sales");
   }
 
-  private KeyRights rights(String user) {
-    StoredEngine engine =
-        new StoredEngine(owner.storage, EngineConfig.DEFAULT, SystemClock.INSTANCE);
-    return Authority.of(engine.catalog(), user).keys();
+  private KeyPrivileges rights(String user) {
+    DistributedSqlEngine engine =
+        new DistributedSqlEngine(owner.storage, EngineConfig.DEFAULT, SystemClock.INSTANCE);
+    return PrivilegeChecker.of(engine.catalog(), user).keyPrivileges();
   }
 
   private static byte[] stored(String key) {
     return StoredKey.kv(key.getBytes(StandardCharsets.ISO_8859_1));
   }
 
-  private static KeyUse read(String from, String to) {
-    return new KeyUse(KeyRight.READ, stored(from), stored(to));
+  private static KeyAccess read(String from, String to) {
+    return new KeyAccess(KeyRight.READ, stored(from), stored(to));
   }
 
   private boolean may(KeyRight right, String key) {
-    return rights("alice").allow(KeyUse.of(right, stored(key)));
+    return rights("alice").allows(KeyAccess.of(right, stored(key)));
   }
 
   @Test
@@ -68,26 +68,26 @@ class KeyPrivilegesTest {
   @Test
   void rightsComeThroughRolesAndFromEverybody() {
     owner.run("grant read, write on keys 'orders/' to sales");
-    assertThat(rights("alice").areNone()).isTrue();
+    assertThat(rights("alice").allowsNone()).isTrue();
     owner.run("grant sales to alice");
     assertThat(may(KeyRight.WRITE, "orders/1")).isTrue();
     owner.run("grant read on keys 'news/' to public");
     assertThat(may(KeyRight.READ, "news/1")).isTrue();
 
-    assertThat(rights("alice").areAll()).isFalse();
+    assertThat(rights("alice").allowsAll()).isFalse();
     owner.run("grant halcyon_kv to alice");
-    assertThat(rights("alice").areAll()).isTrue();
-    assertThat(rights("halcyon").areAll()).isTrue();
+    assertThat(rights("alice").allowsAll()).isTrue();
+    assertThat(rights("halcyon").allowsAll()).isTrue();
   }
 
   @Test
   void aRangeMayBeAllowedByNeighboursTogether() {
     owner.run("grant read on keys 'a', 'b', 'b/c', 'd' to alice");
-    assertThat(rights("alice").allow(read("a", "c"))).isTrue();
-    assertThat(rights("alice").allow(read("b", "b/"))).isTrue();
-    assertThat(rights("alice").allow(read("a", "c\0"))).isFalse();
-    assertThat(rights("alice").allow(read("a", "e"))).isFalse();
-    assertThat(rights("alice").allow(read("", "b"))).isFalse();
+    assertThat(rights("alice").allows(read("a", "c"))).isTrue();
+    assertThat(rights("alice").allows(read("b", "b/"))).isTrue();
+    assertThat(rights("alice").allows(read("a", "c\0"))).isFalse();
+    assertThat(rights("alice").allows(read("a", "e"))).isFalse();
+    assertThat(rights("alice").allows(read("", "b"))).isFalse();
   }
 
   @ParameterizedTest
@@ -100,16 +100,17 @@ class KeyPrivilegesTest {
     "it's, it't, it''s",
   })
   void aRefusalSaysWhatWouldAllowTheRange(String from, String to, String prefix) {
-    assertThat(KeyRights.denied(read(from, to)).message())
+    assertThat(KeyPrivileges.denied(read(from, to)).message())
         .isEqualTo(
             "permission denied for keys: GRANT READ ON KEYS '%s' allows it".formatted(prefix));
   }
 
   @Test
   void aRefusalOfOneKeyNamesIt() {
-    assertThat(KeyRights.denied(KeyUse.of(KeyRight.WRITE, stored("x/\u00ff"))).message())
+    assertThat(KeyPrivileges.denied(KeyAccess.of(KeyRight.WRITE, stored("x/\u00ff"))).message())
         .isEqualTo("permission denied for keys: GRANT WRITE ON KEYS 'x/\\377' allows it");
-    assertThat(KeyRights.denied(KeyUse.of(KeyRight.WRITE, stored("k".repeat(8_000)))).message())
+    assertThat(
+            KeyPrivileges.denied(KeyAccess.of(KeyRight.WRITE, stored("k".repeat(8_000)))).message())
         .hasSizeLessThan(150);
   }
 

@@ -70,7 +70,7 @@ class LateCommitsTest {
         };
     assertThat(first.ask("commit").lines().toString()).contains("40003");
 
-    assertThat(first.storage.look(LeaseStore::fences)).hasSize(1);
+    assertThat(first.storage.readSnapshot(LeaseStore::fences)).hasSize(1);
   }
 
   @Test

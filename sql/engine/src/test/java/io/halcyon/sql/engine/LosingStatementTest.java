@@ -9,7 +9,7 @@ import io.halcyon.core.failure.TxnConflict;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.testing.FakeClock;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
-import io.halcyon.sql.context.Oversight;
+import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.PreparedMemory;
@@ -37,9 +37,11 @@ class LosingStatementTest implements Timeouts {
   private final List<Runnable> alarms = new ArrayList<>();
   private final SqlSession session =
       new SqlSession(
-          new StoredEngine(storage, EngineConfig.DEFAULT, clock).open(DatabaseDescriptor.FIRST_ID),
+          new DistributedSqlEngine(storage, EngineConfig.DEFAULT, clock)
+              .open(DatabaseDescriptor.FIRST_ID),
           new Settings("alice", Map.of()),
-          new Identity("alice", "halcyon", DatabaseDescriptor.FIRST_ID, 1, true, Oversight.NONE),
+          new Identity(
+              "alice", "halcyon", DatabaseDescriptor.FIRST_ID, 1, true, AuditAndQuotaHook.NONE),
           () -> 0,
           this,
           Sessions.NONE,
@@ -77,10 +79,10 @@ class LosingStatementTest implements Timeouts {
   }
 
   private void assertFails(String sql, String state) {
-    session.asked();
+    session.beginRequest();
     assertThatThrownBy(() -> session.query(sql, owner))
         .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo(state));
-    session.answered();
+    session.endRequest();
   }
 
   @Test
@@ -171,7 +173,7 @@ class LosingStatementTest implements Timeouts {
     assertThat(alarms).hasSize(1);
 
     betweenAttempts = () -> {};
-    session.asked();
+    session.beginRequest();
     session.query(SCANS, owner);
   }
 
@@ -182,7 +184,7 @@ class LosingStatementTest implements Timeouts {
   }
 
   @Override
-  public void pause(int attempt) {
+  public void backOff(int attempt) {
     betweenAttempts.run();
   }
 

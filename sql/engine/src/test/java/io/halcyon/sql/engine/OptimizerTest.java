@@ -136,22 +136,23 @@ class OptimizerTest {
 
   /// Returns what plans the executions of a prepared statement with one parameter.
   private static IntFunction<PhysicalPlan> prepared(String text) {
-    EngineTransaction binding = SQL.engine.look(DatabaseDescriptor.FIRST_ID);
+    EngineTransaction binding = SQL.engine.beginReadOnly(DatabaseDescriptor.FIRST_ID);
     PreparedStatement statement =
-        new Preparation(List.of(Types.INT4), EngineRunner.CONTEXT, binding)
-            .of(Parser.parse(text).getFirst());
+        new StatementPreparer(List.of(Types.INT4), EngineRunner.CONTEXT, binding)
+            .prepare(Parser.parse(text).getFirst());
     binding.storage().rollback();
     return value -> {
-      EngineTransaction now = SQL.engine.look(DatabaseDescriptor.FIRST_ID);
+      EngineTransaction transaction = SQL.engine.beginReadOnly(DatabaseDescriptor.FIRST_ID);
       Executor executor =
-          now.executor(now.tables(), MemoryBudget.alone(1 << 24), statement.plans(), null);
+          transaction.executor(
+              transaction.tables(), MemoryBudget.alone(1 << 24), statement.plans(), null);
       PhysicalPlan plan =
           executor
               .optimizer()
               .statement(
-                  ((PreparedStatement.OfQuery) statement.meaning()).query(),
+                  ((PreparedStatement.OfQuery) statement.bound()).query(),
                   executor.context(EngineRunner.CONTEXT, Arrays.<@Nullable Object>asList(value)));
-      now.storage().rollback();
+      transaction.storage().rollback();
       return plan;
     };
   }

@@ -3,7 +3,7 @@ package io.halcyon.sql.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.sql.answer.Answer;
-import io.halcyon.sql.catalog.CatalogLevel;
+import io.halcyon.sql.catalog.CatalogVersionGate;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -87,13 +87,13 @@ class OverloadsTest {
 
   @Test
   void oneFromBeforeTheUpgradeLeavesIndexesAsTheyAre() {
-    owner.storage.level = CatalogLevel.OVERLOADS - 1;
+    owner.storage.level = CatalogVersionGate.OVERLOADS - 1;
     owner.run(
         """
         create function lower(varchar) returns text immutable language sql as $$ select 'own' $$;
         create index on note (folded(author))
         """);
-    owner.storage.level = CatalogLevel.OVERLOADS;
+    owner.storage.level = CatalogVersionGate.OVERLOADS;
 
     assertThat(
             owner.run(

@@ -57,7 +57,7 @@ class OwnersCodeTest {
   private void run(TableRestore restore) {
     InMemoryStorage storage = admin.storage;
     Map<Integer, Integer> numbers = restore.begin(storage);
-    storage.change(transaction ->
+    storage.update(transaction ->
         assertThat(restore.finish(transaction, storage.level, numbers)).isNotEmpty());
     admin = new SessionRunner(storage);
   }

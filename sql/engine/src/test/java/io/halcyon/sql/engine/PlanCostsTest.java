@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.parser.Scripts;
-import io.halcyon.sql.session.KeptByName;
+import io.halcyon.sql.session.NamedObjectMap;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.statement.Prepared;
 import java.util.List;
@@ -89,7 +89,7 @@ class PlanCostsTest {
     Prepared prepared =
         Objects.requireNonNull(
             session.prepare(Scripts.parse("select 1").statements().getFirst(), List.of()));
-    KeptByName<Prepared> kept = session.named().portals(_ -> {});
+    NamedObjectMap<Prepared> kept = session.named().createPortals(_ -> {});
     kept.put("s", prepared, size - before);
     prepared.chargePlansTo(kept.extraMemory("s"));
     session.open(prepared, new Object[0], false).close();

@@ -58,7 +58,7 @@ class RequestsTest {
   void ofTheNextCatalogOnlyWhatHasChangedIsRead() {
     runner.run("create type mood as enum ('sad')");
     runner.run("create table parent (id int primary key, m mood)");
-    CatalogSnapshot known = runner.storage.look(CatalogStore::load);
+    CatalogSnapshot known = runner.storage.readSnapshot(CatalogStore::load);
     for (String change :
         List.of(
             "create table child (parent int references parent)",
@@ -71,10 +71,10 @@ class RequestsTest {
       runner.run(change);
       CatalogSnapshot before = known;
       known =
-          runner.storage.look(
+          runner.storage.readSnapshot(
               transaction -> CatalogStore.load(runner.storage, withoutScans(transaction), before));
 
-      CatalogSnapshot whole = runner.storage.look(CatalogStore::load);
+      CatalogSnapshot whole = runner.storage.readSnapshot(CatalogStore::load);
       assertThat(known.version()).isEqualTo(whole.version());
       assertThat(known.all()).containsExactlyElementsOf(whole.all());
     }

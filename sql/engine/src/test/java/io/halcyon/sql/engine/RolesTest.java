@@ -362,7 +362,7 @@ class RolesTest {
   void passwordsAreNotStored() {
     RoleDescriptor role =
         Objects.requireNonNull(
-            new StoredEngine(owner.storage, EngineConfig.DEFAULT, SystemClock.INSTANCE)
+            new DistributedSqlEngine(owner.storage, EngineConfig.DEFAULT, SystemClock.INSTANCE)
                 .catalog()
                 .role("alice"));
     String stored = Objects.requireNonNull(role.password());

@@ -8,8 +8,8 @@ import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.testing.FakeClock;
 import io.halcyon.sql.catalog.store.CatalogIndex;
-import io.halcyon.sql.catalog.store.StorageNumbers;
-import io.halcyon.sql.catalog.store.StorageNumbers.Unused;
+import io.halcyon.sql.catalog.store.StorageIdAllocator;
+import io.halcyon.sql.catalog.store.StorageIdAllocator.UnreferencedStorage;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.memory.SpillSpace;
@@ -32,8 +32,8 @@ class RowLoadTest {
             .formatted(ROWS));
   }
 
-  private List<Unused> unused() {
-    return sql.storage.look(StorageNumbers::all);
+  private List<UnreferencedStorage> unused() {
+    return sql.storage.readSnapshot(StorageIdAllocator::listUnreferenced);
   }
 
   @Test
@@ -47,11 +47,13 @@ class RowLoadTest {
     sql.run("create table wide (i int unique, pad text)");
     String fill = "insert into wide (i, pad) select i %% %d, repeat('x', 2000) || i from big";
     assertThatThrownBy(() -> sql.run(fill.formatted(ROWS - 1))).hasMessageContaining("wide_i_key");
-    assertThat(unused()).singleElement().matches(Unused::draft);
+    assertThat(unused()).singleElement().matches(UnreferencedStorage::shadow);
 
     sql.run(fill.formatted(ROWS));
 
-    assertThat(unused()).extracting(Unused::draft).containsExactlyInAnyOrder(true, false);
+    assertThat(unused())
+        .extracting(UnreferencedStorage::shadow)
+        .containsExactlyInAnyOrder(true, false);
     assertThat(sql.run("select count(*), count(distinct i) from wide"))
         .containsExactly("12000,12000");
     assertThat(sql.run("select right(pad, 3) from wide where i = 77")).containsExactly("x77");
@@ -171,44 +173,45 @@ class RowLoadTest {
             () -> sql.block("create index big_part on big (part)", "select 1 / (i - i) from big"))
         .isInstanceOf(SqlError.class);
     assertThat(sql.run("select count(*) from big where part = 7")).containsExactly("120");
-    assertThat(unused()).singleElement().satisfies(draft -> assertThat(draft.draft()).isTrue());
-    Unused draft = unused().getFirst();
+    assertThat(unused()).singleElement().satisfies(draft -> assertThat(draft.shadow()).isTrue());
+    UnreferencedStorage draft = unused().getFirst();
     assertThat(sql.storage.committed().subMap(draft.start(), draft.end())).hasSize(ROWS);
     sql.storage.now += 1L << 60;
-    assertThat(sql.engine.upkeep().removeUnused()).isEqualTo(1);
+    assertThat(sql.engine.maintenance().removeUnused()).isEqualTo(1);
     assertThat(sql.storage.committed().subMap(draft.start(), draft.end())).isEmpty();
     assertThat(unused()).isEmpty();
   }
 
   @Test
   void aDraftIsKeptWhileItsTransactionRenewsIt() {
-    try (OwnDrafts drafts = new OwnDrafts(sql.engine)) {
-      drafts.add(StorageNumbers.draft(sql.storage, 0));
+    try (ShadowStorageLeases shadowStorage = new ShadowStorageLeases(sql.engine)) {
+      shadowStorage.add(StorageIdAllocator.allocateShadow(sql.storage, 0));
       for (int i = 0; i < 3; i++) {
-        drafts.renew();
-        sql.storage.now += HlcTimestamp.packMillis(StorageNumbers.LIFETIME_MILLIS - 1);
-        assertThat(sql.engine.upkeep().removeUnused()).isZero();
+        shadowStorage.renew();
+        sql.storage.now += HlcTimestamp.packMillis(StorageIdAllocator.LIFETIME_MILLIS - 1);
+        assertThat(sql.engine.maintenance().removeUnused()).isZero();
       }
     }
     sql.storage.now += HlcTimestamp.packMillis(1);
-    assertThat(sql.engine.upkeep().removeUnused()).isEqualTo(1);
+    assertThat(sql.engine.maintenance().removeUnused()).isEqualTo(1);
   }
 
   @Test
   void whatIsDroppedMayBeReadUntilItWasFirstSeenSo() {
     sql.run("drop table big");
-    Unused dropped = unused().getFirst();
+    UnreferencedStorage dropped = unused().getFirst();
     assertThat(dropped.at()).isEqualTo(Long.MAX_VALUE);
-    assertThat(StorageNumbers.dated(sql.storage, dropped, 77).at()).isEqualTo(77);
-    var _ = StorageNumbers.dated(sql.storage, dropped, 99);
-    assertThat(unused()).extracting(Unused::at).containsExactly(77L);
+    assertThat(StorageIdAllocator.withDropTimestamp(sql.storage, dropped, 77).at()).isEqualTo(77);
+    var _ = StorageIdAllocator.withDropTimestamp(sql.storage, dropped, 99);
+    assertThat(unused()).extracting(UnreferencedStorage::at).containsExactly(77L);
   }
 
   @Test
   void whatIsDroppedIsRemovedThoughNobodyUsesSql() {
     sql.run("drop table big");
     FakeClock clock = new FakeClock();
-    Upkeep idle = new StoredEngine(sql.storage, EngineConfig.DEFAULT, clock).upkeep();
+    BackgroundMaintenance idle =
+        new DistributedSqlEngine(sql.storage, EngineConfig.DEFAULT, clock).maintenance();
     idle.removeUnusedIfIdle();
     assertThat(unused()).hasSize(1);
     clock.advance(Duration.ofMinutes(2));
@@ -218,18 +221,18 @@ class RowLoadTest {
 
   @Test
   void aDraftThatWasGivenUpCannotBeCommitted() {
-    int number = StorageNumbers.draft(sql.storage, 0);
-    Unused draft = unused().getFirst();
-    sql.storage.change(transaction -> StorageNumbers.giveUp(transaction, draft));
-    assertThatThrownBy(
-            () -> sql.storage.change(transaction -> StorageNumbers.publish(transaction, number)))
+    int number = StorageIdAllocator.allocateShadow(sql.storage, 0);
+    UnreferencedStorage draft = unused().getFirst();
+    sql.storage.update(transaction -> StorageIdAllocator.abandon(transaction, draft));
+    assertThatThrownBy(() ->
+            sql.storage.update(transaction -> StorageIdAllocator.publish(transaction, number)))
         .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("40001"));
   }
 
   @Test
   void advisoryLocksAreNotTakenForWhatWasDropped() {
     sql.run("select pg_advisory_lock(0, 1), pg_advisory_lock(1, 42), pg_advisory_lock(7)");
-    assertThat(sql.engine.upkeep().removeUnused()).isZero();
+    assertThat(sql.engine.maintenance().removeUnused()).isZero();
     assertThat(new EngineRunner(sql.storage).run("select count(*) from big"))
         .containsExactly("12000");
   }
@@ -250,8 +253,8 @@ class RowLoadTest {
             .appendInt8(42, KeyOrder.ASC_NULLS_LAST)
             .distributedBy(0, 0)
             .toBytes();
-    sql.storage.change(transaction -> transaction.put(lock, new byte[17]));
-    assertThat(sql.engine.upkeep().removeUnused()).isZero();
+    sql.storage.update(transaction -> transaction.put(lock, new byte[17]));
+    assertThat(sql.engine.maintenance().removeUnused()).isZero();
     assertThat(new EngineRunner(sql.storage).run("select count(*) from big"))
         .containsExactly("12000");
   }
@@ -264,7 +267,7 @@ class RowLoadTest {
     sql.run("truncate big");
     assertThat(sql.run("select count(*) from big")).containsExactly("0");
     assertThat(unused()).hasSize(2);
-    assertThat(sql.engine.upkeep().removeUnused()).isEqualTo(2);
+    assertThat(sql.engine.maintenance().removeUnused()).isEqualTo(2);
     assertThat(sql.storage.committed().size()).isLessThan(keys - 2 * ROWS + 50);
   }
 }

@@ -4,14 +4,14 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.sql.answer.Answer;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.Client;
-import io.halcyon.sql.context.Oversight;
 import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.monitor.StatisticsSource;
 import io.halcyon.sql.session.Identity;
-import io.halcyon.sql.session.KeptStatement;
+import io.halcyon.sql.session.ReusableStatement;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
 import io.halcyon.sql.settings.Settings;
@@ -76,7 +76,7 @@ public final class SessionRunner implements Client {
       PreparedMemory memory) {
     this(
         storage,
-        new StoredEngine(storage, EngineConfig.DEFAULT, SystemClock.INSTANCE),
+        new DistributedSqlEngine(storage, EngineConfig.DEFAULT, SystemClock.INSTANCE),
         user,
         settings,
         proved,
@@ -84,13 +84,13 @@ public final class SessionRunner implements Client {
   }
 
   /// Opens one of several sessions of an engine.
-  SessionRunner(InMemoryStorage storage, StoredEngine engine, String user) {
+  SessionRunner(InMemoryStorage storage, DistributedSqlEngine engine, String user) {
     this(storage, engine, user, Map.of(), false, PreparedMemory.ofHeap());
   }
 
   private SessionRunner(
       InMemoryStorage storage,
-      StoredEngine engine,
+      DistributedSqlEngine engine,
       String user,
       Map<String, String> settings,
       boolean proved,
@@ -100,7 +100,8 @@ public final class SessionRunner implements Client {
         new SqlSession(
             engine.open(DatabaseDescriptor.FIRST_ID),
             new Settings(user, settings),
-            new Identity(user, "halcyon", DatabaseDescriptor.FIRST_ID, 1, proved, Oversight.NONE),
+            new Identity(
+                user, "halcyon", DatabaseDescriptor.FIRST_ID, 1, proved, AuditAndQuotaHook.NONE),
             () -> 0,
             Timeouts.NEVER,
             new Sessions() {
@@ -131,7 +132,7 @@ public final class SessionRunner implements Client {
   /// Runs a kept statement without parameters. Returns its rows, likewise.
   ///
   /// @param between happens when it has been prepared, before it runs
-  List<String> run(KeptStatement statement, Runnable between) {
+  List<String> run(ReusableStatement statement, Runnable between) {
     texts.clear();
     statement.run(
         session,
@@ -165,7 +166,7 @@ public final class SessionRunner implements Client {
               error.detail(),
               error.hint()));
     } catch (RuntimeException | StackOverflowError broken) {
-      session.failed();
+      session.onStatementFailed();
       return Answer.failed(new Answer.Failure("XX000", 0, broken.toString(), null, null));
     }
     List<String> described = new ArrayList<>();

@@ -9,7 +9,7 @@ import io.halcyon.sql.catalog.ColumnStatistics;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.statistics.Sample;
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
@@ -114,7 +114,7 @@ public class SmallHeapTest {
     for (int row = 0; row < 30_000; row++) {
       List<Vector> values = new ArrayList<>();
       for (int column = 0; column < columns; column++) {
-        values.add(Vector.repeat(Carrier.OBJECT, row + "x".repeat(characters), 1));
+        values.add(Vector.repeat(PhysicalType.OBJECT, row + "x".repeat(characters), 1));
       }
       sample.add(new Batch(1, values));
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /// `ErasureIT` searches the disks for the other copies.
 class SqlErasureTest {
   private final SessionRunner sql = new SessionRunner();
-  private final StoredEngine engine = new EngineRunner(sql.storage).engine;
+  private final DistributedSqlEngine engine = new EngineRunner(sql.storage).engine;
 
   private SqlErasure erasure() {
     return new SqlErasure(engine, Supplier::get);
@@ -20,13 +20,13 @@ class SqlErasureTest {
     sql.run("create table t as select 'secret' as v from generate_series(1, 6000)");
     SqlErasure earlier = erasure();
     assertThat(sql.ask("alter table t add unique (v)").error()).isNotNull();
-    assertThat(sql.storage.look(JobStore::jobs).toString()).contains("secret");
-    assertThat(earlier.hasEarlierDrafts()).isFalse();
-    assertThat(erasure().hasEarlierDrafts()).isTrue();
+    assertThat(sql.storage.readSnapshot(JobStore::jobs).toString()).contains("secret");
+    assertThat(earlier.hasEarlierShadowStorage()).isFalse();
+    assertThat(erasure().hasEarlierShadowStorage()).isTrue();
 
     erasure().deleteCopies(engine.now());
 
-    assertThat(sql.storage.look(JobStore::jobs).toString())
+    assertThat(sql.storage.readSnapshot(JobStore::jobs).toString())
         .contains("23505")
         .doesNotContain("secret");
   }

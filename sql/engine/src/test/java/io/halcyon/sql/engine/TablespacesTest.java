@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.sql.catalog.CatalogLevel;
+import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.PlacementOptions;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.store.CheckpointKeys;
 import io.halcyon.sql.catalog.store.JobRun;
-import io.halcyon.sql.catalog.store.StorageNumbers;
+import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.catalog.store.TablespaceRules;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.ClusterPlacement;
@@ -58,7 +58,7 @@ class TablespacesTest {
 
   /// Returns the groups that have the marker in a key or value, after garbage collection.
   private Set<Integer> groupsWithMarker() {
-    other.engine.upkeep().removeUnused();
+    other.engine.maintenance().removeUnused();
     Set<Integer> groups = new TreeSet<>();
     sql.storage
         .committed()
@@ -124,7 +124,7 @@ class TablespacesTest {
       var reached =
           new JobRun.Checkpoint(
               "", List.of(), at, ("secret" + at).getBytes(StandardCharsets.UTF_8), at, at, 0);
-      sql.storage.change(now -> stored.add(Objects.requireNonNull(keys.store(now, reached))));
+      sql.storage.update(now -> stored.add(Objects.requireNonNull(keys.store(now, reached))));
     }
     var resumed = CheckpointKeys.of(sql.storage, EU).load(sql.storage, stored.getFirst());
     assertThat(Objects.requireNonNull(resumed).next()).asString().isEqualTo("secret1");
@@ -166,7 +166,8 @@ class TablespacesTest {
     assertThat(groupsWithMarker()).containsExactly(EU);
     assertThat(sql.run("show jobs")).hasSize(jobs);
     run("analyze u; alter table u set tablespace pg_default; select bt_index_check('by_v')");
-    assertThat(sql.storage.look(StorageNumbers::all)).noneMatch(StorageNumbers.Unused::draft);
+    assertThat(sql.storage.readSnapshot(StorageIdAllocator::listUnreferenced))
+        .noneMatch(StorageIdAllocator.UnreferencedStorage::shadow);
     assertThat(groupsWithMarker()).containsExactly(0);
     assertThat(sql.run("select count(*) from u")).containsExactly(Integer.toString(rows));
   }
@@ -291,7 +292,7 @@ class TablespacesTest {
   @Test
   void anOlderClusterVersionHasNoTablespaces() {
     SessionRunner old = new SessionRunner();
-    old.storage.level = CatalogLevel.TABLESPACES - 1;
+    old.storage.level = CatalogVersionGate.TABLESPACES - 1;
     assertThatThrownBy(() -> old.run("create tablespace x location ''"))
         .hasMessageContaining("newer cluster version");
     old.run("set default_tablespace = x; create table x (i int)");
@@ -351,7 +352,7 @@ class TablespacesTest {
         .containsExactly("eu-1", "us-1");
     assertThat(sql.notices).hasSize(2).allMatch(notice -> notice.contains("not fully in effect"));
     cluster.reachable = true;
-    other.engine.upkeep().reconcileTablespaces();
+    other.engine.maintenance().reconcileTablespaces();
     assertThat(cluster.rules())
         .extracting(rule -> rule.options().leaderZone())
         .containsExactly("eu-2");
@@ -361,13 +362,13 @@ class TablespacesTest {
   void theGroupOfAnUncommittedTablespaceGoesWithItsReservation() {
     TablespaceDescriptor late =
         new TablespaceRules(sql.storage).create(0, "eu", PlacementOptions.NONE);
-    other.engine.upkeep().reconcileTablespaces();
+    other.engine.maintenance().reconcileTablespaces();
     assertThat(cluster.rules()).hasSize(3);
-    sql.storage.now += HlcTimestamp.packMillis(StorageNumbers.LIFETIME_MILLIS);
-    other.engine.upkeep().removeUnused();
-    other.engine.upkeep().reconcileTablespaces();
+    sql.storage.now += HlcTimestamp.packMillis(StorageIdAllocator.LIFETIME_MILLIS);
+    other.engine.maintenance().removeUnused();
+    other.engine.maintenance().reconcileTablespaces();
     assertThat(cluster.rules()).extracting(ClusterPlacement.Rule::group).containsExactly(EU, US);
-    assertThatThrownBy(() -> sql.storage.change(now -> TablespaceRules.requireReserved(now, late)))
+    assertThatThrownBy(() -> sql.storage.update(now -> TablespaceRules.requireReserved(now, late)))
         .isInstanceOf(SqlError.class);
   }
 

@@ -85,7 +85,7 @@ class TemporaryTableTest {
     sql.run("truncate own");
     sql.run("drop table own");
     assertThat(sql.engine.catalog().version()).isEqualTo(version);
-    assertThat(sql.storage.committed().keySet()).noneMatch(TemporaryRows::has);
+    assertThat(sql.storage.committed().keySet()).noneMatch(TemporaryRows::isTemporaryKey);
   }
 
   @Test
@@ -94,15 +94,15 @@ class TemporaryTableTest {
         new TemporaryRows(
             new ProcessMemory(1 << 20, 10_000, new SpillSpace(SpillSpace.systemDirectory(), 0)));
     rows.put(key(0), new byte[4_000]);
-    rows.keep();
+    rows.commit();
     assertThatThrownBy(() -> rows.put(key(1), new byte[6_000]))
         .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("53200"));
-    rows.revert();
+    rows.rollback();
     rows.put(key(1), new byte[5_000]);
     rows.put(key(1), null);
-    rows.revert();
+    rows.rollback();
     rows.put(key(0), null);
-    rows.keep();
+    rows.commit();
     rows.put(key(1), new byte[9_000]);
     assertThat(rows.get(List.of(key(0), key(1)))).hasSize(2).element(0).isNull();
   }
@@ -114,14 +114,14 @@ class TemporaryTableTest {
     TemporaryRows first = new TemporaryRows(memory);
     TemporaryRows second = new TemporaryRows(memory);
     first.put(key(0), new byte[400_000]);
-    first.keep();
+    first.commit();
     assertThatThrownBy(() -> second.put(key(0), new byte[400_000]))
         .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("53200"));
 
     first.put(key(0), new byte[10]);
-    first.keep();
+    first.commit();
     second.put(key(0), new byte[400_000]);
-    second.revert();
+    second.rollback();
     first.clear();
     assertThat(memory.bytes()).isZero();
   }

@@ -38,7 +38,7 @@ class ValuesApartTest {
   /// Returns the stored keys of the table's pieces.
   private List<byte[]> pieces() {
     int storage =
-        sql.storage.look(CatalogStore::load).all().stream()
+        sql.storage.readSnapshot(CatalogStore::load).all().stream()
             .filter(object -> object instanceof TableDescriptor table && table.name().equals("t"))
             .mapToInt(table -> ((TableDescriptor) table).storage())
             .sum();

@@ -15,8 +15,8 @@ import java.util.List;
 /// @param guessed whether the costs use default selectivities, because statistics or values are
 ///   missing
 /// @param ordering the order of the rows, by columns of the relation; empty if they are unordered
-/// @param apart whether the order holds only within each of several combinations of values that the
-///   predicates list
+/// @param orderedPerValue whether the order holds only within each of several combinations of
+///   values that the predicates list
 /// @param oneShard whether only one shard is read
 /// @param points whether all keys are known, so that one request reads many; otherwise each
 ///   combination of values needs a request
@@ -30,7 +30,7 @@ public record AccessPath(
     double costInAnyOrder,
     boolean guessed,
     List<SortKey> ordering,
-    boolean apart,
+    boolean orderedPerValue,
     boolean oneShard,
     boolean points,
     long rowsEach) {
@@ -45,7 +45,7 @@ public record AccessPath(
 
   /// Returns this path limited to the first rows of each combination of values.
   public AccessPath firstOfEach(long count) {
-    return taken(ordering, apart, count);
+    return taken(ordering, orderedPerValue, count);
   }
 
   private AccessPath taken(List<SortKey> order, boolean orderApart, long count) {

@@ -1,9 +1,9 @@
 package io.halcyon.sql.access;
 
 import io.halcyon.sql.bound.BoundExpression;
-import io.halcyon.sql.bound.Ranking;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.statistics.TableProfile;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,7 @@ public interface TableMetadata {
 
   /// Returns the path by a vector index to the approximately first rows of a stored table; null if
   /// no index has that order.
-  default @Nullable AccessPath nearestPath(TableAccess access, Ranking ranking) {
+  default @Nullable AccessPath nearestPath(TableAccess access, TopN topN) {
     return null;
   }
 

@@ -1,9 +1,9 @@
 package io.halcyon.sql.access;
 
 import io.halcyon.sql.bound.BoundExpression;
-import io.halcyon.sql.bound.Ranking;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.statistics.TableProfile;
@@ -63,9 +63,9 @@ public interface Tables extends TableMetadata {
 
   /// Like {@link #open}; rows that are not among the first by a ranking may be left out.
   ///
-  /// @param ranking over columns that the access returns, by their indexes in the relation
+  /// @param topN over columns that the access returns, by their indexes in the relation
   default BatchSource openRanked(
-      TableAccess access, AccessPath path, Ranking ranking, EvaluationContext context) {
+      TableAccess access, AccessPath path, TopN topN, EvaluationContext context) {
     return open(access, path, context);
   }
 

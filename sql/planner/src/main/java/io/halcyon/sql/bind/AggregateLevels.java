@@ -2,7 +2,7 @@ package io.halcyon.sql.bind;
 
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
-import io.halcyon.sql.bound.InnerRewriting;
+import io.halcyon.sql.bound.CorrelationRewriter;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.util.List;
@@ -59,7 +59,7 @@ final class AggregateLevels {
           aggregate = nearer(aggregate, 0, expression);
       case BoundExpression.Subquery subquery -> {
         var _ =
-            InnerRewriting.rewrite(
+            CorrelationRewriter.rewrite(
                 subquery,
                 (inner, depth) -> {
                   note(inner, depth);

@@ -1,6 +1,6 @@
 package io.halcyon.sql.bind;
 
-import io.halcyon.sql.bound.BoundChange.Target;
+import io.halcyon.sql.bound.BoundDml.Target;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.Catalog;
@@ -23,18 +23,18 @@ final class BindContext {
   final Coercion coercion;
   final OperatorBinder operators;
   final TypeBinder types;
-  final Expansion expansion;
+  final ExpansionLimit expansion;
   // The ids of the tables whose policies are being bound.
-  final Set<Long> policed;
+  final Set<Long> policyTables;
   final @Nullable Function<RelationDescriptor, Target> targets;
   // The DML statements in WITH clauses that have been bound so far.
-  final List<BoundQuery.Changed> changed = new ArrayList<>();
+  final List<BoundQuery.DmlCte> changed = new ArrayList<>();
 
   // The id of the view whose query is being bound; 0 for none.
   long view;
   SystemColumns systemColumns = new SystemColumns(false);
   // Records the functions that calls and operators resolve to; null if they are not needed.
-  @Nullable Resolutions resolutions;
+  @Nullable ResolvedFunctions resolutions;
 
   /// Creates the context of a statement without DML.
   ///
@@ -51,7 +51,13 @@ final class BindContext {
       List<SqlType> declared,
       boolean fixed,
       @Nullable Function<RelationDescriptor, Target> targets) {
-    this(catalog, session, new ParameterTypes(declared, fixed), targets, new Expansion(), Set.of());
+    this(
+        catalog,
+        session,
+        new ParameterTypes(declared, fixed),
+        targets,
+        new ExpansionLimit(),
+        Set.of());
   }
 
   private BindContext(
@@ -59,10 +65,10 @@ final class BindContext {
       SessionContext session,
       ParameterTypes parameters,
       @Nullable Function<RelationDescriptor, Target> targets,
-      Expansion expansion,
-      Set<Long> policed) {
+      ExpansionLimit expansion,
+      Set<Long> policyTables) {
     this.expansion = expansion;
-    this.policed = policed;
+    this.policyTables = policyTables;
     this.targets = targets;
     this.catalog = catalog;
     this.session = session;
@@ -91,7 +97,7 @@ final class BindContext {
   }
 
   /// Returns the transition table with this name, or null. It is visible only where variables are.
-  BoundQuery.@Nullable Given transitionTable(List<String> name) {
+  BoundQuery.@Nullable TransitionTable transitionTable(List<String> name) {
     return targets == null || view != 0 || name.size() > 1
         ? null
         : session.services().transitionTable(name.getFirst());
@@ -108,7 +114,7 @@ final class BindContext {
   /// Returns the context for the predicate of a table's policy. The predicate must not depend on
   /// the reader's settings.
   BindContext ofPolicy(Catalog names, long table) {
-    Set<Long> within = new HashSet<>(policed);
+    Set<Long> within = new HashSet<>(policyTables);
     within.add(table);
     return new BindContext(
         names,

@@ -3,7 +3,7 @@ package io.halcyon.sql.bind;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.RoutineStatement;
-import io.halcyon.sql.bound.BoundChange.Target;
+import io.halcyon.sql.bound.BoundDml.Target;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;

@@ -27,7 +27,7 @@ record CastTarget(SqlType type, int modifier, boolean explicit, Position at) {
       case Pathway.InputOutput _ -> new BoundExpression.TextConversion(at, type, -1, value);
       case Pathway.Call(Function function) -> call(function, value);
       case Pathway.Elements(Pathway.Relabel _)
-          when Types.elementOf(value.type()).carrier() == ofElements().type.carrier() ->
+          when Types.elementOf(value.type()).physicalType() == ofElements().type.physicalType() ->
           relabelled(value, -1);
       case Pathway.Elements(Pathway each) ->
           elementwise(value, element -> ofElements().sized(ofElements().along(each, element)));
@@ -76,7 +76,7 @@ record CastTarget(SqlType type, int modifier, boolean explicit, Position at) {
             .subList(0, function.arguments().size());
     int resulting = arguments.size() == 1 ? -1 : modifier;
     // From smallint to oid the function is that to integer, whose values are held otherwise.
-    return function.result().carrier() == type.carrier()
+    return function.result().physicalType() == type.physicalType()
         ? new BoundExpression.Call(at, function, type, resulting, arguments, false)
         : relabelled(
             new BoundExpression.Call(at, function, function.result(), -1, arguments, false),

@@ -3,8 +3,8 @@ package io.halcyon.sql.bind;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.OuterReferences;
-import io.halcyon.sql.bound.Repeatable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -24,7 +24,8 @@ public final class ConditionOrder {
   /// Returns a condition whose parts are in the order of their costs; equal ones stay in theirs,
   /// and all if one is volatile.
   public static BoundExpression cheapFirst(BoundExpression condition) {
-    if (!(condition instanceof BoundExpression.And and) || !Repeatable.is(condition)) {
+    if (!(condition instanceof BoundExpression.And and)
+        || !DeterminismAnalyzer.isDeterministic(condition)) {
       return condition;
     }
     record Part(BoundExpression condition, int cost) {}

@@ -151,7 +151,7 @@ final class ExpressionBinder {
   }
 
   BoundExpression bind(Expression expression) {
-    context.expansion.make(1, expression.at());
+    context.expansion.countAllocated(1, expression.at());
     return switch (expression) {
       case Expression.Constant constant -> constant(constant);
       case Expression.Operation operation -> operation(operation);
@@ -360,7 +360,7 @@ final class ExpressionBinder {
           .withDetail("It could refer to either a PL/pgSQL variable or a table column.");
     }
     if (column != null) {
-      return context.expansion.copied(column);
+      return context.expansion.countCopy(column);
     }
     if (variable != null) {
       return variable;
@@ -376,7 +376,7 @@ final class ExpressionBinder {
     if (parts.size() == 1) {
       @Nullable BoundExpression whole = scope.wholeRow(parts.getFirst(), at);
       if (whole != null) {
-        return context.expansion.copied(whole);
+        return context.expansion.countCopy(whole);
       }
       if (reference.star()) {
         throw scope.noItem(parts.getFirst(), at);

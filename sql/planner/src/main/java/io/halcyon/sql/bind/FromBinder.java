@@ -177,13 +177,14 @@ final class FromBinder {
       common = common == null ? context.transitionTable(name) : common;
       if (common != null) {
         locking.refuse(
-            known, common instanceof BoundQuery.Given ? "a named tuplestore" : "a WITH query");
-        context.expansion.make(1 + common.columns().size(), relation.at());
+            known,
+            common instanceof BoundQuery.TransitionTable ? "a named tuplestore" : "a WITH query");
+        context.expansion.countAllocated(1 + common.columns().size(), relation.at());
         if (common instanceof BoundQuery.CommonTable table) {
           context.expansion.read(table.definition());
         }
         scope.add(known, null, named(common.columns(), relation.alias(), known));
-        if (common instanceof BoundQuery.Working working) {
+        if (common instanceof BoundQuery.WorkTable working) {
           scope.limitStar(working.declared());
         }
         return common;
@@ -201,7 +202,7 @@ final class FromBinder {
     }
     RelationDescriptor scanned = context.systemColumns.scanned(found);
     List<OutputColumn> columns = scanned.outputs();
-    context.expansion.make(1 + columns.size(), relation.at());
+    context.expansion.countAllocated(1 + columns.size(), relation.at());
     List<OutputColumn> named = named(columns, relation.alias(), known);
     long oid = found.kind() == RelationDescriptor.Kind.VIEW ? 0 : found.id();
     scope.addTable(known, alias == null ? found.schema() : null, named, oid);
@@ -234,7 +235,9 @@ final class FromBinder {
       }
       case VIEW ->
           queries.view(
-              found.id(), locking.within(Objects.requireNonNull(found.definition()), known), named);
+              found.id(),
+              locking.pushInto(Objects.requireNonNull(found.definition()), known),
+              named);
     };
   }
 
@@ -251,7 +254,7 @@ final class FromBinder {
                   ? "For example, FROM (VALUES ...) [AS] foo."
                   : "For example, FROM (SELECT ...) [AS] foo.");
     }
-    Query query = locking.within(subquery.query(), alias.name());
+    Query query = locking.pushInto(subquery.query(), alias.name());
     BoundQuery bound = queries.query(query, subquery.lateral() ? scope : scope.outer());
     List<OutputColumn> named = named(bound.columns(), alias, alias.name());
     scope.add(alias.name(), null, named);

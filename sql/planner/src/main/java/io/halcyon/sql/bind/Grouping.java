@@ -6,9 +6,9 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.BoundTrees;
-import io.halcyon.sql.bound.InnerRewriting;
+import io.halcyon.sql.bound.CorrelationRewriter;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.OuterReferences;
-import io.halcyon.sql.bound.Repeatable;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function.Volatility;
@@ -92,7 +92,7 @@ final class Grouping {
     if (expression instanceof BoundExpression.Aggregate aggregate) {
       aggregate.direct().forEach(this::requireGrouped);
       int index =
-          Repeatable.is(aggregate)
+          DeterminismAnalyzer.isDeterministic(aggregate)
               ? aggregates.indexOf(aggregate)
               : places.getOrDefault(aggregate, -1);
       if (index < 0) {
@@ -109,7 +109,7 @@ final class Grouping {
       return dependent(column, UNGROUPED);
     }
     if (expression instanceof BoundExpression.Subquery subquery) {
-      return InnerRewriting.rewrite(subquery, this::fromWithin);
+      return CorrelationRewriter.rewrite(subquery, this::fromWithin);
     }
     return BoundTrees.replaceChildren(expression, this::rewrite);
   }

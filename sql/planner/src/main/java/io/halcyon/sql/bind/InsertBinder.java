@@ -5,16 +5,16 @@ import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.IndexElement;
 import io.halcyon.sql.ast.Query;
-import io.halcyon.sql.bind.ChangeBinder.Aim;
-import io.halcyon.sql.bound.BoundChange;
-import io.halcyon.sql.bound.BoundChange.Target;
+import io.halcyon.sql.bind.DmlBinder.ResolvedTarget;
+import io.halcyon.sql.bound.BoundDml;
+import io.halcyon.sql.bound.BoundDml.Target;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.Policies.Command;
 import io.halcyon.sql.bound.RelationDescriptor;
-import io.halcyon.sql.bound.Repeatable;
 import io.halcyon.sql.bound.VolatileCalls;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
@@ -26,20 +26,21 @@ import org.jspecify.annotations.Nullable;
 
 /// Binds `INSERT`.
 final class InsertBinder {
-  private final ChangeBinder changes;
+  private final DmlBinder dmlBinder;
   private final QueryBinder queries;
 
-  InsertBinder(ChangeBinder changes, QueryBinder queries) {
-    this.changes = changes;
+  InsertBinder(DmlBinder dmlBinder, QueryBinder queries) {
+    this.dmlBinder = dmlBinder;
     this.queries = queries;
   }
 
-  BoundChange bind(DataStatement.Insert insert) {
-    Aim aim = changes.aim(insert.table(), Command.INSERT);
-    Target target = aim.target();
+  BoundDml bind(DataStatement.Insert insert) {
+    ResolvedTarget resolvedTarget = dmlBinder.resolveTarget(insert.table(), Command.INSERT);
+    Target target = resolvedTarget.target();
     InsertedColumns ordinals =
-        InsertedColumns.of(InsertedParts.wholes(insert.columns()), aim.named());
-    BoundQuery source = source(insert, aim, ordinals);
+        InsertedColumns.of(
+            PartialColumnInsert.wholeColumns(insert.columns()), resolvedTarget.named());
+    BoundQuery source = source(insert, resolvedTarget, ordinals);
     if (source.columns().size() > ordinals.size()) {
       throw new SqlError(
           SqlState.SYNTAX_ERROR, "INSERT has more expressions than target columns", insert.at());
@@ -50,25 +51,28 @@ final class InsertBinder {
           "INSERT has more target columns than expressions",
           insert.columns().get(source.columns().size()).at());
     }
-    List<@Nullable BoundExpression> values = values(insert, aim, ordinals, source);
-    aim.named().reportWrites(Command.INSERT, ordinals.places().subList(0, source.columns().size()));
+    List<@Nullable BoundExpression> values = values(insert, resolvedTarget, ordinals, source);
+    resolvedTarget
+        .named()
+        .reportWrites(Command.INSERT, ordinals.places().subList(0, source.columns().size()));
     if (isPlain(insert.source())
-        && !InsertedParts.areIn(insert)
+        && !PartialColumnInsert.isUsedBy(insert)
         && source instanceof BoundQuery.Rows one
         && one.rows().size() == 1) {
       List<@Nullable BoundExpression> ordered = new ArrayList<>(values);
       source = inColumnOrder(one, ordered);
       values = Collections.unmodifiableList(ordered);
     }
-    BoundChange.Conflict conflict =
-        insert.onConflict() == null ? null : conflict(insert, insert.onConflict(), aim);
-    BoundChange.Returning returning = changes.returning(insert.returning(), scope(insert, aim));
+    BoundDml.Conflict conflict =
+        insert.onConflict() == null ? null : conflict(insert, insert.onConflict(), resolvedTarget);
+    BoundDml.Returning returning =
+        dmlBinder.returning(insert.returning(), scope(insert, resolvedTarget));
     boolean reads =
         (conflict != null && (!conflict.elements().isEmpty() || conflict.constraint() != null))
             || PolicyBinder.lookAt(returning.expressions(), target.stored().columns().size());
     boolean updates = conflict != null && conflict.update() != null;
-    return new BoundChange.Insert(
-        changes.policies(aim).inserting(target, updates, reads),
+    return new BoundDml.Insert(
+        dmlBinder.policies(resolvedTarget).inserting(target, updates, reads),
         source,
         values,
         conflict,
@@ -90,7 +94,8 @@ final class InsertBinder {
     for (int ordinal = 0; ordinal < values.size(); ordinal++) {
       if (values.get(ordinal) instanceof BoundExpression.Column column) {
         BoundExpression cell = cells.get(column.index());
-        if (!Repeatable.is(cell) && !BoundTrees.has(cell, BoundExpression.Subquery.class)) {
+        if (!DeterminismAnalyzer.isDeterministic(cell)
+            && !BoundTrees.has(cell, BoundExpression.Subquery.class)) {
           values.set(ordinal, cell);
           cells.set(column.index(), new BoundExpression.Constant(cell.at(), cell.type(), -1, null));
         }
@@ -99,37 +104,42 @@ final class InsertBinder {
     return new BoundQuery.Rows(row.columns(), List.of(cells));
   }
 
-  private static Scope scope(DataStatement.Insert insert, Aim aim) {
+  private static Scope scope(DataStatement.Insert insert, ResolvedTarget resolvedTarget) {
     Scope scope = new Scope(null);
-    aim.named().addTo(scope, insert.alias(), aim.target().stored());
+    resolvedTarget.named().addTo(scope, insert.alias(), resolvedTarget.target().stored());
     return scope;
   }
 
-  private BoundQuery source(DataStatement.Insert insert, Aim aim, InsertedColumns ordinals) {
+  private BoundQuery source(
+      DataStatement.Insert insert, ResolvedTarget resolvedTarget, InsertedColumns ordinals) {
     Query query = insert.source();
     if (query == null) {
       return new BoundQuery.SingleRow();
     }
-    if (InsertedParts.areIn(insert)) {
-      PartAssignment parts = changes.parts(new Scope(null), Clause.VALUES);
-      return new InsertedParts(insert.columns(), aim.named(), parts).assembled(query, queries);
+    if (PartialColumnInsert.isUsedBy(insert)) {
+      PartAssignment parts = dmlBinder.parts(new Scope(null), Clause.VALUES);
+      return new PartialColumnInsert(insert.columns(), resolvedTarget.named(), parts)
+          .assemble(query, queries);
     }
     return isPlain(query)
-        ? rows((Query.Values) query.body(), insert, aim, ordinals)
+        ? rows((Query.Values) query.body(), insert, resolvedTarget, ordinals)
         : queries.typed(
             query,
             null,
             (column, unknown) ->
                 column < ordinals.size()
-                    ? changes.assigned(unknown, aim, ordinals.get(column))
-                    : changes.text(unknown));
+                    ? dmlBinder.assigned(unknown, resolvedTarget, ordinals.get(column))
+                    : dmlBinder.text(unknown));
   }
 
   /// Binds `VALUES` whose cells are brought to the columns' types one by one, and may be `DEFAULT`.
   private BoundQuery rows(
-      Query.Values values, DataStatement.Insert insert, Aim aim, InsertedColumns ordinals) {
+      Query.Values values,
+      DataStatement.Insert insert,
+      ResolvedTarget resolvedTarget,
+      InsertedColumns ordinals) {
     ExpressionBinder expressions =
-        changes.expressions(
+        dmlBinder.expressions(
             new Scope(null), values.rows().size() == 1 ? Clause.SINGLE_ROW : Clause.VALUES);
     List<List<Expression>> written = expressions.spread(values);
     int width = written.getFirst().size();
@@ -141,7 +151,7 @@ final class InsertBinder {
     }
     List<OutputColumn> columns = new ArrayList<>();
     for (int i = 0; i < width; i++) {
-      RelationDescriptor.Column column = aim.named().column(ordinals.get(i));
+      RelationDescriptor.Column column = resolvedTarget.named().column(ordinals.get(i));
       columns.add(new OutputColumn(column.name(), column.type(), column.modifier()));
     }
     List<List<BoundExpression>> rows = new ArrayList<>();
@@ -153,10 +163,11 @@ final class InsertBinder {
       List<BoundExpression> cells = new ArrayList<>(width);
       for (int i = 0; i < width; i++) {
         int ordinal = ordinals.get(i);
-        BoundExpression cell = cell(row.get(i), expressions, insert.overriding(), aim, ordinal);
+        BoundExpression cell =
+            cell(row.get(i), expressions, insert.overriding(), resolvedTarget, ordinal);
         boolean overridden =
             insert.overriding() == DataStatement.Overriding.USER
-                && aim.target().kinds().get(ordinal).isIdentity();
+                && resolvedTarget.target().kinds().get(ordinal).isIdentity();
         // The column takes its default in any case. PostgreSQL evaluates the unused expressions
         // only in a list of several rows.
         boolean unused =
@@ -177,16 +188,16 @@ final class InsertBinder {
       Expression cell,
       ExpressionBinder expressions,
       DataStatement.Overriding overriding,
-      Aim aim,
+      ResolvedTarget resolvedTarget,
       int ordinal) {
-    Target target = aim.target();
+    Target target = resolvedTarget.target();
     if (cell instanceof Expression.Default) {
       boolean generated = target.kinds().get(ordinal) == Target.Kind.GENERATED;
-      return ChangeBinder.orNull(
+      return DmlBinder.orNull(
           generated ? null : target.defaults().get(ordinal), target, ordinal, cell.at());
     }
     requireAllowed(overriding, target, ordinal, cell.at());
-    return changes.assigned(expressions.bind(cell), aim, ordinal);
+    return dmlBinder.assigned(expressions.bind(cell), resolvedTarget, ordinal);
   }
 
   /// Refuses a value for a column that the system gives one.
@@ -211,9 +222,10 @@ final class InsertBinder {
   ///
   /// @param scope what they may look at
   /// @return what each column of the table is given; null for what the system makes
-  List<@Nullable BoundExpression> values(DataStatement.MergeInsert insert, Aim aim, Scope scope) {
-    Target target = aim.target();
-    InsertedColumns named = InsertedColumns.of(insert.columns(), aim.named());
+  List<@Nullable BoundExpression> values(
+      DataStatement.MergeInsert insert, ResolvedTarget resolvedTarget, Scope scope) {
+    Target target = resolvedTarget.target();
+    InsertedColumns named = InsertedColumns.of(insert.columns(), resolvedTarget.named());
     List<Integer> ordinals = named.first(named.size());
     List<Expression> given = insert.values();
     if (given.size() > ordinals.size()) {
@@ -228,8 +240,8 @@ final class InsertBinder {
           "INSERT has more target columns than expressions",
           insert.columns().get(given.size()).at());
     }
-    aim.named().reportWrites(Command.INSERT, named.places().subList(0, given.size()));
-    ExpressionBinder expressions = changes.expressions(scope, Clause.VALUES);
+    resolvedTarget.named().reportWrites(Command.INSERT, named.places().subList(0, given.size()));
+    ExpressionBinder expressions = dmlBinder.expressions(scope, Clause.VALUES);
     boolean user = insert.overriding() == DataStatement.Overriding.USER;
     List<@Nullable BoundExpression> values = new ArrayList<>();
     for (int ordinal = 0; ordinal < target.relation().columns().size(); ordinal++) {
@@ -237,7 +249,7 @@ final class InsertBinder {
       Target.Kind kind = target.kinds().get(ordinal);
       BoundExpression value =
           at >= 0 && at < given.size()
-              ? cell(given.get(at), expressions, insert.overriding(), aim, ordinal)
+              ? cell(given.get(at), expressions, insert.overriding(), resolvedTarget, ordinal)
               : target.defaults().get(ordinal);
       if (user && kind.isIdentity()) {
         value = target.defaults().get(ordinal);
@@ -248,13 +260,16 @@ final class InsertBinder {
   }
 
   private List<@Nullable BoundExpression> values(
-      DataStatement.Insert insert, Aim aim, InsertedColumns named, BoundQuery source) {
-    Target target = aim.target();
+      DataStatement.Insert insert,
+      ResolvedTarget resolvedTarget,
+      InsertedColumns named,
+      BoundQuery source) {
+    Target target = resolvedTarget.target();
     List<Integer> ordinals = named.first(source.columns().size());
     int width = target.relation().columns().size();
     List<@Nullable BoundExpression> values = new ArrayList<>(width);
     boolean user = insert.overriding() == DataStatement.Overriding.USER;
-    boolean bound = isPlain(insert.source()) && !InsertedParts.areIn(insert);
+    boolean bound = isPlain(insert.source()) && !PartialColumnInsert.isUsedBy(insert);
     for (int ordinal = 0; ordinal < width; ordinal++) {
       int at = ordinals.indexOf(ordinal);
       boolean given = at >= 0;
@@ -273,7 +288,7 @@ final class InsertBinder {
                 insert.at(), column.type(), column.modifier(), 0, at, "", column.name());
         if (!bound) {
           requireAllowed(insert.overriding(), target, ordinal, insert.at());
-          value = changes.assigned(value, aim, ordinal);
+          value = dmlBinder.assigned(value, resolvedTarget, ordinal);
         }
         values.add(value);
       } else {
@@ -283,9 +298,11 @@ final class InsertBinder {
     return Collections.unmodifiableList(values);
   }
 
-  private BoundChange.Conflict conflict(
-      DataStatement.Insert insert, DataStatement.OnConflict conflict, Aim aim) {
-    if (aim.target().isView()
+  private BoundDml.Conflict conflict(
+      DataStatement.Insert insert,
+      DataStatement.OnConflict conflict,
+      ResolvedTarget resolvedTarget) {
+    if (resolvedTarget.target().isView()
         && (!conflict.elements().isEmpty() || conflict.constraint() != null)) {
       throw new SqlError(
           SqlState.INVALID_COLUMN_REFERENCE,
@@ -293,17 +310,17 @@ final class InsertBinder {
     }
     Scope own = new Scope(null);
     // The index's own expressions have the table's name.
-    aim.named().addTo(own, null, aim.target().relation());
+    resolvedTarget.named().addTo(own, null, resolvedTarget.target().relation());
     if (insert.alias() != null && !own.hasSource(insert.alias())) {
       own.alias(insert.alias());
     }
-    ExpressionBinder ofTable = changes.expressions(own, Clause.WHERE);
+    ExpressionBinder ofTable = dmlBinder.expressions(own, Clause.WHERE);
     List<BoundExpression> elements = new ArrayList<>();
     for (IndexElement element : conflict.elements()) {
       elements.add(ofTable.bind(element.collated()));
     }
     Expression elementsWhere = conflict.elementsWhere();
-    BoundChange.ConflictUpdate update = null;
+    BoundDml.ConflictUpdate update = null;
     if (!conflict.assignments().isEmpty()) {
       if (conflict.elements().isEmpty() && conflict.constraint() == null) {
         throw new SqlError(
@@ -312,9 +329,9 @@ final class InsertBinder {
                 conflict.at())
             .withHint("For example, ON CONFLICT (column_name).");
       }
-      update = update(insert, conflict, aim);
+      update = update(insert, conflict, resolvedTarget);
     }
-    return new BoundChange.Conflict(
+    return new BoundDml.Conflict(
         conflict.at(),
         List.copyOf(elements),
         elementsWhere == null ? null : ofTable.condition(elementsWhere, "WHERE"),
@@ -322,14 +339,18 @@ final class InsertBinder {
         update);
   }
 
-  private BoundChange.ConflictUpdate update(
-      DataStatement.Insert insert, DataStatement.OnConflict conflict, Aim aim) {
-    Scope scope = scope(insert, aim);
-    aim.named().addTo(scope, "excluded", aim.target().relation());
+  private BoundDml.ConflictUpdate update(
+      DataStatement.Insert insert,
+      DataStatement.OnConflict conflict,
+      ResolvedTarget resolvedTarget) {
+    Scope scope = scope(insert, resolvedTarget);
+    resolvedTarget.named().addTo(scope, "excluded", resolvedTarget.target().relation());
     Expression where = conflict.where();
-    return new BoundChange.ConflictUpdate(
-        changes.assignments(conflict.assignments(), aim, scope, 0),
-        where == null ? null : changes.expressions(scope, Clause.WHERE).condition(where, "WHERE"));
+    return new BoundDml.ConflictUpdate(
+        dmlBinder.assignments(conflict.assignments(), resolvedTarget, scope, 0),
+        where == null
+            ? null
+            : dmlBinder.expressions(scope, Clause.WHERE).condition(where, "WHERE"));
   }
 
   /// Returns whether a source is a list of rows whose values are bound for their columns.

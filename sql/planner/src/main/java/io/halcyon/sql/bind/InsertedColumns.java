@@ -11,10 +11,10 @@ import java.util.List;
 /// need not give all, so one that cannot be given any is an error only when it is asked for.
 ///
 /// @param places among the columns of what the statement names
-record InsertedColumns(Destination named, List<Integer> places) {
+record InsertedColumns(TargetRelation named, List<Integer> places) {
 
   /// @param given the statement's list; empty if it has none
-  static InsertedColumns of(List<DataStatement.Target> given, Destination named) {
+  static InsertedColumns of(List<DataStatement.Target> given, TargetRelation named) {
     List<Integer> places = new ArrayList<>();
     if (given.isEmpty()) {
       List<RelationDescriptor.Column> columns = named.named().columns();
@@ -28,7 +28,7 @@ record InsertedColumns(Destination named, List<Integer> places) {
       if (!column.path().isEmpty()) {
         throw SqlError.unsupported("inserting a part of a column", column.at());
       }
-      int place = named.place(column);
+      int place = named.position(column);
       if (places.contains(place)) {
         throw new SqlError(
             SqlState.DUPLICATE_COLUMN,

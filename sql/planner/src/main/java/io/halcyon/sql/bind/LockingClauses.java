@@ -38,7 +38,7 @@ record LockingClauses(List<Query.Locking> clauses) {
 
   /// Pushes the clauses that apply to an item into its subquery or view query, so that they lock
   /// all of that query's items.
-  Query within(Query query, String item) {
+  Query pushInto(Query query, String item) {
     if (of(item) == null || query.body() instanceof Query.Values) {
       return query;
     }

@@ -3,10 +3,10 @@ package io.halcyon.sql.bind;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Query;
-import io.halcyon.sql.bind.ChangeBinder.Aim;
-import io.halcyon.sql.bound.BoundChange;
-import io.halcyon.sql.bound.BoundChange.Merge;
-import io.halcyon.sql.bound.BoundChange.Target;
+import io.halcyon.sql.bind.DmlBinder.ResolvedTarget;
+import io.halcyon.sql.bound.BoundDml;
+import io.halcyon.sql.bound.BoundDml.Merge;
+import io.halcyon.sql.bound.BoundDml.Target;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 /// Binds `MERGE`: the source joined with the table, and what is done with each row of that.
 final class MergeBinder {
   private final BindContext context;
-  private final ChangeBinder changes;
+  private final DmlBinder dmlBinder;
   private final QueryBinder queries;
 
-  MergeBinder(BindContext context, ChangeBinder changes, QueryBinder queries) {
+  MergeBinder(BindContext context, DmlBinder dmlBinder, QueryBinder queries) {
     this.context = context;
-    this.changes = changes;
+    this.dmlBinder = dmlBinder;
     this.queries = queries;
   }
 
@@ -40,10 +40,10 @@ final class MergeBinder {
     }
   }
 
-  BoundChange bind(DataStatement.Merge merge) {
+  BoundDml bind(DataStatement.Merge merge) {
     requireReachable(merge);
-    Aim aim = changes.aim(merge.table().name(), null);
-    Target target = aim.target();
+    ResolvedTarget resolvedTarget = dmlBinder.resolveTarget(merge.table().name(), null);
+    Target target = resolvedTarget.target();
     // What is not matched knows the source only, whose columns are the first of the join's.
     Scope sourceScope = new Scope(null);
     BoundQuery source =
@@ -62,7 +62,9 @@ final class MergeBinder {
     Scope both = new Scope(null);
     both.addAll(sourceScope);
     List<OutputColumn> columns = target.stored().outputs();
-    aim.named().addTo(both, FromBinder.aliasName(merge.table().alias()), target.stored());
+    resolvedTarget
+        .named()
+        .addTo(both, FromBinder.aliasName(merge.table().alias()), target.stored());
     sourceScope.hide(name);
     BoundExpression on =
         new ExpressionBinder(context, both, Clause.ON, queries).condition(merge.on(), "JOIN/ON");
@@ -72,7 +74,7 @@ final class MergeBinder {
         merge.whens().stream()
             .anyMatch(
                 when -> when.matched() && !(when.action() instanceof DataStatement.MergeNothing));
-    PolicyBinder policies = changes.policies(aim);
+    PolicyBinder policies = dmlBinder.policies(resolvedTarget);
     BoundQuery joined =
         BoundQuery.Join.of(
             inserts ? BoundQuery.Join.Kind.LEFT : BoundQuery.Join.Kind.INNER,
@@ -89,7 +91,7 @@ final class MergeBinder {
             false);
     List<Merge.When> whens = new ArrayList<>();
     for (DataStatement.MergeWhen when : merge.whens()) {
-      whens.add(when(when, aim, when.matched() ? both : sourceScope));
+      whens.add(when(when, resolvedTarget, when.matched() ? both : sourceScope));
     }
     return new Merge(
         policies.merging(target, whens), joined, source.columns().size(), List.copyOf(whens));
@@ -109,7 +111,8 @@ final class MergeBinder {
     }
   }
 
-  private Merge.When when(DataStatement.MergeWhen when, Aim aim, Scope scope) {
+  private Merge.When when(
+      DataStatement.MergeWhen when, ResolvedTarget resolvedTarget, Scope scope) {
     Expression condition = when.condition();
     BoundExpression bound =
         condition == null
@@ -122,13 +125,14 @@ final class MergeBinder {
           case DataStatement.MergeDelete _ -> new Merge.Remove();
           case DataStatement.MergeUpdate(var assignments) ->
               new Merge.Replace(
-                  changes.assignments(
+                  dmlBinder.assignments(
                       assignments,
-                      aim,
+                      resolvedTarget,
                       scope,
-                      scope.width() - aim.target().stored().columns().size()));
+                      scope.width() - resolvedTarget.target().stored().columns().size()));
           case DataStatement.MergeInsert insert ->
-              new Merge.Add(new InsertBinder(changes, queries).values(insert, aim, scope));
+              new Merge.Add(
+                  new InsertBinder(dmlBinder, queries).values(insert, resolvedTarget, scope));
         };
     return new Merge.When(when.matched(), bound, action);
   }

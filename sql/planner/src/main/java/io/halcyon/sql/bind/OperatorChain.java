@@ -14,7 +14,7 @@ record OperatorChain(BindContext context, ExpressionBinder operands, PredicateBi
 
   BoundExpression bind(Expression.Binary last) {
     List<Expression.Binary> links = last.chain();
-    context.expansion.make(links.size() - 1L, last.at());
+    context.expansion.countAllocated(links.size() - 1L, last.at());
     BoundExpression before = null;
     BoundExpression value = predicates.binary(links.getFirst());
     for (int i = 1; i < links.size(); i++) {

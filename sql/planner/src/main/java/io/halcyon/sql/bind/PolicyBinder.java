@@ -1,8 +1,8 @@
 package io.halcyon.sql.bind;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.bound.BoundChange.Merge;
-import io.halcyon.sql.bound.BoundChange.Target;
+import io.halcyon.sql.bound.BoundDml.Merge;
+import io.halcyon.sql.bound.BoundDml.Target;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundTrees;
@@ -161,7 +161,7 @@ final class PolicyBinder {
   }
 
   private BoundExpression bind(Written written) {
-    if (written.reads() && context.policed.contains(table.id())) {
+    if (written.reads() && context.policyTables.contains(table.id())) {
       throw new SqlError(
           SqlState.INVALID_OBJECT_DEFINITION,
           "infinite recursion detected in policy for relation \"%s\"".formatted(table.name()));
@@ -171,7 +171,7 @@ final class PolicyBinder {
           .condition(written.condition(), "POLICY");
     } catch (SqlError e) {
       // Its place is not in the statement's text.
-      throw e.nowhere();
+      throw e.withoutPosition();
     }
   }
 

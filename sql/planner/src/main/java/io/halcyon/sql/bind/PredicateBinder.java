@@ -27,7 +27,7 @@ final class PredicateBinder {
   private final ExpressionBinder expressions;
   private final OperatorBinder operators;
   private final Coercion coercion;
-  private final Expansion expansion;
+  private final ExpansionLimit expansion;
 
   PredicateBinder(ExpressionBinder expressions, BindContext context) {
     this.expressions = expressions;
@@ -275,7 +275,7 @@ final class PredicateBinder {
     }
     List<BoundExpression> others = new ArrayList<>(variables);
     others.addAll(constants);
-    expansion.make(operandParts * Math.max(0, tests.size() + others.size() - 1), at);
+    expansion.countAllocated(operandParts * Math.max(0, tests.size() + others.size() - 1), at);
     for (BoundExpression item : others) {
       tests.add(coercion.condition(operators.call(operator, operand, item, at), "IN"));
     }

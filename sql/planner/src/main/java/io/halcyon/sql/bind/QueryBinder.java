@@ -4,7 +4,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.TableRef;
-import io.halcyon.sql.bound.BoundChange.Target;
+import io.halcyon.sql.bound.BoundDml.Target;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
@@ -43,7 +43,7 @@ public final class QueryBinder {
   /// @param changes the DML statements in its `WITH` clause, in textual order
   /// @param parameters the types of its parameters
   public record Bound(
-      BoundQuery query, List<BoundQuery.Changed> changes, List<SqlType> parameters) {}
+      BoundQuery query, List<BoundQuery.DmlCte> changes, List<SqlType> parameters) {}
 
   /// Binds a query without parameters, as the simple protocol sends it.
   ///
@@ -128,7 +128,7 @@ public final class QueryBinder {
   }
 
   /// Runs `body` with the given common table expressions in scope instead of the current ones.
-  <T> T knowing(CommonTables tables, Supplier<T> body) {
+  <T> T withCommonTables(CommonTables tables, Supplier<T> body) {
     CommonTables before = commonTables;
     try {
       commonTables = tables;
@@ -140,7 +140,7 @@ public final class QueryBinder {
 
   /// Runs `body` inside a construct in which a recursive query may not refer to itself.
   <T> T enclosed(CommonTables.Enclosure construct, Supplier<T> body) {
-    return knowing(commonTables.within(construct), body);
+    return withCommonTables(commonTables.within(construct), body);
   }
 
   private BoundQuery body(Query query, @Nullable Scope outer) {
@@ -206,7 +206,7 @@ public final class QueryBinder {
   <T> T withinView(long id, Supplier<T> part) {
     long around = context.view;
     context.view = id;
-    T bound = knowing(CommonTables.NONE, part);
+    T bound = withCommonTables(CommonTables.NONE, part);
     context.view = around;
     return bound;
   }

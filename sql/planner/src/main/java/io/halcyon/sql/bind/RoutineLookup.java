@@ -54,7 +54,7 @@ public record RoutineLookup(CatalogView view) {
     }
     List<FunctionDescriptor> named =
         Lists.filter(
-            view.madeFunctions(name.parts()),
+            view.visibleUserFunctions(name.parts()),
             each -> parameters == null ? isOf(kind, each) : has(each, parameters));
     if (named.size() > 1) {
       throw new SqlError(

@@ -91,8 +91,8 @@ public final class RowExpressions {
   }
 
   /// Returns the functions that the calls and operators of an expression resolve to.
-  public Resolutions resolutions(Expression expression) {
-    return Resolutions.of(context, () -> bind(expression));
+  public ResolvedFunctions resolutions(Expression expression) {
+    return ResolvedFunctions.of(context, () -> bind(expression));
   }
 
   /// Binds an expression.

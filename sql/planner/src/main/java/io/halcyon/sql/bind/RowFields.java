@@ -6,7 +6,7 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.BoundTrees;
-import io.halcyon.sql.bound.Repeatable;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -106,7 +106,7 @@ public final class RowFields {
   /// @throws SqlError 0A000 unless it gives the same each time: it may be run for each of them
   static List<BoundExpression> ofOnlyRow(BoundQuery query, Position at) {
     List<OutputColumn> columns = query.columns();
-    if (columns.size() > 1 && !Repeatable.is(query)) {
+    if (columns.size() > 1 && !DeterminismAnalyzer.isDeterministic(query)) {
       throw SqlError.unsupported("a row from a subquery that is volatile or locks", at);
     }
     BoundExpression row =

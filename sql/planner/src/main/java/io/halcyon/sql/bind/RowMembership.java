@@ -3,7 +3,7 @@ package io.halcyon.sql.bind;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
-import io.halcyon.sql.bound.Repeatable;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
@@ -81,7 +81,7 @@ public final class RowMembership {
         && operands.getLast() instanceof BoundExpression.Subquery(_, _, _, var kind, var query)
         && query instanceof BoundQuery.Project(var input, _, var made)
         && made.getFirst() instanceof BoundExpression.RowConstructor found
-        && Repeatable.byAnyPlan(input))) {
+        && DeterminismAnalyzer.isDeterministicUnderAnyPlan(input))) {
       return null;
     }
     SqlType type = row.fields().getFirst().type();

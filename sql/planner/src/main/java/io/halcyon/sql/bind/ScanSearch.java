@@ -1,7 +1,7 @@
 package io.halcyon.sql.bind;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.bound.BoundChange;
+import io.halcyon.sql.bound.BoundDml;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundTrees;
@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 public final class ScanSearch {
   private ScanSearch() {}
 
-  public static boolean any(BoundChange change, Predicate<BoundQuery.Scan> wanted) {
-    return any(change.source(), wanted) || any(change.computed(), wanted);
+  public static boolean any(BoundDml dml, Predicate<BoundQuery.Scan> wanted) {
+    return any(dml.source(), wanted) || any(dml.computed(), wanted);
   }
 
   /// Leaves out the changes of a `WITH`.

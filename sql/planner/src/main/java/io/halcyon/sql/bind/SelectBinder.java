@@ -8,9 +8,9 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.BoundTrees;
-import io.halcyon.sql.bound.InnerRewriting;
+import io.halcyon.sql.bound.CorrelationRewriter;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.OuterReferences;
-import io.halcyon.sql.bound.Repeatable;
 import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
@@ -291,7 +291,7 @@ final class SelectBinder {
   /// Returns whether one of the items of `FROM` is a recursive query's reference to itself.
   private static boolean readsRecursion(BoundQuery from) {
     return switch (from) {
-      case BoundQuery.Working _ -> true;
+      case BoundQuery.WorkTable _ -> true;
       case BoundQuery.Join join -> readsRecursion(join.right()) || readsRecursion(join.left());
       case BoundQuery.Filter filter -> readsRecursion(filter.input());
       default -> false;
@@ -302,7 +302,8 @@ final class SelectBinder {
     BoundExpression aggregate =
         switch (expression) {
           case BoundExpression.Aggregate own -> own;
-          case BoundExpression.Subquery within -> InnerRewriting.aggregateOfOuter(within.query());
+          case BoundExpression.Subquery within ->
+              CorrelationRewriter.aggregateOfOuter(within.query());
           default -> null;
         };
     BoundTrees.children(expression).forEach(SelectBinder::refuseInRecursion);
@@ -359,7 +360,7 @@ final class SelectBinder {
   private static BoundExpression withoutWindows(
       BoundExpression expression, List<BoundExpression.WindowCall> calls, int width) {
     if (expression instanceof BoundExpression.WindowCall call) {
-      int index = Repeatable.is(call) ? calls.indexOf(call) : -1;
+      int index = DeterminismAnalyzer.isDeterministic(call) ? calls.indexOf(call) : -1;
       if (index < 0) {
         index = calls.size();
         calls.add(call);

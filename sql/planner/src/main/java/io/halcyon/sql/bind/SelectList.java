@@ -5,7 +5,7 @@ import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
-import io.halcyon.sql.bound.Repeatable;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -115,7 +115,9 @@ final class SelectList {
   int indexOf(BoundExpression expression) {
     for (int i = 0; i < expressions.size(); i++) {
       if (expressions.get(i) == expression) {
-        return !separate && Repeatable.is(expression) ? expressions.indexOf(expression) : i;
+        return !separate && DeterminismAnalyzer.isDeterministic(expression)
+            ? expressions.indexOf(expression)
+            : i;
       }
     }
     return expressions.indexOf(expression);

@@ -3,8 +3,8 @@ package io.halcyon.sql.bind;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Expression;
-import io.halcyon.sql.bind.ChangeBinder.Aim;
-import io.halcyon.sql.bound.BoundChange.Target;
+import io.halcyon.sql.bind.DmlBinder.ResolvedTarget;
+import io.halcyon.sql.bound.BoundDml.Target;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.Policies.Command;
 import io.halcyon.sql.bound.RelationDescriptor;
@@ -19,20 +19,20 @@ import java.util.TreeMap;
 
 /// Binds one `SET` of an `UPDATE`, an upsert or a `MERGE`. Not thread-safe.
 final class SetClause {
-  private final ChangeBinder changes;
+  private final DmlBinder dmlBinder;
 
-  private final Aim aim;
+  private final ResolvedTarget resolvedTarget;
   private final Target target;
   private final Scope scope;
   private final int first;
   private final SortedMap<Integer, BoundExpression> bound = new TreeMap<>();
 
   /// @param first where the target's columns begin in the scope
-  SetClause(ChangeBinder changes, Aim aim, Scope scope, int first) {
-    this.changes = changes;
+  SetClause(DmlBinder dmlBinder, ResolvedTarget resolvedTarget, Scope scope, int first) {
+    this.dmlBinder = dmlBinder;
 
-    this.aim = aim;
-    this.target = aim.target();
+    this.resolvedTarget = resolvedTarget;
+    this.target = resolvedTarget.target();
     this.scope = scope;
     this.first = first;
   }
@@ -45,7 +45,7 @@ final class SetClause {
         assign(columns.getFirst(), assignment.value());
       } else if (assignment.value() instanceof Expression.Row row
           && Lists.any(row.fields(), field -> RowFields.starred(field) != null)) {
-        assignAll(assignment, changes.expressions(scope, Clause.UPDATE).bindFields(row.fields()));
+        assignAll(assignment, dmlBinder.expressions(scope, Clause.UPDATE).bindFields(row.fields()));
       } else if (assignment.value() instanceof Expression.Row row) {
         requireWidth(assignment, row.fields().size());
         for (int i = 0; i < columns.size(); i++) {
@@ -54,7 +54,7 @@ final class SetClause {
       } else if (assignment.value() instanceof Expression.ScalarQuery(Position at, var query)) {
         assignAll(
             assignment,
-            RowFields.ofOnlyRow(changes.expressions(scope, Clause.UPDATE).rows(query), at));
+            RowFields.ofOnlyRow(dmlBinder.expressions(scope, Clause.UPDATE).rows(query), at));
       } else {
         throw new SqlError(
             SqlState.FEATURE_NOT_SUPPORTED,
@@ -63,12 +63,13 @@ final class SetClause {
       }
     }
     requireOnce(assignments);
-    aim.named()
+    resolvedTarget
+        .named()
         .reportWrites(
             Command.UPDATE,
             assignments.stream()
                 .flatMap(each -> each.targets().stream())
-                .map(aim.named()::place)
+                .map(resolvedTarget.named()::position)
                 .toList());
     return bound;
   }
@@ -83,7 +84,7 @@ final class SetClause {
   }
 
   private int ordinal(DataStatement.Target column) {
-    return aim.named().ordinal(aim.named().place(column), "update");
+    return resolvedTarget.named().ordinal(resolvedTarget.named().position(column), "update");
   }
 
   private void assignAll(DataStatement.Assignment assignment, List<BoundExpression> values) {
@@ -101,7 +102,7 @@ final class SetClause {
       if (target.kinds().get(ordinal) != Target.Kind.GENERATED) {
         bound.put(
             ordinal,
-            ChangeBinder.orNull(target.defaults().get(ordinal), target, ordinal, column.at()));
+            DmlBinder.orNull(target.defaults().get(ordinal), target, ordinal, column.at()));
       }
       return;
     }
@@ -117,11 +118,11 @@ final class SetClause {
             ? value
             : parts()
                 .bind(bound.getOrDefault(ordinal, stored(ordinal, column.at())), column, value);
-    bound.put(ordinal, changes.assigned(whole, aim, ordinal));
+    bound.put(ordinal, dmlBinder.assigned(whole, resolvedTarget, ordinal));
   }
 
   private PartAssignment parts() {
-    return changes.parts(scope, Clause.UPDATE);
+    return dmlBinder.parts(scope, Clause.UPDATE);
   }
 
   /// Only parts of a column may be assigned to more than once.
@@ -131,7 +132,7 @@ final class SetClause {
       for (DataStatement.Target column : assignment.targets()) {
         DataStatement.Target before = named.put(ordinal(column), column);
         if (before != null && (before.path().isEmpty() || column.path().isEmpty())) {
-          throw aim.named().assignedTwice(ordinal(column));
+          throw resolvedTarget.named().assignedTwice(ordinal(column));
         }
       }
     }

@@ -5,8 +5,8 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.OuterReferences;
-import io.halcyon.sql.bound.Repeatable;
 import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.type.Types;
@@ -52,7 +52,7 @@ record SortedSelect(
     for (int i = sorted.nextClearBit(0); i < visible; i = sorted.nextClearBit(i + 1)) {
       BoundExpression column = expressions.get(i);
       boolean set = SetCalls.occurIn(column);
-      boolean due = set ? !setsFirst : !Repeatable.is(column);
+      boolean due = set ? !setsFirst : !DeterminismAnalyzer.isDeterministic(column);
       // The executor postpones the volatile columns of a plain sort by itself.
       needed |= due && (set || !distinctOn.isEmpty());
       // A set operation looks for untyped literals in the last step.

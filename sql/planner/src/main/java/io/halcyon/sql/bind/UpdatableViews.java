@@ -34,7 +34,7 @@ public final class UpdatableViews {
   /// The result of looking for a relation's base table.
   private sealed interface Finding {}
 
-  private record Found(Destination destination) implements Finding {}
+  private record Found(TargetRelation destination) implements Finding {}
 
   /// @param view the view that is not updatable
   /// @param kind the reason, as a phrase that follows "Views"
@@ -56,8 +56,8 @@ public final class UpdatableViews {
   /// `DELETE`.
   public static @Nullable BitSet columns(
       RelationDescriptor relation, Catalog catalog, SessionContext session) {
-    return find(relation, catalog, session) instanceof Found(Destination found)
-        ? found.plain()
+    return find(relation, catalog, session) instanceof Found(TargetRelation found)
+        ? found.updatableColumns()
         : null;
   }
 
@@ -66,8 +66,8 @@ public final class UpdatableViews {
   public static @Nullable String unfitForChecks(
       RelationDescriptor view, Catalog catalog, SessionContext session) {
     return switch (find(view, catalog, session)) {
-      case Found(Destination found) ->
-          found.plain().isEmpty() ? new Refusal(view, NO_COLUMNS).reason() : null;
+      case Found(TargetRelation found) ->
+          found.updatableColumns().isEmpty() ? new Refusal(view, NO_COLUMNS).reason() : null;
       case Refusal refusal -> refusal.view().id() == view.id() ? refusal.reason() : null;
     };
   }
@@ -91,9 +91,10 @@ public final class UpdatableViews {
   /// @param verb the operation, for the error message
   /// @param assigns whether the statement assigns to columns
   /// @throws SqlError 55000 if the view is not updatable
-  Destination require(RelationDescriptor view, String verb, boolean assigns) {
+  TargetRelation require(RelationDescriptor view, String verb, boolean assigns) {
     Finding finding = find(view);
-    if (finding instanceof Found(Destination found) && !(assigns && found.plain().isEmpty())) {
+    if (finding instanceof Found(TargetRelation found)
+        && !(assigns && found.updatableColumns().isEmpty())) {
       return found;
     }
     Refusal refusal = finding instanceof Refusal given ? given : new Refusal(view, NO_COLUMNS);
@@ -108,11 +109,11 @@ public final class UpdatableViews {
     Query query = relation.definition();
     if (query == null) {
       return relation.kind() == RelationDescriptor.Kind.TABLE
-          ? new Found(Destination.of(relation, context.catalog))
+          ? new Found(TargetRelation.of(relation, context.catalog))
           : new Refusal(relation, NOT_ONE_TABLE);
     }
     if (command != null && context.catalog.isTriggered(relation.id(), command)) {
-      return new Found(Destination.of(relation, context.catalog));
+      return new Found(TargetRelation.of(relation, context.catalog));
     }
     String kind = kindByText(query);
     if (kind != null) {
@@ -160,21 +161,21 @@ public final class UpdatableViews {
         Objects.requireNonNull(context.catalog.changed(view.id(), from.name().parts()));
     Finding below = find(base);
     List<BoundExpression> computed =
-        below instanceof Found(Destination found) ? found.columns() : null;
+        below instanceof Found(TargetRelation found) ? found.columns() : null;
     Scope scope = scope(from, base, computed);
     scope.reportReads(context.catalog.columnUse(base, view.id(), Command.SELECT));
     SelectBinder.Parts parts =
         new SelectBinder(context, queries, scope, select).parts(query, select);
-    parts.columns().forEach(context.expansion::copied);
+    parts.columns().forEach(context.expansion::countCopy);
     String kind = kindByMeaning(parts.columns());
     if (kind != null) {
       return new Refusal(view, kind);
     }
-    if (!(below instanceof Found(Destination under))) {
+    if (!(below instanceof Found(TargetRelation under))) {
       return base.definition() == null ? new Refusal(view, NOT_ONE_TABLE) : below;
     }
-    Destination.View own =
-        new Destination.View(
+    TargetRelation.View own =
+        new TargetRelation.View(
             view,
             parts.columns().subList(0, view.columns().size()),
             from.only() && base.partitioned()
@@ -182,7 +183,7 @@ public final class UpdatableViews {
                 : parts.condition(),
             context.catalog.isBarrier(view.id()),
             context.catalog.checkOption(view.id()));
-    return new Found(under.under(own));
+    return new Found(under.throughView(own));
   }
 
   private static Scope scope(

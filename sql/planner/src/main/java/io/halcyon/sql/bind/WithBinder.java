@@ -8,8 +8,8 @@ import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.CommonTable;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.OuterReferences;
-import io.halcyon.sql.bound.Repeatable;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -75,7 +75,7 @@ final class WithBinder {
     private CommonTable.@Nullable Definition definition;
     private List<OutputColumn> columns = List.of();
     // Set once the non-recursive term is bound.
-    private BoundQuery.@Nullable Working working;
+    private BoundQuery.@Nullable WorkTable working;
     private boolean inTerms;
     private boolean recursive;
 
@@ -101,7 +101,7 @@ final class WithBinder {
                     table.materialized(),
                     () ->
                         context.catalog.inCommonTable(
-                            this, () -> queries.knowing(known, this::query)));
+                            this, () -> queries.withCommonTables(known, this::query)));
         binding.pop();
         if (!recursive && SearchAndCycle.areIn(table)) {
           throw new SqlError(SqlState.SYNTAX_ERROR, "WITH query is not recursive", table.at());
@@ -133,7 +133,7 @@ final class WithBinder {
         start = added.start(sets.typed(start, first));
         first = added.columns();
       }
-      BoundQuery.Working last = new BoundQuery.Working(first, declared);
+      BoundQuery.WorkTable last = new BoundQuery.WorkTable(first, declared);
       working = last;
       BoundQuery step = sets.side(added == null ? terms.right() : added.passingOn(terms.right()));
       if (!recursive) {
@@ -159,8 +159,8 @@ final class WithBinder {
             table.at());
       }
       CommonTable.Definition found = definition();
-      if (found.query() instanceof BoundQuery.Changed changed
-          && !changed.change().returning().given()) {
+      if (found.query() instanceof BoundQuery.DmlCte changed
+          && !changed.dml().returning().given()) {
         throw new SqlError(
             SqlState.FEATURE_NOT_SUPPORTED,
             "WITH query \"%s\" does not have a RETURNING clause".formatted(table.name()),
@@ -168,11 +168,11 @@ final class WithBinder {
       }
       int levels = scope.depth() - (outer == null ? 0 : outer.depth() + 1);
       if (levels > 0 && OuterReferences.in(found.query())) {
-        if (Repeatable.hasEffects(found.query())) {
+        if (DeterminismAnalyzer.hasEffects(found.query())) {
           throw SqlError.unsupported(
               "a correlated WITH query that is volatile or locks, read from a subquery", at);
         }
-        context.expansion.copied(found.query());
+        context.expansion.countCopy(found.query());
         found = new CommonTable.Definition(BoundTrees.raise(found.query(), levels), null);
       }
       found.refer();
@@ -259,7 +259,7 @@ final class WithBinder {
     }
   }
 
-  private BoundQuery.Changed changed(
+  private BoundQuery.DmlCte changed(
       Query.CommonTable table, DataStatement statement, CommonTables known) {
     if (context.targets == null) {
       throw SqlError.unsupported("a data-modifying WITH query in this position", table.at());
@@ -268,10 +268,10 @@ final class WithBinder {
       throw new SqlError(
           SqlState.FEATURE_NOT_SUPPORTED, "MERGE not supported in WITH query", merge.at());
     }
-    ChangeBinder changes = new ChangeBinder(context, queries, context.targets);
-    BoundQuery.Changed changed =
-        new BoundQuery.Changed(
-            table.name(), queries.knowing(known, () -> changes.change(statement)));
+    DmlBinder dmlBinder = new DmlBinder(context, queries, context.targets);
+    BoundQuery.DmlCte changed =
+        new BoundQuery.DmlCte(
+            table.name(), queries.withCommonTables(known, () -> dmlBinder.bind(statement)));
     context.changed.add(changed);
     return changed;
   }

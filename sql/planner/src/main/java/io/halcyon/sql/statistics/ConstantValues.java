@@ -9,9 +9,9 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.Folding;
-import io.halcyon.sql.memory.ValueRoom;
+import io.halcyon.sql.memory.ExpressionMemory;
 import io.halcyon.sql.text.scalar.Calendar;
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.List;
@@ -28,7 +28,7 @@ final class ConstantValues {
             throw new IllegalStateException("a constant has no subquery");
           },
           List.of(),
-          ValueRoom.ANY);
+          ExpressionMemory.UNLIMITED);
 
   private ConstantValues() {}
 
@@ -44,7 +44,7 @@ final class ConstantValues {
       return value;
     }
     return switch (value) {
-      case Double _ when to.carrier() == Carrier.DOUBLE -> value;
+      case Double _ when to.physicalType() == PhysicalType.DOUBLE -> value;
       case Number number when from.isInteger() && to.isInteger() -> carried(number.longValue(), to);
       case Long micros when isTimestamp(from) && to.equals(Types.DATE) ->
           carried(micros / Calendar.MICROS_PER_DAY, to);
@@ -60,7 +60,7 @@ final class ConstantValues {
   }
 
   private static Object carried(long value, SqlType type) {
-    return type.carrier() == Carrier.INT
+    return type.physicalType() == PhysicalType.INT
         ? (Object) Math.clamp(value, Integer.MIN_VALUE, Integer.MAX_VALUE)
         : (Object) value;
   }

@@ -4,7 +4,7 @@ import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.ColumnStatistics;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.ValueLimit;
-import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
@@ -60,21 +60,21 @@ public final class Sample {
       } else {
         long slot = random.nextLong(seen);
         if (slot < rowsMax) {
-          bytes -= Footprint.of(rows.set((int) slot, kept(batch.row(row))));
+          bytes -= SizeEstimator.of(rows.set((int) slot, kept(batch.row(row))));
         }
       }
       while (bytes > BYTES_MAX && rows.size() > 1) {
         // Evicting a random row leaves a random sample.
         Collections.swap(rows, random.nextInt(rows.size()), rows.size() - 1);
-        bytes -= Footprint.of(rows.removeLast());
+        bytes -= SizeEstimator.of(rows.removeLast());
         rowsMax = rows.size();
       }
     }
   }
 
   private @Nullable Object[] kept(@Nullable Object[] row) {
-    Arrays.setAll(row, i -> Footprint.ofOne(row[i]) > VALUE_BYTES_MAX ? WIDE : row[i]);
-    bytes += Footprint.of(row);
+    Arrays.setAll(row, i -> SizeEstimator.ofValue(row[i]) > VALUE_BYTES_MAX ? WIDE : row[i]);
+    bytes += SizeEstimator.of(row);
     return row;
   }
 

@@ -5,7 +5,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.kernel.Intervals;
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.BitString;
@@ -196,7 +196,7 @@ public final class Aggregates {
     String name = function.builtInName();
     return MERGING.contains(name)
         || (MERGING_IF_EXACT.contains(name)
-            && arguments.getFirst().carrier() != Carrier.DOUBLE
+            && arguments.getFirst().physicalType() != PhysicalType.DOUBLE
             && !arguments.getFirst().equals(Types.VECTOR)
             && !arguments.getFirst().equals(Types.INTERVAL));
   }

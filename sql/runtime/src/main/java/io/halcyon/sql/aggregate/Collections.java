@@ -48,8 +48,8 @@ final class Collections {
     };
   }
 
-  private static Accumulator collected(Call call, Collected.Finish finish) {
-    return new Collected(call.types(), finish);
+  private static Accumulator collected(Call call, BufferingAccumulator.Finisher finish) {
+    return new BufferingAccumulator(call.types(), finish);
   }
 
   private static @Nullable Object arrayOf(List<@Nullable Object[]> rows, Call call) {

@@ -1,6 +1,6 @@
 package io.halcyon.sql.aggregate;
 
-import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.SizeEstimator;
 import org.jspecify.annotations.Nullable;
 
 /// Aggregates whose state is a value of their own type, combined two at a time: `min`, `bool_and`,
@@ -28,7 +28,7 @@ final class Fold implements Accumulator {
 
   @Override
   public long keptBytes() {
-    return Footprint.ofOne(state);
+    return SizeEstimator.ofValue(state);
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.halcyon.sql.aggregate;
 
-import io.halcyon.sql.kernel.DecimalSpread;
+import io.halcyon.sql.kernel.DecimalVariance;
 import io.halcyon.sql.numeric.NumericArithmetic;
 import io.halcyon.sql.value.Numeric;
 import java.util.Objects;
@@ -50,6 +50,6 @@ final class NumericMoments implements Accumulator {
     if (!sum.isFinite()) {
       return Numeric.NAN;
     }
-    return DecimalSpread.of(count, sum, squares, wanted.isSample(), wanted.isDeviation());
+    return DecimalVariance.of(count, sum, squares, wanted.isSample(), wanted.isDeviation());
   }
 }

@@ -8,7 +8,7 @@ import io.halcyon.sql.function.Polymorphism;
 import io.halcyon.sql.kernel.CallTypes;
 import io.halcyon.sql.kernel.Kernel;
 import io.halcyon.sql.kernel.Kernels;
-import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Vector;
@@ -68,14 +68,14 @@ final class UserAggregate implements Accumulator {
   private @Nullable Object apply(Kernel function, @Nullable Object[] arguments) {
     Vector[] given = new Vector[1 + arguments.length];
     for (int i = 0; i < given.length; i++) {
-      given[i] = Vector.repeat(types.get(i).carrier(), i == 0 ? state : arguments[i - 1], 1);
+      given[i] = Vector.repeat(types.get(i).physicalType(), i == 0 ? state : arguments[i - 1], 1);
     }
     return function.apply(given, 1, call.session()).get(0);
   }
 
   @Override
   public long keptBytes() {
-    return Footprint.ofOne(state);
+    return SizeEstimator.ofValue(state);
   }
 
   @Override

@@ -154,7 +154,9 @@ public sealed interface BoundQuery {
 
       /// Returns whether the query is inlined at each reference.
       public boolean inlined() {
-        return !fenced() && (references == 1 || (materialized != null && Repeatable.is(query)));
+        return !fenced()
+            && (references == 1
+                || (materialized != null && DeterminismAnalyzer.isDeterministic(query)));
       }
 
       /// Returns the number of references in the text.
@@ -170,18 +172,18 @@ public sealed interface BoundQuery {
   /// @param all whether duplicates of earlier rows are retained
   /// @param working the work table through which `step` reads the previous iteration's rows
   record Recursion(
-      BoundQuery start, BoundQuery step, boolean all, Working working, List<OutputColumn> columns)
+      BoundQuery start, BoundQuery step, boolean all, WorkTable working, List<OutputColumn> columns)
       implements BoundQuery {}
 
   /// The rows that a DML statement in `WITH` returns. Compared by identity: each statement runs
   /// once, however often it is read.
-  final class Changed implements BoundQuery {
+  final class DmlCte implements BoundQuery {
     private final String name;
-    private final BoundChange change;
+    private final BoundDml dml;
 
-    public Changed(String name, BoundChange change) {
+    public DmlCte(String name, BoundDml dml) {
       this.name = name;
-      this.change = change;
+      this.dml = dml;
     }
 
     /// Returns its name in the `WITH` clause.
@@ -189,28 +191,28 @@ public sealed interface BoundQuery {
       return name;
     }
 
-    public BoundChange change() {
-      return change;
+    public BoundDml dml() {
+      return dml;
     }
 
     @Override
     public List<OutputColumn> columns() {
-      return change.returning().columns();
+      return dml.returning().columns();
     }
   }
 
   /// A work table: the last iteration of a recursion, or the outer rows of a decorrelated subquery.
   /// Compared by identity.
-  final class Working implements BoundQuery {
+  final class WorkTable implements BoundQuery {
     private final List<OutputColumn> columns;
 
     private final int declared;
 
-    public Working(List<OutputColumn> columns) {
+    public WorkTable(List<OutputColumn> columns) {
       this(columns, columns.size());
     }
 
-    public Working(List<OutputColumn> columns, int declared) {
+    public WorkTable(List<OutputColumn> columns, int declared) {
       this.columns = List.copyOf(columns);
       this.declared = declared;
     }
@@ -227,7 +229,8 @@ public sealed interface BoundQuery {
   }
 
   /// Rows that already exist when a statement is bound: a trigger's transition table.
-  record Given(String name, List<OutputColumn> columns, List<Batch> rows) implements BoundQuery {}
+  record TransitionTable(String name, List<OutputColumn> columns, List<Batch> rows)
+      implements BoundQuery {}
 
   /// The rows for which a condition is true.
   record Filter(BoundQuery input, BoundExpression condition) implements BoundQuery {

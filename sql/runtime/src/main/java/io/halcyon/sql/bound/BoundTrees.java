@@ -59,7 +59,7 @@ public final class BoundTrees {
     return expression instanceof BoundExpression.Aggregate
         || expression instanceof BoundExpression.GroupingCall
         || (expression instanceof BoundExpression.Subquery subquery
-            && InnerRewriting.aggregateOfOuter(subquery.query()) != null)
+            && CorrelationRewriter.aggregateOfOuter(subquery.query()) != null)
         || anyChild(expression, BoundTrees::hasAggregates);
   }
 
@@ -319,7 +319,7 @@ public final class BoundTrees {
     }
     if (expression instanceof BoundExpression.Subquery subquery) {
       return OuterReferences.in(subquery.query())
-          ? InnerRewriting.rewrite(
+          ? CorrelationRewriter.rewrite(
               subquery,
               (inner, levels) ->
                   inner instanceof BoundExpression.Column column && column.levelsUp() == levels
@@ -338,7 +338,7 @@ public final class BoundTrees {
           column.levelsUp() == 0 ? replacement.apply(column) : column;
       case BoundExpression.Subquery subquery when !OuterReferences.in(subquery.query()) -> subquery;
       case BoundExpression.Subquery subquery ->
-          InnerRewriting.rewrite(
+          CorrelationRewriter.rewrite(
               subquery,
               (inner, levels) ->
                   inner instanceof BoundExpression.Column column && column.levelsUp() == levels
@@ -380,7 +380,7 @@ public final class BoundTrees {
           outer.at(), outer.levelsUp() + levels, outer.aggregate());
     }
     if (expression instanceof BoundExpression.Subquery subquery) {
-      return InnerRewriting.rewrite(
+      return CorrelationRewriter.rewrite(
           subquery, (inner, depth) -> looksUp(inner, depth) ? raise(inner, levels) : null);
     }
     return replaceChildren(expression, child -> raise(child, levels));
@@ -393,7 +393,7 @@ public final class BoundTrees {
 
   /// Returns a query with so many more rows between it and those that it refers to.
   public static BoundQuery raise(BoundQuery query, int levels) {
-    return InnerRewriting.rewrite(
+    return CorrelationRewriter.rewrite(
         query, (inner, depth) -> looksUp(inner, depth) ? raise(inner, levels) : null);
   }
 
@@ -450,19 +450,19 @@ public final class BoundTrees {
 
   /// Returns an expression that finds the columns of the nearest outer row in its own row instead.
   public static BoundExpression inlineOuterRow(BoundExpression expression, IntUnaryOperator place) {
-    InnerRewriting.Change change =
+    CorrelationRewriter.Replacer replacer =
         (inner, levels) ->
             inner instanceof BoundExpression.Column column && column.levelsUp() == levels + 1
                 ? raise(shifted(column, place.applyAsInt(column.index()) - column.index()), -1)
                 : null;
-    return InnerRewriting.rewriteExpression(expression, change);
+    return CorrelationRewriter.rewriteExpression(expression, replacer);
   }
 
   /// Returns a query for a nearest outer row whose columns are in other places.
   ///
   /// @param beyond how many more rows there are between the query and the outer rows further out
   public static BoundQuery remapOuterRow(BoundQuery query, IntUnaryOperator place, int beyond) {
-    return InnerRewriting.rewrite(query, remapping(place, beyond));
+    return CorrelationRewriter.rewrite(query, remapping(place, beyond));
   }
 
   /// Returns an expression of a subquery as one over the nearest outer row, to which the subquery's
@@ -470,10 +470,10 @@ public final class BoundTrees {
   ///
   /// @param width of that outer row
   public static BoundExpression appendToOuterRow(BoundExpression expression, int width) {
-    return InnerRewriting.rewriteExpression(expression, remapping(index -> index + width, -1));
+    return CorrelationRewriter.rewriteExpression(expression, remapping(index -> index + width, -1));
   }
 
-  private static InnerRewriting.Change remapping(IntUnaryOperator place, int beyond) {
+  private static CorrelationRewriter.Replacer remapping(IntUnaryOperator place, int beyond) {
     return (inner, levels) -> {
       if (!(inner instanceof BoundExpression.Column column) || column.levelsUp() < levels) {
         return null;

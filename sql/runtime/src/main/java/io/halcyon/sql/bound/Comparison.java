@@ -136,7 +136,7 @@ public record Comparison(
   /// nothing.
   public static BoundExpression subject(BoundExpression expression) {
     return expression instanceof BoundExpression.Relabel relabel
-            && relabel.type().carrier() == relabel.operand().type().carrier()
+            && relabel.type().physicalType() == relabel.operand().type().physicalType()
         ? subject(relabel.operand())
         : normalized(expression);
   }
@@ -156,7 +156,7 @@ public record Comparison(
   private static BoundExpression normalized(BoundExpression expression) {
     return switch (expression) {
       case BoundExpression.Relabel(_, _, _, var operand)
-          when operand.type().carrier() == expression.type().carrier()
+          when operand.type().physicalType() == expression.type().physicalType()
               && operand.type().collatesLike(expression.type()) ->
           normalized(operand);
       case BoundExpression.Column column ->

@@ -93,13 +93,13 @@ public final class OuterReferences {
 
   /// Returns whether a query reads the last round of a recursion around it.
   @SuppressWarnings("ReferenceEquality") // recursions may look alike
-  public static boolean toRecursion(BoundQuery query, BoundQuery.Working working) {
+  public static boolean toRecursion(BoundQuery query, BoundQuery.WorkTable working) {
     return query == working
         || Lists.any(QueryParts.expressions(query), each -> toRecursion(each, working))
         || Lists.any(QueryParts.inputs(query), input -> toRecursion(input.query(), working));
   }
 
-  private static boolean toRecursion(BoundExpression expression, BoundQuery.Working working) {
+  private static boolean toRecursion(BoundExpression expression, BoundQuery.WorkTable working) {
     return expression instanceof BoundExpression.Subquery subquery
         ? toRecursion(subquery.query(), working)
         : BoundTrees.anyChild(expression, child -> toRecursion(child, working));

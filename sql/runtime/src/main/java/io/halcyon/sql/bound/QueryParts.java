@@ -34,9 +34,9 @@ public final class QueryParts {
           BoundQuery.Rows _,
           BoundQuery.Scan _,
           BoundQuery.FunctionScan _,
-          BoundQuery.Changed _,
-          BoundQuery.Given _,
-          BoundQuery.Working _ ->
+          BoundQuery.DmlCte _,
+          BoundQuery.TransitionTable _,
+          BoundQuery.WorkTable _ ->
           List.of();
     };
   }
@@ -83,9 +83,9 @@ public final class QueryParts {
           BoundQuery.SetOperation _,
           BoundQuery.CommonTable _,
           BoundQuery.Recursion _,
-          BoundQuery.Changed _,
-          BoundQuery.Given _,
-          BoundQuery.Working _,
+          BoundQuery.DmlCte _,
+          BoundQuery.TransitionTable _,
+          BoundQuery.WorkTable _,
           BoundQuery.Barrier _,
           BoundQuery.Distinct _,
           BoundQuery.DistinctOn _ ->

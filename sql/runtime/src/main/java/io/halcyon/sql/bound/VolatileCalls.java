@@ -59,7 +59,7 @@ public final class VolatileCalls {
   }
 
   /// Returns whether the number of evaluations cannot be observed.
-  public boolean leaveNoTrace() {
+  public boolean areUnobservable() {
     return calls.stream().allMatch(call -> is(call, "clock_timestamp"));
   }
 

@@ -95,7 +95,7 @@ public final class RowsCodec {
         nulls[word] = in.fixed64();
       }
     }
-    return switch (type.carrier()) {
+    return switch (type.physicalType()) {
       case INT -> {
         int[] values = new int[rows];
         for (int row = 0; row < rows; row++) {

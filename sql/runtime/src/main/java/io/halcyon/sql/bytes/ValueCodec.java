@@ -3,7 +3,7 @@ package io.halcyon.sql.bytes;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.scalar.JsonText;
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.RangeType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -84,7 +84,7 @@ public final class ValueCodec {
   public static boolean writes(SqlType type) {
     return type.isArray()
         ? writes(Types.elementOf(type))
-        : type.carrier() != Carrier.OBJECT
+        : type.physicalType() != PhysicalType.OBJECT
             || type.isRanges()
             || (type.kind() == SqlType.Kind.BASE && OBJECTS.contains(type.name()));
   }
@@ -190,7 +190,7 @@ public final class ValueCodec {
   public static boolean identical(SqlType type, @Nullable Object one, @Nullable Object other) {
     if (one == null
         || !one.equals(other)
-        || type.carrier() != Carrier.OBJECT
+        || type.physicalType() != PhysicalType.OBJECT
         || one instanceof String) {
       return Objects.equals(one, other);
     }
@@ -282,7 +282,7 @@ public final class ValueCodec {
 
   /// Reads a value that {@link #writeAny} wrote, which occupies all of `in`.
   public static Object readAny(SqlType type, ByteSource in) {
-    return switch (type.carrier()) {
+    return switch (type.physicalType()) {
       case BOOLEAN -> in.octet() != 0;
       case INT -> (int) in.signed();
       case LONG -> in.signed();

@@ -32,7 +32,7 @@ final class CatalogObjects {
 
   record Placed(Descriptor object, int database) {}
 
-  /// @param definition id of the {@link OwnType} that it is, or is an array of
+  /// @param definition id of the {@link UserDefinedType} that it is, or is an array of
   record ResolvedType(SqlType type, int definition) {}
 
   private IdMap<Placed> byId;
@@ -97,7 +97,7 @@ final class CatalogObjects {
     return switch (object) {
       case SchemaDescriptor schema -> schema.database();
       case Relation relation -> databaseOfSchema(relation.schema());
-      case OwnType type -> databaseOfSchema(type.schema());
+      case UserDefinedType type -> databaseOfSchema(type.schema());
       case CollationDescriptor collation -> databaseOfSchema(collation.schema());
       case FunctionDescriptor function -> databaseOfSchema(function.schema());
       case RoleDescriptor _, DatabaseDescriptor _, TablespaceDescriptor _ ->
@@ -135,7 +135,7 @@ final class CatalogObjects {
 
   /// Returns the objects whose types must be resolved again when another object changes.
   private List<Descriptor> derivedFrom(@Nullable Descriptor old, @Nullable Descriptor now) {
-    if (old instanceof OwnType type) {
+    if (old instanceof UserDefinedType type) {
       return type.oids().stream().flatMap(oid -> lookUp(Lookup.REFERENCE, oid).stream()).toList();
     }
     // A resolved domain has the name of its schema.
@@ -149,7 +149,7 @@ final class CatalogObjects {
     Predicate<Descriptor> inSchema =
         each ->
             each instanceof Relation
-                || each instanceof OwnType
+                || each instanceof UserDefinedType
                 || each instanceof CollationDescriptor
                 || each instanceof FunctionDescriptor;
     objects.stream().filter(inSchema.negate()).forEach(this::add);
@@ -158,14 +158,14 @@ final class CatalogObjects {
         && first.impliesPublic()) {
       addIfAbsent(SchemaDescriptor.PUBLIC);
     }
-    Map<Integer, OwnType> unresolved = new HashMap<>();
+    Map<Integer, UserDefinedType> unresolved = new HashMap<>();
     for (Descriptor object : objects) {
-      if (object instanceof OwnType type) {
+      if (object instanceof UserDefinedType type) {
         type.oids().forEach(oid -> unresolved.put(oid, type));
       }
     }
     for (Descriptor object : objects) {
-      if (object instanceof OwnType) {
+      if (object instanceof UserDefinedType) {
         var _ = resolve(object.id(), unresolved);
       }
       if (inSchema.test(object)) {
@@ -177,33 +177,35 @@ final class CatalogObjects {
     }
   }
 
-  private @Nullable SqlType resolve(int oid, Map<Integer, OwnType> unresolved) {
-    OwnType own = unresolved.get(oid);
-    if (own != null && !types.containsKey(own.id())) {
+  private @Nullable SqlType resolve(int oid, Map<Integer, UserDefinedType> unresolved) {
+    UserDefinedType userType = unresolved.get(oid);
+    if (userType != null && !types.containsKey(userType.id())) {
       IntFunction<SqlType> parts =
           part -> Objects.requireNonNull(resolve(part, unresolved), () -> "no type " + part);
       SqlType type =
-          switch (own) {
+          switch (userType) {
             case EnumDescriptor listed -> listed.type();
             case CompositeDescriptor composite ->
-                composite.type(part -> withDefaultCollation(parts.apply(part), own));
+                composite.type(part -> withDefaultCollation(parts.apply(part), userType));
             case DomainDescriptor domain ->
                 domain.type(
                     parts.apply(domain.type()),
                     find(domain.schema()) instanceof SchemaDescriptor schema ? schema.name() : "?");
           };
       SqlType array =
-          own instanceof DomainDescriptor ? DomainDescriptor.arrayOf(type) : Types.arrayOf(type);
-      types = types.with(own.id(), new ResolvedType(type, own.id()));
+          userType instanceof DomainDescriptor
+              ? DomainDescriptor.arrayOf(type)
+              : Types.arrayOf(type);
+      types = types.with(userType.id(), new ResolvedType(type, userType.id()));
       if (array != null) {
-        types = types.with(own.oids().getLast(), new ResolvedType(array, own.id()));
+        types = types.with(userType.oids().getLast(), new ResolvedType(array, userType.id()));
       }
     }
     ResolvedType known = types.find(oid);
     return known == null ? Types.find(oid) : known.type();
   }
 
-  private SqlType withDefaultCollation(SqlType field, OwnType owner) {
+  private SqlType withDefaultCollation(SqlType field, UserDefinedType owner) {
     return field.collation() == null
             && find(databaseOf(owner)) instanceof DatabaseDescriptor database
         ? field.collated(database.collation())
@@ -227,7 +229,7 @@ final class CatalogObjects {
     if (placed != null) {
       byId = byId.with(id, null);
       updateIndexes(placed, null);
-      if (placed.object() instanceof OwnType type) {
+      if (placed.object() instanceof UserDefinedType type) {
         type.oids().forEach(oid -> types = types.with(oid, null));
       }
     }

@@ -254,7 +254,7 @@ public final class CatalogSnapshot {
   }
 
   /// Returns whether a table or an index uses this storage id.
-  public boolean leadsTo(int storage) {
+  public boolean usesStorageId(int storage) {
     return withPart(storage).stream()
         .anyMatch(descriptor ->
             descriptor instanceof TableDescriptor table
@@ -306,11 +306,11 @@ public final class CatalogSnapshot {
   }
 
   /// Returns the role `PUBLIC`, whose privileges all roles have.
-  public RoleDescriptor everybody() {
+  public RoleDescriptor publicRole() {
     return Objects.requireNonNullElse(role(RoleDescriptor.PUBLIC.name()), RoleDescriptor.PUBLIC);
   }
 
-  /// Returns all roles, including {@link #everybody}.
+  /// Returns all roles, including {@link #publicRole}.
   public Collection<RoleDescriptor> roles() {
     List<RoleDescriptor> known = roles;
     if (known == null) {
@@ -355,7 +355,7 @@ public final class CatalogSnapshot {
   ///
   /// The first role's ownership of stored objects is not recorded, so it owns every object that no
   /// other role lists. A temporary object whose owner has been dropped belongs to {@link
-  /// #everybody}.
+  /// #publicRole}.
   public RoleDescriptor owner(int object) {
     for (RoleDescriptor role : grantees(object)) {
       if (role.owns().contains(object)) {
@@ -363,7 +363,7 @@ public final class CatalogSnapshot {
       }
     }
     return temporarySchemaOf(object) != null
-        ? everybody()
+        ? publicRole()
         : (RoleDescriptor) Objects.requireNonNull(find(RoleDescriptor.FIRST.id()));
   }
 
@@ -401,8 +401,8 @@ public final class CatalogSnapshot {
   }
 
   /// Returns the user-defined type with this name, or null.
-  public @Nullable OwnType ownType(int schema, String name) {
-    return named(OwnType.class, schema, name);
+  public @Nullable UserDefinedType userType(int schema, String name) {
+    return named(UserDefinedType.class, schema, name);
   }
 
   public @Nullable CollationDescriptor collation(int schema, String name) {
@@ -410,10 +410,11 @@ public final class CatalogSnapshot {
   }
 
   /// Returns the tables with columns of a type, or of a type derived from it.
-  public List<TableDescriptor> having(OwnType type) {
+  public List<TableDescriptor> tablesUsing(UserDefinedType type) {
     List<TableDescriptor> having = new ArrayList<>();
     for (Descriptor other : new Dependents(this).of(type)) {
-      if (other instanceof TableDescriptor table && table.columns().stream().anyMatch(type::isOf)) {
+      if (other instanceof TableDescriptor table
+          && table.columns().stream().anyMatch(type::isUsedBy)) {
         having.add(table);
       }
     }
@@ -431,9 +432,9 @@ public final class CatalogSnapshot {
   }
 
   /// Returns the user-defined type that has this OID or whose array type has it, or null.
-  public @Nullable OwnType definitionOf(int oid) {
+  public @Nullable UserDefinedType definitionOf(int oid) {
     CatalogObjects.ResolvedType own = objects.type(oid);
-    return own == null ? null : (OwnType) find(own.definition());
+    return own == null ? null : (UserDefinedType) find(own.definition());
   }
 
   /// Returns the types and functions of a database that the SQL texts may reference, by id.
@@ -513,7 +514,7 @@ public final class CatalogSnapshot {
   }
 
   /// Returns whether a name is taken in a schema, by a relation, an index or a composite type.
-  public boolean taken(int schema, String name) {
+  public boolean isNameTaken(int schema, String name) {
     return Lists.any(
         holders(new ObjectName(schema, name)),
         each -> each instanceof Relation || each instanceof CompositeDescriptor);

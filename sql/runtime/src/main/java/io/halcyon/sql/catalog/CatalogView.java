@@ -239,12 +239,12 @@ public final class CatalogView implements Catalog {
     // User-defined types with these names may predate the built-in ones.
     if (builtIn != null
         && !((builtIn.equals(Types.VECTOR) || builtIn.equals(Types.HSTORE))
-            && ownType(name) != null)) {
+            && userType(name) != null)) {
       return builtIn;
     }
-    OwnType own = ownType(name);
-    if (own != null) {
-      return snapshot.type(own.id());
+    UserDefinedType userType = userType(name);
+    if (userType != null) {
+      return snapshot.type(userType.id());
     }
     if (find(name) instanceof Descriptor relation) {
       return RowTypes.of(relation, snapshot);
@@ -262,7 +262,7 @@ public final class CatalogView implements Catalog {
   /// Predefined collations come first, so that a new one cannot change what a stored text means.
   @Override
   public @Nullable Collation collation(List<String> name) {
-    CollationDescriptor own = ownCollation(name);
+    CollationDescriptor own = userCollation(name);
     if (own != null) {
       return own.definition().refreshed();
     }
@@ -273,7 +273,7 @@ public final class CatalogView implements Catalog {
   }
 
   /// Returns the user-defined collation with this name, or null.
-  public @Nullable CollationDescriptor ownCollation(List<String> name) {
+  public @Nullable CollationDescriptor userCollation(List<String> name) {
     if (Catalog.BUILT_IN.collation(name) != null) {
       return null;
     }
@@ -298,7 +298,7 @@ public final class CatalogView implements Catalog {
   /// Returns the name of a collation as SQL, schema-qualified unless the search path finds it.
   public String collationText(int oid) {
     return snapshot.find(oid) instanceof CollationDescriptor own
-            && !own.equals(ownCollation(List.of(own.name())))
+            && !own.equals(userCollation(List.of(own.name())))
         ? QuotedName.joined(List.of(snapshot.schemaName(own.schema()), own.name()))
         : QuotedName.of(collationName(oid));
   }
@@ -310,10 +310,11 @@ public final class CatalogView implements Catalog {
   }
 
   /// Returns the user-defined type with this name, or null.
-  public @Nullable OwnType ownType(List<String> name) {
+  public @Nullable UserDefinedType userType(List<String> name) {
     for (String schemaName : schemas(name)) {
       SchemaDescriptor schema = snapshot.schema(schemaName);
-      OwnType found = schema == null ? null : snapshot.ownType(schema.id(), name.getLast());
+      UserDefinedType found =
+          schema == null ? null : snapshot.userType(schema.id(), name.getLast());
       if (found != null) {
         return found;
       }
@@ -323,7 +324,7 @@ public final class CatalogView implements Catalog {
 
   @Override
   public List<Function> functions(List<String> name) {
-    List<FunctionDescriptor> own = ownFunctions(name);
+    List<FunctionDescriptor> own = userFunctions(name);
     if (!own.isEmpty()) {
       return Lists.map(own, each -> snapshot.routines().of(each.id()).signature());
     }
@@ -372,7 +373,7 @@ public final class CatalogView implements Catalog {
   /// Returns the user-defined functions that a call in stored SQL may resolve to, in search path
   /// order. Returns none for the name of a built-in function: otherwise any role that may create
   /// functions could change the meaning of stored SQL and receive the data that a view hides.
-  public List<FunctionDescriptor> ownFunctions(List<String> name) {
+  public List<FunctionDescriptor> userFunctions(List<String> name) {
     boolean none =
         snapshot.routines().isEmpty()
             || (name.size() == 1 && !Catalog.BUILT_IN.functions(name).isEmpty());
@@ -381,7 +382,7 @@ public final class CatalogView implements Catalog {
 
   /// Returns the user-defined functions with this name, even if a built-in function has it too.
   /// Each hides those with the same arguments later in the path.
-  public List<FunctionDescriptor> madeFunctions(List<String> name) {
+  public List<FunctionDescriptor> visibleUserFunctions(List<String> name) {
     Map<List<Integer>, FunctionDescriptor> visible = new LinkedHashMap<>();
     alongPath(name).forEach(each -> visible.putIfAbsent(each.argumentTypes(), each));
     return List.copyOf(visible.values());

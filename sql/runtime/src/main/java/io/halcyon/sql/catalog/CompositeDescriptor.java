@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// arrays, and that of the relation that PostgreSQL would have for it.
 public record CompositeDescriptor(
     int id, int schema, String name, List<Attribute> attributes, @Nullable String comment)
-    implements OwnType {
+    implements UserDefinedType {
   public static final int IDS = 3;
 
   /// @param type OID
@@ -56,7 +56,7 @@ public record CompositeDescriptor(
   }
 
   /// Returns whether it has a field of a type, or of arrays of it.
-  public boolean has(OwnType type) {
+  public boolean has(UserDefinedType type) {
     return Lists.any(attributes, each -> type.is(each.type()));
   }
 

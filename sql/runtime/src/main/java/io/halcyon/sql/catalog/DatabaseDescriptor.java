@@ -78,7 +78,7 @@ public record DatabaseDescriptor(
         id, name, allows, ofEverybody, settings, impliesPublic, comment, collation, tablespace);
   }
 
-  public DatabaseDescriptor grantingEverybody(Set<Privilege> allowed) {
+  public DatabaseDescriptor withPublicPrivileges(Set<Privilege> allowed) {
     return new DatabaseDescriptor(
         id,
         name,

@@ -68,7 +68,7 @@ public record DefaultPrivilege(
         case SchemaDescriptor _ -> SCHEMAS;
         case Relation _ -> TABLES;
         case FunctionDescriptor _ -> FUNCTIONS;
-        case CollationDescriptor _, OwnType _, RoleDescriptor _ -> null;
+        case CollationDescriptor _, UserDefinedType _, RoleDescriptor _ -> null;
       };
     }
   }

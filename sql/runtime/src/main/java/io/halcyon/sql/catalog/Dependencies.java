@@ -91,12 +91,12 @@ public final class Dependencies {
   }
 
   /// Returns whether an expression or the query of an object seems to name a type.
-  public static boolean names(Descriptor object, OwnType type) {
+  public static boolean names(Descriptor object, UserDefinedType type) {
     return texts(object).stream().anyMatch(text -> names(text, type));
   }
 
   /// Returns whether a text seems to name a type.
-  public static boolean names(String text, OwnType type) {
+  public static boolean names(String text, UserDefinedType type) {
     String name = type.name().replace("\"", "\"\"");
     return text.contains(name)
         && Pattern.compile("(?<![\\w$'])%s(?![\\w$'])".formatted(Pattern.quote(name)))
@@ -185,7 +185,7 @@ public final class Dependencies {
         .map(Collation::oid)
         .filter(oid -> oid >= CatalogSnapshot.FIRST_USER_ID)
         .forEach(ids::add);
-    if (object instanceof OwnType type) {
+    if (object instanceof UserDefinedType type) {
       ids.add(type.schema());
     }
     if (object instanceof TableDescriptor table && table.partition() != null) {
@@ -216,7 +216,7 @@ public final class Dependencies {
   List<Integer> direct(Descriptor object) {
     List<Integer> ids = byId(object);
     for (int oid : userTypes(object)) {
-      OwnType type = catalog.definitionOf(oid);
+      UserDefinedType type = catalog.definitionOf(oid);
       if (type != null) {
         ids.add(type.id());
       }
@@ -226,7 +226,8 @@ public final class Dependencies {
       if ((other instanceof FunctionDescriptor function
               && Lists.any(texts, text -> calls(text, function, catalog)))
           || (other instanceof CollationDescriptor collation && collation.namedIn(texts, catalog))
-          || (other instanceof OwnType type && Lists.any(texts, text -> names(text, type)))) {
+          || (other instanceof UserDefinedType type
+              && Lists.any(texts, text -> names(text, type)))) {
         ids.add(other.id());
       }
     }

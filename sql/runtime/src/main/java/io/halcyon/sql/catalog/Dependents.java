@@ -29,7 +29,7 @@ public final class Dependents {
   public List<Descriptor> of(Descriptor object) {
     List<Descriptor> found = byId(object);
     found.addAll(catalog.referring(object.id()));
-    if (object instanceof OwnType
+    if (object instanceof UserDefinedType
         || object instanceof FunctionDescriptor
         || object instanceof CollationDescriptor) {
       found.addAll(byName(object));
@@ -57,7 +57,7 @@ public final class Dependents {
 
   private List<Descriptor> byId(Descriptor object) {
     List<Descriptor> found = new ArrayList<>();
-    for (int id : object instanceof OwnType type ? type.oids() : List.of(object.id())) {
+    for (int id : object instanceof UserDefinedType type ? type.oids() : List.of(object.id())) {
       found.addAll(catalog.lookUp(Lookup.REFERENCE, id));
     }
     return found;

@@ -27,7 +27,7 @@ public sealed interface Descriptor
         TableDescriptor,
         ViewDescriptor,
         SequenceDescriptor,
-        OwnType,
+        UserDefinedType,
         CollationDescriptor,
         FunctionDescriptor,
         RoleDescriptor {

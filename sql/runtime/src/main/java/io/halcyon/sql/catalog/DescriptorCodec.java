@@ -39,7 +39,7 @@ public final class DescriptorCodec {
   public static byte[] format(Descriptor descriptor) {
     try {
       ObjectWriter writer = JSON.writerFor(Descriptor.class);
-      int level = CatalogLevel.of(descriptor);
+      int level = CatalogVersionGate.requiredVersion(descriptor);
       return level > 0
           ? (NEEDS_LEVEL + level + " " + writer.writeValueAsString(descriptor))
               .getBytes(StandardCharsets.UTF_8)
@@ -56,7 +56,7 @@ public final class DescriptorCodec {
     Matcher mark =
         MARK.matcher(new String(stored, 0, Math.min(stored.length, 32), StandardCharsets.US_ASCII));
     int from = mark.lookingAt() ? mark.end() : 0;
-    if (from > 0 && Integer.parseInt(mark.group(1)) > CatalogLevel.NEWEST) {
+    if (from > 0 && Integer.parseInt(mark.group(1)) > CatalogVersionGate.NEWEST) {
       throw new SqlError(
           SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
           "a catalog object needs cluster version %s: install a newer release"

@@ -26,7 +26,7 @@ public record DomainDescriptor(
     List<CheckDescriptor> checks,
     @Nullable String comment,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Collation collation)
-    implements OwnType {
+    implements UserDefinedType {
   /// What is added to a domain's id for the OID of its arrays. Nothing of these is stored.
   private static final int ARRAYS_FROM = 1 << 28;
 

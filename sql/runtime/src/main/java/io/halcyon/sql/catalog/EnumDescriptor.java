@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param labels its values, in their order
 public record EnumDescriptor(
     int id, int schema, String name, int arrayId, List<Label> labels, @Nullable String comment)
-    implements OwnType {
+    implements UserDefinedType {
   public EnumDescriptor {
     labels = List.copyOf(labels);
   }

@@ -139,7 +139,7 @@ public record FunctionDescriptor(
   }
 
   /// Returns whether it takes or returns a type.
-  public boolean has(OwnType type) {
+  public boolean has(UserDefinedType type) {
     return type.is(result)
         || type.is(stateType())
         || parameters.stream().anyMatch(each -> type.is(each.type()));

@@ -43,7 +43,7 @@ enum Lookup {
               : List.of(hash(database, object.getClass().getName()));
       case NAME -> Lists.map(ObjectName.of(object), each -> hash(each.within(), each.name()));
       case NAME_WORD ->
-          object instanceof OwnType
+          object instanceof UserDefinedType
                   || object instanceof FunctionDescriptor
                   || object instanceof CollationDescriptor
               ? List.of(hash(database, Words.key(object.name())))

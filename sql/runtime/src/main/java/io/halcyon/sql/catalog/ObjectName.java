@@ -15,7 +15,7 @@ public record ObjectName(int within, String name) {
   static int within(Descriptor object) {
     return switch (object) {
       case Relation relation -> relation.schema();
-      case OwnType type -> type.schema();
+      case UserDefinedType type -> type.schema();
       case CollationDescriptor collation -> collation.schema();
       case FunctionDescriptor function -> -function.schema();
       case RoleDescriptor _ -> ROLES;

@@ -117,9 +117,9 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
   }
 
   /// Returns the functions whose meaning a difference may change by itself.
-  private Stream<? extends Descriptor> functionsChangedBy(Difference change) {
-    Descriptor old = change.old();
-    Descriptor now = change.now();
+  private Stream<? extends Descriptor> functionsChangedBy(DescriptorDiff change) {
+    Descriptor old = change.oldDescriptor();
+    Descriptor now = change.newDescriptor();
     // Their owners decide where overloads count.
     if (now instanceof RoleDescriptor is) {
       RoleDescriptor was = change.oldRole();
@@ -142,7 +142,7 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
   /// otherwise; null if there is nothing such.
   public @Nullable String outdatedIn(CatalogSnapshot other) {
     List<Descriptor> functions =
-        Difference.between(catalog, other).stream()
+        DescriptorDiff.between(catalog, other).stream()
             .<Descriptor>flatMap(this::functionsChangedBy)
             .toList();
     return outdatedIn(other, new Dependents(catalog).transitive(functions));

@@ -180,22 +180,22 @@ public record RoleDescriptor(
   }
 
   public RoleDescriptor named(String newName) {
-    Draft draft = new Draft(this);
-    draft.name = newName;
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.name = newName;
+    return builder.build();
   }
 
   public RoleDescriptor with(Set<Attribute> others, @Nullable String verifier) {
-    Draft draft = new Draft(this);
-    draft.attributes = others;
-    draft.password = verifier;
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.attributes = others;
+    builder.password = verifier;
+    return builder.build();
   }
 
   public RoleDescriptor expiring(@Nullable Long at) {
-    Draft draft = new Draft(this);
-    draft.validUntil = at;
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.validUntil = at;
+    return builder.build();
   }
 
   /// Returns the password verifier; null if there is none or it has expired at the given time.
@@ -204,16 +204,16 @@ public record RoleDescriptor(
   }
 
   public RoleDescriptor limited(int connectionsMax, int requestsMax) {
-    Draft draft = new Draft(this);
-    draft.connections = connectionsMax;
-    draft.requests = requestsMax;
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.connections = connectionsMax;
+    builder.requests = requestsMax;
+    return builder.build();
   }
 
   public RoleDescriptor memberOf(Set<Integer> roles) {
-    Draft draft = new Draft(this);
-    draft.memberOf = roles;
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.memberOf = roles;
+    return builder.build();
   }
 
   public RoleDescriptor owning(Set<Integer> objects) {
@@ -225,16 +225,16 @@ public record RoleDescriptor(
   }
 
   private RoleDescriptor ownerOf(Set<Integer> objects) {
-    Draft draft = new Draft(this);
-    draft.owns = objects;
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.owns = objects;
+    return builder.build();
   }
 
   /// Returns a copy with other privileges on an object.
   public RoleDescriptor with(int object, Set<Privilege> allowed) {
-    Draft draft = new Draft(this);
-    draft.privileges = replacing(privileges, object, allowed);
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.privileges = replacing(privileges, object, allowed);
+    return builder.build();
   }
 
   /// Returns the privileges that have been revoked from this role on an object that it owns.
@@ -244,9 +244,9 @@ public record RoleDescriptor(
 
   /// Returns a copy that has all privileges on an owned object except `revoked`.
   public RoleDescriptor forgoing(int object, Set<Privilege> revoked) {
-    Draft draft = new Draft(this);
-    draft.forgone = replacing(forgone, object, revoked);
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.forgone = replacing(forgone, object, revoked);
+    return builder.build();
   }
 
   /// Returns whether the role has a privilege directly, by ownership or by a grant.
@@ -261,9 +261,9 @@ public record RoleDescriptor(
   }
 
   public RoleDescriptor withEntries(int object, Set<AclEntry> others) {
-    Draft draft = new Draft(this);
-    draft.entries = replacing(entries, object, others);
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.entries = replacing(entries, object, others);
+    return builder.build();
   }
 
   private static <T> Map<Integer, Set<T>> replacing(
@@ -290,12 +290,12 @@ public record RoleDescriptor(
 
   /// Returns a copy with the ownership and object privileges of another version of this role.
   public RoleDescriptor withObjectsOf(RoleDescriptor other) {
-    Draft draft = new Draft(this);
-    draft.privileges = other.privileges;
-    draft.owns = other.owns;
-    draft.forgone = other.forgone;
-    draft.entries = other.entries;
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.privileges = other.privileges;
+    builder.owns = other.owns;
+    builder.forgone = other.forgone;
+    builder.entries = other.entries;
+    return builder.build();
   }
 
   /// Returns the objects on which another version of this role has a different {@link Grant}.
@@ -309,44 +309,44 @@ public record RoleDescriptor(
 
   /// Returns a copy with other privileges on the keys with a prefix.
   public RoleDescriptor withKeys(String prefix, Set<KeyRight> allowed) {
-    Draft draft = new Draft(this);
-    draft.keys = new HashMap<>(keys);
-    draft.keys.compute(prefix, (_, _) -> allowed.isEmpty() ? null : Set.copyOf(allowed));
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.keys = new HashMap<>(keys);
+    builder.keys.compute(prefix, (_, _) -> allowed.isEmpty() ? null : Set.copyOf(allowed));
+    return builder.build();
   }
 
   public RoleDescriptor withDefaults(Set<DefaultPrivilege> others) {
-    Draft draft = new Draft(this);
-    draft.defaults = others;
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.defaults = others;
+    return builder.build();
   }
 
   public RoleDescriptor withSettings(Map<String, String> others) {
-    Draft draft = new Draft(this);
-    draft.settings = others;
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.settings = others;
+    return builder.build();
   }
 
   /// Returns a copy without ownership and object privileges.
   public RoleDescriptor withoutObjects() {
-    Draft draft = new Draft(this);
-    draft.privileges = Map.of();
-    draft.owns = Set.of();
-    draft.forgone = Map.of();
-    draft.entries = Map.of();
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.privileges = Map.of();
+    builder.owns = Set.of();
+    builder.forgone = Map.of();
+    builder.entries = Map.of();
+    return builder.build();
   }
 
   /// Returns a copy without the privileges granted on keys and on the objects visible in a
   /// database.
   public RoleDescriptor unprivilegedIn(CatalogSnapshot database) {
-    Draft draft = new Draft(this);
-    draft.privileges = new HashMap<>(privileges);
-    draft.privileges.keySet().removeIf(object -> database.find(object) != null);
-    draft.keys = Map.of();
-    draft.defaults = new HashSet<>(defaults);
-    draft.defaults.removeIf(each -> each.holdsIn(database));
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.privileges = new HashMap<>(privileges);
+    builder.privileges.keySet().removeIf(object -> database.find(object) != null);
+    builder.keys = Map.of();
+    builder.defaults = new HashSet<>(defaults);
+    builder.defaults.removeIf(each -> each.holdsIn(database));
+    return builder.build();
   }
 
   /// Omits the password verifier.
@@ -356,7 +356,7 @@ public record RoleDescriptor(
   }
 
   /// A mutable copy, so that only one place has to carry all fields over.
-  private static final class Draft {
+  private static final class Builder {
     private final int id;
     private String name;
     private Set<Attribute> attributes;
@@ -374,7 +374,7 @@ public record RoleDescriptor(
     private Map<Integer, Set<AclEntry>> entries;
     private @Nullable String comment;
 
-    Draft(RoleDescriptor from) {
+    Builder(RoleDescriptor from) {
       id = from.id;
       name = from.name;
       attributes = from.attributes;
@@ -393,7 +393,7 @@ public record RoleDescriptor(
       comment = from.comment;
     }
 
-    RoleDescriptor done() {
+    RoleDescriptor build() {
       return new RoleDescriptor(
           id,
           name,

@@ -135,10 +135,10 @@ public record TableDescriptor(
 
   /// Returns a copy with another comment on a {@link #constraint}.
   public TableDescriptor commenting(int constraint, @Nullable String text) {
-    Draft draft = new Draft(this);
-    draft.constraintComments = new HashMap<>(constraintComments);
-    draft.constraintComments.compute(constraint, (_, _) -> text);
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.constraintComments = new HashMap<>(constraintComments);
+    builder.constraintComments.compute(constraint, (_, _) -> text);
+    return builder.build();
   }
 
   @Override
@@ -248,10 +248,10 @@ public record TableDescriptor(
   }
 
   public TableDescriptor withColumns(List<ColumnDescriptor> newColumns, int next) {
-    Draft draft = new Draft(this);
-    draft.columns = newColumns;
-    draft.nextColumn = next;
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.columns = newColumns;
+    builder.nextColumn = next;
+    return builder.build();
   }
 
   /// Returns the table with one column changed.
@@ -263,10 +263,10 @@ public record TableDescriptor(
   }
 
   public TableDescriptor withIndexes(List<IndexDescriptor> newIndexes, int next) {
-    Draft draft = new Draft(this);
-    draft.indexes = newIndexes;
-    draft.nextIndex = next;
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.indexes = newIndexes;
+    builder.nextIndex = next;
+    return builder.build();
   }
 
   /// Returns the table with one index changed.
@@ -281,66 +281,66 @@ public record TableDescriptor(
   /// @param ofTriggers rewrites trigger conditions, which reference `old` and `new`
   public TableDescriptor respelled(
       UnaryOperator<String> respelled, UnaryOperator<String> ofTriggers) {
-    Draft draft = new Draft(this);
-    draft.checks =
+    Builder builder = new Builder(this);
+    builder.checks =
         checks.stream().map(check -> check.respelled(respelled.apply(check.condition()))).toList();
-    draft.indexes = indexes.stream().map(index -> index.respelled(respelled)).toList();
-    draft.triggers = triggers.stream().map(trigger -> trigger.respelled(ofTriggers)).toList();
-    draft.partitionKey = partitionKey == null ? null : partitionKey.respelled(respelled);
-    return draft.done();
+    builder.indexes = indexes.stream().map(index -> index.respelled(respelled)).toList();
+    builder.triggers = triggers.stream().map(trigger -> trigger.respelled(ofTriggers)).toList();
+    builder.partitionKey = partitionKey == null ? null : partitionKey.respelled(respelled);
+    return builder.build();
   }
 
   /// Returns a copy with one trigger replaced by another; either may be null.
   public TableDescriptor replacing(
       @Nullable TriggerDescriptor old, @Nullable TriggerDescriptor now) {
-    Draft draft = new Draft(this);
-    draft.triggers =
+    Builder builder = new Builder(this);
+    builder.triggers =
         Stream.concat(triggers.stream().filter(each -> !each.equals(old)), Stream.ofNullable(now))
             .toList();
-    return draft.done();
+    return builder.build();
   }
 
   public TableDescriptor secured(RowSecurity newSecurity) {
-    Draft draft = new Draft(this);
-    draft.security = newSecurity;
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.security = newSecurity;
+    return builder.build();
   }
 
   public TableDescriptor withChecks(List<CheckDescriptor> newChecks) {
-    Draft draft = new Draft(this);
-    draft.checks = newChecks;
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.checks = newChecks;
+    return builder.build();
   }
 
   public TableDescriptor withForeignKeys(List<ForeignKeyDescriptor> newKeys) {
-    Draft draft = new Draft(this);
-    draft.foreignKeys = newKeys;
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.foreignKeys = newKeys;
+    return builder.build();
   }
 
   public TableDescriptor named(int newSchema, String newName) {
-    Draft draft = new Draft(this);
-    draft.schema = newSchema;
-    draft.name = newName;
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.schema = newSchema;
+    builder.name = newName;
+    return builder.build();
   }
 
   public TableDescriptor commented(@Nullable String text) {
-    Draft draft = new Draft(this);
-    draft.comment = text;
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.comment = text;
+    return builder.build();
   }
 
   /// Returns a copy without the comments on the table and its parts.
   public TableDescriptor uncommented() {
-    Draft draft = new Draft(this);
-    draft.comment = null;
-    draft.constraintComments = Map.of();
-    draft.columns = Lists.map(columns, column -> column.commented(null));
-    draft.indexes = Lists.map(indexes, index -> index.commented(null));
-    draft.triggers = Lists.map(triggers, each -> each.with(each.name(), each.enabled(), null));
-    draft.security = security.changing(policy -> policy.named(policy.name(), null));
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.comment = null;
+    builder.constraintComments = Map.of();
+    builder.columns = Lists.map(columns, column -> column.commented(null));
+    builder.indexes = Lists.map(indexes, index -> index.commented(null));
+    builder.triggers = Lists.map(triggers, each -> each.with(each.name(), each.enabled(), null));
+    builder.security = security.changing(policy -> policy.named(policy.name(), null));
+    return builder.build();
   }
 
   /// Returns the placement group of its rows and indexes; 0 unless it is pinned.
@@ -372,50 +372,51 @@ public record TableDescriptor(
   }
 
   public TableDescriptor withPartition(@Nullable Partition link) {
-    Draft draft = new Draft(this);
-    draft.partition = link;
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.partition = link;
+    return builder.build();
   }
 
   /// Returns a partitioned copy of a new table.
   public TableDescriptor partitionedBy(PartitionKey key) {
-    Draft draft = new Draft(this);
-    draft.partitionKey = key;
-    draft.columns = Stream.concat(columns.stream(), PartitionKey.systemColumns().stream()).toList();
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.partitionKey = key;
+    builder.columns =
+        Stream.concat(columns.stream(), PartitionKey.systemColumns().stream()).toList();
+    return builder.build();
   }
 
   /// Returns the table as a materialized view.
   public TableDescriptor materializing(Materialized view) {
-    Draft draft = new Draft(this);
-    draft.materialized = view;
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.materialized = view;
+    return builder.build();
   }
 
   /// Returns a copy with a new storage id, and therefore without rows.
   public TableDescriptor stored(int newStorage) {
-    Draft draft = new Draft(this);
-    draft.storage = newStorage;
-    draft.indexes = indexes.stream().map(index -> index.storedUnder(0)).toList();
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.storage = newStorage;
+    builder.indexes = indexes.stream().map(index -> index.storedUnder(0)).toList();
+    return builder.build();
   }
 
   /// Returns a copy with the version incremented.
   public TableDescriptor next() {
-    Draft draft = new Draft(this);
-    draft.version = version + 1;
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.version = version + 1;
+    return builder.build();
   }
 
   /// Returns a copy for comparisons that ignore the version.
   public TableDescriptor unversioned() {
-    Draft draft = new Draft(this);
-    draft.version = 0;
-    return draft.done();
+    Builder builder = new Builder(this);
+    builder.version = 0;
+    return builder.build();
   }
 
   /// A mutable copy, so that only one place has to carry all fields over.
-  private static final class Draft {
+  private static final class Builder {
     private final int id;
     private int storage;
     private long version;
@@ -435,7 +436,7 @@ public record TableDescriptor(
     private @Nullable PartitionKey partitionKey;
     private @Nullable Partition partition;
 
-    Draft(TableDescriptor from) {
+    Builder(TableDescriptor from) {
       id = from.id;
       storage = from.storage;
       version = from.version;
@@ -456,7 +457,7 @@ public record TableDescriptor(
       partition = from.partition;
     }
 
-    TableDescriptor done() {
+    TableDescriptor build() {
       return new TableDescriptor(
           id,
           storage,

@@ -10,7 +10,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableStatistics;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.function.CatalogInquiry;
+import io.halcyon.sql.function.CatalogFunction;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
@@ -32,25 +32,25 @@ public interface SessionServices {
   }
 
   /// Returns the identities with which the statement runs; null without a session.
-  default @Nullable Acting acting() {
+  default @Nullable SecurityContext securityContext() {
     return null;
   }
 
   /// Runs a part of the statement with a role's privileges.
   ///
-  /// @param own the statement's context, used unchanged without a session, where no user-defined
-  ///   function can run
-  default <R> R runAs(String role, SessionContext own, Function<SessionContext, R> work) {
-    return work.apply(own);
+  /// @param context the statement's context, used unchanged without a session, where no
+  ///   user-defined function can run
+  default <R> R runAs(String role, SessionContext context, Function<SessionContext, R> work) {
+    return work.apply(context);
   }
 
   /// Runs a role's code with that role's privileges, and reverts the settings that the code
   /// changes.
   ///
-  /// @param own the statement's context, used unchanged without a session, where no user-defined
-  ///   function can run
-  default <R> R confinedTo(String role, SessionContext own, Function<SessionContext, R> work) {
-    return work.apply(own);
+  /// @param context the statement's context, used unchanged without a session, where no
+  ///   user-defined function can run
+  default <R> R confinedTo(String role, SessionContext context, Function<SessionContext, R> work) {
+    return work.apply(context);
   }
 
   /// Returns whether the session's user is a superuser.
@@ -59,8 +59,8 @@ public interface SessionServices {
   }
 
   /// Returns the hook that observes the user's table accesses.
-  default Oversight oversight() {
-    return Oversight.NONE;
+  default AuditAndQuotaHook auditHook() {
+    return AuditAndQuotaHook.NONE;
   }
 
   /// Sends a notice to the client, if the statement succeeds.
@@ -195,13 +195,13 @@ public interface SessionServices {
   }
 
   /// Returns the result of a function that reads the system catalogs; a list for a set.
-  default @Nullable Object inquire(
-      CatalogInquiry inquiry, List<Object> arguments, SessionContext session) {
+  default @Nullable Object callCatalogFunction(
+      CatalogFunction catalogFunction, List<Object> arguments, SessionContext session) {
     throw SqlError.unsupported("a catalog function outside of a session");
   }
 
   /// Returns whether row-level security applies to a table for the session's user.
-  default boolean underPolicies(long table, SessionContext session) {
+  default boolean isRowSecurityActive(long table, SessionContext session) {
     return false;
   }
 
@@ -333,18 +333,21 @@ public interface SessionServices {
   }
 
   /// Returns the enclosing trigger's transition table with this name, or null.
-  default BoundQuery.@Nullable Given transitionTable(String name) {
+  default BoundQuery.@Nullable TransitionTable transitionTable(String name) {
     return null;
   }
 
   /// Calls a user-defined function within the current statement.
   ///
   /// @param types the argument types
-  /// @param firing null unless a trigger calls it
+  /// @param triggerContext null unless a trigger calls it
   /// @return its value; a `Row` for several columns; for a set a list, with an array for several
   ///   columns; for a trigger the values of the row to continue with, or null
   default @Nullable Object call(
-      int function, List<SqlType> types, @Nullable Object[] arguments, @Nullable Firing firing) {
+      int function,
+      List<SqlType> types,
+      @Nullable Object[] arguments,
+      @Nullable TriggerContext triggerContext) {
     throw SqlError.unsupported("a user's function outside of a session");
   }
 
@@ -356,7 +359,7 @@ public interface SessionServices {
 
   /// Runs the body of a function that is {@linkplain #call called}.
   default @Nullable Object run(
-      Routine routine, @Nullable Object[] arguments, @Nullable Firing firing) {
+      Routine routine, @Nullable Object[] arguments, @Nullable TriggerContext triggerContext) {
     throw SqlError.unsupported("a user's function outside of a session");
   }
 
@@ -376,7 +379,7 @@ public interface SessionServices {
   }
 
   /// Returns the catalog as the last statement saw it; null if there is none.
-  default @Nullable CatalogView seen() {
+  default @Nullable CatalogView lastCatalogView() {
     return null;
   }
 

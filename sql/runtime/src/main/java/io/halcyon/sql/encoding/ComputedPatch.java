@@ -7,8 +7,8 @@ import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.memory.Footprint;
-import io.halcyon.sql.memory.ValueRoom;
+import io.halcyon.sql.memory.ExpressionMemory;
+import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
@@ -50,7 +50,7 @@ public record ComputedPatch(
             throw new IllegalStateException("a patch has no subqueries");
           },
           List.of(),
-          ValueRoom.ANY);
+          ExpressionMemory.UNLIMITED);
 
   /// A column that is read or assigned.
   ///
@@ -63,7 +63,7 @@ public record ComputedPatch(
   public static boolean isSmall(@Nullable Object value) {
     return (value instanceof Numeric number && number.isFinite())
         ? Math.max(number.decimal().precision(), number.decimal().scale()) <= DIGITS_MAX
-        : Footprint.ofOne(value) <= VALUE_BYTES_MAX;
+        : SizeEstimator.ofValue(value) <= VALUE_BYTES_MAX;
   }
 
   /// Returns the new row; null if a check is false, or a value too large.
@@ -123,7 +123,7 @@ public record ComputedPatch(
       if (!isSmall(value)) {
         return null;
       }
-      columns.add(Vector.repeat(input.type.carrier(), value, 1));
+      columns.add(Vector.repeat(input.type.physicalType(), value, 1));
     }
     return new Batch(1, columns);
   }

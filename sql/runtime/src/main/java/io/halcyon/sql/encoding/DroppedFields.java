@@ -11,7 +11,7 @@ import java.util.List;
 /// Thread-safe.
 public final class DroppedFields {
   private final BitSet dropped = new BitSet();
-  private final ValuesApart apart;
+  private final OutOfLineValues outOfLine;
 
   public DroppedFields(TableDescriptor table) {
     dropped.set(1, table.nextColumn());
@@ -19,7 +19,8 @@ public final class DroppedFields {
         .mapToInt(ColumnDescriptor::id)
         .filter(id -> id > 0)
         .forEach(dropped::clear);
-    this.apart = new ValuesApart(table, new RowCodec(table, new Object[table.columns().size()]));
+    this.outOfLine =
+        new OutOfLineValues(table, new RowCodec(table, new Object[table.columns().size()]));
   }
 
   /// Returns whether a column of the table has ever been dropped.
@@ -30,9 +31,9 @@ public final class DroppedFields {
   /// Returns a row without them. Its version, and columns that are newer than the descriptor, stay.
   public byte[] stripped(byte[] row) {
     boolean keepsApart =
-        Lists.any(ValuesApart.pointers(row), value -> !dropped.get(value.column()));
+        Lists.any(OutOfLineValues.pointers(row), value -> !dropped.get(value.column()));
     ByteSink out = new ByteSink();
-    out.octet(keepsApart ? RowCodec.FORMAT_WITH_VALUES_APART : RowCodec.FORMAT);
+    out.octet(keepsApart ? RowCodec.FORMAT_WITH_OUT_OF_LINE_VALUES : RowCodec.FORMAT);
     long last = 0;
     for (StoredFields field = new StoredFields(row); field.id() != StoredFields.END; field.next()) {
       if (!dropped.get((int) field.id())) {
@@ -44,9 +45,9 @@ public final class DroppedFields {
 
   /// Returns the keys of their out-of-line pieces.
   public List<byte[]> pieces(byte[] row) {
-    return ValuesApart.pointers(row).stream()
+    return OutOfLineValues.pointers(row).stream()
         .filter(value -> dropped.get(value.column()))
-        .flatMap(value -> apart.keys(value).stream())
+        .flatMap(value -> outOfLine.keys(value).stream())
         .toList();
   }
 }

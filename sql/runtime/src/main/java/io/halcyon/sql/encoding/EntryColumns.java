@@ -13,14 +13,14 @@ public final class EntryColumns {
   private final byte[] layout;
   private final int rows;
   private final @Nullable PackedColumn[] columns;
-  private final List<byte[]> passedOver;
+  private final List<byte[]> skippedKeys;
 
   /// @param layout see `Fragment.layout`
   /// @param columns by table ordinal; null for those that were not read
-  /// @param passedOver the keys of the rows that were skipped because they have out-of-line values
+  /// @param skippedKeys the keys of the rows that were skipped because they have out-of-line values
   public EntryColumns(
-      byte[] layout, int rows, @Nullable PackedColumn[] columns, List<byte[]> passedOver) {
-    this.passedOver = List.copyOf(passedOver);
+      byte[] layout, int rows, @Nullable PackedColumn[] columns, List<byte[]> skippedKeys) {
+    this.skippedKeys = List.copyOf(skippedKeys);
     this.layout = layout;
     this.rows = rows;
     this.columns = columns;
@@ -30,8 +30,8 @@ public final class EntryColumns {
     return rows;
   }
 
-  public List<byte[]> passedOver() {
-    return passedOver;
+  public List<byte[]> skippedKeys() {
+    return skippedKeys;
   }
 
   public @Nullable PackedColumn column(int ordinal) {
@@ -49,7 +49,7 @@ public final class EntryColumns {
     }
     @Nullable PackedColumn[] all = new @Nullable PackedColumn[columns.length];
     Arrays.setAll(all, at -> earlier.columns[at] == null ? columns[at] : earlier.columns[at]);
-    return new EntryColumns(layout, rows, all, passedOver);
+    return new EntryColumns(layout, rows, all, skippedKeys);
   }
 
   /// Returns the approximate heap size.
@@ -58,7 +58,7 @@ public final class EntryColumns {
     for (PackedColumn column : columns) {
       bytes += column == null ? 0 : OVERHEAD_BYTES + column.bytes();
     }
-    for (byte[] key : passedOver) {
+    for (byte[] key : skippedKeys) {
       bytes += OVERHEAD_BYTES + key.length;
     }
     return bytes;

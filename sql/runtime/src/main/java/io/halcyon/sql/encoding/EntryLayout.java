@@ -57,7 +57,7 @@ public final class EntryLayout {
   private final TableDescriptor table;
   private final IndexDescriptor index;
   private final RowCodec codec;
-  private final ValuesApart apart;
+  private final OutOfLineValues outOfLine;
   private final List<KeyPart> parts;
   private final List<KeyPart> suffix;
   private final List<KeyPart> keyParts;
@@ -69,7 +69,7 @@ public final class EntryLayout {
     this.table = table;
     this.index = index;
     this.codec = codec;
-    this.apart = new ValuesApart(table, codec);
+    this.outOfLine = new OutOfLineValues(table, codec);
     this.parts = index.inverted() ? List.of(TERM) : parts(table, index);
     this.suffix = index.primary() ? List.of() : suffix(table, parts, index.repeatedColumns());
     this.keyParts = Stream.concat(parts.stream(), suffix.stream()).toList();
@@ -151,8 +151,8 @@ public final class EntryLayout {
     return table;
   }
 
-  public ValuesApart apart() {
-    return apart;
+  public OutOfLineValues outOfLine() {
+    return outOfLine;
   }
 
   public List<KeyPart> parts() {
@@ -259,7 +259,7 @@ public final class EntryLayout {
   }
 
   /// Returns the value of a row's entry. For the primary index this is the row before any value is
-  /// moved {@linkplain #apart out of line}.
+  /// moved {@linkplain #outOfLine out of line}.
   ///
   /// @param before the value that it replaces; null if there is none
   /// @throws SqlError 54000 if it is too large
@@ -290,24 +290,25 @@ public final class EntryLayout {
   ///
   /// @param slots for each table ordinal, the target index in `out`; -1 to skip the column. Only
   ///   columns that entries contain may be requested
-  /// @param elsewhere fetches the out-of-line value of the column with a given ordinal
+  /// @param outOfLineReader fetches the out-of-line value of the column with a given ordinal
   public void read(
       byte[] key,
       byte[] value,
       int[] slots,
       VectorBuilder[] out,
       int row,
-      BiFunction<Integer, ValuesApart.Pointer, @Nullable Object> elsewhere) {
-    int[] within = slots;
-    if (ValuesApart.any(value)) {
-      within = slots.clone();
-      for (Map.Entry<Integer, ValuesApart.Pointer> column : apart.among(value, slots).entrySet()) {
+      BiFunction<Integer, OutOfLineValues.Pointer, @Nullable Object> outOfLineReader) {
+    int[] inlineSlots = slots;
+    if (OutOfLineValues.hasOutOfLineValues(value)) {
+      inlineSlots = slots.clone();
+      for (Map.Entry<Integer, OutOfLineValues.Pointer> column :
+          outOfLine.pointersOfColumns(value, slots).entrySet()) {
         int ordinal = column.getKey();
-        within[ordinal] = -1;
-        out[slots[ordinal]].set(row, elsewhere.apply(ordinal, column.getValue()));
+        inlineSlots[ordinal] = -1;
+        out[slots[ordinal]].set(row, outOfLineReader.apply(ordinal, column.getValue()));
       }
     }
-    read(key, key.length, new ByteSource(value), within, out, row);
+    read(key, key.length, new ByteSource(value), inlineSlots, out, row);
   }
 
   /// Reads columns of an entry whose key is at the beginning of a buffer.

@@ -10,7 +10,7 @@ public interface EntryWrites {
   /// A unique key that a row is about to claim.
   ///
   /// @param taken creates the error for the case that another row has the key
-  record Wanted(byte[] key, Supplier<SqlError> taken) {}
+  record KeyClaim(byte[] key, Supplier<SqlError> taken) {}
 
   void put(byte[] key, byte[] value);
 
@@ -22,7 +22,7 @@ public interface EntryWrites {
   void delete(byte[] key);
 
   /// Writes, or with null deletes, an entry that belongs exclusively to a row that is written too.
-  default void derive(byte[] key, byte @Nullable [] value) {
+  default void writeDerived(byte[] key, byte @Nullable [] value) {
     if (value == null) {
       delete(key);
     } else {
@@ -37,8 +37,8 @@ public interface EntryWrites {
   /// Returns the values of keys that never change, without locking or validating them.
   List<byte @Nullable []> peek(List<byte[]> keys);
 
-  /// Returns whether the cluster version allows {@linkplain ValuesApart out-of-line values}.
-  boolean mayHaveValuesApart();
+  /// Returns whether the cluster version allows {@linkplain OutOfLineValues out-of-line values}.
+  boolean allowsOutOfLineValues();
 
   /// Returns the version that rows are written with.
   default int rowVersion() {
@@ -47,7 +47,7 @@ public interface EntryWrites {
 
   /// Defers the check that keys are absent to commit, if possible. Returns whether it did, so that
   /// the keys need not be read.
-  default boolean presumeVacant(List<Wanted> keys) {
+  default boolean tryDeferAbsenceCheck(List<KeyClaim> keys) {
     return false;
   }
 
@@ -59,5 +59,5 @@ public interface EntryWrites {
 
   /// Declares that rows release these keys of a unique index. Other transactions that want one
   /// should wait for this transaction's outcome.
-  default void givingUp(List<byte[]> keys) {}
+  default void releaseUniqueKeys(List<byte[]> keys) {}
 }

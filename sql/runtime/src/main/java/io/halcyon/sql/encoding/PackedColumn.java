@@ -1,6 +1,6 @@
 package io.halcyon.sql.encoding;
 
-import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.DoubleVector;
 import io.halcyon.sql.value.IntVector;
@@ -37,7 +37,7 @@ public record PackedColumn(long bytes, Supplier<Vector> vector) {
       case ObjectVector objects ->
           decimals(objects)
               .or(() -> texts(objects))
-              .orElseGet(() -> new PackedColumn(Footprint.of(objects.values()), () -> column));
+              .orElseGet(() -> new PackedColumn(SizeEstimator.of(objects.values()), () -> column));
     };
   }
 
@@ -91,7 +91,7 @@ public record PackedColumn(long bytes, Supplier<Vector> vector) {
     }
     String[] dictionary = known.keySet().toArray(String[]::new);
     return Optional.of(
-        coded(codes, column.nulls(), Footprint.of(dictionary), code -> dictionary[(int) code]));
+        coded(codes, column.nulls(), SizeEstimator.of(dictionary), code -> dictionary[(int) code]));
   }
 
   private static PackedColumn coded(

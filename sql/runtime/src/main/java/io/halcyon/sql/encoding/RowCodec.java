@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// | 2 | 8 bytes, a double |
 /// | 3, 4 | none: false, true |
 /// | 5 | varint of a length, and bytes as {@link ValueCodec} makes them |
-/// | 7 | varint of a length, and the name under which these bytes are {@linkplain ValuesApart apart} |
+/// | 7 | varint of a length, and the name under which these bytes are {@linkplain OutOfLineValues apart} |
 ///
 /// The format is 02 if a field is of kind 7. A row may end with its {@linkplain RowVersions
 /// version}.
@@ -39,14 +39,14 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class RowCodec {
   public static final int FORMAT = 1;
-  static final int FORMAT_WITH_VALUES_APART = 2;
+  static final int FORMAT_WITH_OUT_OF_LINE_VALUES = 2;
 
   static final int BYTES = 5;
 
   /// Only in a {@link RowPatch}: the column is to have no field.
   static final int NONE = 6;
 
-  static final int APART = 7;
+  static final int OUT_OF_LINE = 7;
 
   private static final int NULL = 0;
   private static final int INTEGER = 1;
@@ -159,7 +159,7 @@ public final class RowCodec {
         ValueCodec.write(type, value, bytes);
         if (table != null && !table.temporary()) {
           // Before it is copied once more.
-          ValuesApart.requireRow(table, (long) out.length() + bytes.length());
+          OutOfLineValues.requireRow(table, (long) out.length() + bytes.length());
         }
         out.unsigned(bytes.length());
         out.append(bytes);
@@ -178,7 +178,7 @@ public final class RowCodec {
         field.id() != StoredFields.END;
         field.next()) {
       if (field.id() >= nextColumn && field.id() != RowVersions.FIELD) {
-        if (field.kind() == APART) {
+        if (field.kind() == OUT_OF_LINE) {
           // Its name depends on the row's key, which may be another by now.
           throw SchemaConflicts.changedMeanwhile();
         }
@@ -196,7 +196,7 @@ public final class RowCodec {
   /// Reads the format of a value.
   static ByteSource opened(ByteSource in) {
     int format = in.octet();
-    if (format != FORMAT && format != FORMAT_WITH_VALUES_APART) {
+    if (format != FORMAT && format != FORMAT_WITH_OUT_OF_LINE_VALUES) {
       throw ValueCodec.corrupted("row");
     }
     return in;
@@ -269,7 +269,7 @@ public final class RowCodec {
   /// Reads the payload of a field that must hold a value of a type.
   static Object nonNull(int kind, SqlType type, ByteSource in) {
     Object value =
-        switch (type.carrier()) {
+        switch (type.physicalType()) {
           case INT -> kind == INTEGER ? Integer.valueOf((int) in.signed()) : null;
           case LONG -> kind == INTEGER ? Long.valueOf(in.signed()) : null;
           case DOUBLE -> kind == DOUBLE ? value(kind, type, in) : null;
@@ -301,9 +301,9 @@ public final class RowCodec {
       case INTEGER -> in.unsigned();
       case DOUBLE -> in.skip(Double.BYTES);
       case BYTES -> in.skip((int) in.unsigned());
-      case APART -> {
+      case OUT_OF_LINE -> {
         in.unsigned();
-        in.skip(ValuesApart.NAME_BYTES);
+        in.skip(OutOfLineValues.NAME_BYTES);
       }
       default -> throw ValueCodec.corrupted("row");
     }

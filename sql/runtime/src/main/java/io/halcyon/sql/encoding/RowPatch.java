@@ -23,7 +23,7 @@ public final class RowPatch {
   /// out-of-line values, an expression or check fails, or the row or patch is corrupt. The router
   /// then reads the row and performs the update itself.
   public static byte @Nullable [] apply(byte[] row, byte[] patch) {
-    if (!isWhole(row)) {
+    if (!isFullyInline(row)) {
       return null;
     }
     try {
@@ -43,7 +43,7 @@ public final class RowPatch {
   }
 
   /// Returns the values that the router requested from the patched row; null if it requested none.
-  public static byte @Nullable [] answer(byte[] patched, byte[] patch) {
+  public static byte @Nullable [] returnedValues(byte[] patched, byte[] patch) {
     return isComputed(patch) ? ComputedPatch.answer(patched, patch) : null;
   }
 
@@ -53,10 +53,10 @@ public final class RowPatch {
     var _ = Kernels.has(Objects.requireNonNull(Functions.find(int4pl)));
   }
 
-  /// Returns whether a row has no {@linkplain ValuesApart out-of-line values}, which a patch would
-  /// orphan.
-  public static boolean isWhole(byte[] row) {
-    return !ValuesApart.any(row);
+  /// Returns whether a row has no {@linkplain OutOfLineValues out-of-line values}, which a patch
+  /// would orphan.
+  public static boolean isFullyInline(byte[] row) {
+    return !OutOfLineValues.hasOutOfLineValues(row);
   }
 
   static byte[] merged(byte[] rowBytes, byte[] patchBytes) {

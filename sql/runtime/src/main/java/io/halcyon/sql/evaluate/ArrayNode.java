@@ -3,7 +3,7 @@ package io.halcyon.sql.evaluate;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
@@ -20,7 +20,7 @@ record ArrayNode(List<Node> elements, SqlType type, boolean nested) implements N
   public Vector evaluate(Batch batch, EvaluationContext context) {
     List<Vector> values =
         elements.stream().map(element -> element.evaluate(batch, context)).toList();
-    VectorBuilder result = new VectorBuilder(Carrier.OBJECT, batch.size());
+    VectorBuilder result = new VectorBuilder(PhysicalType.OBJECT, batch.size());
     for (int row = 0; row < batch.size(); row++) {
       @Nullable Object[] here = new @Nullable Object[values.size()];
       for (int i = 0; i < here.length; i++) {

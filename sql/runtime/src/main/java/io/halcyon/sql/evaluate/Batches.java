@@ -16,7 +16,8 @@ public final class Batches {
   public static Batch of(List<@Nullable Object[]> rows, List<OutputColumn> columns) {
     List<Vector> vectors = new ArrayList<>();
     for (int column = 0; column < columns.size(); column++) {
-      VectorBuilder builder = new VectorBuilder(columns.get(column).type().carrier(), rows.size());
+      VectorBuilder builder =
+          new VectorBuilder(columns.get(column).type().physicalType(), rows.size());
       for (@Nullable Object[] row : rows) {
         builder.add(row[column]);
       }
@@ -35,7 +36,7 @@ public final class Batches {
     int size = Math.toIntExact(batches.stream().mapToLong(Batch::size).sum());
     List<Vector> vectors = new ArrayList<>();
     for (int column = 0; column < columns.size(); column++) {
-      VectorBuilder builder = new VectorBuilder(columns.get(column).type().carrier(), size);
+      VectorBuilder builder = new VectorBuilder(columns.get(column).type().physicalType(), size);
       int at = 0;
       for (Batch batch : batches) {
         Vector source = batch.columns().get(column);
@@ -59,7 +60,7 @@ public final class Batches {
   public static Batch nulls(List<OutputColumn> columns, int size) {
     List<Vector> vectors = new ArrayList<>();
     for (OutputColumn column : columns) {
-      vectors.add(Vector.repeat(column.type().carrier(), null, size));
+      vectors.add(Vector.repeat(column.type().physicalType(), null, size));
     }
     return new Batch(size, vectors);
   }

@@ -13,6 +13,6 @@ record CallNode(Kernel kernel, List<Node> arguments) implements Node {
     for (int i = 0; i < values.length; i++) {
       values[i] = arguments.get(i).evaluate(batch, context);
     }
-    return kernel.apply(values, batch.size(), context.session(), context.room());
+    return kernel.apply(values, batch.size(), context.session(), context.expressionMemory());
   }
 }

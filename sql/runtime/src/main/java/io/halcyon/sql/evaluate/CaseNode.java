@@ -1,6 +1,6 @@
 package io.halcyon.sql.evaluate;
 
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Vector;
@@ -17,12 +17,12 @@ record CaseNode(
     List<Node> conditions,
     List<Node> results,
     Node otherwise,
-    Carrier carrier)
+    PhysicalType physicalType)
     implements Node {
   @Override
   public Vector evaluate(Batch batch, EvaluationContext context) {
     Batch rest = operand == null ? batch : extended(batch, operand.evaluate(batch, context));
-    VectorBuilder builder = new VectorBuilder(carrier, batch.size());
+    VectorBuilder builder = new VectorBuilder(physicalType, batch.size());
     int[] places = new int[batch.size()];
     for (int row = 0; row < places.length; row++) {
       places[row] = row;

@@ -1,20 +1,20 @@
 package io.halcyon.sql.evaluate;
 
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import io.halcyon.sql.value.VectorBuilder;
 import java.util.List;
 
 /// `COALESCE`: each operand for the rows alone that are NULL so far.
-record CoalesceNode(List<Node> operands, Carrier carrier) implements Node {
+record CoalesceNode(List<Node> operands, PhysicalType physicalType) implements Node {
   @Override
   public Vector evaluate(Batch batch, EvaluationContext context) {
     Vector first = operands.getFirst().evaluate(batch, context);
     if (first.nulls() == null) {
       return first;
     }
-    VectorBuilder builder = new VectorBuilder(carrier, batch.size());
+    VectorBuilder builder = new VectorBuilder(physicalType, batch.size());
     int[] open = new int[batch.size()];
     for (int row = 0; row < open.length; row++) {
       open[row] = row;

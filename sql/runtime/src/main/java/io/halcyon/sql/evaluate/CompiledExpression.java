@@ -1,7 +1,7 @@
 package io.halcyon.sql.evaluate;
 
 import io.halcyon.sql.bound.BoundExpression;
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Nulls;
@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 /// An expression made ready for evaluation over batches of a known width. Immutable.
 public final class CompiledExpression {
   private final Node root;
-  private final Carrier carrier;
+  private final PhysicalType physicalType;
   private final boolean computes;
 
   private CompiledExpression(Node root, BoundExpression of) {
-    this.carrier = of.type().carrier();
+    this.physicalType = of.type().physicalType();
     this.computes =
         !(of instanceof BoundExpression.Column || of instanceof BoundExpression.Constant);
     this.root = root;
@@ -47,7 +47,7 @@ public final class CompiledExpression {
   ///
   /// @throws io.halcyon.sql.error.SqlError if a row fails
   public Vector evaluate(Batch batch, EvaluationContext context) {
-    context.room().evaluating(batch);
+    context.expressionMemory().beforeEvaluation(batch);
     return root.evaluate(batch, context);
   }
 
@@ -62,7 +62,7 @@ public final class CompiledExpression {
     int[] rows = new int[batch.size()];
     int count = select(passes, rows);
     if (count == 0) {
-      return Vector.repeat(carrier, null, batch.size());
+      return Vector.repeat(physicalType, null, batch.size());
     }
     int[] places = new int[batch.size()];
     for (int i = 0; i < count; i++) {

@@ -60,15 +60,15 @@ final class Compiler {
   private Node leaf(BoundExpression.Leaf leaf) {
     return switch (leaf) {
       case BoundExpression.Constant constant ->
-          new ConstantNode(constant.type().carrier(), constant.value());
+          new ConstantNode(constant.type().physicalType(), constant.value());
       case BoundExpression.Column column when column.levelsUp() == 0 ->
           (batch, _) -> batch.columns().get(column.index());
       case BoundExpression.Column column -> outer(column);
       case BoundExpression.Parameter parameter -> {
         int index = parameter.number() - 1;
-        var carrier = parameter.type().carrier();
+        var physicalType = parameter.type().physicalType();
         yield (batch, context) ->
-            Vector.repeat(carrier, context.parameters().get(index), batch.size());
+            Vector.repeat(physicalType, context.parameters().get(index), batch.size());
       }
       case BoundExpression.Placeholder placeholder -> {
         int column = Objects.requireNonNull(columnOfSlot.get(placeholder.slot()));
@@ -77,7 +77,7 @@ final class Compiler {
       case BoundExpression.RuntimeValue value ->
           (batch, context) ->
               Vector.repeat(
-                  value.type().carrier(), context.runtimeValue(value.slot()), batch.size());
+                  value.type().physicalType(), context.runtimeValue(value.slot()), batch.size());
       case BoundExpression.ContextValue value -> ContextValues.node(value);
       case BoundExpression.OuterAggregate aggregate ->
           throw new IllegalStateException("not of a group: " + aggregate.aggregate());
@@ -85,10 +85,12 @@ final class Compiler {
   }
 
   private static Node outer(BoundExpression.Column column) {
-    var carrier = column.type().carrier();
+    var physicalType = column.type().physicalType();
     return (batch, context) ->
         Vector.repeat(
-            carrier, context.outerRows().get(column.levelsUp() - 1)[column.index()], batch.size());
+            physicalType,
+            context.outerRows().get(column.levelsUp() - 1)[column.index()],
+            batch.size());
   }
 
   private Node condition(BoundExpression.Condition condition) {
@@ -125,7 +127,7 @@ final class Compiler {
         compile(quantified.left()),
         compile(quantified.array()),
         comparison(quantified.function(), List.of(left, element)),
-        element.carrier(),
+        element.physicalType(),
         quantified.function().strict(),
         quantified.all(),
         membership && alike ? new Members(left) : null);
@@ -160,7 +162,7 @@ final class Compiler {
   private Node conditional(BoundExpression.Conditional conditional) {
     return switch (conditional) {
       case BoundExpression.Coalesce coalesce ->
-          new CoalesceNode(compileAll(coalesce.operands()), coalesce.type().carrier());
+          new CoalesceNode(compileAll(coalesce.operands()), coalesce.type().physicalType());
       case BoundExpression.Case expression -> {
         @Nullable BoundExpression operand = expression.operand();
         Compiler inner = operand == null ? this : withSlot(expression.slot());
@@ -175,7 +177,7 @@ final class Compiler {
             List.copyOf(conditions),
             List.copyOf(results),
             inner.compile(expression.otherwise()),
-            expression.type().carrier());
+            expression.type().physicalType());
       }
     };
   }

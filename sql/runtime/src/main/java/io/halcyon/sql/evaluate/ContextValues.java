@@ -1,11 +1,11 @@
 package io.halcyon.sql.evaluate;
 
 import io.halcyon.sql.bound.BoundExpression.ContextValue;
-import io.halcyon.sql.context.Acting;
+import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.text.IntervalCut;
 import io.halcyon.sql.text.scalar.Calendar;
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.value.TimeWithZone;
 import io.halcyon.sql.value.Vector;
 
@@ -14,8 +14,9 @@ final class ContextValues {
   private ContextValues() {}
 
   static Node node(ContextValue value) {
-    Carrier carrier = value.type().carrier();
-    return (batch, context) -> Vector.repeat(carrier, of(value, context.session()), batch.size());
+    PhysicalType physicalType = value.type().physicalType();
+    return (batch, context) ->
+        Vector.repeat(physicalType, of(value, context.session()), batch.size());
   }
 
   private static Object of(ContextValue value, SessionContext session) {
@@ -29,7 +30,7 @@ final class ContextValues {
       case LOCAL_TIME -> Calendar.timeOfDay(local);
       case LOCAL_TIMESTAMP -> local;
       case USER -> session.user();
-      case SESSION_USER -> Acting.of(session).sessionUser();
+      case SESSION_USER -> SecurityContext.of(session).sessionUser();
       case DATABASE -> session.database();
     };
   }

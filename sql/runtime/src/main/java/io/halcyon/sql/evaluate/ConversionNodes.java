@@ -3,7 +3,7 @@ package io.halcyon.sql.evaluate;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.text.TextFormats;
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
@@ -26,18 +26,18 @@ final class ConversionNodes {
       SqlType element = io.halcyon.sql.type.Types.elementOf(to);
       return mapped(
           operand,
-          Carrier.OBJECT,
+          PhysicalType.OBJECT,
           (value, _) -> {
             SqlArray array = (SqlArray) value;
             return new SqlArray(element, array.lengths(), array.lowerBounds(), array.elements());
           });
     }
-    if (from.carrier() == to.carrier()) {
+    if (from.physicalType() == to.physicalType()) {
       return operand;
     }
     return mapped(
         operand,
-        to.carrier(),
+        to.physicalType(),
         (value, _) ->
             switch (value) {
               case Integer number -> number & 0xffff_ffffL;
@@ -49,7 +49,7 @@ final class ConversionNodes {
   static Node throughText(Node operand, SqlType from, SqlType to) {
     return mapped(
         operand,
-        to.carrier(),
+        to.physicalType(),
         (value, context) -> {
           String text = TextFormats.write(from, value, context.session());
           return TextFormats.read(to, -1, text, context.session());
@@ -69,10 +69,10 @@ final class ConversionNodes {
     Object apply(Object value, EvaluationContext context);
   }
 
-  private static Node mapped(Node operand, Carrier carrier, Change change) {
+  private static Node mapped(Node operand, PhysicalType physicalType, Change change) {
     return (batch, context) -> {
       Vector values = operand.evaluate(batch, context);
-      VectorBuilder result = new VectorBuilder(carrier, batch.size());
+      VectorBuilder result = new VectorBuilder(physicalType, batch.size());
       for (int row = 0; row < batch.size(); row++) {
         @Nullable Object value = values.get(row);
         result.add(value == null ? null : change.apply(value, context));
@@ -88,7 +88,7 @@ final class ConversionNodes {
             types, type -> (type.isArray() ? Types.elementOf(type) : type).equals(Types.RECORD));
     return (batch, context) -> {
       List<Vector> values = fields.stream().map(field -> field.evaluate(batch, context)).toList();
-      VectorBuilder result = new VectorBuilder(Carrier.OBJECT, batch.size());
+      VectorBuilder result = new VectorBuilder(PhysicalType.OBJECT, batch.size());
       for (int row = 0; row < batch.size(); row++) {
         @Nullable Object[] here = new @Nullable Object[values.size()];
         for (int i = 0; i < here.length; i++) {
@@ -120,10 +120,10 @@ final class ConversionNodes {
   static Node elements(Node operand, SqlType from, SqlType to, Node element) {
     return mapped(
         operand,
-        Carrier.OBJECT,
+        PhysicalType.OBJECT,
         (value, context) -> {
           SqlArray array = (SqlArray) value;
-          VectorBuilder builder = new VectorBuilder(from.carrier(), array.size());
+          VectorBuilder builder = new VectorBuilder(from.physicalType(), array.size());
           for (@Nullable Object each : array.elements()) {
             builder.add(each);
           }

@@ -36,7 +36,8 @@ public final class DomainCheck {
     }
     for (int row = 0; row < size; row++) {
       if (values.get(row) instanceof SqlArray array) {
-        VectorBuilder elements = new VectorBuilder(array.elementType().carrier(), array.size());
+        VectorBuilder elements =
+            new VectorBuilder(array.elementType().physicalType(), array.size());
         array.list().forEach(elements::add);
         requireEach(elements.build(), array.size(), context);
       }

@@ -2,7 +2,7 @@ package io.halcyon.sql.evaluate;
 
 import io.halcyon.sql.bound.BoundExpression.Subquery;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.memory.ValueRoom;
+import io.halcyon.sql.memory.ExpressionMemory;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,27 +16,27 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param parameters values of `$1`, `$2`, ...
 /// @param outerRows the rows of the queries around this one, the nearest first
-/// @param room for the values that are made
+/// @param expressionMemory for the values that are made
 /// @param runtimeValues what enclosing operators have supplied, by slot
 public record EvaluationContext(
     SessionContext session,
     List<@Nullable Object> parameters,
     Subqueries subqueries,
     List<@Nullable Object[]> outerRows,
-    ValueRoom room,
+    ExpressionMemory expressionMemory,
     Map<Integer, @Nullable Object> runtimeValues) {
   public EvaluationContext(
       SessionContext session,
       List<@Nullable Object> parameters,
       Subqueries subqueries,
       List<@Nullable Object[]> outerRows,
-      ValueRoom room) {
+      ExpressionMemory expressionMemory) {
     this(
         session,
         parameters,
         subqueries,
         outerRows,
-        room,
+        expressionMemory,
         Collections.<Integer, @Nullable Object>emptyMap());
   }
 
@@ -57,7 +57,8 @@ public record EvaluationContext(
 
   /// Returns the same in another session.
   public EvaluationContext in(SessionContext other) {
-    return new EvaluationContext(other, parameters, subqueries, outerRows, room, runtimeValues);
+    return new EvaluationContext(
+        other, parameters, subqueries, outerRows, expressionMemory, runtimeValues);
   }
 
   /// Returns the context for a query within an expression, evaluated for one row.
@@ -65,14 +66,16 @@ public record EvaluationContext(
     List<@Nullable Object[]> rows = new ArrayList<>();
     rows.add(row);
     rows.addAll(outerRows);
-    return new EvaluationContext(session, parameters, subqueries, rows, room, runtimeValues);
+    return new EvaluationContext(
+        session, parameters, subqueries, rows, expressionMemory, runtimeValues);
   }
 
   /// Returns the context with one more runtime value.
   public EvaluationContext with(int slot, @Nullable Object value) {
     Map<Integer, @Nullable Object> values = new HashMap<>(runtimeValues);
     values.put(slot, value);
-    return new EvaluationContext(session, parameters, subqueries, outerRows, room, values);
+    return new EvaluationContext(
+        session, parameters, subqueries, outerRows, expressionMemory, values);
   }
 
   @Nullable Object runtimeValue(int slot) {

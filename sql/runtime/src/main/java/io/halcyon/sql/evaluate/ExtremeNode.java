@@ -16,7 +16,7 @@ record ExtremeNode(List<Node> operands, SqlType type, boolean greatest) implemen
     Comparator<Object> order = Order.of(type);
     List<Vector> values =
         operands.stream().map(operand -> operand.evaluate(batch, context)).toList();
-    VectorBuilder builder = new VectorBuilder(type.carrier(), batch.size());
+    VectorBuilder builder = new VectorBuilder(type.physicalType(), batch.size());
     for (int row = 0; row < batch.size(); row++) {
       @Nullable Object best = null;
       for (Vector vector : values) {

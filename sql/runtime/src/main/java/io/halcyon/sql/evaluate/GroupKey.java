@@ -1,7 +1,7 @@
 package io.halcyon.sql.evaluate;
 
 import io.halcyon.core.key.Hashes;
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Bytes;
@@ -96,7 +96,7 @@ public final class GroupKey {
 
   /// Returns whether a type has values that are equal in SQL, and not in Java.
   private static boolean hasLookalikes(SqlType type) {
-    return type.carrier() == Carrier.DOUBLE
+    return type.physicalType() == PhysicalType.DOUBLE
         || type.isRow()
         || type.equals(Types.CITEXT)
         || type.equals(Types.BPCHAR);

@@ -25,11 +25,11 @@ public final class GroupStates {
   private final List<SqlType> keyTypes;
   private final List<List<CompiledExpression>> arguments = new ArrayList<>();
   private final List<@Nullable CompiledExpression> filters = new ArrayList<>();
-  private KeyNumbers numbers = new KeyNumbers();
+  private KeyHashTable numbers = new KeyHashTable();
   // Indexed by the number of the group's key.
   private List<State> groups = new ArrayList<>();
   private final int width;
-  private Room room = (_, _) -> true;
+  private GroupMemory memory = (_, _) -> true;
   // The groups that occur in the current batch, each with its rows.
   private final List<State> members = new ArrayList<>();
 
@@ -40,7 +40,7 @@ public final class GroupStates {
     int[] rows = new int[4];
     int count;
 
-    // The bytes that have been reported to the {@link Room}.
+    // The bytes that have been reported to the {@link GroupMemory}.
     long keptBytes;
 
     State(@Nullable Object[] values, List<Accumulator> accumulators) {
@@ -58,28 +58,28 @@ public final class GroupStates {
 
   /// Decides whether there is memory for more groups, and spills the input of the groups that it
   /// refuses. Once it has refused a group it must refuse all new ones, or some would appear twice.
-  public interface Room {
+  public interface GroupMemory {
     /// Reserves memory for one more group; returns whether it succeeded.
-    boolean admits(@Nullable Object[] keys, int aggregates);
+    boolean tryAdmit(@Nullable Object[] keys, int aggregates);
 
     /// Reports that the states of admitted groups have grown by `bytes`.
     ///
     /// @throws io.halcyon.sql.error.SqlError if the memory is not available
-    default void grown(long bytes) {}
+    default void onGrowth(long bytes) {}
 
     /// Spills a row of the current batch whose group was refused.
-    default void take(int row, GroupKey group) {
+    default void spill(int row, GroupKey group) {
       throw new IllegalStateException("a row without room");
     }
 
     /// Spills a partial group that was refused.
-    default void take(GroupKey group, @Nullable Object[] keys, List<@Nullable Object[]> states) {
+    default void spill(GroupKey group, @Nullable Object[] keys, List<@Nullable Object[]> states) {
       throw new IllegalStateException("a group without room");
     }
   }
 
   /// Receives a partial group, so that it can be merged elsewhere.
-  public interface PartialGroup {
+  public interface PartialGroupConsumer {
     /// @param states the state of each aggregate, see {@link Accumulator#partial}
     void take(@Nullable Object[] keys, List<@Nullable Object[]> states);
   }
@@ -134,19 +134,19 @@ public final class GroupStates {
   }
 
   /// Returns an empty table for the same aggregation.
-  public GroupStates anew() {
+  public GroupStates emptyCopy() {
     return new GroupStates(keyExpressions, aggregates, width, context);
   }
 
   /// Removes all groups.
   public void clear() {
-    numbers = new KeyNumbers();
+    numbers = new KeyHashTable();
     groups = new ArrayList<>();
   }
 
   /// Sets the memory limit. Without one, memory is unbounded.
-  public void within(Room bound) {
-    room = bound;
+  public void setMemory(GroupMemory bound) {
+    memory = bound;
   }
 
   /// Returns how many groups there are.
@@ -166,7 +166,7 @@ public final class GroupStates {
       grown += growth(state);
     }
     members.clear();
-    room.grown(grown);
+    memory.onGrowth(grown);
   }
 
   /// Returns by how many bytes a state exceeds its previous peak size.
@@ -193,7 +193,7 @@ public final class GroupStates {
     int[] known = numbers.findIntegers(values, rows.size());
     for (int row = 0; row < rows.size(); row++) {
       State state =
-          known == null || known[row] == KeyNumbers.NONE
+          known == null || known[row] == KeyHashTable.NONE
               ? stateOf(values, row)
               : groups.get(known[row]);
       if (state == null) {
@@ -216,14 +216,14 @@ public final class GroupStates {
       state = admitted(group, GroupKey.values(values, row));
     }
     if (state == null) {
-      room.take(row, group);
+      memory.spill(row, group);
     }
     return state;
   }
 
   private @Nullable State find(GroupKey group) {
     int number = numbers.find(group);
-    return number == KeyNumbers.NONE ? null : groups.get(number);
+    return number == KeyHashTable.NONE ? null : groups.get(number);
   }
 
   /// @param all whether all rows were assigned to a group
@@ -277,7 +277,7 @@ public final class GroupStates {
 
   /// Creates a group; returns null if there is no memory for it.
   private @Nullable State admitted(GroupKey key, @Nullable Object[] values) {
-    if (!room.admits(values, aggregates.size())) {
+    if (!memory.tryAdmit(values, aggregates.size())) {
       return null;
     }
     State state = new State(values, accumulators());
@@ -312,17 +312,17 @@ public final class GroupStates {
       state = admitted(group, key);
     }
     if (state == null) {
-      room.take(group, key, states);
+      memory.spill(group, key, states);
       return;
     }
     for (int i = 0; i < states.size(); i++) {
       state.accumulators.get(i).absorb(states.get(i));
     }
-    room.grown(growth(state));
+    memory.onGrowth(growth(state));
   }
 
   /// Emits all groups as partial states, which can be merged elsewhere.
-  public void forEachPartial(PartialGroup taker) {
+  public void forEachPartial(PartialGroupConsumer taker) {
     for (State state : groups) {
       List<@Nullable Object[]> states = new ArrayList<>(state.accumulators.size());
       state.accumulators.forEach(accumulator -> states.add(accumulator.partial()));

@@ -17,7 +17,7 @@ final class Members {
   private @Nullable Known known;
 
   /// @param hasNull whether an element is NULL
-  private record Known(@Nullable Object[] elements, KeyNumbers values, boolean hasNull) {}
+  private record Known(@Nullable Object[] elements, KeyHashTable values, boolean hasNull) {}
 
   Members(SqlType type) {
     this.type = List.of(type);
@@ -30,7 +30,7 @@ final class Members {
   /// Returns whether a value equals an element; null if that is unknown.
   @Nullable Boolean has(SqlArray array, Object value) {
     Known now = known(array);
-    return now.values().find(key(value)) != KeyNumbers.NONE
+    return now.values().find(key(value)) != KeyHashTable.NONE
         ? (Boolean) true
         : now.hasNull() ? null : false;
   }
@@ -45,7 +45,7 @@ final class Members {
     }
     boolean[] results = new boolean[found.length];
     for (int row = 0; row < found.length; row++) {
-      results[row] = (found[row] != KeyNumbers.NONE) != negated;
+      results[row] = (found[row] != KeyHashTable.NONE) != negated;
     }
     return new BooleanVector(results, results.length, values.nulls());
   }
@@ -61,12 +61,12 @@ final class Members {
   }
 
   private Known index(SqlArray array) {
-    KeyNumbers values = new KeyNumbers();
+    KeyHashTable values = new KeyHashTable();
     boolean hasNull = false;
     for (Object element : array.elements()) {
       if (element == null) {
         hasNull = true;
-      } else if (values.find(key(element)) == KeyNumbers.NONE) {
+      } else if (values.find(key(element)) == KeyHashTable.NONE) {
         values.add(key(element));
       }
     }

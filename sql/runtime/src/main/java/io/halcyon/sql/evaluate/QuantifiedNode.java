@@ -1,7 +1,7 @@
 package io.halcyon.sql.evaluate;
 
 import io.halcyon.sql.kernel.Kernel;
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.SqlArray;
@@ -16,7 +16,7 @@ record QuantifiedNode(
     Node left,
     Node array,
     Kernel comparison,
-    Carrier element,
+    PhysicalType element,
     boolean strict,
     boolean all,
     @Nullable Members members)
@@ -39,7 +39,7 @@ record QuantifiedNode(
         return found;
       }
     }
-    VectorBuilder result = new VectorBuilder(Carrier.BOOLEAN, batch.size());
+    VectorBuilder result = new VectorBuilder(PhysicalType.BOOLEAN, batch.size());
     // A table of its members is worth making of a short array, too, if many rows have the same.
     boolean shared =
         batch.size() >= SHARED_ROWS_MIN && arrays.get(0) == arrays.get(batch.size() - 1);

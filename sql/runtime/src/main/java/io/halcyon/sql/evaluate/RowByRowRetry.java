@@ -22,7 +22,7 @@ public record RowByRowRetry(List<Batch> results, @Nullable SqlError error) {
   public static boolean isPossible(SqlError error, List<BoundExpression> evaluated) {
     return error.isOfValue()
         && UserCalls.in(evaluated).isEmpty()
-        && VolatileCalls.in(evaluated).leaveNoTrace();
+        && VolatileCalls.in(evaluated).areUnobservable();
   }
 
   /// Repeats a step for one row at a time.

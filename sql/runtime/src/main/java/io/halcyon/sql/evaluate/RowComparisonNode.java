@@ -1,7 +1,7 @@
 package io.halcyon.sql.evaluate;
 
 import io.halcyon.sql.kernel.Kernel;
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Vector;
@@ -15,7 +15,7 @@ record RowComparisonNode(
     implements Node {
   @Override
   public Vector evaluate(Batch batch, EvaluationContext context) {
-    VectorBuilder result = new VectorBuilder(Carrier.BOOLEAN, batch.size());
+    VectorBuilder result = new VectorBuilder(PhysicalType.BOOLEAN, batch.size());
     for (int row = 0; row < batch.size(); row++) {
       Batch one = batch.select(new int[] {row}, 1);
       result.add(compare(one, context));

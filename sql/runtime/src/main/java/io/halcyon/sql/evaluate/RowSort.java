@@ -2,7 +2,7 @@ package io.halcyon.sql.evaluate;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.SortKey;
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.DoubleVector;
@@ -136,7 +136,7 @@ public final class RowSort {
   }
 
   private static Code kind(SqlType type) {
-    if (type.carrier() != Carrier.OBJECT) {
+    if (type.physicalType() != PhysicalType.OBJECT) {
       return Code.EXACT;
     }
     return switch (type.name()) {

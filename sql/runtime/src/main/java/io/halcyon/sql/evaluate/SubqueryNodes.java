@@ -4,7 +4,7 @@ import io.halcyon.sql.bound.BoundExpression.Subquery;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
-import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
@@ -27,7 +27,7 @@ final class SubqueryNodes {
     // Mostly the rows are the same for all batches, and an array of them may be long.
     AtomicReference<@Nullable Made> last = new AtomicReference<>();
     return (batch, context) -> {
-      VectorBuilder result = new VectorBuilder(subquery.type().carrier(), batch.size());
+      VectorBuilder result = new VectorBuilder(subquery.type().physicalType(), batch.size());
       IntFunction<List<@Nullable Object[]>> rows =
           context.subqueries().rows(subquery, batch, context);
       // Not by the context's room, which takes each batch within a subquery for the next.
@@ -39,7 +39,7 @@ final class SubqueryNodes {
           made = new Made(found, value(subquery, found));
           last.set(made);
           // One answer alone was reserved for as rows.
-          bytes += row == 0 ? 0 : Footprint.ofOne(made.value());
+          bytes += row == 0 ? 0 : SizeEstimator.ofValue(made.value());
           ValueLimit.require(bytes);
         }
         result.add(made.value());

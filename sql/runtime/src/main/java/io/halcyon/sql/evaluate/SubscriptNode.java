@@ -1,7 +1,7 @@
 package io.halcyon.sql.evaluate;
 
 import io.halcyon.sql.bound.BoundExpression;
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.Vector;
@@ -18,7 +18,7 @@ record SubscriptNode(
     List<@Nullable Node> lowers,
     List<@Nullable Node> uppers,
     boolean slice,
-    Carrier carrier)
+    PhysicalType physicalType)
     implements Node {
   static SubscriptNode of(BoundExpression.Subscript subscript, Compiler compiler) {
     List<@Nullable Node> lowers = new ArrayList<>();
@@ -32,7 +32,7 @@ record SubscriptNode(
         lowers,
         uppers,
         subscript.slice(),
-        subscript.type().carrier());
+        subscript.type().physicalType());
   }
 
   @Override
@@ -46,7 +46,7 @@ record SubscriptNode(
       from.add(lower == null ? null : lower.evaluate(batch, context));
       to.add(upper == null ? null : upper.evaluate(batch, context));
     }
-    VectorBuilder result = new VectorBuilder(carrier, batch.size());
+    VectorBuilder result = new VectorBuilder(physicalType, batch.size());
     for (int row = 0; row < batch.size(); row++) {
       @Nullable Object value = bases.get(row);
       if (value == null || anyNull(from, row) || anyNull(to, row)) {

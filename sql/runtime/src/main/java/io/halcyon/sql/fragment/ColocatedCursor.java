@@ -5,7 +5,7 @@ import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.encoding.EntryColumns;
 import io.halcyon.sql.encoding.EntryLayout;
-import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayDeque;
@@ -81,7 +81,8 @@ final class ColocatedCursor {
       }
       if (!read.isEmpty() && precedes(from, at)) {
         Batch rows = scan.projected(read.getFirst());
-        window.add(new Chunk(rows, at, Footprint.of(rows), read.getFirst().passedOver().isEmpty()));
+        window.add(
+            new Chunk(rows, at, SizeEstimator.of(rows), read.getFirst().skippedKeys().isEmpty()));
         rowsRead += rows.size();
         stale = true;
       }

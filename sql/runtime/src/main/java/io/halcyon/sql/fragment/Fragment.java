@@ -2,8 +2,8 @@ package io.halcyon.sql.fragment;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
-import io.halcyon.sql.bound.Ranking;
 import io.halcyon.sql.bound.SortKey;
+import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.bytes.ValueCodec;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// @param conditions over the table's columns; those are met by rows for which all are true
 /// @param columns of the rows that are returned, by ordinal; none if rows are grouped
 /// @param groups how rows are grouped; null if they are not
-/// @param ranking of the rows of a page only the first by it are returned; null for all
+/// @param topN of the rows of a page only the first by it are returned; null for all
 /// @param enough a page may end once it returns so many rows
 /// @param joins follow the conditions. `columns` and `groups` are over the joined row: the table's
 ///   columns, then those that each join appends
@@ -44,7 +44,7 @@ public record Fragment(
     List<BoundExpression> conditions,
     List<Integer> columns,
     @Nullable Groups groups,
-    @Nullable Ranking ranking,
+    @Nullable TopN topN,
     int enough,
     List<FragmentJoin> joins) {
   /// The cluster version from which all nodes run joins.
@@ -79,9 +79,9 @@ public record Fragment(
       List<BoundExpression> conditions,
       List<Integer> columns,
       @Nullable Groups groups,
-      @Nullable Ranking ranking,
+      @Nullable TopN topN,
       int enough) {
-    this(table, index, conditions, columns, groups, ranking, enough, List.of());
+    this(table, index, conditions, columns, groups, topN, enough, List.of());
   }
 
   /// Returns the types of the joined row.
@@ -122,10 +122,10 @@ public record Fragment(
     }
     // Earlier builds stop reading here, and return more rows: that is as right.
     out.unsigned(enough);
-    if (ranking != null) {
-      out.unsigned(ranking.count());
-      all(ranking.expressions(), out);
-      for (SortKey key : ranking.keys()) {
+    if (topN != null) {
+      out.unsigned(topN.count());
+      all(topN.expressions(), out);
+      for (SortKey key : topN.keys()) {
         out.octet((key.descending() ? DESCENDING : 0) | (key.nullsFirst() ? NULLS_FIRST : 0));
       }
     }
@@ -182,8 +182,8 @@ public record Fragment(
       groups = new Groups(keys, aggregates);
     }
     int enough = in.remaining() == 0 ? Integer.MAX_VALUE : (int) in.unsigned();
-    Ranking ranking = in.remaining() == 0 ? null : ranking(in);
-    return new Fragment(table, index, conditions, columns, groups, ranking, enough, joins);
+    TopN topN = in.remaining() == 0 ? null : ranking(in);
+    return new Fragment(table, index, conditions, columns, groups, topN, enough, joins);
   }
 
   /// Returns a hash of all that says how a fragment's entries are read: table, types and index.
@@ -200,7 +200,7 @@ public record Fragment(
     return hash.digest();
   }
 
-  private static Ranking ranking(ByteSource in) {
+  private static TopN ranking(ByteSource in) {
     long count = in.unsigned();
     if (count < 0 || count > Batch.ROWS) {
       throw ValueCodec.corrupted("fragment");
@@ -210,7 +210,7 @@ public record Fragment(
       int flags = in.octet();
       keys.add(new SortKey(key, (flags & DESCENDING) != 0, (flags & NULLS_FIRST) != 0));
     }
-    return new Ranking(keys, (int) count);
+    return new TopN(keys, (int) count);
   }
 
   /// Writes the types of columns that are not built in: enums, and arrays of them.

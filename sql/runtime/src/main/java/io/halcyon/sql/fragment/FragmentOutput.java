@@ -3,7 +3,7 @@ package io.halcyon.sql.fragment;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.bytes.RowsCodec;
-import io.halcyon.sql.encoding.ValuesApart;
+import io.halcyon.sql.encoding.OutOfLineValues;
 import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /// Encodes the output of a {@link FragmentRun}: batches of rows, or groups. If the run skipped rows
-/// with {@linkplain ValuesApart out-of-line values}, `0 | length | their keys` comes first.
+/// with {@linkplain OutOfLineValues out-of-line values}, `0 | length | their keys` comes first.
 /// Stateless.
 public final class FragmentOutput {
   private FragmentOutput() {}
@@ -30,13 +30,13 @@ public final class FragmentOutput {
   }
 
   /// Passes the keys of the skipped rows to a callback, and returns the rest of the output.
-  public static ByteSource open(byte[] output, Consumer<byte[]> passedOver) {
+  public static ByteSource open(byte[] output, Consumer<byte[]> skippedKeys) {
     ByteSource in = new ByteSource(output);
     // No batch is empty, and nothing follows if there are no groups.
     if (output.length > 1 && output[0] == 0) {
       in.skip(1);
       for (ByteSource keys = in.slice((int) in.unsigned()); keys.remaining() > 0; ) {
-        passedOver.accept(keys.slice((int) keys.unsigned()).rest());
+        skippedKeys.accept(keys.slice((int) keys.unsigned()).rest());
       }
     }
     return in;

@@ -2,8 +2,8 @@ package io.halcyon.sql.fragment;
 
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
-import io.halcyon.sql.bound.Ranking;
-import io.halcyon.sql.bound.Repeatable;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
+import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.bytes.RowsCodec;
@@ -12,17 +12,17 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.encoding.EntryColumns;
 import io.halcyon.sql.encoding.EntryLayout;
+import io.halcyon.sql.encoding.OutOfLineValues;
 import io.halcyon.sql.encoding.PackedColumn;
 import io.halcyon.sql.encoding.RowCodec;
-import io.halcyon.sql.encoding.ValuesApart;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
 import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
-import io.halcyon.sql.memory.Footprint;
-import io.halcyon.sql.memory.ValueRoom;
+import io.halcyon.sql.memory.ExpressionMemory;
+import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
@@ -108,7 +108,7 @@ public final class FragmentRun {
             new RowCodec(table, missing(table)));
     this.context =
         new EvaluationContext(
-            fragment.conditions().stream().allMatch(Repeatable::is)
+            fragment.conditions().stream().allMatch(DeterminismAnalyzer::isDeterministic)
                 ? SessionContext.FOR_TEXTS
                 : SessionContext.forTexts(),
             List.of(),
@@ -133,10 +133,10 @@ public final class FragmentRun {
             : new GroupStates(
                 grouping.keys(), grouping.aggregates(), fragment.rowTypes().size(), context);
     if (groups != null) {
-      groups.within(new Room(going));
+      groups.setMemory(new Room(going));
     }
-    Ranking ranking = fragment.ranking();
-    this.ranked = ranking == null ? null : new RankedPage(ranking, types, width, context);
+    TopN topN = fragment.topN();
+    this.ranked = topN == null ? null : new RankedPage(topN, types, width, context);
   }
 
   /// @param going called every few rows of a function that may be costly; throws to end the run
@@ -188,9 +188,9 @@ public final class FragmentRun {
   /// Returns the columns of the joined row that are returned, ranked or grouped.
   private static Set<Integer> outputs(Fragment fragment) {
     Set<Integer> needed = new HashSet<>(fragment.columns());
-    Ranking ranking = fragment.ranking();
-    if (ranking != null) {
-      ranking.expressions().forEach(key -> BoundTrees.addColumns(key, needed));
+    TopN topN = fragment.topN();
+    if (topN != null) {
+      topN.expressions().forEach(key -> BoundTrees.addColumns(key, needed));
     }
     Fragment.Groups groups = fragment.groups();
     if (groups != null) {
@@ -210,11 +210,11 @@ public final class FragmentRun {
     if (entryBytes == 0) {
       for (int ordinal = 0; ordinal < slots.length; ordinal++) {
         if (slots[ordinal] >= 0) {
-          builders[ordinal] = new VectorBuilder(type(ordinal).carrier(), Batch.ROWS);
+          builders[ordinal] = new VectorBuilder(type(ordinal).physicalType(), Batch.ROWS);
         }
       }
     }
-    if (ValuesApart.any(value, valueOffset, valueLength)) {
+    if (OutOfLineValues.hasOutOfLineValues(value, valueOffset, valueLength)) {
       withValuesApart.add(Arrays.copyOf(key, keyLength));
     } else if (needed.isEmpty()) {
       // Only counted; so these may also be the pieces of such values.
@@ -249,7 +249,7 @@ public final class FragmentRun {
 
   /// Returns whether a batch that another run has made can be taken next.
   public boolean accepts(EntryColumns batch) {
-    if (!batch.hasLayout(layout) || batch.rows() + batch.passedOver().size() > rowsLeft()) {
+    if (!batch.hasLayout(layout) || batch.rows() + batch.skippedKeys().size() > rowsLeft()) {
       return false;
     }
     for (int ordinal : needed) {
@@ -260,7 +260,7 @@ public final class FragmentRun {
     return true;
   }
 
-  private final class Room implements ValueRoom, GroupStates.Room {
+  private final class Room implements ExpressionMemory, GroupStates.GroupMemory {
     private final Runnable going;
     private int calls;
 
@@ -269,25 +269,25 @@ public final class FragmentRun {
     }
 
     @Override
-    public boolean admits(@Nullable Object[] keys, int aggregates) {
+    public boolean tryAdmit(@Nullable Object[] keys, int aggregates) {
       return true;
     }
 
     @Override
-    public void grown(long bytes) {
+    public void onGrowth(long bytes) {
       keptBytes += bytes;
     }
 
     /// A node runs as many fragments at a time as it has cores: all of a batch gets what one value
     /// does.
     @Override
-    public void made(long bytes) {
+    public void onAllocated(long bytes) {
       computedBytes += bytes;
       ValueLimit.require(computedBytes);
     }
 
     @Override
-    public void requireGoing() {
+    public void checkNotCancelled() {
       if (++calls % CALLS_UNASKED == 0) {
         going.run();
       }
@@ -303,7 +303,7 @@ public final class FragmentRun {
   /// @return whether the page may be longer
   /// @throws io.halcyon.sql.error.SqlError if an expression fails
   public boolean take(EntryColumns read) {
-    for (byte[] key : read.passedOver()) {
+    for (byte[] key : read.skippedKeys()) {
       passedOver.unsigned(key.length);
       passedOver.bytes(key);
       readRows++;
@@ -336,7 +336,7 @@ public final class FragmentRun {
             : groups.keys().size() + groups.aggregates().size();
     return joined.stream()
             .mapToLong(batch ->
-                Footprint.of(only(batch, outputs)) + GROUP_FIELD_BYTES * fields * batch.size())
+                SizeEstimator.of(only(batch, outputs)) + GROUP_FIELD_BYTES * fields * batch.size())
             .sum()
         <= JOINED_BYTES_MAX;
   }
@@ -352,7 +352,7 @@ public final class FragmentRun {
       PackedColumn column = slots[ordinal] < 0 ? null : read.column(ordinal);
       columns.add(
           column == null
-              ? Vector.repeat(type(ordinal).carrier(), null, read.rows())
+              ? Vector.repeat(type(ordinal).physicalType(), null, read.rows())
               : column.vector().get());
     }
     Batch batch = new Batch(read.rows(), columns);
@@ -370,7 +370,7 @@ public final class FragmentRun {
       int before = groups.size();
       groups.take(batch);
       if (groups.size() > Math.min(before, FEW_GROUPS)) {
-        groupedBytes += computedBytes + Footprint.of(only(batch, outputs));
+        groupedBytes += computedBytes + SizeEstimator.of(only(batch, outputs));
       }
       // The router leaves no such groups to shards that it can foresee.
       if (computedBytes > COMPUTED_BYTES_MAX) {
@@ -384,7 +384,7 @@ public final class FragmentRun {
     }
     if (ranked != null) {
       ranked.add(batch, only(batch, fragment.columns()));
-      return Footprint.of(ranked.rows()) < OUTPUT_BYTES;
+      return SizeEstimator.of(ranked.rows()) < OUTPUT_BYTES;
     }
     RowsCodec.write(only(batch, fragment.columns()), types, out);
     returnedRows += batch.size();

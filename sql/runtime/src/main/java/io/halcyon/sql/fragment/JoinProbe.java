@@ -8,7 +8,7 @@ import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupKey;
-import io.halcyon.sql.evaluate.KeyNumbers;
+import io.halcyon.sql.evaluate.KeyHashTable;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
@@ -32,7 +32,7 @@ final class JoinProbe {
 
   // In a left join its last row is all NULL.
   private Batch right = Batch.SINGLE_ROW;
-  private KeyNumbers keys = new KeyNumbers();
+  private KeyHashTable keys = new KeyHashTable();
   // By the number of a key its first row, and by row the next one with the same key.
   private int[] first = {};
   private int[] following = {};
@@ -71,7 +71,7 @@ final class JoinProbe {
       all.add(Batches.nulls(rightColumns, 1));
     }
     right = Batches.concat(all, rightColumns);
-    keys = new KeyNumbers();
+    keys = new KeyHashTable();
     first = new int[right.size()];
     following = new int[right.size()];
     boolean oneSuffices = !kind.pairs() && residual.isEmpty();
@@ -82,8 +82,8 @@ final class JoinProbe {
         GroupKey key = GroupKey.of(keyTypes, values, row);
         if (!key.hasNull()) {
           int known = keys.find(key);
-          following[at] = known == KeyNumbers.NONE || oneSuffices ? END : first[known];
-          first[known == KeyNumbers.NONE ? keys.add(key) : known] = at;
+          following[at] = known == KeyHashTable.NONE || oneSuffices ? END : first[known];
+          first[known == KeyHashTable.NONE ? keys.add(key) : known] = at;
         }
       }
     }
@@ -100,7 +100,7 @@ final class JoinProbe {
     for (int row = 0; row < left.size(); row++) {
       int number =
           numbers == null ? keys.find(GroupKey.of(keyTypes, leftValues, row)) : numbers[row];
-      for (int at = number == KeyNumbers.NONE ? END : first[number];
+      for (int at = number == KeyHashTable.NONE ? END : first[number];
           at != END;
           at = following[at]) {
         pairs.add(row, at);

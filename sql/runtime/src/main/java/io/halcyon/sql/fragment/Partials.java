@@ -5,7 +5,7 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.encoding.ExpressionCodec;
 import io.halcyon.sql.evaluate.GroupStates;
-import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
 import java.util.Set;
@@ -26,7 +26,7 @@ public final class Partials {
       case BoundExpression.Call call when AMPLIFYING.contains(call.function().name()) -> false;
       case BoundExpression.Call call when isDistance(call) -> true;
       case BoundExpression.Constant(_, _, _, var value) ->
-          value instanceof SqlArray || Footprint.ofOne(value) <= CONSTANT_BYTES_MAX;
+          value instanceof SqlArray || SizeEstimator.ofValue(value) <= CONSTANT_BYTES_MAX;
       default -> BoundTrees.allChildren(expression, Partials::isModest);
     };
   }

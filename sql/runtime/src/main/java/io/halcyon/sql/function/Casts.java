@@ -129,7 +129,7 @@ public final class Casts {
   /// Returns whether a value of one type can be used as one of another without a conversion.
   public static boolean isBinaryCoercible(SqlType from, SqlType to) {
     return from.equals(to)
-        || (from.carrier() == to.carrier()
+        || (from.physicalType() == to.physicalType()
             && pathway(from, to, Cast.Context.IMPLICIT) instanceof Pathway.Relabel);
   }
 }

@@ -5,7 +5,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices.Measured;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.function.CatalogInquiry;
+import io.halcyon.sql.function.CatalogFunction;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.SupportFunctions;
@@ -114,13 +114,16 @@ final class CatalogFunctions {
   }
 
   private static void inquiries(KernelTable table) {
-    for (CatalogInquiry inquiry : CatalogInquiry.values()) {
-      for (Function function : inquiry.overloads()) {
+    for (CatalogFunction catalogFunction : CatalogFunction.values()) {
+      for (Function function : catalogFunction.overloads()) {
         RowFunction call =
             (a, session) ->
                 session
                     .services()
-                    .inquire(inquiry, Arrays.stream(a).map(CatalogFunctions::of).toList(), session);
+                    .callCatalogFunction(
+                        catalogFunction,
+                        Arrays.stream(a).map(CatalogFunctions::of).toList(),
+                        session);
         if (function.returnsSet()) {
           table.rows(
               function.implementation(), (a, session) -> (List<?>) of(call.apply(a, session)));

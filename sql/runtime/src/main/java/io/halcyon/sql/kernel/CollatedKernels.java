@@ -29,7 +29,9 @@ final class CollatedKernels {
           case COMPARISON -> comparison(name, type);
           case CASE_MAPPING, ILIKE -> caseMapping(name, Objects.requireNonNull(type.collation()));
         };
-    return rows == null ? null : new RowKernel(rows, function.strict(), types.result().carrier());
+    return rows == null
+        ? null
+        : new RowKernel(rows, function.strict(), types.result().physicalType());
   }
 
   private static @Nullable RowFunction comparison(String name, SqlType type) {

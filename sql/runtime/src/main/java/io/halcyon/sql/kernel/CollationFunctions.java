@@ -48,7 +48,7 @@ final class CollationFunctions {
     }
     CatalogView catalog = catalog(session);
     return catalog.snapshot().find(oid.intValue()) instanceof CollationDescriptor own
-        ? Boolean.valueOf(own.equals(catalog.ownCollation(List.of(own.name()))))
+        ? Boolean.valueOf(own.equals(catalog.userCollation(List.of(own.name()))))
         : null;
   }
 
@@ -73,7 +73,7 @@ final class CollationFunctions {
   }
 
   private static CatalogView catalog(SessionContext session) {
-    CatalogView seen = session.services().seen();
+    CatalogView seen = session.services().lastCatalogView();
     if (seen == null) {
       throw SqlError.unsupported("describing a collation outside of a session");
     }

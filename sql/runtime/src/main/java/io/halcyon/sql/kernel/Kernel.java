@@ -1,7 +1,7 @@
 package io.halcyon.sql.kernel;
 
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.memory.ValueRoom;
+import io.halcyon.sql.memory.ExpressionMemory;
 import io.halcyon.sql.value.Vector;
 
 /// The vectorized implementation of a function. Stateless and thread-safe.
@@ -13,7 +13,8 @@ public interface Kernel {
   Vector apply(Vector[] arguments, int rows, SessionContext session);
 
   /// Returns the results for all rows, and accounts for their memory.
-  default Vector apply(Vector[] arguments, int rows, SessionContext session, ValueRoom room) {
+  default Vector apply(
+      Vector[] arguments, int rows, SessionContext session, ExpressionMemory expressionMemory) {
     return apply(arguments, rows, session);
   }
 }

@@ -4,7 +4,7 @@ import io.halcyon.sql.context.FieldCoercion;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Function;
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Row;
 import java.util.List;
@@ -85,23 +85,23 @@ public final class Kernels {
                   function,
                   types,
                   session);
-      return new RowKernel(call, function.strict(), types.result().carrier());
+      return new RowKernel(call, function.strict(), types.result().physicalType());
     }
     Kernel collated = CollatedKernels.of(function, types);
     @Nullable Kernel kernel = collated == null ? TABLE.kernel(function.implementation()) : collated;
     if (kernel != null) {
       return kernel;
     }
-    Carrier carrier = types.result().carrier();
+    PhysicalType physicalType = types.result().physicalType();
     RowFunction.@Nullable Typed typed = TABLE.typed(function.implementation());
     if (typed != null) {
-      return new RowKernel(typed.of(types), function.strict(), carrier);
+      return new RowKernel(typed.of(types), function.strict(), physicalType);
     }
     @Nullable RowFunction rows = TABLE.function(function.implementation());
     if (rows == null) {
       throw SqlError.unsupported("function " + function.signature());
     }
-    return new RowKernel(rows, function.strict(), carrier);
+    return new RowKernel(rows, function.strict(), physicalType);
   }
 
   /// Returns what a function does that returns rows.

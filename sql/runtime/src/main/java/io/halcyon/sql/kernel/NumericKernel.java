@@ -1,8 +1,8 @@
 package io.halcyon.sql.kernel;
 
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.memory.FreshValues;
-import io.halcyon.sql.memory.ValueRoom;
+import io.halcyon.sql.memory.AllocationTracker;
+import io.halcyon.sql.memory.ExpressionMemory;
 import io.halcyon.sql.value.Nulls;
 import io.halcyon.sql.value.Numeric;
 import io.halcyon.sql.value.ObjectVector;
@@ -15,22 +15,23 @@ import org.jspecify.annotations.Nullable;
 record NumericKernel(BinaryOperator<Numeric> operator) implements Kernel {
   @Override
   public Vector apply(Vector[] arguments, int rows, SessionContext session) {
-    return apply(arguments, rows, session, ValueRoom.ANY);
+    return apply(arguments, rows, session, ExpressionMemory.UNLIMITED);
   }
 
   @Override
-  public Vector apply(Vector[] arguments, int rows, SessionContext session, ValueRoom room) {
+  public Vector apply(
+      Vector[] arguments, int rows, SessionContext session, ExpressionMemory expressionMemory) {
     ObjectVector left = (ObjectVector) arguments[0];
     ObjectVector right = (ObjectVector) arguments[1];
-    FreshValues fresh = new FreshValues(room);
+    AllocationTracker allocations = new AllocationTracker(expressionMemory);
     @Nullable Object[] results = new @Nullable Object[rows];
     for (int row = 0; row < rows; row++) {
       if (left.get(row) instanceof Numeric a && right.get(row) instanceof Numeric b) {
         Numeric result = operator.apply(a, b);
         results[row] = result;
         if (!result.isCompact()) {
-          room.requireGoing();
-          fresh.add(result);
+          expressionMemory.checkNotCancelled();
+          allocations.add(result);
         }
       }
     }

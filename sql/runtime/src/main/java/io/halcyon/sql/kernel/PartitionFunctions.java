@@ -34,7 +34,7 @@ final class PartitionFunctions {
   /// A table, or one of its indexes, in a partition hierarchy.
   private record Member(CatalogSnapshot catalog, TableDescriptor table, int id) {
     static @Nullable Member find(@Nullable Object oid, SessionContext session) {
-      CatalogView view = session.services().seen();
+      CatalogView view = session.services().lastCatalogView();
       if (view == null || !(oid instanceof Long number)) {
         return null;
       }

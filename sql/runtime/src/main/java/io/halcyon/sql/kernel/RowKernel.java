@@ -1,9 +1,9 @@
 package io.halcyon.sql.kernel;
 
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.memory.FreshValues;
-import io.halcyon.sql.memory.ValueRoom;
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.memory.AllocationTracker;
+import io.halcyon.sql.memory.ExpressionMemory;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.value.Vector;
 import io.halcyon.sql.value.VectorBuilder;
 import org.jspecify.annotations.Nullable;
@@ -12,18 +12,20 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param strict whether a NULL argument makes the result NULL
 /// @param result how results are held
-record RowKernel(RowFunction function, boolean strict, Carrier result) implements Kernel {
+record RowKernel(RowFunction function, boolean strict, PhysicalType result) implements Kernel {
   @Override
   public Vector apply(Vector[] arguments, int rows, SessionContext session) {
-    return apply(arguments, rows, session, ValueRoom.ANY);
+    return apply(arguments, rows, session, ExpressionMemory.UNLIMITED);
   }
 
   @Override
-  public Vector apply(Vector[] arguments, int rows, SessionContext session, ValueRoom room) {
-    FreshValues fresh = result == Carrier.OBJECT ? new FreshValues(room) : null;
+  public Vector apply(
+      Vector[] arguments, int rows, SessionContext session, ExpressionMemory expressionMemory) {
+    AllocationTracker allocations =
+        result == PhysicalType.OBJECT ? new AllocationTracker(expressionMemory) : null;
     VectorBuilder builder = new VectorBuilder(result, rows);
     for (int row = 0; row < rows; row++) {
-      room.requireGoing();
+      expressionMemory.checkNotCancelled();
       // a new array for each row: a function may keep it
       @Nullable Object[] values = new @Nullable Object[arguments.length];
       boolean anyNull = false;
@@ -32,8 +34,8 @@ record RowKernel(RowFunction function, boolean strict, Carrier result) implement
         anyNull |= values[i] == null;
       }
       Object value = strict && anyNull ? null : function.apply(values, session);
-      if (fresh != null) {
-        fresh.add(value, values);
+      if (allocations != null) {
+        allocations.add(value, values);
       }
       builder.add(value);
     }

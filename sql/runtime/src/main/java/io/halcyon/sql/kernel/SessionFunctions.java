@@ -1,6 +1,6 @@
 package io.halcyon.sql.kernel;
 
-import io.halcyon.sql.context.Acting;
+import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SnapshotName;
 import io.halcyon.sql.error.SqlError;
@@ -8,7 +8,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.text.CheckedNames;
 import io.halcyon.sql.text.scalar.Encoding;
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Interval;
@@ -28,7 +28,7 @@ final class SessionFunctions {
 
     table.any("current_database", (_, session) -> session.database());
     table.any("current_user", (_, session) -> session.user());
-    table.any("session_user", (_, session) -> Acting.of(session).sessionUser());
+    table.any("session_user", (_, session) -> SecurityContext.of(session).sessionUser());
     table.any(
         "current_schema",
         (_, session) -> {
@@ -197,7 +197,7 @@ final class SessionFunctions {
 
   /// Values are stored when they are taken, so rows that follow each other take theirs together.
   private static Vector nextValues(Vector[] arguments, int rows, SessionContext session) {
-    VectorBuilder values = new VectorBuilder(Carrier.LONG, rows);
+    VectorBuilder values = new VectorBuilder(PhysicalType.LONG, rows);
     for (int from = 0, to = 0; from < rows; from = to) {
       Object sequence = arguments[0].get(from);
       while (to < rows && Objects.equals(arguments[0].get(to), sequence)) {

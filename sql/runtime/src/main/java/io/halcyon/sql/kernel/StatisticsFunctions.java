@@ -75,12 +75,12 @@ final class StatisticsFunctions {
   }
 
   private static int database(SessionContext session) {
-    return requireNonNull(session.services().seen()).snapshot().database().id();
+    return requireNonNull(session.services().lastCatalogView()).snapshot().database().id();
   }
 
   private static StatisticsSource forReset(String function, SessionContext session) {
     boolean allowed = session.services().superuser();
-    session.services().oversight().used("EXECUTE", function, allowed);
+    session.services().auditHook().onAccess("EXECUTE", function, allowed);
     if (!allowed) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for function " + function);

@@ -3,7 +3,7 @@ package io.halcyon.sql.kernel;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.text.scalar.Calendar;
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.value.Vector;
 import io.halcyon.sql.value.VectorBuilder;
 import java.nio.ByteBuffer;
@@ -40,7 +40,7 @@ final class UuidFunctions {
   /// of the next.
   private static Vector random(int rows) {
     ByteBuffer bits = ByteBuffer.wrap(Randomness.secret(rows * BYTES));
-    VectorBuilder values = new VectorBuilder(Carrier.OBJECT, rows);
+    VectorBuilder values = new VectorBuilder(PhysicalType.OBJECT, rows);
     for (int row = 0; row < rows; row++) {
       values.add(versioned(4, bits.getLong(), bits.getLong()));
     }

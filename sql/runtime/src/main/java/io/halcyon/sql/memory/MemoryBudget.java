@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// What one statement keeps: rows in memory, and temporary files. All of it is given back when this
 /// is closed, whatever the operators have done. Owned by the statement's thread; others may look at
 /// how much it holds, and revoke it.
-public final class MemoryBudget implements ValueRoom, AutoCloseable {
+public final class MemoryBudget implements ExpressionMemory, AutoCloseable {
   /// An operator that can go to disk may have this part of a statement's memory whatever the other
   /// operators hold, so that these do not make it write a file for each few rows.
   private static final int FLOOR_PART = 16;
@@ -64,7 +64,7 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
   ///
   /// @throws SqlError 57014 if it was cancelled, 53200 if others need its memory
   @Override
-  public void requireGoing() {
+  public void checkNotCancelled() {
     if (cancelled.getAsBoolean()) {
       throw SqlError.cancelled();
     }
@@ -75,7 +75,7 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
 
   @Override
   @SuppressWarnings("ReferenceEquality") // the very rows, for another of their columns
-  public void evaluating(Batch rows) {
+  public void beforeEvaluation(Batch rows) {
     if (rows != evaluated) {
       evaluated = rows;
       passed();
@@ -85,15 +85,15 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
   /// That room is apart from the one of rows that are kept, which a sort may use up with good
   /// reason.
   @Override
-  public void made(long bytes) {
+  public void onAllocated(long bytes) {
     if (!closed) {
-      process.pass(bytes);
+      process.reserveTransient(bytes);
       passing += bytes;
     }
   }
 
   @Override
-  public void holding(long bytes) {
+  public void onRowsHeld(long bytes) {
     if (bytes > heldByAStep) {
       heldByAStep += reserve(bytes - heldByAStep);
     }
@@ -106,15 +106,15 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
   }
 
   @Override
-  public void paged(long bytes) {
+  public void onPageRead(long bytes) {
     if (countsPages) {
-      holding(bytes);
+      onRowsHeld(bytes);
     }
   }
 
   private void passed() {
     if (passing > 0) {
-      process.passed(passing);
+      process.releaseTransient(passing);
       passing = 0;
     }
   }
@@ -124,7 +124,7 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
   /// @return how much
   /// @throws SqlError 53200 if there is none
   public long reserve(Batch rows) {
-    return reserve(Footprint.of(rows));
+    return reserve(SizeEstimator.of(rows));
   }
 
   /// The same for so many bytes.
@@ -155,7 +155,7 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
     if (has + bytes > floor && held.get() + bytes > bytesMax() - bytesMax() / SPARED_PART) {
       return false;
     }
-    if (!process.offer(this, bytes)) {
+    if (!process.tryReserve(this, bytes)) {
       if (has + bytes > Math.min(floor, LEAST_BYTES)) {
         return false;
       }
@@ -183,7 +183,7 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
   public void release(long bytes) {
     if (!closed) {
       held.addAndGet(-bytes);
-      process.giveBack(bytes);
+      process.release(bytes);
     }
   }
 
@@ -195,7 +195,7 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
   }
 
   boolean hasDisk() {
-    return process.space().exists();
+    return process.space().isEnabled();
   }
 
   SpillFile file(List<SqlType> types, LongConsumer spilled) {
@@ -255,7 +255,7 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
       repay(overdrawn);
       closed = true;
       passed();
-      process.giveBack(held.getAndSet(0));
+      process.release(held.getAndSet(0));
       process.ended(this);
       List.copyOf(files).forEach(SpillFile::close);
     }

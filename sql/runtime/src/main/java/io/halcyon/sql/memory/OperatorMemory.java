@@ -28,7 +28,7 @@ public final class OperatorMemory implements AutoCloseable {
     this.level = level;
   }
 
-  /// Returns how often the rows were parted that this is for ({@link Parts}).
+  /// Returns how often the rows were parted that this is for ({@link SpillPartitions}).
   public int level() {
     return level;
   }
@@ -52,7 +52,7 @@ public final class OperatorMemory implements AutoCloseable {
   ///
   /// @param more bytes that are kept for each row besides its values
   public boolean offer(Batch rows, int more) {
-    long bytes = Footprint.of(rows) + (long) more * rows.size();
+    long bytes = SizeEstimator.of(rows) + (long) more * rows.size();
     boolean room = budget.offer(bytes, held);
     held += room ? bytes : 0;
     return room;
@@ -63,7 +63,7 @@ public final class OperatorMemory implements AutoCloseable {
   ///
   /// @param more bytes that it takes besides the values
   public boolean offer(@Nullable Object[] values, int more) {
-    return offer(Footprint.of(values) + more);
+    return offer(SizeEstimator.of(values) + more);
   }
 
   /// The same for so many bytes.
@@ -91,7 +91,7 @@ public final class OperatorMemory implements AutoCloseable {
   ///
   /// @throws io.halcyon.sql.error.SqlError 53200 if there is none
   public void keep(@Nullable Object[] values, int more) {
-    keep(Footprint.of(values) + more);
+    keep(SizeEstimator.of(values) + more);
   }
 
   /// The same for so many bytes.

@@ -118,10 +118,10 @@ public final class PagedSpool implements Pages, AutoCloseable {
       Batch rows = from.read(number == 0 ? 0 : ends[number - 1], ends[number]).next();
       page = new Page(firsts[number], Objects.requireNonNull(rows));
       loaded.put(number, page);
-      loadedBytes += Footprint.of(rows);
+      loadedBytes += SizeEstimator.of(rows);
       Iterator<Page> oldest = loaded.values().iterator();
       while (loadedBytes > CACHE_BYTES && loaded.size() > CACHE_PAGES_MIN) {
-        loadedBytes -= Footprint.of(oldest.next().rows());
+        loadedBytes -= SizeEstimator.of(oldest.next().rows());
         oldest.remove();
       }
     }

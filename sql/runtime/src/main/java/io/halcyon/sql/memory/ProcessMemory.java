@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// as free from then on, although the statement only stops at its next batch. To bound the
 /// overcommitment until then, the pool lends at most half of its budget.
 public final class ProcessMemory {
-  private static final long PASSING_BYTES_MAX = 2 * ValueLimit.BYTES_MAX;
+  private static final long TRANSIENT_BYTES_MAX = 2 * ValueLimit.BYTES_MAX;
 
   /// Every session gets this much for temporary tables, so that sessions that never release memory
   /// cannot starve it.
@@ -28,7 +28,7 @@ public final class ProcessMemory {
   private final SpillSpace space;
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicLong temporary = new AtomicLong();
-  private final AtomicLong passing = new AtomicLong();
+  private final AtomicLong transientBytes = new AtomicLong();
   private final AtomicLong overdrawn = new AtomicLong();
   private final Set<MemoryBudget> holders = ConcurrentHashMap.newKeySet();
 
@@ -66,7 +66,7 @@ public final class ProcessMemory {
   }
 
   /// Reserves memory if it is available.
-  boolean offer(MemoryBudget to, long count) {
+  boolean tryReserve(MemoryBudget to, long count) {
     if (bytes.addAndGet(count) > bytesMax) {
       bytes.addAndGet(-count);
       return false;
@@ -86,7 +86,7 @@ public final class ProcessMemory {
   ///
   /// @throws SqlError 53200 if the requesting statement is the largest
   void require(MemoryBudget by, long count) {
-    if (!offer(by, count)) {
+    if (!tryReserve(by, count)) {
       cancelLargest(by, count);
       grant(by, count);
     }
@@ -151,20 +151,20 @@ public final class ProcessMemory {
   /// Reserves memory for short-lived expression values.
   ///
   /// @throws SqlError 53200 if the memory is not available
-  void pass(long count) {
-    if (passing.addAndGet(count) > PASSING_BYTES_MAX) {
-      passed(count);
+  void reserveTransient(long count) {
+    if (transientBytes.addAndGet(count) > TRANSIENT_BYTES_MAX) {
+      releaseTransient(count);
       throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for the values of expressions")
           .withDetail(
-              "Values being computed may use %d bytes in total.".formatted(PASSING_BYTES_MAX))
+              "Values being computed may use %d bytes in total.".formatted(TRANSIENT_BYTES_MAX))
           .withHint(
               "Compute smaller values, retry with fewer concurrent statements, or increase the "
                   + "servers' heap.");
     }
   }
 
-  void passed(long count) {
-    passing.addAndGet(-count);
+  void releaseTransient(long count) {
+    transientBytes.addAndGet(-count);
   }
 
   /// Reserves memory beyond the budget if possible. All overdrafts together are limited to the
@@ -181,7 +181,7 @@ public final class ProcessMemory {
     overdrawn.addAndGet(-count);
   }
 
-  void giveBack(long count) {
+  void release(long count) {
     bytes.addAndGet(-count);
   }
 

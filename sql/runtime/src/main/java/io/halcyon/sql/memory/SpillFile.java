@@ -53,7 +53,7 @@ public final class SpillFile implements AutoCloseable {
 
   /// Appends rows and reports the row count of each frame. A frame is read back as one batch.
   void write(Batch rows, IntConsumer framed) {
-    long rowBytes = Footprint.of(rows) / Math.max(1, rows.size()) + 1;
+    long rowBytes = SizeEstimator.of(rows) / Math.max(1, rows.size()) + 1;
     int most = Math.clamp(PAGE_BYTES / rowBytes, 1, Batch.ROWS);
     if (rows.size() <= most) {
       frame(rows);
@@ -71,7 +71,7 @@ public final class SpillFile implements AutoCloseable {
   }
 
   private void frame(Batch rows) {
-    budget.requireGoing();
+    budget.checkNotCancelled();
     List<Vector> columns = new ArrayList<>();
     List<SqlType> present = new ArrayList<>();
     for (int i = 0; i < types.size(); i++) {
@@ -85,7 +85,7 @@ public final class SpillFile implements AutoCloseable {
     }
     RowsCodec.write(new Batch(rows.size(), columns), present, page);
     if (page.length() >= PAGE_BYTES) {
-      turn();
+      flushPage();
     }
   }
 
@@ -103,7 +103,7 @@ public final class SpillFile implements AutoCloseable {
   }
 
   /// Flushes the page and begins a new one.
-  private void turn() {
+  private void flushPage() {
     if (page.length() == 0) {
       return;
     }
@@ -116,7 +116,7 @@ public final class SpillFile implements AutoCloseable {
       page.reset();
     }
     int count = bytes.remaining();
-    space.take(count);
+    space.reserve(count);
     taken += count;
     try {
       while (bytes.hasRemaining()) {
@@ -130,7 +130,7 @@ public final class SpillFile implements AutoCloseable {
 
   /// Returns where the next rows will begin.
   public long position() {
-    turn();
+    flushPage();
     return end;
   }
 
@@ -160,7 +160,7 @@ public final class SpillFile implements AutoCloseable {
 
     @Override
     public @Nullable Batch next() {
-      budget.requireGoing();
+      budget.checkNotCancelled();
       if (frames.remaining() == 0) {
         if (next >= to) {
           return null;
@@ -208,7 +208,7 @@ public final class SpillFile implements AutoCloseable {
     for (int i = 0; i < absent.length; i++) {
       columns.add(
           absent[i]
-              ? Vector.repeat(types.get(i).carrier(), null, read.size())
+              ? Vector.repeat(types.get(i).physicalType(), null, read.size())
               : read.columns().get(at++));
     }
     return new Batch(read.size(), columns);
@@ -226,7 +226,7 @@ public final class SpillFile implements AutoCloseable {
     } catch (IOException e) {
       throw space.failed("close", e);
     } finally {
-      space.giveBack(taken);
+      space.release(taken);
     }
   }
 }

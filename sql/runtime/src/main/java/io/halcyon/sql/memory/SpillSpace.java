@@ -36,7 +36,7 @@ public final class SpillSpace {
   }
 
   /// Returns whether spilling is enabled.
-  public boolean exists() {
+  public boolean isEnabled() {
     return bytesMax > 0;
   }
 
@@ -80,7 +80,7 @@ public final class SpillSpace {
   /// Reserves disk space for bytes that are about to be written.
   ///
   /// @throws SqlError 53100 if the space is exhausted
-  public void take(long count) {
+  public void reserve(long count) {
     if (bytes.addAndGet(count) > bytesMax) {
       bytes.addAndGet(-count);
       throw new SqlError(SqlState.DISK_FULL, "temporary files take too much disk space")
@@ -91,7 +91,7 @@ public final class SpillSpace {
     written.addAndGet(count);
   }
 
-  public void giveBack(long count) {
+  public void release(long count) {
     bytes.addAndGet(-count);
   }
 

@@ -9,13 +9,13 @@ final class Candidates {
 
   final int from;
   private final BitSet lengths;
-  private final Greed greed;
+  private final Greediness greediness;
 
-  Candidates(int index, int from, BitSet lengths, Greed greed) {
+  Candidates(int index, int from, BitSet lengths, Greediness greediness) {
     this.index = index;
     this.from = from;
     this.lengths = lengths;
-    this.greed = greed;
+    this.greediness = greediness;
   }
 
   /// Returns the best position not yet returned; -1 if none is left.
@@ -23,7 +23,7 @@ final class Candidates {
     if (lengths.isEmpty()) {
       return -1;
     }
-    int length = greed == Greed.SHORTEST ? lengths.nextSetBit(0) : lengths.length() - 1;
+    int length = greediness == Greediness.SHORTEST ? lengths.nextSetBit(0) : lengths.length() - 1;
     lengths.clear(length);
     return from + length;
   }

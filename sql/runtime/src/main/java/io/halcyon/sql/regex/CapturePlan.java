@@ -9,15 +9,15 @@ import java.util.Set;
 /// their own bounds; what lies between them is matched as a whole.
 ///
 /// @param node what the part matches
-/// @param greed which length it prefers
+/// @param greediness which length it prefers
 /// @param greeds all preferences that occur in it
 /// @param firstGroup the lowest number of a group in it; above `lastGroup` if there is none
 /// @param references whether it has back references, so that its automaton accepts too much
 record CapturePlan(
     Node node,
     Shape shape,
-    Greed greed,
-    Set<Greed> greeds,
+    Greediness greediness,
+    Set<Greediness> greeds,
     int firstGroup,
     int lastGroup,
     boolean references) {
@@ -49,14 +49,14 @@ record CapturePlan(
   /// @param last whether nothing follows the node in its branch
   private static CapturePlan of(Node node, boolean last) {
     return switch (node) {
-      case Node.Empty _, Node.One _, Node.Boundary _, Node.Look _ -> whole(node, Greed.NONE);
-      case Node.BackReference reference -> copies(node, reference, 1, 1, Greed.NONE);
+      case Node.Empty _, Node.One _, Node.Boundary _, Node.Look _ -> whole(node, Greediness.NONE);
+      case Node.BackReference reference -> copies(node, reference, 1, 1, Greediness.NONE);
       case Node.Capture(Node inner, int number) -> {
         CapturePlan body = of(inner);
         yield new CapturePlan(
             node,
             new Group(number, body),
-            body.greed,
+            body.greediness,
             body.greeds,
             number,
             Math.max(number, body.lastGroup),
@@ -64,13 +64,13 @@ record CapturePlan(
       }
       case Node.Choice(List<Node> nodes) -> {
         List<CapturePlan> branches = nodes.stream().map(CapturePlan::of).toList();
-        yield over(node, new Alternatives(branches), Greed.LONGEST, branches);
+        yield over(node, new Alternatives(branches), Greediness.LONGEST, branches);
       }
       case Node.Sequence(List<Node> nodes) -> {
         List<CapturePlan> each = new ArrayList<>();
         nodes.forEach(part -> each.add(of(part, each.size() == nodes.size() - 1)));
         List<CapturePlan> parts = merged(each);
-        yield over(node, new Concatenation(parts), Greed.NONE, parts);
+        yield over(node, new Concatenation(parts), Greediness.NONE, parts);
       }
       case Node.Repeat repeat -> repeated(repeat, last);
     };
@@ -82,26 +82,29 @@ record CapturePlan(
 
   private static CapturePlan repeated(Node.Repeat repeat, boolean last) {
     if (repeat.max() == 0) {
-      return whole(repeat, Greed.NONE);
+      return whole(repeat, Greediness.NONE);
     }
     if (repeat.body() instanceof Node.BackReference reference) {
-      return copies(repeat, reference, repeat.min(), repeat.max(), repeat.greed());
+      return copies(repeat, reference, repeat.min(), repeat.max(), repeat.greediness());
     }
     CapturePlan body = of(repeat.body());
     if (repeat.min() == 1 && repeat.max() == 1) {
       // In PostgreSQL {1,1} gives no preference to a branch's last group that has none itself.
-      boolean ignored = last && !body.isPlain() && body.greed == Greed.NONE;
-      return over(repeat, body.shape, ignored ? Greed.NONE : repeat.greed(), List.of(body));
+      boolean ignored = last && !body.isPlain() && body.greediness == Greediness.NONE;
+      return over(
+          repeat, body.shape, ignored ? Greediness.NONE : repeat.greediness(), List.of(body));
     }
     if (repeat.min() == 0 || body.references) {
       Loop loop = new Loop(body, repeat.min(), repeat.max());
-      return over(repeat, loop, repeat.greed(), List.of(body));
+      return over(repeat, loop, repeat.greediness(), List.of(body));
     }
     // Groups keep the last iteration only, and the earlier ones choose their length together.
     int earlierMax = repeat.max() < 0 ? -1 : repeat.max() - 1;
-    Node earlier = new Node.Repeat(repeat.body(), repeat.min() - 1, earlierMax, repeat.greed());
-    List<CapturePlan> parts = List.of(whole(earlier, repeat.greed().or(body.greed)), body);
-    return over(repeat, new Concatenation(parts), repeat.greed(), parts);
+    Node earlier =
+        new Node.Repeat(repeat.body(), repeat.min() - 1, earlierMax, repeat.greediness());
+    List<CapturePlan> parts =
+        List.of(whole(earlier, repeat.greediness().or(body.greediness)), body);
+    return over(repeat, new Concatenation(parts), repeat.greediness(), parts);
   }
 
   /// Joins neighbours without groups whose preferences agree. The part that ends such a run stands
@@ -109,10 +112,11 @@ record CapturePlan(
   private static List<CapturePlan> merged(List<CapturePlan> parts) {
     List<CapturePlan> merged = new ArrayList<>();
     List<CapturePlan> run = new ArrayList<>();
-    Set<Greed> greeds = EnumSet.noneOf(Greed.class);
+    Set<Greediness> greeds = EnumSet.noneOf(Greediness.class);
     for (CapturePlan part : parts) {
       greeds.addAll(part.greeds);
-      if (part.isPlain() && !(greeds.contains(Greed.LONGEST) && greeds.contains(Greed.SHORTEST))) {
+      if (part.isPlain()
+          && !(greeds.contains(Greediness.LONGEST) && greeds.contains(Greediness.SHORTEST))) {
         run.add(part);
       } else {
         endRun(run, merged);
@@ -127,36 +131,37 @@ record CapturePlan(
   private static void endRun(List<CapturePlan> run, List<CapturePlan> merged) {
     if (!run.isEmpty()) {
       Node all = new Node.Sequence(run.stream().map(CapturePlan::node).toList());
-      merged.add(over(all, new Whole(), Greed.NONE, run));
+      merged.add(over(all, new Whole(), Greediness.NONE, run));
       run.clear();
     }
   }
 
-  private static CapturePlan whole(Node node, Greed greed) {
-    return over(node, new Whole(), greed, List.of());
+  private static CapturePlan whole(Node node, Greediness greediness) {
+    return over(node, new Whole(), greediness, List.of());
   }
 
   private static CapturePlan copies(
-      Node node, Node.BackReference reference, int min, int max, Greed greed) {
+      Node node, Node.BackReference reference, int min, int max, Greediness greediness) {
     Copies copies = new Copies(reference.number(), min, max);
-    return new CapturePlan(node, copies, greed, EnumSet.of(greed), Integer.MAX_VALUE, 0, true);
+    return new CapturePlan(
+        node, copies, greediness, EnumSet.of(greediness), Integer.MAX_VALUE, 0, true);
   }
 
   /// @param own the part's preference; if none, that of the first inner part that has one
-  private static CapturePlan over(Node node, Shape shape, Greed own, List<CapturePlan> inner) {
-    Greed greed = own;
-    Set<Greed> greeds = EnumSet.of(own);
+  private static CapturePlan over(Node node, Shape shape, Greediness own, List<CapturePlan> inner) {
+    Greediness greediness = own;
+    Set<Greediness> greeds = EnumSet.of(own);
     int first = Integer.MAX_VALUE;
     int last = 0;
     boolean references = false;
     for (CapturePlan part : inner) {
-      greed = greed.or(part.greed);
+      greediness = greediness.or(part.greediness);
       greeds.addAll(part.greeds);
       first = Math.min(first, part.firstGroup);
       last = Math.max(last, part.lastGroup);
       references |= part.references;
     }
     Shape needed = first > last && !references ? new Whole() : shape;
-    return new CapturePlan(node, needed, greed, greeds, first, last, references);
+    return new CapturePlan(node, needed, greediness, greeds, first, last, references);
   }
 }

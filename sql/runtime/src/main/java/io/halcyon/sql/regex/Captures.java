@@ -105,7 +105,7 @@ final class Captures {
   /// iteration that reaches the end of a loop's text is its last, also if more are required.
   private boolean emptyLoop(CapturePlan.Loop loop, int at) {
     boolean optional = loop.min() == 0;
-    return (optional && loop.body().greed() == Greed.SHORTEST)
+    return (optional && loop.body().greediness() == Greediness.SHORTEST)
         || (loop.min() <= 1 && assignIfAccepted(loop.body(), at, at))
         || optional;
   }
@@ -181,7 +181,7 @@ final class Captures {
         lengths.clear(length);
       }
     }
-    return new Candidates(index, from, lengths, part.greed());
+    return new Candidates(index, from, lengths, part.greediness());
   }
 
   private Simulation simulation(Automaton automaton) {

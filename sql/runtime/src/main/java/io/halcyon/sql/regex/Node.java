@@ -19,8 +19,8 @@ sealed interface Node {
   /// A repetition.
   ///
   /// @param max -1 for no bound
-  /// @param greed `NONE` if the body's preference applies, as for `{m}`
-  record Repeat(Node body, int min, int max, Greed greed) implements Node {}
+  /// @param greediness `NONE` if the body's preference applies, as for `{m}`
+  record Repeat(Node body, int min, int max, Greediness greediness) implements Node {}
 
   /// `(…)`.
   record Capture(Node body, int number) implements Node {}

@@ -30,7 +30,9 @@ final class PartAutomata {
   Automaton backward(CapturePlan.Loop loop) {
     return cached(
         loop,
-        () -> Automaton.backward(List.of(new Node.Repeat(loop.body().node(), 0, -1, Greed.NONE))));
+        () ->
+            Automaton.backward(
+                List.of(new Node.Repeat(loop.body().node(), 0, -1, Greediness.NONE))));
   }
 
   private synchronized Automaton cached(Object key, Supplier<Automaton> builder) {

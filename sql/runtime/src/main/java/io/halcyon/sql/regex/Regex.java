@@ -88,14 +88,14 @@ public final class Regex {
     for (int start = from; start <= text.length; start++) {
       if (plan.references()) {
         Candidates ends =
-            new Candidates(0, start, simulation.lengths(start, text.length), plan.greed());
+            new Candidates(0, start, simulation.lengths(start, text.length), plan.greediness());
         for (int end = ends.next(); end >= 0; end = ends.next()) {
           if (groups.assign(plan, start, end)) {
             return groups.match(start, end);
           }
         }
       } else {
-        int end = simulation.end(start, text.length, plan.greed() == Greed.SHORTEST);
+        int end = simulation.end(start, text.length, plan.greediness() == Greediness.SHORTEST);
         if (end >= 0 && groups.assign(plan, start, end)) {
           return groups.match(start, end);
         }

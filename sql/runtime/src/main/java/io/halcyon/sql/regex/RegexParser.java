@@ -234,8 +234,8 @@ final class RegexParser {
     if (after == '*' || after == '+' || after == '?') {
       throw invalid("quantifier operand invalid");
     }
-    Greed greed = greedy ? Greed.LONGEST : Greed.SHORTEST;
-    return new Node.Repeat(atom, min, max, exact ? Greed.NONE : greed);
+    Greediness greediness = greedy ? Greediness.LONGEST : Greediness.SHORTEST;
+    return new Node.Repeat(atom, min, max, exact ? Greediness.NONE : greediness);
   }
 
   private int count() {
@@ -314,7 +314,7 @@ final class RegexParser {
   private Node uncaptured() {
     Node body = choice();
     close();
-    return new Node.Repeat(body, 1, 1, Greed.NONE);
+    return new Node.Repeat(body, 1, 1, Greediness.NONE);
   }
 
   private Node look(boolean ahead, boolean negated) {

@@ -33,7 +33,7 @@ public final class QueryReader {
     if (!reader.in.hasMore()) {
       return new TsQuery.Empty();
     }
-    Gapped query = reader.alternatives();
+    QueryWithGaps query = reader.alternatives();
     if (reader.in.hasMore()) {
       throw reader.in.malformed();
     }
@@ -45,7 +45,7 @@ public final class QueryReader {
     return words(new Term(text, false, 0), configuration, joint).query();
   }
 
-  private static Gapped words(Term written, Configuration configuration, Joint joint) {
+  private static QueryWithGaps words(Term written, Configuration configuration, Joint joint) {
     TsQuery[] query = {new TsQuery.Empty()};
     int[] last = {0};
     var _ =
@@ -57,27 +57,27 @@ public final class QueryReader {
               query[0] = query[0].joined(joint, distance, term);
               last[0] = position;
             });
-    return Gapped.of(query[0]);
+    return QueryWithGaps.of(query[0]);
   }
 
-  private Gapped alternatives() {
-    Gapped query = conjuncts();
+  private QueryWithGaps alternatives() {
+    QueryWithGaps query = conjuncts();
     while (in.hasMore() && in.take('|')) {
       query = query.joined(Joint.OR, 0, conjuncts());
     }
     return query;
   }
 
-  private Gapped conjuncts() {
-    Gapped query = phrase();
+  private QueryWithGaps conjuncts() {
+    QueryWithGaps query = phrase();
     while (in.hasMore() && in.take('&')) {
       query = query.joined(Joint.AND, 0, phrase());
     }
     return query;
   }
 
-  private Gapped phrase() {
-    Gapped query = operand();
+  private QueryWithGaps phrase() {
+    QueryWithGaps query = operand();
     while (in.hasMore() && in.take('<')) {
       int distance = in.take('-') ? 1 : in.number();
       if (!in.take('>')) {
@@ -88,14 +88,14 @@ public final class QueryReader {
     return query;
   }
 
-  private Gapped operand() {
+  private QueryWithGaps operand() {
     if (!in.hasMore()) {
       throw in.wrong("no operand");
     }
     if (++depth > DEPTH_MAX) {
       throw new SqlError(SqlState.STATEMENT_TOO_COMPLEX, "tsquery is nested too deeply");
     }
-    Gapped operand;
+    QueryWithGaps operand;
     if (in.take('!')) {
       operand = operand().not();
     } else if (in.take('(')) {
@@ -110,7 +110,7 @@ public final class QueryReader {
     return operand;
   }
 
-  private Gapped term() {
+  private QueryWithGaps term() {
     if (in.peek() == ':') {
       throw in.malformed();
     }
@@ -128,7 +128,7 @@ public final class QueryReader {
       return words(term, configuration, Joint.PHRASE);
     }
     var _ = TsVector.requireShort(text);
-    return Gapped.of(term);
+    return QueryWithGaps.of(term);
   }
 
   /// Reads what people type into a search field: words, "phrases", `or`, and `-` for not. No text

@@ -11,7 +11,7 @@ public final class DateTimeInput {
 
   /// Reads a `date`.
   public static Integer date(String text, SessionContext session) {
-    WrittenDateTime parts = new WrittenDateTime(text, "date", session.dateOrder(), false);
+    ParsedDateTime parts = new ParsedDateTime(text, "date", session.dateOrder(), false);
     if (parts.special != null) {
       long micros = special(parts, session);
       return Calendar.isFinite(micros)
@@ -23,7 +23,7 @@ public final class DateTimeInput {
     return parts.date.days("date");
   }
 
-  private static void requireDate(WrittenDateTime parts) {
+  private static void requireDate(ParsedDateTime parts) {
     parts.date.requireValid();
     if (!parts.date.isComplete()) {
       throw parts.errors.invalid();
@@ -31,7 +31,7 @@ public final class DateTimeInput {
   }
 
   /// Returns the local moment that a word means.
-  private static long special(WrittenDateTime parts, SessionContext session) {
+  private static long special(ParsedDateTime parts, SessionContext session) {
     long now = Calendar.toLocal(session.transactionMicros(), session.zone());
     long midnight = (long) Calendar.day(now) * Calendar.MICROS_PER_DAY;
     return switch (parts.special) {
@@ -48,7 +48,7 @@ public final class DateTimeInput {
 
   /// Reads a `timestamp`; a zone in it is ignored.
   public static Long timestamp(String text, SessionContext session) {
-    WrittenDateTime parts = new WrittenDateTime(text, "timestamp", session.dateOrder(), false);
+    ParsedDateTime parts = new ParsedDateTime(text, "timestamp", session.dateOrder(), false);
     if (parts.special != null) {
       return special(parts, session);
     }
@@ -60,7 +60,7 @@ public final class DateTimeInput {
     return micros;
   }
 
-  private static long local(WrittenDateTime parts) {
+  private static long local(ParsedDateTime parts) {
     // West of Greenwich, the first moment of all is on the day before the first date.
     long days = parts.date.days("timestamp", Calendar.DATE_MIN - 1);
     // beyond the bounds of timestamps before the product can overflow
@@ -72,8 +72,8 @@ public final class DateTimeInput {
 
   /// Reads a `timestamp with time zone`.
   public static Long timestampWithZone(String text, SessionContext session) {
-    WrittenDateTime parts =
-        new WrittenDateTime(text, "timestamp with time zone", session.dateOrder(), false);
+    ParsedDateTime parts =
+        new ParsedDateTime(text, "timestamp with time zone", session.dateOrder(), false);
     if (parts.special != null) {
       long local = special(parts, session);
       boolean universal = !Calendar.isFinite(local) || parts.special == DateTimeWords.Kind.EPOCH;
@@ -87,7 +87,7 @@ public final class DateTimeInput {
     return micros;
   }
 
-  private static long toUtc(long local, WrittenDateTime parts, SessionContext session) {
+  private static long toUtc(long local, ParsedDateTime parts, SessionContext session) {
     @Nullable Integer offset = parts.offset;
     if (offset != null) {
       return local - offset * Calendar.MICROS_PER_SECOND;
@@ -95,16 +95,16 @@ public final class DateTimeInput {
     return Calendar.toUtc(local, parts.zone == null ? session.zone() : parts.zone);
   }
 
-  private static WrittenDateTime timeOnly(String text, String typeName, SessionContext session) {
-    WrittenDateTime parts;
+  private static ParsedDateTime timeOnly(String text, String typeName, SessionContext session) {
+    ParsedDateTime parts;
     boolean dated =
         text.matches("(?s).*\\d[-/.]\\w+[-/.]\\d.*")
             || text.matches("(?i)(?s).*(now|today|[a-z]{3} \\d).*");
     if (dated) {
-      parts = new WrittenDateTime(text, typeName, session.dateOrder(), false);
+      parts = new ParsedDateTime(text, typeName, session.dateOrder(), false);
       parts.date.requireValid();
     } else {
-      parts = new WrittenDateTime(text, typeName, session.dateOrder(), true);
+      parts = new ParsedDateTime(text, typeName, session.dateOrder(), true);
     }
     boolean now = parts.special == DateTimeWords.Kind.NOW;
     if ((!parts.hasTime() && !now) || (parts.special != null && !now) || parts.hasPartialDate()) {
@@ -121,7 +121,7 @@ public final class DateTimeInput {
 
   /// Reads a `time`.
   public static Long time(String text, SessionContext session) {
-    WrittenDateTime parts = timeOnly(text, "time", session);
+    ParsedDateTime parts = timeOnly(text, "time", session);
     if (parts.special != null) {
       return Calendar.timeOfDay(Calendar.toLocal(session.transactionMicros(), session.zone()));
     }
@@ -130,7 +130,7 @@ public final class DateTimeInput {
 
   /// Reads a `time with time zone`.
   public static TimeWithZone timeWithZone(String text, SessionContext session) {
-    WrittenDateTime parts = timeOnly(text, "time with time zone", session);
+    ParsedDateTime parts = timeOnly(text, "time with time zone", session);
     if (parts.special != null) {
       long local = Calendar.toLocal(session.transactionMicros(), session.zone());
       int offset = Calendar.offsetSeconds(session.transactionMicros(), session.zone());

@@ -152,7 +152,7 @@ final class IntervalInput {
     sum.add(IntervalUnits.MINUTE, sign * atMost(59, fields.group(minutes)), 0);
     sum.add(IntervalUnits.SECOND, sign * atMost(60, fields.group(minutes + 1)), 0);
     if (fraction != null) {
-      long micros = WrittenTime.scaled(fraction, Calendar.MICROS_PER_SECOND);
+      long micros = ParsedTime.scaled(fraction, Calendar.MICROS_PER_SECOND);
       sum.add(IntervalUnits.MICROSECOND, sign * micros, 0);
     }
     give(IntervalUnits.HOUR, IntervalUnits.MINUTE, IntervalUnits.SECOND);

@@ -99,8 +99,8 @@ final class ObjectNames {
   }
 
   private static List<FunctionDescriptor> own(String name, SessionContext session) {
-    CatalogView seen = session.services().seen();
-    return seen == null ? List.of() : seen.madeFunctions(QuotedName.parts(name.strip()));
+    CatalogView seen = session.services().lastCatalogView();
+    return seen == null ? List.of() : seen.visibleUserFunctions(QuotedName.parts(name.strip()));
   }
 
   /// Returns the OID of the function that `name(types)` means.

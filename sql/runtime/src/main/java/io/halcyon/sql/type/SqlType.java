@@ -86,15 +86,17 @@ public record SqlType(
   }
 
   /// Returns the in-memory representation of the values.
-  public Carrier carrier() {
+  public PhysicalType physicalType() {
     return switch (oid) {
-      case Types.BOOL_OID -> Carrier.BOOLEAN;
-      case Types.INT2_OID, Types.INT4_OID, Types.DATE_OID -> Carrier.INT;
+      case Types.BOOL_OID -> PhysicalType.BOOLEAN;
+      case Types.INT2_OID, Types.INT4_OID, Types.DATE_OID -> PhysicalType.INT;
       case Types.INT8_OID, Types.TIME_OID, Types.TIMESTAMP_OID, Types.TIMESTAMPTZ_OID ->
-          Carrier.LONG;
-      case Types.FLOAT4_OID, Types.FLOAT8_OID -> Carrier.DOUBLE;
+          PhysicalType.LONG;
+      case Types.FLOAT4_OID, Types.FLOAT8_OID -> PhysicalType.DOUBLE;
       default ->
-          Types.isOidLike(oid) ? Carrier.LONG : kind == Kind.ENUM ? Carrier.DOUBLE : Carrier.OBJECT;
+          Types.isOidLike(oid)
+              ? PhysicalType.LONG
+              : kind == Kind.ENUM ? PhysicalType.DOUBLE : PhysicalType.OBJECT;
     };
   }
 

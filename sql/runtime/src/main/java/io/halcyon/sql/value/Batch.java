@@ -26,7 +26,7 @@ public record Batch(int size, List<Vector> columns) {
   public Batch select(int[] rows, int count) {
     List<Vector> selected = new ArrayList<>(columns.size());
     for (Vector column : columns) {
-      Vector absent = count <= ROWS ? Absent.like(column) : null;
+      Vector absent = count <= ROWS ? NullVectors.backingVectorOf(column) : null;
       selected.add(absent == null ? column.select(rows, count) : absent.first(count));
     }
     return new Batch(count, selected);

@@ -33,7 +33,7 @@ public final class Order {
       }
       return exists(element) ? (left, right) -> arrays((SqlArray) left, (SqlArray) right) : null;
     }
-    return switch (type.carrier()) {
+    return switch (type.physicalType()) {
       case BOOLEAN -> (left, right) -> Boolean.compare((Boolean) left, (Boolean) right);
       case INT -> (left, right) -> Integer.compare((Integer) left, (Integer) right);
       case LONG -> (left, right) -> Long.compare((Long) left, (Long) right);

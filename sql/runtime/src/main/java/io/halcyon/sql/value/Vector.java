@@ -1,6 +1,6 @@
 package io.halcyon.sql.value;
 
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import org.jspecify.annotations.Nullable;
 
 /// The values of one column or expression for the rows of a batch.
@@ -35,11 +35,11 @@ public sealed interface Vector
   }
 
   /// Returns a vector that holds `value` in each of `rows` rows.
-  static Vector repeat(Carrier carrier, @Nullable Object value, int rows) {
+  static Vector repeat(PhysicalType physicalType, @Nullable Object value, int rows) {
     if (value == null && rows <= Batch.ROWS) {
-      return Absent.of(carrier).first(rows);
+      return NullVectors.of(physicalType).first(rows);
     }
-    VectorBuilder builder = new VectorBuilder(carrier, rows);
+    VectorBuilder builder = new VectorBuilder(physicalType, rows);
     for (int row = 0; row < rows; row++) {
       builder.add(value);
     }

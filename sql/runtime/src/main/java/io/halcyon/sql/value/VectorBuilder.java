@@ -1,21 +1,21 @@
 package io.halcyon.sql.value;
 
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import org.jspecify.annotations.Nullable;
 
 /// Fills a vector row by row, from boxed values: for what has no kernel. Not thread-safe.
 public final class VectorBuilder {
-  private final Carrier carrier;
+  private final PhysicalType physicalType;
   private final int capacity;
   private final Object array;
   private long @Nullable [] nulls;
   private int size;
 
-  public VectorBuilder(Carrier carrier, int capacity) {
-    this.carrier = carrier;
+  public VectorBuilder(PhysicalType physicalType, int capacity) {
+    this.physicalType = physicalType;
     this.capacity = capacity;
     this.array =
-        switch (carrier) {
+        switch (physicalType) {
           case BOOLEAN -> new boolean[capacity];
           case INT -> new int[capacity];
           case LONG -> new long[capacity];
@@ -37,7 +37,7 @@ public final class VectorBuilder {
       Nulls.set(nulls, row);
       return;
     }
-    switch (carrier) {
+    switch (physicalType) {
       case BOOLEAN -> ((boolean[]) array)[row] = (Boolean) value;
       case INT -> ((int[]) array)[row] = (Integer) value;
       case LONG -> ((long[]) array)[row] = (Long) value;
@@ -48,7 +48,7 @@ public final class VectorBuilder {
 
   /// Returns whether the carrier is `int` or `long`.
   public boolean holdsIntegers() {
-    return carrier == Carrier.INT || carrier == Carrier.LONG;
+    return physicalType == PhysicalType.INT || physicalType == PhysicalType.LONG;
   }
 
   /// Sets one row of a vector that {@link #holdsIntegers}, without a box.
@@ -82,7 +82,7 @@ public final class VectorBuilder {
 
   /// Returns the first `rows` rows.
   public Vector build(int rows) {
-    return switch (carrier) {
+    return switch (physicalType) {
       case BOOLEAN -> new BooleanVector((boolean[]) array, rows, nulls);
       case INT -> new IntVector((int[]) array, rows, nulls);
       case LONG -> new LongVector((long[]) array, rows, nulls);

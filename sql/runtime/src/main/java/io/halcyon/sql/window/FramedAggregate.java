@@ -6,10 +6,10 @@ import io.halcyon.sql.aggregate.Aggregates;
 import io.halcyon.sql.ast.Window.Exclusion;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.memory.Footprint;
-import io.halcyon.sql.memory.FreshValues;
+import io.halcyon.sql.memory.AllocationTracker;
+import io.halcyon.sql.memory.ExpressionMemory;
 import io.halcyon.sql.memory.OperatorMemory;
-import io.halcyon.sql.memory.ValueRoom;
+import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import io.halcyon.sql.value.VectorBuilder;
@@ -37,8 +37,8 @@ final class FramedAggregate implements WindowFunctions {
   private static final int TAIL_BYTES = 256;
 
   private final boolean merges;
-  private final ValueRoom room;
-  private final FreshValues fresh;
+  private final ExpressionMemory expressionMemory;
+  private final AllocationTracker allocations;
   private final BoundExpression.WindowCall call;
   private final WindowColumns columns;
   private final Frames frames;
@@ -70,8 +70,8 @@ final class FramedAggregate implements WindowFunctions {
         !Aggregates.collects(call.function())
             && Aggregates.merges(
                 call.function(), Lists.map(call.arguments(), BoundExpression::type));
-    this.room = context.room();
-    this.fresh = new FreshValues(room);
+    this.expressionMemory = context.expressionMemory();
+    this.allocations = new AllocationTracker(expressionMemory);
   }
 
   @Override
@@ -151,7 +151,7 @@ final class FramedAggregate implements WindowFunctions {
           tail.absorb(tails.getLast());
         }
         tails.add(tail.partial());
-        large += Math.max(0, Footprint.of(tails.getLast()) - TAIL_BYTES);
+        large += Math.max(0, SizeEstimator.of(tails.getLast()) - TAIL_BYTES);
         keep(large);
       }
     }
@@ -170,12 +170,12 @@ final class FramedAggregate implements WindowFunctions {
   }
 
   private @Nullable Object counted(@Nullable Object value) {
-    fresh.add(value);
+    allocations.add(value);
     return value;
   }
 
   private void take(WindowPartition partition, Accumulator accumulator, int start, int end) {
-    room.requireGoing();
+    expressionMemory.checkNotCancelled();
     partition.each(start, end, (rows, from, to) -> take(accumulator, rows, from, to));
   }
 

@@ -3,14 +3,18 @@ package io.halcyon.sql.window;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.memory.FreshValues;
+import io.halcyon.sql.memory.AllocationTracker;
 import java.util.List;
 
 /// `first_value`, `last_value` and `nth_value`.
 ///
-/// @param fresh counts the values, which may be read from disk and far larger than the row's own
+/// @param allocations counts the values, which may be read from disk and far larger than the row's
+///   own
 record FramedValue(
-    BoundExpression.WindowCall call, List<Integer> arguments, Frames frames, FreshValues fresh)
+    BoundExpression.WindowCall call,
+    List<Integer> arguments,
+    Frames frames,
+    AllocationTracker allocations)
     implements WindowFunctions {
   @Override
   public Run over(WindowPartition partition) {
@@ -20,7 +24,7 @@ record FramedValue(
       for (int row = from; row < to; row++) {
         int at = chosen(partition, walk.frame(row), row);
         Object value = at < 0 ? null : partition.value(arguments.getFirst(), at);
-        fresh.add(value);
+        allocations.add(value);
         result.add(value);
       }
     };

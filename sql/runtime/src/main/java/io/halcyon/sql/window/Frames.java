@@ -12,7 +12,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.function.Function;
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Vector;
@@ -195,11 +195,11 @@ final class Frames {
     private void search(int from, int[] low) {
       int[] high = new int[low.length];
       bound(from, low, high);
-      Carrier carrier = window.order().getFirst().expression().type().carrier();
+      PhysicalType physicalType = window.order().getFirst().expression().type().physicalType();
       InRange test = Objects.requireNonNull(first ? startTest : endTest);
       Vector own =
           partition.values(
-              key, carrier, IntStream.range(from, from + low.length).toArray(), low.length);
+              key, physicalType, IntStream.range(from, from + low.length).toArray(), low.length);
       int[] open = new int[low.length];
       int[] middle = new int[low.length];
       while (true) {
@@ -214,7 +214,8 @@ final class Frames {
           return;
         }
         boolean[] within =
-            test.of(partition.values(key, carrier, middle, count), own.select(open, count), count);
+            test.of(
+                partition.values(key, physicalType, middle, count), own.select(open, count), count);
         for (int i = 0; i < count; i++) {
           // The start is the first row in range, the end the first that is not.
           if (within[i] == first) {
@@ -252,7 +253,7 @@ final class Frames {
   private final class InRange {
     private final CompiledExpression call;
     private final Object offset;
-    private final Carrier carrier;
+    private final PhysicalType physicalType;
 
     InRange(Function function, SortKey key, Object offset, boolean sub, boolean less) {
       Position at = key.expression().at();
@@ -270,11 +271,12 @@ final class Frames {
                   at, function, function.result(), -1, List.copyOf(arguments), false),
               3);
       this.offset = offset;
-      this.carrier = function.arguments().get(2).carrier();
+      this.physicalType = function.arguments().get(2).physicalType();
     }
 
     boolean[] of(Vector values, Vector bases, int count) {
-      Batch batch = new Batch(count, List.of(values, bases, Vector.repeat(carrier, offset, count)));
+      Batch batch =
+          new Batch(count, List.of(values, bases, Vector.repeat(physicalType, offset, count)));
       return ((BooleanVector) call.evaluate(batch, context)).values();
     }
   }

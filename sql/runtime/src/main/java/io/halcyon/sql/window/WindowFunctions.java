@@ -4,7 +4,7 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.function.Function;
-import io.halcyon.sql.memory.FreshValues;
+import io.halcyon.sql.memory.AllocationTracker;
 import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.value.VectorBuilder;
 import java.util.List;
@@ -46,14 +46,14 @@ public interface WindowFunctions {
       case "percent_rank" -> partition -> byRow(Ranks.percent(partition));
       case "cume_dist" -> partition -> byRow(Ranks.cumulative(partition));
       case "ntile" -> partition -> byRow(Ranks.tiles(partition, arguments.getFirst()));
-      case "lag" -> neighbours(arguments, -1, new FreshValues(context.room()));
-      case "lead" -> neighbours(arguments, 1, new FreshValues(context.room()));
+      case "lag" -> neighbours(arguments, -1, new AllocationTracker(context.expressionMemory()));
+      case "lead" -> neighbours(arguments, 1, new AllocationTracker(context.expressionMemory()));
       case "first_value", "last_value", "nth_value" ->
           new FramedValue(
               call,
               arguments,
               new Frames(call.window(), columns.key(), context),
-              new FreshValues(context.room()));
+              new AllocationTracker(context.expressionMemory()));
       default -> throw SqlError.unsupported("window function " + call.function().signature());
     };
   }
@@ -68,9 +68,10 @@ public interface WindowFunctions {
 
   /// `lag` and `lead`.
   ///
-  /// @param fresh counts the values, which may be read from disk and far larger than the row's own
+  /// @param allocations counts the values, which may be read from disk and far larger than the
+  ///   row's own
   private static WindowFunctions neighbours(
-      List<Integer> arguments, int direction, FreshValues fresh) {
+      List<Integer> arguments, int direction, AllocationTracker allocations) {
     return partition ->
         (from, to, result) -> {
           for (int row = from; row < to; row++) {
@@ -83,7 +84,7 @@ public interface WindowFunctions {
             long other = row + (long) direction * (Integer) offset;
             if (other >= 0 && other < partition.size()) {
               Object value = partition.value(arguments.getFirst(), (int) other);
-              fresh.add(value);
+              allocations.add(value);
               result.add(value);
             } else {
               result.add(arguments.size() > 2 ? partition.value(arguments.get(2), row) : null);

@@ -2,7 +2,7 @@ package io.halcyon.sql.window;
 
 import io.halcyon.sql.memory.Pages;
 import io.halcyon.sql.memory.Pages.Page;
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.IntVector;
 import io.halcyon.sql.value.Vector;
@@ -48,8 +48,8 @@ public final class WindowPartition {
   }
 
   /// Returns the values of any rows.
-  Vector values(int column, Carrier carrier, int[] rows, int count) {
-    VectorBuilder values = new VectorBuilder(carrier, count);
+  Vector values(int column, PhysicalType physicalType, int[] rows, int count) {
+    VectorBuilder values = new VectorBuilder(physicalType, count);
     for (int i = 0; i < count; i++) {
       int at = turnTo(rows[i]);
       values.copy(i, page.rows().columns().get(column), at);

@@ -3,7 +3,7 @@ package io.halcyon.sql.encoding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.testing.SeededTest;
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Numeric;
 import io.halcyon.sql.value.Vector;
@@ -18,22 +18,23 @@ class PackedColumnPropertyTest {
   void valuesComeBackUnchanged(RandomGenerator random) {
     for (int bits = 0; bits < Long.SIZE; bits++) {
       int shift = bits;
-      roundTrip(random, Carrier.LONG, () -> random.nextLong() >> shift);
-      roundTrip(random, Carrier.INT, () -> random.nextInt() >> shift);
-      roundTrip(random, Carrier.OBJECT, () -> "t" + (random.nextLong() >> shift));
+      roundTrip(random, PhysicalType.LONG, () -> random.nextLong() >> shift);
+      roundTrip(random, PhysicalType.INT, () -> random.nextInt() >> shift);
+      roundTrip(random, PhysicalType.OBJECT, () -> "t" + (random.nextLong() >> shift));
       roundTrip(
           random,
-          Carrier.OBJECT,
+          PhysicalType.OBJECT,
           () -> Numeric.of(random.nextLong() >> shift, random.nextInt(500) == 0 ? 3 : 2));
       roundTrip(
-          random, Carrier.OBJECT, () -> random.nextInt(500) == 0 ? Numeric.NAN : Numeric.ZERO);
+          random, PhysicalType.OBJECT, () -> random.nextInt(500) == 0 ? Numeric.NAN : Numeric.ZERO);
     }
   }
 
-  private static void roundTrip(RandomGenerator random, Carrier carrier, Supplier<Object> values) {
+  private static void roundTrip(
+      RandomGenerator random, PhysicalType physicalType, Supplier<Object> values) {
     int size = random.nextInt(random.nextBoolean() ? 4 : Batch.ROWS);
     int nullsInFour = random.nextInt(5);
-    VectorBuilder builder = new VectorBuilder(carrier, Batch.ROWS);
+    VectorBuilder builder = new VectorBuilder(physicalType, Batch.ROWS);
     for (int row = 0; row < size; row++) {
       builder.add(random.nextInt(4) < nullsInFour ? null : values.get());
     }

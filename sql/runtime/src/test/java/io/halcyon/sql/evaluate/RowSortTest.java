@@ -88,7 +88,7 @@ class RowSortTest {
       Comparator<Integer> order = (_, _) -> 0;
       for (int left = random.nextInt(4); left >= 0; left--) {
         SqlType type = TYPES.get(random.nextInt(TYPES.size()));
-        VectorBuilder values = new VectorBuilder(type.carrier(), count);
+        VectorBuilder values = new VectorBuilder(type.physicalType(), count);
         int nulls = random.nextInt(3);
         for (int row = 0; row < count; row++) {
           values.add(random.nextInt(5) < nulls ? null : value(type, random));

@@ -25,12 +25,12 @@ class ProcessMemoryTest {
     MemoryBudget small = process.statement(() -> false);
     large.reserve(800);
     small.reserve(150);
-    assertThatCode(large::requireGoing).doesNotThrowAnyException();
+    assertThatCode(large::checkNotCancelled).doesNotThrowAnyException();
 
     small.reserve(300);
 
-    failsWith("53200", large::requireGoing);
-    assertThatCode(small::requireGoing).doesNotThrowAnyException();
+    failsWith("53200", large::checkNotCancelled);
+    assertThatCode(small::checkNotCancelled).doesNotThrowAnyException();
     large.close();
     assertThat(process.bytes()).isEqualTo(450);
     small.close();
@@ -44,7 +44,7 @@ class ProcessMemoryTest {
     large.reserve(700);
     small.reserve(200);
     failsWith("53200", () -> large.reserve(150));
-    assertThatCode(small::requireGoing).doesNotThrowAnyException();
+    assertThatCode(small::checkNotCancelled).doesNotThrowAnyException();
   }
 
   @Test
@@ -54,13 +54,13 @@ class ProcessMemoryTest {
     idle.reserve(490);
     other.reserve(480);
     process.statement(() -> false).reserve(300);
-    failsWith("53200", idle::requireGoing);
+    failsWith("53200", idle::checkNotCancelled);
     process.statement(() -> false).reserve(200);
 
     MemoryBudget last = process.statement(() -> false);
     failsWith("53200", () -> last.reserve(100));
 
-    assertThatCode(other::requireGoing).doesNotThrowAnyException();
+    assertThatCode(other::checkNotCancelled).doesNotThrowAnyException();
     assertThat(process.bytes()).isEqualTo(1470);
   }
 
@@ -73,7 +73,7 @@ class ProcessMemoryTest {
     assertThat(other.offer(300, 0)).isFalse();
     assertThat(other.offer(50, 0)).as("a little is always granted").isTrue();
     assertThat(other.offer(50, 50)).as("but no more than that").isFalse();
-    assertThatCode(large::requireGoing).doesNotThrowAnyException();
+    assertThatCode(large::checkNotCancelled).doesNotThrowAnyException();
     assertThat(process.bytes()).isEqualTo(1040);
   }
 

@@ -13,7 +13,7 @@ public sealed interface Statement
         SessionStatement,
         TransactionStatement,
         MaintenanceStatement,
-        RefusedStatement {
+        UnsupportedStatement {
   /// Returns where the statement begins.
   Position at();
 }

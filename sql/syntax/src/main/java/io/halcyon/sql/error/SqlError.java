@@ -108,7 +108,7 @@ public final class SqlError extends RuntimeException {
   }
 
   /// Returns this error without a position.
-  public SqlError nowhere() {
+  public SqlError withoutPosition() {
     return new SqlError(sqlState, message(), detail, hint, null, subject, context, row);
   }
 

@@ -93,7 +93,7 @@ final class AlterParser {
       cursor.expect("refresh", "version");
       return new ObjectStatement.RefreshCollation(at, (ObjectRef.Named) object);
     }
-    return common != null ? common : new RefusedParser(grammar).alter(at, kind, start);
+    return common != null ? common : new UnsupportedStatementParser(grammar).alter(at, kind, start);
   }
 
   /// Reads what may be done to any kind of object; null, with nothing read, if it is something
@@ -162,13 +162,13 @@ final class AlterParser {
     cursor.expect("depends", "on");
     cursor.expect("extension");
     var _ = names.columnId();
-    return new RefusedParser(grammar)
-        .refused(at, start, "ALTER " + kind.words() + " DEPENDS ON EXTENSION");
+    return new UnsupportedStatementParser(grammar)
+        .unsupported(at, start, "ALTER " + kind.words() + " DEPENDS ON EXTENSION");
   }
 
   private Statement relation(Position at, ObjectKind kind, int start) {
     if (cursor.at("all", "in")) {
-      return new RefusedParser(grammar).moveAll(at, kind, start);
+      return new UnsupportedStatementParser(grammar).moveAll(at, kind, start);
     }
     boolean ifExists = names.ifExists();
     Position nameAt = cursor.position();

@@ -39,7 +39,7 @@ final class DefinitionParser {
           case "transform" -> transform();
           default -> orReplace ? refuse() : createOnly(word);
         };
-    return new RefusedParser(grammar).refused(at, start, "CREATE " + command);
+    return new UnsupportedStatementParser(grammar).unsupported(at, start, "CREATE " + command);
   }
 
   private String refuse() {

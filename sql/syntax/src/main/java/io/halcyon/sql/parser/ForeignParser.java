@@ -18,7 +18,7 @@ final class ForeignParser {
   }
 
   private Statement refused(Position at, int start, String command) {
-    return new RefusedParser(grammar).refused(at, start, command);
+    return new UnsupportedStatementParser(grammar).unsupported(at, start, command);
   }
 
   private void optionalOptions() {

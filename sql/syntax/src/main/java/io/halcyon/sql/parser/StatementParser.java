@@ -44,7 +44,7 @@ final class StatementParser {
       case "refresh" -> new RelationParser(grammar).refresh();
       case "do" -> new RoutineParser(grammar).doBlock();
       case "call" -> new RoutineParser(grammar).call();
-      case "load" -> new RefusedParser(grammar).load(cursor.position());
+      case "load" -> new UnsupportedStatementParser(grammar).load(cursor.position());
       default -> control();
     };
   }

@@ -5,13 +5,13 @@ import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.MaintenanceStatement;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.Query;
-import io.halcyon.sql.ast.RefusedStatement;
 import io.halcyon.sql.ast.RoleStatement;
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.ast.TransactionStatement;
+import io.halcyon.sql.ast.UnsupportedStatement;
 
 /// Prints syntax trees as SQL that is parsed to equal trees.
 ///
@@ -69,7 +69,7 @@ public final class Printer {
       case SessionStatement session -> sessions.print(session);
       case TransactionStatement transaction -> sessions.print(transaction);
       case MaintenanceStatement maintenance -> sessions.print(maintenance);
-      case RefusedStatement refused -> out.raw(refused.text());
+      case UnsupportedStatement unsupported -> out.raw(unsupported.text());
     }
   }
 

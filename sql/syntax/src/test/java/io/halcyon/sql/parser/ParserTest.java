@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Query;
-import io.halcyon.sql.ast.RefusedStatement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.ast.TransactionStatement;
+import io.halcyon.sql.ast.UnsupportedStatement;
 import io.halcyon.sql.lexer.SyntaxError;
 import io.halcyon.sql.printer.Printer;
 import java.util.List;
@@ -107,11 +107,11 @@ class ParserTest {
 
   @Test
   void whatIsRefusedForGoodIsCheckedAndNamed() {
-    RefusedStatement refused =
-        (RefusedStatement)
+    UnsupportedStatement unsupported =
+        (UnsupportedStatement)
             Parser.parse("create operator === (leftarg = int,  function = f)").getFirst();
-    assertThat(refused.refusal()).isEqualTo("CREATE OPERATOR is not supported");
-    assertThat(refused.text()).isEqualTo("create operator === (leftarg = int, function = f)");
+    assertThat(unsupported.errorMessage()).isEqualTo("CREATE OPERATOR is not supported");
+    assertThat(unsupported.text()).isEqualTo("create operator === (leftarg = int, function = f)");
     assertThat(errorOf("create operator === (leftarg = )").sqlState()).isEqualTo("42601");
   }
 

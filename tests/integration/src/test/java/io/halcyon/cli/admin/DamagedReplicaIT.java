@@ -8,7 +8,7 @@ import io.halcyon.client.Scan;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.testing.BadSectors;
 import io.halcyon.node.repair.ScrubConfig;
-import io.halcyon.raftstorage.log.StoreHome;
+import io.halcyon.raftstorage.log.StoreDirectory;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.EmbeddedNode;
 import io.halcyon.testkit.Halcyon;
@@ -187,7 +187,7 @@ class DamagedReplicaIT {
         log.write(new byte[4096]);
       }
       // As after a real kill, the store has not been flushed.
-      StoreHome.deleteTree(store(node));
+      StoreDirectory.deleteTree(store(node));
 
       node.start();
       await("the reason", () -> http(node, "/readyz").contains("is damaged at byte"));
@@ -247,9 +247,9 @@ class DamagedReplicaIT {
 
       // As the runbook says.
       follower.stop();
-      StoreHome.deleteTree(store(follower));
+      StoreDirectory.deleteTree(store(follower));
       try (Stream<Path> groups = Files.list(follower.config().data().resolve("raft/groups"))) {
-        StoreHome.deleteTree(
+        StoreDirectory.deleteTree(
             groups.filter(group -> group.toString().endsWith("0001")).findFirst().orElseThrow());
       }
       follower.start();

@@ -10,7 +10,7 @@ import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.verify.database.ClientDatabase;
-import io.halcyon.verify.run.Disturbance;
+import io.halcyon.verify.run.FaultInjector;
 import io.halcyon.verify.run.FaultLog;
 import io.halcyon.verify.run.RunSpec;
 import io.halcyon.verify.run.Runner;
@@ -18,7 +18,7 @@ import io.halcyon.verify.run.Stop;
 import io.halcyon.verify.run.Verification;
 import io.halcyon.verify.run.Watcher;
 import io.halcyon.verify.workload.Decision;
-import io.halcyon.verify.workload.Judge;
+import io.halcyon.verify.workload.HistoryChecker;
 import io.halcyon.verify.workload.WorkloadKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -50,11 +50,11 @@ class GrowthIT {
                   new RunSpec(1, PATIENCE.multipliedBy(3), 2, 10, 100_000, PATIENCE),
                   database,
                   SystemClock.INSTANCE,
-                  Watcher.NOBODY)
+                  Watcher.NONE)
               .run(
                   List.of(WorkloadKind.BANK, WorkloadKind.LIST_APPEND, WorkloadKind.FEED),
                   new Resizing(cluster),
-                  new Judge(64L << 20));
+                  new HistoryChecker(64L << 20));
 
       assertThat(verification.workloads())
           .allSatisfy(
@@ -73,7 +73,7 @@ class GrowthIT {
     }
   }
 
-  private record Resizing(EmbeddedCluster cluster) implements Disturbance {
+  private record Resizing(EmbeddedCluster cluster) implements FaultInjector {
     @Override
     public void run(Stop stop, FaultLog faults) {
       try {

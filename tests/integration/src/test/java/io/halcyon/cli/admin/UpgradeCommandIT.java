@@ -18,7 +18,7 @@ import io.halcyon.proto.internal.v1.WatchClusterRequest;
 import io.halcyon.proto.v1.FinalizeUpgradeRequest;
 import io.halcyon.rpc.Channels;
 import io.halcyon.rpc.EventLoops;
-import io.halcyon.rpc.release.Build;
+import io.halcyon.rpc.version.Build;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.time.Duration;

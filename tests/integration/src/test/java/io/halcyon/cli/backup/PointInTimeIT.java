@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.cli.HalcyonCommand;
-import io.halcyon.cli.chaos.OwnCommands;
+import io.halcyon.cli.chaos.InProcessCommands;
 import io.halcyon.client.Scan;
 import io.halcyon.core.testing.SeededTest;
 import io.halcyon.testkit.EmbeddedCluster;
@@ -44,7 +44,7 @@ class PointInTimeIT {
 
   /// Returns what a command printed, or throws that.
   private static String halcyon(EmbeddedCluster on, String... words) {
-    return new OwnCommands(HalcyonCommand::line).run(on.routerAddress(), words).strip();
+    return new InProcessCommands(HalcyonCommand::line).run(on.routerAddress(), words).strip();
   }
 
   private String halcyon(String... words) {

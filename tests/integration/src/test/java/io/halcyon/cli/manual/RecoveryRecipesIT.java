@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.cli.HalcyonCommand;
-import io.halcyon.cli.chaos.OwnCommands;
+import io.halcyon.cli.chaos.InProcessCommands;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.HalcyonTest;
 import java.nio.file.Path;
@@ -151,6 +151,6 @@ class RecoveryRecipesIT {
   }
 
   private String halcyon(String... words) {
-    return new OwnCommands(HalcyonCommand::line).run(cluster.routerAddress(), words).strip();
+    return new InProcessCommands(HalcyonCommand::line).run(cluster.routerAddress(), words).strip();
   }
 }

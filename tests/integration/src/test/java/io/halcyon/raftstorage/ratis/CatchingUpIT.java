@@ -6,7 +6,7 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.testing.Seeds;
 import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
-import io.halcyon.raftstorage.log.StoreHome;
+import io.halcyon.raftstorage.log.StoreDirectory;
 import io.halcyon.raftstorage.log.TestEntries;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -159,11 +159,11 @@ class CatchingUpIT {
   /// @param installing whether it goes on hearing from the leader, and so begins to install
   private void crashAfterFetch(NodeId node, boolean installing) {
     leaveBehind(List.of(node));
-    StoreHome home = cluster.home(node);
-    cluster.await("a fetch, if one is needed", () -> home.receiving() || hasAll(node));
+    StoreDirectory storeDir = cluster.home(node);
+    cluster.await("a fetch, if one is needed", () -> storeDir.receiving() || hasAll(node));
     nodes.silence(installing ? List.of() : List.of(node));
     fetches.letGo();
-    cluster.await("the end of the fetch", () -> !home.receiving());
+    cluster.await("the end of the fetch", () -> !storeDir.receiving());
     crash(List.of(node));
     start(node);
   }

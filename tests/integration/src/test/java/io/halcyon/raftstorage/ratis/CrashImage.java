@@ -1,6 +1,6 @@
 package io.halcyon.raftstorage.ratis;
 
-import io.halcyon.raftstorage.log.StoreHome;
+import io.halcyon.raftstorage.log.StoreDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -72,7 +72,7 @@ final class CrashImage {
   void restore() {
     try {
       for (Path root : roots) {
-        StoreHome.deleteTree(root);
+        StoreDirectory.deleteTree(root);
       }
       for (var each : content.entrySet()) {
         if (each.getValue().isPresent()) {

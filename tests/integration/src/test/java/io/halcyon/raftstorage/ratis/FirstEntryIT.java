@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
-import io.halcyon.raftstorage.log.StoreHome;
+import io.halcyon.raftstorage.log.StoreDirectory;
 import io.halcyon.raftstorage.log.TestEntries;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -73,7 +73,7 @@ class FirstEntryIT {
     Path current =
         StoppedLog.group(nodes.nodeDirectory(NODE), "test", cluster.shard()).resolve("current");
     Files.deleteIfExists(current.resolve("log_0-0"));
-    StoreHome.deleteTree(nodes.store(NODE, cluster.shard(), ""));
+    StoreDirectory.deleteTree(nodes.store(NODE, cluster.shard(), ""));
     assertThat(LogSegments.files(current)).containsExactly(current.resolve("log_inprogress_1"));
 
     cluster.start(NODE, ALONE);

@@ -142,14 +142,14 @@ class LongFetchIT {
       write("large" + i, "x".repeat(9_000));
     }
     awaitAll(heir);
-    Object cache = Internals.get(entries(leader), "cache");
+    Object cache = RatisInternals.get(entries(leader), "cache");
     Method find = cache.getClass().getDeclaredMethod("getSegment", long.class);
     find.setAccessible(true);
     Object file = find.invoke(cache, first);
 
     // Ratis reads a file under this lock: a disk that takes as long as the test likes.
     synchronized (file) {
-      Internals.call(file, "evictCache");
+      RatisInternals.call(file, "evictCache");
       cluster.start(third, MEMBERS);
       BooleanSupplier reads = () -> allStacks().contains("LogSegment.loadCache");
       cluster.await(

@@ -4,7 +4,7 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.raftstorage.log.RecordingListener;
 import io.halcyon.raftstorage.log.ReplicatedLog;
-import io.halcyon.raftstorage.log.StoreHome;
+import io.halcyon.raftstorage.log.StoreDirectory;
 import io.halcyon.raftstorage.log.TestCluster;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,8 +54,8 @@ final class RatisCluster implements TestCluster {
     return Objects.requireNonNull(logs.get(node));
   }
 
-  StoreHome home(NodeId node) {
-    return ((RatisLog) log(node)).machine().home();
+  StoreDirectory home(NodeId node) {
+    return ((RatisLog) log(node)).machine().storeDir();
   }
 
   @Override

@@ -14,7 +14,7 @@ import io.halcyon.raftstorage.log.LogStatus.Role;
 import io.halcyon.raftstorage.log.RecordingListener;
 import io.halcyon.raftstorage.log.ReplicatedLog;
 import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
-import io.halcyon.raftstorage.log.StoreHome;
+import io.halcyon.raftstorage.log.StoreDirectory;
 import io.halcyon.raftstorage.log.TestEntries;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -175,7 +175,7 @@ class RatisFailureIT {
   void aLogFileThatIsMissingAndNeededIsDamage() throws IOException {
     Files.delete(closedAfterThreeFiles(bad).get(1));
     // As if nothing had been flushed.
-    StoreHome.deleteTree(nodes.nodeDirectory(NODE).resolve("store" + bad));
+    StoreDirectory.deleteTree(nodes.nodeDirectory(NODE).resolve("store" + bad));
 
     assertThatThrownBy(() -> nodes.open(NODE, bad, ALONE, badListener))
         .isInstanceOfSatisfying(
@@ -508,7 +508,7 @@ class RatisFailureIT {
     log.close();
     assertThat(SyncMark.read(current).orElseThrow().index()).isEqualTo(acknowledged);
     // As if nothing had been flushed.
-    StoreHome.deleteTree(nodes.nodeDirectory(NODE).resolve("store" + bad));
+    StoreDirectory.deleteTree(nodes.nodeDirectory(NODE).resolve("store" + bad));
     Files.write(segment, Arrays.copyOf(Arrays.copyOf(Files.readAllBytes(segment), 4096), 8192));
 
     assertRefusedAsDamaged();
@@ -567,9 +567,9 @@ class RatisFailureIT {
     List<Path> files = LogSegments.inOrder(openSegment(bad).resolveSibling("."));
     makeUnreadable(files.get(files.size() - 2));
     RaftLog entries = Objects.requireNonNull(nodes.host(NODE).division(bad)).getRaftLog();
-    Object segments = Internals.get(Internals.get(entries, "cache"), "closedSegments");
-    for (Object segment : (List<?>) Internals.get(segments, "segments")) {
-      Internals.call(segment, "evictCache");
+    Object segments = RatisInternals.get(RatisInternals.get(entries, "cache"), "closedSegments");
+    for (Object segment : (List<?>) RatisInternals.get(segments, "segments")) {
+      RatisInternals.call(segment, "evictCache");
     }
 
     nodes.open(learner, bad, List.of(), new RecordingListener());

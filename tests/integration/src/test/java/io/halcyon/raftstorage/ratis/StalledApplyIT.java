@@ -59,7 +59,7 @@ class StalledApplyIT {
         "an idle apply thread",
         () -> applyThread(division).getState() == Thread.State.TIMED_WAITING);
     // The apply thread now wants an entry before the log's first.
-    ((RaftLogIndex) Internals.get(ApplyThread.updater(division), "appliedIndex"))
+    ((RaftLogIndex) RatisInternals.get(ApplyThread.updater(division), "appliedIndex"))
         .setUnconditionally(-2, _ -> {});
     propose(stalled, "later");
 
@@ -89,7 +89,7 @@ class StalledApplyIT {
   }
 
   private static Thread applyThread(RaftServer.Division division) {
-    return (Thread) Internals.get(ApplyThread.updater(division), "updater");
+    return (Thread) RatisInternals.get(ApplyThread.updater(division), "updater");
   }
 
   private void propose(NodeId leader, String key) {

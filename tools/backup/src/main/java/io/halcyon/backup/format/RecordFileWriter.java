@@ -1,7 +1,7 @@
 package io.halcyon.backup.format;
 
 import com.github.luben.zstd.Zstd;
-import io.halcyon.backup.store.FileDraft;
+import io.halcyon.backup.store.PendingFile;
 import io.halcyon.core.backup.RecordReader;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -28,7 +28,7 @@ public final class RecordFileWriter implements AutoCloseable {
   /// The fastest: a backup must not be slower for being smaller.
   private static final int COMPRESSION = 1;
 
-  private final FileDraft draft;
+  private final PendingFile pendingFile;
   private final String name;
   private final int shard;
   private final StoredBytes stored;
@@ -41,12 +41,12 @@ public final class RecordFileWriter implements AutoCloseable {
   private byte[] lastKey = {};
 
   /// @param key null to encrypt nothing
-  RecordFileWriter(FileDraft draft, String name, int shard, @Nullable BackupKey key)
+  RecordFileWriter(PendingFile pendingFile, String name, int shard, @Nullable BackupKey key)
       throws IOException {
-    this.draft = draft;
+    this.pendingFile = pendingFile;
     this.name = name;
     this.shard = shard;
-    this.stored = new StoredBytes(draft.out());
+    this.stored = new StoredBytes(pendingFile.out());
     this.out = key == null ? stored : key.encrypting(stored, name);
     out.write(MAGIC);
   }
@@ -132,7 +132,7 @@ public final class RecordFileWriter implements AutoCloseable {
   /// Makes it a file and says what is in it.
   public DataFile finish() throws IOException {
     out.close();
-    draft.finish();
+    pendingFile.finish();
     return new DataFile(
         name,
         shard,
@@ -147,6 +147,6 @@ public final class RecordFileWriter implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    draft.close();
+    pendingFile.close();
   }
 }

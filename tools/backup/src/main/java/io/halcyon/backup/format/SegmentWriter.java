@@ -1,7 +1,7 @@
 package io.halcyon.backup.format;
 
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
-import io.halcyon.backup.store.FileDraft;
+import io.halcyon.backup.store.PendingFile;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -21,21 +21,22 @@ import java.security.MessageDigest;
 public final class SegmentWriter implements AutoCloseable {
   private static final int COMPRESSION = 1;
 
-  private final FileDraft draft;
+  private final PendingFile pendingFile;
   private final MessageDigest digest = BackupDirectory.sha256();
   private final DataOutputStream out;
 
   public SegmentWriter(BackupDirectory log, Segment segment, String clusterId) throws IOException {
-    draft = log.store().write(segment.file());
+    pendingFile = log.store().write(segment.file());
     try {
       BackupKey key = log.key();
-      OutputStream stored = key == null ? draft.out() : key.encrypting(draft.out(), segment.file());
+      OutputStream stored =
+          key == null ? pendingFile.out() : key.encrypting(pendingFile.out(), segment.file());
       out =
           new DataOutputStream(
               new DigestOutputStream(new ZstdOutputStreamNoFinalizer(stored, COMPRESSION), digest));
       out.writeUTF(header(segment, clusterId));
     } catch (IOException | RuntimeException e) {
-      draft.close();
+      pendingFile.close();
       throw e;
     }
   }
@@ -59,12 +60,12 @@ public final class SegmentWriter implements AutoCloseable {
     out.writeInt(0);
     out.write(digest.digest());
     out.close();
-    draft.finish();
+    pendingFile.finish();
   }
 
   @Override
   public synchronized void close() throws IOException {
-    try (draft) {
+    try (pendingFile) {
       out.close();
     }
   }

@@ -40,7 +40,7 @@ public final class RestoreRun {
   /// Each shard's files take some megabytes of memory while they are read.
   private static final int SHARDS_MERGED_MAX = 16;
 
-  private static final int RECORDS_UNTOLD_MAX = 100_000;
+  private static final int PROGRESS_INTERVAL_RECORDS = 100_000;
 
   /// How many bytes of the log's changes are sorted at a time, and reduced to the last change of
   /// each key.
@@ -81,62 +81,63 @@ public final class RestoreRun {
     }
     if (!range.hasSql()) {
       point.forEachChange(_ -> {});
-      load(point, new Wanted(pairs, Map.of()));
+      load(point, new RestoreFilter(pairs, Map.of()));
       return new Result(point.timestamp(), written, List.of());
     }
     try (Tables tables = new Tables(connection, point.catalog(), request.selection())) {
-      load(point, new Wanted(pairs, tables.numbers()));
+      load(point, new RestoreFilter(pairs, tables.numbers()));
       tables.finish();
       return new Result(point.timestamp(), written, tables.notes());
     }
   }
 
   /// @param point a restore point whose log has been verified
-  private void load(RestorePoint point, Wanted wanted) throws IOException, InterruptedException {
+  private void load(RestorePoint point, RestoreFilter filter)
+      throws IOException, InterruptedException {
     Chain chain = point.chain();
-    var _ = new Verification(chain, wanted::meets, watcher).run();
+    var _ = new Verification(chain, filter::mayMatch, watcher).run();
     double all = Math.max(1, chain.records());
     // A later backup's record for a key replaces an earlier backup's.
     for (Chain.Link link : chain.links()) {
-      List<List<DataFile>> shards = link.byShard(wanted::meets);
+      List<List<DataFile>> shards = link.byShard(filter::mayMatch);
       for (var some : shards.stream().gather(Gatherers.windowFixed(SHARDS_MERGED_MAX)).toList()) {
-        load(link, some, wanted, all);
+        load(link, some, filter, all);
       }
     }
     LatestRecords changes = new LatestRecords();
     point.forEachChange(record -> {
-      if (wanted.contains(record)) {
+      if (filter.contains(record)) {
         changes.put(record);
       }
       if (changes.bytes() >= CHANGE_BYTES_MAX) {
-        load(changes, wanted);
+        load(changes, filter);
       }
-      if (++read % RECORDS_UNTOLD_MAX == 0) {
+      if (++read % PROGRESS_INTERVAL_RECORDS == 0) {
         watcher.at(read, -1);
       }
     });
-    load(changes, wanted);
+    load(changes, filter);
   }
 
   /// Returns when all changes are committed, because the next ones may have the same keys.
-  private void load(LatestRecords changes, Wanted wanted) throws InterruptedException {
-    try (Loading loading = new Loading(connection, false)) {
-      changes.drain(record -> loading.add(record, wanted));
-      written += loading.finish();
+  private void load(LatestRecords changes, RestoreFilter filter) throws InterruptedException {
+    try (BatchLoader loader = new BatchLoader(connection, false)) {
+      changes.drain(record -> loader.add(record, filter));
+      written += loader.finish();
     }
   }
 
-  private void load(Chain.Link link, List<List<DataFile>> shards, Wanted wanted, double all)
+  private void load(Chain.Link link, List<List<DataFile>> shards, RestoreFilter filter, double all)
       throws IOException, InterruptedException {
     try (MergedRecords records = new MergedRecords(link.directory(), shards);
-        Loading loading = new Loading(connection, link.manifest().base() == null)) {
+        BatchLoader loader = new BatchLoader(connection, link.manifest().base() == null)) {
       for (RecordReader record = records.next(); record != null; record = records.next()) {
         read++;
-        if (loading.add(record, wanted) || read % RECORDS_UNTOLD_MAX == 0) {
+        if (loader.add(record, filter) || read % PROGRESS_INTERVAL_RECORDS == 0) {
           watcher.at(read, read / all);
         }
       }
-      written += loading.finish();
+      written += loader.finish();
     }
   }
 }

@@ -117,8 +117,8 @@ final class BucketStore implements Store {
   }
 
   @Override
-  public FileDraft write(String name) {
-    return new ObjectDraft(requests, bucket, key(name));
+  public PendingFile write(String name) {
+    return new ObjectUpload(requests, bucket, key(name));
   }
 
   @Override

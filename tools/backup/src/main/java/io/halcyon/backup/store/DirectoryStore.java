@@ -87,7 +87,7 @@ final class DirectoryStore implements Store {
   }
 
   @Override
-  public FileDraft write(String name) throws IOException {
+  public PendingFile write(String name) throws IOException {
     Path file = directory.resolve(name);
     Path folder = parent(file);
     DurableFiles.createDirectories(folder);
@@ -103,7 +103,7 @@ final class DirectoryStore implements Store {
   }
 
   /// A file under another name so far.
-  private static final class Draft implements FileDraft {
+  private static final class Draft implements PendingFile {
     private final Path file;
     private final Path draft;
     private final FileOutputStream stream;

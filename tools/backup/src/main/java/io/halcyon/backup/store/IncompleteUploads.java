@@ -33,7 +33,7 @@ record IncompleteUploads(BucketRequests requests, String bucket) {
   /// Records an upload that has been created.
   void started(String key, String id) throws IOException {
     byte[] bytes = id.getBytes(StandardCharsets.UTF_8);
-    String md5 = ObjectDraft.md5(bytes, bytes.length);
+    String md5 = ObjectUpload.md5(bytes, bytes.length);
     var _ =
         requests.send(
             show(key + RECORD),

@@ -38,13 +38,13 @@ public interface Store {
   InputStream read(String name, long size) throws IOException;
 
   /// Begins a file.
-  FileDraft write(String name) throws IOException;
+  PendingFile write(String name) throws IOException;
 
   /// Writes a small file.
   default void write(String name, byte[] bytes) throws IOException {
-    try (FileDraft draft = write(name)) {
-      draft.out().write(bytes);
-      draft.finish();
+    try (PendingFile pendingFile = write(name)) {
+      pendingFile.out().write(bytes);
+      pendingFile.finish();
     }
   }
 

@@ -54,9 +54,9 @@ class BucketFaultsTest {
   }
 
   private static void put(Store store, String name, byte[] bytes) throws IOException {
-    try (FileDraft draft = store.write(name)) {
-      draft.out().write(bytes);
-      draft.finish();
+    try (PendingFile pendingFile = store.write(name)) {
+      pendingFile.out().write(bytes);
+      pendingFile.finish();
     }
   }
 

@@ -62,11 +62,11 @@ class StoreTest {
   }
 
   private static void put(Store store, String name, byte[] bytes) throws IOException {
-    try (FileDraft draft = store.write(name)) {
-      draft.out().write(bytes, 0, bytes.length / 2);
-      draft.out().write(bytes, bytes.length / 2, bytes.length - bytes.length / 2);
+    try (PendingFile pendingFile = store.write(name)) {
+      pendingFile.out().write(bytes, 0, bytes.length / 2);
+      pendingFile.out().write(bytes, bytes.length / 2, bytes.length - bytes.length / 2);
       assertThat(store.size(name)).isEqualTo(-1);
-      draft.finish();
+      pendingFile.finish();
     }
   }
 
@@ -88,7 +88,7 @@ class StoreTest {
       assertThat(store.below()).isEmpty();
       put(store, "monday/data/large", large);
       put(store, "monday/small", new byte[] {1, 2, 3});
-      try (FileDraft abandoned = store.write("monday/data/abandoned")) {
+      try (PendingFile abandoned = store.write("monday/data/abandoned")) {
         abandoned.out().write(large);
       }
       assertThat(store.size("monday/data/abandoned")).isEqualTo(-1);

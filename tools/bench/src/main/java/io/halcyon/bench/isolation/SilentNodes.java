@@ -34,15 +34,15 @@ final class SilentNodes {
   void follower() throws SQLException, InterruptedException {
     try (ShardProbes probes = new ShardProbes(cluster)) {
       probes.start();
-      for (Silence silence : possible(Silence.values())) {
+      for (NodeOutage outage : possible(NodeOutage.values())) {
         ServerId node = spareNode();
         arrange(preferredLeader(1), node, List.of());
         probes.takeAll();
-        silence.begin(cluster.driver(), node);
+        outage.begin(cluster.driver(), node);
         Waits.elapse(FAULT);
-        String name = "node that leads nothing " + silence.title();
+        String name = "node that leads nothing " + outage.title();
         commits(name + ": longest commit", probes.takeAll(), FOLLOWER_MILLIS_MAX);
-        silence.end(cluster.driver(), node);
+        outage.end(cluster.driver(), node);
         Waits.elapse(Duration.ofSeconds(1));
         cluster.driver().awaitReady(Waits.PATIENCE);
         ShardProbes.Latencies rejoin = probes.takeAll();
@@ -60,21 +60,21 @@ final class SilentNodes {
       probes.start();
       // Each data shard has a turn, because SQL may depend on the one that holds its catalog.
       int shard = 1;
-      for (Silence silence : possible(Silence.FROZEN, Silence.CUT_OFF)) {
-        dataLeader(probes, shard++, silence, variant);
-        systemLeader(probes, silence, variant);
+      for (NodeOutage outage : possible(NodeOutage.FROZEN, NodeOutage.CUT_OFF)) {
+        dataLeader(probes, shard++, outage, variant);
+        systemLeader(probes, outage, variant);
       }
     }
   }
 
-  private void dataLeader(ShardProbes probes, int shard, Silence silence, String variant)
+  private void dataLeader(ShardProbes probes, int shard, NodeOutage outage, String variant)
       throws InterruptedException {
     ServerId node = preferredLeader(shard);
     arrange(spareNode(), node, List.of(shard));
     probes.takeAll();
-    silence.begin(cluster.driver(), node);
+    outage.begin(cluster.driver(), node);
     Waits.elapse(FAULT);
-    String name = "leader of s" + shard + " " + silence.title() + variant;
+    String name = "leader of s" + shard + " " + outage.title() + variant;
     commits(name + ": other shards", probes.take(each -> each != shard), OTHER_SHARDS_MILLIS_MAX);
     ShardProbes.Latencies own = probes.take(each -> each == shard);
     report.figure(
@@ -87,17 +87,17 @@ final class SilentNodes {
                 Report.number(own.puts().longestMillis()),
                 Report.number(own.updates().longestMillis()),
                 FAULT.toSeconds()));
-    silence.end(cluster.driver(), node);
+    outage.end(cluster.driver(), node);
   }
 
-  private void systemLeader(ShardProbes probes, Silence silence, String variant)
+  private void systemLeader(ShardProbes probes, NodeOutage outage, String variant)
       throws InterruptedException {
     ServerId node = spareNode();
     arrange(node, node, List.of(Topology.SYSTEM_SHARD));
     List<ServerId> others = Cluster.NODES.stream().filter(each -> !each.equals(node)).toList();
     probes.takeAll();
     long start = System.nanoTime();
-    silence.begin(cluster.driver(), node);
+    outage.begin(cluster.driver(), node);
     boolean elected =
         Waits.until(
             () ->
@@ -107,7 +107,7 @@ final class SilentNodes {
             FAULT);
     double electedMillis = Waits.secondsSince(start) * 1e3;
     Waits.elapse(FAULT.minusNanos(System.nanoTime() - start));
-    String name = "system leader " + silence.title() + variant;
+    String name = "system leader " + outage.title() + variant;
     commits(name + ": data shards", probes.takeAll(), OTHER_SHARDS_MILLIS_MAX);
     report.figure(
         name + ": own shard back after",
@@ -115,7 +115,7 @@ final class SilentNodes {
         "ms",
         Report.Target.atMost(FAILOVER_MILLIS_MAX),
         elected ? "until another node leads it" : "still without a leader");
-    silence.end(cluster.driver(), node);
+    outage.end(cluster.driver(), node);
   }
 
   private void commits(String name, ShardProbes.Latencies latencies, int targetMillis) {
@@ -152,9 +152,9 @@ final class SilentNodes {
     return spare.getFirst();
   }
 
-  private List<Silence> possible(Silence... wanted) {
-    List<Silence> possible = new ArrayList<>(List.of(wanted));
-    if (cluster.driver().network().isEmpty() && possible.remove(Silence.CUT_OFF)) {
+  private List<NodeOutage> possible(NodeOutage... wanted) {
+    List<NodeOutage> possible = new ArrayList<>(List.of(wanted));
+    if (cluster.driver().network().isEmpty() && possible.remove(NodeOutage.CUT_OFF)) {
       report.failure("node cut off", Backend.NETNS.obstacle().orElse("no network namespaces"));
     }
     return possible;

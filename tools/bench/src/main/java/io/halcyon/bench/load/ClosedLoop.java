@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /// Each client begins its next operation when the last one is done. A client whose operation failed
 /// pauses, so that a system that refuses at once is not flooded.
-final class ClosedLoop implements Loop, LoadClient.Turn {
+final class ClosedLoop implements Loop, LoadClient.CompletionListener {
   private static final int PAUSE_MILLIS = 20;
 
   private final List<LoadClient> clients = new ArrayList<>();
@@ -20,10 +20,10 @@ final class ClosedLoop implements Loop, LoadClient.Turn {
       Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
   private volatile boolean stopping;
 
-  ClosedLoop(LoadConfig config, LoadClient.Maker maker) {
+  ClosedLoop(LoadConfig config, LoadClient.Factory factory) {
     running = new CountDownLatch(config.clients());
     for (int i = 0; i < config.clients(); i++) {
-      clients.add(maker.make(i, Randomness.seeded(config.seed() + i), this));
+      clients.add(factory.create(i, Randomness.seeded(config.seed() + i), this));
     }
   }
 
@@ -35,7 +35,7 @@ final class ClosedLoop implements Loop, LoadClient.Turn {
   }
 
   @Override
-  public void over(LoadClient client, boolean failed) {
+  public void onCompleted(LoadClient client, boolean failed) {
     if (stopping) {
       running.countDown();
     } else if (failed) {

@@ -10,13 +10,13 @@ interface LoadClient {
   void begin(long intendedNanos);
 
   /// The callback for the completion of an operation.
-  interface Turn {
-    void over(LoadClient client, boolean failed);
+  interface CompletionListener {
+    void onCompleted(LoadClient client, boolean failed);
   }
 
   /// Creates the clients of a loop.
-  interface Maker {
+  interface Factory {
     /// @param number from 0
-    LoadClient make(int number, RandomGenerator random, Turn turn);
+    LoadClient create(int number, RandomGenerator random, CompletionListener listener);
   }
 }

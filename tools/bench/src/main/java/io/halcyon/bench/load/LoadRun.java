@@ -35,9 +35,11 @@ public final class LoadRun {
           Records records =
               new Records(config.records(), config.valueBytes(), config.distribution());
           Shared shared = new Shared(target, records, measurements, config);
-          LoadClient.Maker maker =
-              (number, random, turn) -> new LogicalClient(number, shared, random, turn);
-          return config.openLoop() ? new OpenLoop(config, maker) : new ClosedLoop(config, maker);
+          LoadClient.Factory factory =
+              (number, random, listener) -> new LogicalClient(number, shared, random, listener);
+          return config.openLoop()
+              ? new OpenLoop(config, factory)
+              : new ClosedLoop(config, factory);
         },
         config,
         servers,
@@ -59,9 +61,9 @@ public final class LoadRun {
           }
           return new ClosedLoop(
               config,
-              (number, random, turn) ->
+              (number, random, listener) ->
                   new TransferClient(
-                      number, target, (int) config.records(), measurements, random, turn));
+                      number, target, (int) config.records(), measurements, random, listener));
         },
         config,
         servers,

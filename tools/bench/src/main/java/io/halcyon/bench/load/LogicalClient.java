@@ -15,7 +15,7 @@ final class LogicalClient implements LoadClient, KvTarget.Completion {
   private final Measurements measurements;
   private final LoadConfig config;
   private final RandomGenerator random;
-  private final Turn turn;
+  private final CompletionListener listener;
   // Operations begun while the one before is still being issued further up the stack: a loop
   // instead of recursion when a target completes within the call.
   private final AtomicInteger begun = new AtomicInteger();
@@ -24,14 +24,15 @@ final class LogicalClient implements LoadClient, KvTarget.Completion {
   private OperationKind kind = OperationKind.GET;
   private boolean writingBack;
 
-  LogicalClient(int number, LoadRun.Shared shared, RandomGenerator random, Turn turn) {
+  LogicalClient(
+      int number, LoadRun.Shared shared, RandomGenerator random, CompletionListener listener) {
     this.number = number;
     this.target = shared.target();
     this.records = shared.records();
     this.measurements = shared.measurements();
     this.config = shared.config();
     this.random = random;
-    this.turn = turn;
+    this.listener = listener;
   }
 
   @Override
@@ -70,12 +71,12 @@ final class LogicalClient implements LoadClient, KvTarget.Completion {
     } else if (kind == OperationKind.GET && items == 0) {
       measurements.absent();
     }
-    turn.over(this, false);
+    listener.onCompleted(this, false);
   }
 
   @Override
   public void failed(Throwable failure) {
     measurements.failed(failure);
-    turn.over(this, true);
+    listener.onCompleted(this, true);
   }
 }

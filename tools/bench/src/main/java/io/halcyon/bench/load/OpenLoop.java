@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /// Operations begin at a fixed rate. When all clients are busy the next operation waits, and its
 /// latency counts from when it should have begun: no coordinated omission.
-final class OpenLoop implements Loop, LoadClient.Turn {
+final class OpenLoop implements Loop, LoadClient.CompletionListener {
   /// With this many operations in flight, a millisecond is negligible in their latency, and waking
   /// up for each one would take CPU time from the servers.
   private static final int MANY = 1_000;
@@ -21,11 +21,11 @@ final class OpenLoop implements Loop, LoadClient.Turn {
   private final Thread pacer;
   private volatile boolean stopping;
 
-  OpenLoop(LoadConfig config, LoadClient.Maker maker) {
+  OpenLoop(LoadConfig config, LoadClient.Factory factory) {
     this.config = config;
     idle = new ArrayBlockingQueue<>(config.clients());
     for (int i = 0; i < config.clients(); i++) {
-      idle.add(maker.make(i, Randomness.seeded(config.seed() + i), this));
+      idle.add(factory.create(i, Randomness.seeded(config.seed() + i), this));
     }
     pacer = Thread.ofPlatform().daemon().name("bench-pacer").unstarted(this::pace);
   }
@@ -61,7 +61,7 @@ final class OpenLoop implements Loop, LoadClient.Turn {
   }
 
   @Override
-  public void over(LoadClient client, boolean failed) {
+  public void onCompleted(LoadClient client, boolean failed) {
     idle.add(client);
   }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes the records that a run needs, with a bounded number of writes in flight.
 public final class Preload {
-  private static final int UNDER_WAY_MAX = 256;
+  private static final int IN_FLIGHT_MAX = 256;
   private static final Duration STUCK_AFTER = Duration.ofMinutes(1);
 
   private final KvTarget target;
@@ -21,8 +21,8 @@ public final class Preload {
   private final PrintStream progress;
   private final Records records;
   private final RandomGenerator random = Randomness.seeded(7);
-  private final Semaphore free = new Semaphore(UNDER_WAY_MAX);
-  private final ConcurrentLinkedQueue<Long> again = new ConcurrentLinkedQueue<>();
+  private final Semaphore free = new Semaphore(IN_FLIGHT_MAX);
+  private final ConcurrentLinkedQueue<Long> retries = new ConcurrentLinkedQueue<>();
   private final AtomicLong failures = new AtomicLong();
   private final AtomicLong failuresInARow = new AtomicLong();
   private volatile @Nullable Throwable lastFailure;
@@ -49,9 +49,9 @@ public final class Preload {
       }
     }
     awaitAll();
-    for (Long number = again.poll(); number != null; number = again.poll()) {
+    for (Long number = retries.poll(); number != null; number = retries.poll()) {
       put(number);
-      if (again.isEmpty()) {
+      if (retries.isEmpty()) {
         awaitAll();
       }
     }
@@ -62,11 +62,11 @@ public final class Preload {
 
   private void put(long number) throws InterruptedException {
     acquire(1);
-    if (failures.get() > count || failuresInARow.get() >= UNDER_WAY_MAX) {
+    if (failures.get() > count || failuresInARow.get() >= IN_FLIGHT_MAX) {
       throw new IllegalStateException("loading failed: " + lastFailure, lastFailure);
     }
     target.put(
-        (int) (number % UNDER_WAY_MAX),
+        (int) (number % IN_FLIGHT_MAX),
         Records.key(number),
         records.value(random),
         new KvTarget.Completion() {
@@ -81,15 +81,15 @@ public final class Preload {
             lastFailure = failure;
             failures.incrementAndGet();
             failuresInARow.incrementAndGet();
-            again.add(number);
+            retries.add(number);
             free.release();
           }
         });
   }
 
   private void awaitAll() throws InterruptedException {
-    acquire(UNDER_WAY_MAX);
-    free.release(UNDER_WAY_MAX);
+    acquire(IN_FLIGHT_MAX);
+    free.release(IN_FLIGHT_MAX);
   }
 
   private void acquire(int permits) throws InterruptedException {

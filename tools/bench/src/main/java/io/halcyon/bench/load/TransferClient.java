@@ -12,7 +12,7 @@ final class TransferClient implements LoadClient, TransferTarget.Completion {
   private final int accounts;
   private final Measurements measurements;
   private final RandomGenerator random;
-  private final Turn turn;
+  private final CompletionListener listener;
   private long startNanos;
 
   /// @param accounts how many to choose among, at least two
@@ -22,13 +22,13 @@ final class TransferClient implements LoadClient, TransferTarget.Completion {
       int accounts,
       Measurements measurements,
       RandomGenerator random,
-      Turn turn) {
+      CompletionListener listener) {
     this.number = number;
     this.target = target;
     this.accounts = accounts;
     this.measurements = measurements;
     this.random = random;
-    this.turn = turn;
+    this.listener = listener;
   }
 
   @Override
@@ -48,12 +48,12 @@ final class TransferClient implements LoadClient, TransferTarget.Completion {
   @Override
   public void committed() {
     measurements.succeeded(OperationKind.TRANSFER, System.nanoTime() - startNanos);
-    turn.over(this, false);
+    listener.onCompleted(this, false);
   }
 
   @Override
   public void failed(Throwable failure) {
     measurements.failed(failure);
-    turn.over(this, true);
+    listener.onCompleted(this, true);
   }
 }

@@ -2,9 +2,9 @@ package io.halcyon.bench.micro;
 
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.core.wire.Bodies;
 import io.halcyon.core.wire.FrameReader;
 import io.halcyon.core.wire.FrameWriter;
+import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +41,7 @@ public class FrameBenchmark {
   @OperationsPerInvocation(OPERATIONS)
   public byte[] encodeRequests() {
     for (int i = 0; i < OPERATIONS; i++) {
-      byte[] body = Bodies.put(key, value, 0, new RequestId(1, i, 1));
+      byte[] body = OpBodyCodec.put(key, value, 0, new RequestId(1, i, 1));
       writer.request(i, OpKind.PUT, 3, 1, 1000, body, 0, body.length);
     }
     return writer.finish(1);
@@ -60,7 +60,7 @@ public class FrameBenchmark {
   @OperationsPerInvocation(OPERATIONS)
   public byte[] encodeReplies() {
     for (int i = 0; i < OPERATIONS; i++) {
-      byte[] body = Bodies.putResult(i);
+      byte[] body = OpBodyCodec.putResult(i);
       writer.reply(i, false, body, 0, body.length);
     }
     return writer.finish(1);

@@ -16,18 +16,18 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.runtime.Randomness;
-import io.halcyon.core.wire.Bodies;
+import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.floor.FloorKeeper;
-import io.halcyon.node.replica.Evaluation;
-import io.halcyon.node.replica.HeldKeys;
+import io.halcyon.node.replica.EvaluationExecutors;
+import io.halcyon.node.replica.LockMemoryLimiter;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaConfig;
+import io.halcyon.node.replica.ReplicaContext;
 import io.halcyon.node.replica.ReplicaMetrics;
 import io.halcyon.node.replica.Reply;
-import io.halcyon.node.replica.Rings;
-import io.halcyon.node.replica.Serving;
+import io.halcyon.node.replica.RingCodec;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.v1.IncrementRequest;
 import io.halcyon.raftstorage.engine.ShardStore;
@@ -35,7 +35,7 @@ import io.halcyon.raftstorage.engine.StorageConfig;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.log.LogListener;
-import io.halcyon.raftstorage.log.StoreHome;
+import io.halcyon.raftstorage.log.StoreDirectory;
 import io.halcyon.txn.floor.Floor;
 import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request;
@@ -100,11 +100,14 @@ public class LeaderBenchmark {
     Replica leader =
         new Replica(
             SHARD,
-            new Serving(
-                clock, new FloorKeeper(alone, clock, (_, _) -> {}), new Held(), HeldKeys.ofHeap()),
+            new ReplicaContext(
+                clock,
+                new FloorKeeper(alone, clock, (_, _) -> {}),
+                new Held(),
+                LockMemoryLimiter.ofHeap()),
             ReplicaConfig.DEFAULT,
-            new Evaluation(Runnable::run, Runnable::run, Runnable::run, (_, _) -> {}),
-            ReplicaMetrics.unread(SHARD),
+            new EvaluationExecutors(Runnable::run, Runnable::run, Runnable::run, (_, _) -> {}),
+            ReplicaMetrics.unexported(SHARD),
             new ReplicaNews());
     replica = leader;
     LogListener[] news = new LogListener[1];
@@ -115,7 +118,9 @@ public class LeaderBenchmark {
     });
     news[0].leaderReady(InstantLog.TERM);
     var owned =
-        leader.own().putOwnership(Rings.record(Ring.initial(new TreeMap<>(Map.of(SHARD, 128)))));
+        leader
+            .internalWrites()
+            .putOwnership(RingCodec.toRecord(Ring.initial(new TreeMap<>(Map.of(SHARD, 128)))));
     if (!owned.join()) {
       throw new IllegalStateException("the shard owns nothing");
     }
@@ -141,7 +146,7 @@ public class LeaderBenchmark {
   public void tearDown() throws IOException {
     Objects.requireNonNull(store).close();
     Objects.requireNonNull(environment).close();
-    StoreHome.deleteTree(Objects.requireNonNull(directory));
+    StoreDirectory.deleteTree(Objects.requireNonNull(directory));
   }
 
   /// Blind writes.
@@ -149,7 +154,7 @@ public class LeaderBenchmark {
   @OperationsPerInvocation(ENTRY_WRITES)
   public long puts() {
     return entry(() -> {
-      byte[] body = Bodies.put(key('k'), value, 0, id());
+      byte[] body = OpBodyCodec.put(key('k'), value, 0, id());
       return new OpRequest(0, OpKind.PUT, 1, 1, DEADLINE_MILLIS, body, 0, body.length);
     });
   }
@@ -210,7 +215,7 @@ public class LeaderBenchmark {
     }
   }
 
-  private static final class Held implements Serving.Lease {
+  private static final class Held implements ReplicaContext.Lease {
     @Override
     public boolean valid() {
       return true;

@@ -40,9 +40,9 @@ public final class RatisProbe {
 
   public static List<RawResult> run(Path directory, Duration time)
       throws IOException, InterruptedException {
-    try (RatisTrio trio = RatisTrio.start(directory.resolve("ratis"))) {
-      RaftServer server = trio.leader();
-      RatisProbe probe = new RatisProbe(server, server.getDivision(trio.group()));
+    try (LoopbackRatisCluster cluster = LoopbackRatisCluster.start(directory.resolve("ratis"))) {
+      RaftServer server = cluster.leader();
+      RatisProbe probe = new RatisProbe(server, server.getDivision(cluster.group()));
       return List.of(
           probe.entries("a lone write", time, 1, 1),
           probe.entries("1 write an entry, 4 entries in flight", time, 1, IN_FLIGHT),

@@ -23,7 +23,7 @@ public final class Hooks {
       Collections.synchronizedMap(new WeakHashMap<>());
 
   private static volatile @Nullable Controls controls;
-  private static volatile @Nullable Forced forced;
+  private static volatile @Nullable SyncedPositions syncedPositions;
   private static volatile boolean forces = true;
 
   private Hooks() {}
@@ -31,7 +31,7 @@ public final class Hooks {
   /// @param forcing whether logs are forced to disk
   static void begin(Path directory, Controls set, boolean forcing) {
     controls = set;
-    forced = new Forced(directory.resolve("forced"));
+    syncedPositions = new SyncedPositions(directory.resolve("forced"));
     forces = forcing;
   }
 
@@ -94,9 +94,9 @@ public final class Hooks {
 
   private static void note(FileChannel channel, long position) throws IOException {
     Path log = LOGS.get(channel);
-    Forced notes = forced;
-    if (log != null && notes != null) {
-      notes.note(log, position);
+    SyncedPositions positions = syncedPositions;
+    if (log != null && positions != null) {
+      positions.recordSynced(log, position);
     }
   }
 }

@@ -23,17 +23,17 @@ public final class Machine {
 
   private final Path directory;
   private final Controls controls;
-  private final Forced forced;
+  private final SyncedPositions syncedPositions;
   private final String defects;
 
   /// @param directory for files of its own; made if it is not there
   /// @param defects safeguards that its server lacks
-  public Machine(Path directory, Collection<Defect> defects) {
+  public Machine(Path directory, Collection<InjectedDefect> defects) {
     this.directory = directory;
-    this.defects = defects.stream().map(Defect::title).collect(Collectors.joining("+"));
-    this.forced = new Forced(directory.resolve("forced"));
+    this.defects = defects.stream().map(InjectedDefect::title).collect(Collectors.joining("+"));
+    this.syncedPositions = new SyncedPositions(directory.resolve("forced"));
     try {
-      Files.createDirectories(forced.directory());
+      Files.createDirectories(syncedPositions.directory());
       // The agent's class comes from the server's class path, where this one is, too.
       writeJar(
           directory.resolve("agent.jar"), Map.of("Premain-Class", ServerAgent.class.getName()));
@@ -126,7 +126,7 @@ public final class Machine {
   ///
   /// @return how many bytes that were
   public long loseUnforced() {
-    return forced.lose();
+    return syncedPositions.discardUnsynced();
   }
 
   /// Exempts what comes from a host of the subnet from the network's delay.

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Instruments classes as they are loaded: their calls to the clock, disk and network, and the
-/// safeguards that a {@link Defect} disables.
+/// safeguards that an {@link InjectedDefect} disables.
 ///
 /// A patch that finds nothing to change terminates the process, because the code has changed and a
 /// run would prove nothing.
@@ -63,7 +63,7 @@ final class Patches implements ClassFileTransformer {
   /// By the classes' internal names.
   private final Map<String, Patch> patches = new LinkedHashMap<>();
 
-  Patches(Set<Defect> defects) {
+  Patches(Set<InjectedDefect> defects) {
     add("io/halcyon/core/hlc/SystemClock", Patches::showClock, "millis");
     add(
         "org/apache/ratis/server/raftlog/segmented/BufferedWriteChannel",
@@ -76,7 +76,7 @@ final class Patches implements ClassFileTransformer {
     defects.forEach(this::plant);
   }
 
-  private void plant(Defect defect) {
+  private void plant(InjectedDefect defect) {
     switch (defect) {
       case FLOOR ->
           add(
@@ -85,7 +85,7 @@ final class Patches implements ClassFileTransformer {
               "passed");
       case INVALIDATION ->
           add(
-              "io/halcyon/raftstorage/engine/Stretches",
+              "io/halcyon/raftstorage/engine/CachedRuns",
               new Replacement(CodeBuilder::return_),
               "changing");
       case PACE ->

@@ -13,14 +13,14 @@ public final class ServerAgent {
   public static void premain(String arguments, Instrumentation instrumentation)
       throws ClassNotFoundException {
     int comma = arguments.indexOf(',');
-    Set<Defect> defects = EnumSet.noneOf(Defect.class);
+    Set<InjectedDefect> defects = EnumSet.noneOf(InjectedDefect.class);
     for (String name : arguments.substring(0, comma).split("\\+", -1)) {
-      Defect.named(name).ifPresent(defects::add);
+      InjectedDefect.named(name).ifPresent(defects::add);
     }
     new Patches(defects).apply(instrumentation);
     Path directory = Path.of(arguments.substring(comma + 1));
     Controls controls = Controls.open(directory.resolve("controls"));
-    Hooks.begin(directory, controls, !defects.contains(Defect.FSYNC));
+    Hooks.begin(directory, controls, !defects.contains(InjectedDefect.FSYNC));
     Thread.ofPlatform().daemon().name("chaos-heap").start(new HeapFiller(controls));
     Thread.ofPlatform().daemon().name("chaos-tables").start(new UnreadableTables(controls));
   }

@@ -33,10 +33,10 @@ public interface ClusterDriver extends AutoCloseable {
   /// Kills a process (SIGKILL), paused or not.
   void kill(ServerId server);
 
-  /// Terminates a process (SIGTERM), and kills it if that takes longer than `patience`.
+  /// Terminates a process (SIGTERM), and kills it if that takes longer than `timeout`.
   ///
   /// @return whether it exited without being killed
-  boolean stop(ServerId server, Duration patience);
+  boolean stop(ServerId server, Duration timeout);
 
   /// Restarts a server that has exited for an expected reason; does nothing if it is running.
   void revive(ServerId server);
@@ -69,9 +69,9 @@ public interface ClusterDriver extends AutoCloseable {
 
   /// Waits until every started server reports that it is ready.
   ///
-  /// @throws IllegalStateException naming the unready servers, when `patience` has passed or a
+  /// @throws IllegalStateException naming the unready servers, when `timeout` has passed or a
   ///   server has exited unexpectedly
-  void awaitReady(Duration patience);
+  void awaitReady(Duration timeout);
 
   /// Returns the servers that should be running but are not ready, each with its reported reason.
   Map<ServerId, String> unready();

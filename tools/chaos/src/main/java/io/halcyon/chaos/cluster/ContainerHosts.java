@@ -68,7 +68,7 @@ final class ContainerHosts implements Hosts {
   }
 
   @Override
-  public Life.Starter prepare(
+  public ServerIncarnation.Starter prepare(
       ServerId server, ServerLaunch launch, List<String> arguments, List<Path> directories) {
     List<Bind> volumes =
         directories.stream().map(each -> Bind.parse(volume(each) + ":" + each)).toList();
@@ -85,10 +85,10 @@ final class ContainerHosts implements Hosts {
       container.withCreateContainerCmdModifier(
           create -> Objects.requireNonNull(create.getHostConfig()).withBinds(volumes));
       Optional.ofNullable(containers.put(server, container)).ifPresent(ServerContainer::stop);
-      Life life = container.live(log);
-      life.process().ifPresent(process -> processes.put(server, process));
+      ServerIncarnation incarnation = container.live(log);
+      incarnation.process().ifPresent(process -> processes.put(server, process));
       firewalls.renewed(server);
-      return life;
+      return incarnation;
     };
   }
 

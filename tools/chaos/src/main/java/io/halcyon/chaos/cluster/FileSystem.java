@@ -46,7 +46,7 @@ public enum FileSystem {
   public Optional<String> obstacle() {
     Map<String, String> needed = new HashMap<>(packages);
     needed.putAll(Map.of("mount", "mount", "umount", "mount"));
-    return Shell.obstacle("disks of their own", needed).or(() -> OwnDisks.obstacle(this));
+    return Shell.obstacle("disks of their own", needed).or(() -> MountedDisks.obstacle(this));
   }
 
   /// Makes an empty disk and mounts it.

@@ -33,7 +33,7 @@ final class Firewalls implements Network {
   }
 
   @Override
-  public void become(Disorder wanted) {
+  public void setFaults(Disorder wanted) {
     disorder = wanted;
     addresses.keySet().forEach(this::apply);
   }

@@ -26,7 +26,7 @@ interface Hosts extends AutoCloseable {
   ///
   /// @param arguments of the `halcyon` command
   /// @param directories that are there for the server as they are here, at the same paths
-  Life.Starter prepare(
+  ServerIncarnation.Starter prepare(
       ServerId server, ServerLaunch launch, List<String> arguments, List<Path> directories);
 
   /// Returns the network between the hosts; empty if it cannot be disturbed.

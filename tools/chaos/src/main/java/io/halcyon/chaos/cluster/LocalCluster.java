@@ -41,7 +41,7 @@ public final class LocalCluster implements ClusterDriver {
   private final Map<ServerId, Machine> machines = new HashMap<>();
   private final List<String> routerAddresses = new ArrayList<>();
   private final List<String> unexpectedExits = new ArrayList<>();
-  private final Optional<OwnDisks> disks;
+  private final Optional<MountedDisks> disks;
   private final Hosts hosts;
   private final LocalSpec spec;
   private final Commands commands;
@@ -77,7 +77,7 @@ public final class LocalCluster implements ClusterDriver {
     List<ServerId> nodes = numbered(spec.nodes(), ServerId::node);
     List<ServerId> routers = numbered(spec.routers(), ServerId::router);
     hosts = spec.backend().hosts(Stream.concat(nodes.stream(), routers.stream()).toList(), spec);
-    disks = spec.disks().map(OwnDisks::new);
+    disks = spec.disks().map(MountedDisks::new);
     Runtime.getRuntime().addShutdownHook(endAtExit);
     String contacts =
         nodes.stream()
@@ -140,7 +140,7 @@ public final class LocalCluster implements ClusterDriver {
     if (id.isNode()) {
       disks.ifPresent(all -> all.add(id, data(id)));
     }
-    Life.Starter starter =
+    ServerIncarnation.Starter starter =
         hosts.prepare(
             id,
             spec.launch().forServer(id, machine),
@@ -362,7 +362,7 @@ public final class LocalCluster implements ClusterDriver {
     ended = true;
     servers.values().forEach(LocalServer::kill);
     hosts.close();
-    disks.ifPresent(OwnDisks::close);
+    disks.ifPresent(MountedDisks::close);
   }
 
   private LocalServer server(ServerId id) {

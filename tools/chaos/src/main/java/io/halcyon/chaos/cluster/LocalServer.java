@@ -29,16 +29,16 @@ final class LocalServer {
       Pattern.compile("halcyon_replica_leader\\{.*shard=\"s?(\\d+)\".*} 1(\\.0)?");
 
   private final ServerId id;
-  private final Life.Starter starter;
+  private final ServerIncarnation.Starter starter;
   private final Hosts hosts;
   private final Path log;
 
   /// Null before the first start and after each end that was asked for.
-  private @Nullable Life running;
+  private @Nullable ServerIncarnation running;
 
   private boolean paused;
 
-  LocalServer(ServerId id, Life.Starter starter, Hosts hosts, Path log) {
+  LocalServer(ServerId id, ServerIncarnation.Starter starter, Hosts hosts, Path log) {
     this.id = id;
     this.starter = starter;
     this.hosts = hosts;
@@ -54,8 +54,8 @@ final class LocalServer {
   }
 
   ClusterDriver.State state() {
-    Life current = running;
-    if (current == null || current.isOver()) {
+    ServerIncarnation current = running;
+    if (current == null || current.hasExited()) {
       return ClusterDriver.State.DOWN;
     }
     return paused ? ClusterDriver.State.PAUSED : ClusterDriver.State.RUNNING;
@@ -63,8 +63,8 @@ final class LocalServer {
 
   /// Returns the exit code of a process that ended although it was not asked to.
   Optional<Integer> unexpectedExit() {
-    Life current = running;
-    return current == null || !current.isOver()
+    ServerIncarnation current = running;
+    return current == null || !current.hasExited()
         ? Optional.empty()
         : Optional.of(current.exit().join());
   }
@@ -96,7 +96,7 @@ final class LocalServer {
   }
 
   void kill() {
-    Life current = running;
+    ServerIncarnation current = running;
     if (current != null) {
       end(current, Duration.ZERO);
     }
@@ -104,7 +104,7 @@ final class LocalServer {
 
   /// @return whether it ended by itself
   boolean stop(Duration patience) {
-    Life current = running;
+    ServerIncarnation current = running;
     if (current == null) {
       return true;
     }
@@ -113,8 +113,8 @@ final class LocalServer {
   }
 
   void signal(String name) {
-    Life current = running;
-    if (current == null || current.isOver()) {
+    ServerIncarnation current = running;
+    if (current == null || current.hasExited()) {
       throw new IllegalStateException(id + " is down and cannot get a SIG" + name);
     }
     try {
@@ -178,7 +178,7 @@ final class LocalServer {
 
   long pid() {
     return Optional.ofNullable(running)
-        .flatMap(Life::process)
+        .flatMap(ServerIncarnation::process)
         .orElseThrow(() -> new IllegalStateException(id + " is down"))
         .pid();
   }
@@ -192,8 +192,8 @@ final class LocalServer {
     return connection;
   }
 
-  private boolean end(Life current, Duration patience) {
-    boolean byItself = current.end(patience);
+  private boolean end(ServerIncarnation current, Duration patience) {
+    boolean byItself = current.awaitExitOrKill(patience);
     running = null;
     paused = false;
     return byItself;

@@ -1,6 +1,6 @@
 package io.halcyon.chaos.cluster;
 
-import io.halcyon.chaos.agent.Defect;
+import io.halcyon.chaos.agent.InjectedDefect;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +28,7 @@ public record LocalSpec(
     List<String> nodeFlags,
     List<String> routerFlags,
     Optional<FileSystem> disks,
-    Set<Defect> defects) {
+    Set<InjectedDefect> defects) {
   /// The name that the documents give the project's image.
   public static final String IMAGE = "halcyon";
 

@@ -44,9 +44,9 @@ final class LoopbackHosts implements Hosts {
   }
 
   @Override
-  public Life.Starter prepare(
+  public ServerIncarnation.Starter prepare(
       ServerId server, ServerLaunch launch, List<String> arguments, List<Path> directories) {
-    return Life.ofCommand(launch.command(arguments));
+    return ServerIncarnation.ofCommand(launch.command(arguments));
   }
 
   @Override

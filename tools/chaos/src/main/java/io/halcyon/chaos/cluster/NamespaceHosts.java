@@ -120,14 +120,14 @@ final class NamespaceHosts implements Hosts {
   }
 
   @Override
-  public Life.Starter prepare(
+  public ServerIncarnation.Starter prepare(
       ServerId server, ServerLaunch launch, List<String> arguments, List<Path> directories) {
     List<String> command = new ArrayList<>(entry(server));
     // Linux shares processors out by session: a server that starts, with one busy thread, gets as
     // much as one with twenty, as if each had a machine or a container.
     command.add("setsid");
     command.addAll(launch.command(arguments));
-    return Life.ofCommand(command);
+    return ServerIncarnation.ofCommand(command);
   }
 
   private List<String> entry(ServerId server) {

@@ -30,5 +30,5 @@ public interface Network {
   /// Replaces the current faults with the given ones, server by server, atomically for each.
   ///
   /// @throws IllegalStateException if the machine refuses
-  void become(Disorder disorder);
+  void setFaults(Disorder disorder);
 }

@@ -14,7 +14,7 @@ import org.testcontainers.containers.startupcheck.StartupCheckStrategy;
 import org.testcontainers.containers.wait.strategy.AbstractWaitStrategy;
 import org.testcontainers.utility.DockerImageName;
 
-/// The container of one {@link Life} of a server, of an image that is here already.
+/// The container of one {@link ServerIncarnation} of a server, of an image that is here already.
 ///
 /// Its start waits for nothing and takes no offence at an early end: servers are killed while they
 /// start, and whether they get ready is for the run to judge.
@@ -39,7 +39,7 @@ final class ServerContainer extends GenericContainer<ServerContainer> {
   }
 
   /// Starts it; what it prints is added to `log`.
-  Life live(Path log) throws IOException {
+  ServerIncarnation live(Path log) throws IOException {
     Files.write(log, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     withLogConsumer(frame -> print(frame, log)).start();
     String id = getContainerId();
@@ -48,7 +48,7 @@ final class ServerContainer extends GenericContainer<ServerContainer> {
             .filter(pid -> pid > 0)
             .flatMap(ProcessHandle::of);
     WaitContainerResultCallback ended = getDockerClient().waitContainerCmd(id).start();
-    return new Life(
+    return new ServerIncarnation(
         process, printed.thenApplyAsync(_ -> ended.awaitStatusCode(), Thread::startVirtualThread));
   }
 

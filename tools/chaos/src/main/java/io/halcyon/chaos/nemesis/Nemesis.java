@@ -39,7 +39,7 @@ public final class Nemesis {
   private static final Duration GRACE = Duration.ofSeconds(15);
 
   /// How long to wait for a client to write to a shard whose entries are delayed.
-  private static final Duration WRITE_PATIENCE = Duration.ofSeconds(10);
+  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(10);
 
   /// The interval for refilling a full disk, because the node may delete files.
   private static final Duration REFILL = Duration.ofMillis(200);
@@ -50,14 +50,14 @@ public final class Nemesis {
   private final Operator operator;
   private final ReadFaults readFaults;
   private final SplitKills splitKills;
-  private final Duration patience;
+  private final Duration timeout;
 
-  /// @param patience how long servers may take to become ready, and replicas to be rebuilt
-  public Nemesis(ClusterDriver cluster, Duration patience) {
+  /// @param timeout how long servers may take to become ready, and replicas to be rebuilt
+  public Nemesis(ClusterDriver cluster, Duration timeout) {
     this.cluster = cluster;
-    this.patience = patience;
-    this.operator = new Operator(cluster, patience);
-    this.readFaults = new ReadFaults(cluster, patience);
+    this.timeout = timeout;
+    this.operator = new Operator(cluster, timeout);
+    this.readFaults = new ReadFaults(cluster, timeout);
     this.splitKills = new SplitKills(cluster);
   }
 
@@ -131,7 +131,7 @@ public final class Nemesis {
 
   private ServerId leadingFewest(int choice) {
     // A node that is still starting leads nothing either, but no commit can be waiting for it.
-    cluster.awaitReady(patience);
+    cluster.awaitReady(timeout);
     Collection<ServerId> leaders = leaders().values();
     List<ServerId> nodes =
         new ArrayList<>(cluster.servers().stream().filter(ServerId::isNode).toList());
@@ -152,7 +152,7 @@ public final class Nemesis {
   }
 
   private Map<Integer, ServerId> leaders(String name, Predicate<Integer> awaited) {
-    long deadline = SystemClock.INSTANCE.monotonicNanos() + patience.toNanos();
+    long deadline = SystemClock.INSTANCE.monotonicNanos() + timeout.toNanos();
     Map<Integer, ServerId> leaders = cluster.leaders();
     while (leaders.keySet().stream().noneMatch(awaited)) {
       if (SystemClock.INSTANCE.monotonicNanos() >= deadline) {
@@ -178,7 +178,7 @@ public final class Nemesis {
         cluster.erase(wipe.server());
         elapse(wipe.down());
         cluster.start(wipe.server());
-        cluster.awaitReady(patience);
+        cluster.awaitReady(timeout);
         operator.replaceLost(wipe.server());
       }
       case Fault.PowerCut cut -> {
@@ -214,7 +214,7 @@ public final class Nemesis {
         DataFiles.flipByte(cluster.data(damage.server()), damage.choice());
         cluster.start(damage.server());
         // Another fault meanwhile could cost the only good copies.
-        cluster.awaitReady(patience);
+        cluster.awaitReady(timeout);
       }
       case Fault.ReadError error -> failReadsOfLeader(error);
       case Fault.LogReadError error -> readFaults.inLog(error.server(), error.choice());
@@ -233,22 +233,22 @@ public final class Nemesis {
       case Fault.LateEntry late -> holdEntry(late);
       case Fault.Restart restart -> restart(restart.server());
       case Fault.DrainedRestart drained -> {
-        cluster.awaitReady(patience);
+        cluster.awaitReady(timeout);
         operator.drain(drained.server());
         restart(drained.server());
-        cluster.awaitReady(patience);
+        cluster.awaitReady(timeout);
         operator.undrain(drained.server());
       }
       case Fault.Transfer transfer -> {
-        cluster.awaitReady(patience);
+        cluster.awaitReady(timeout);
         operator.transferLeaders(transfer.to());
       }
       case Fault.Backup _ -> {
-        cluster.awaitReady(patience);
+        cluster.awaitReady(timeout);
         operator.backup();
       }
       case Fault.Reshard reshard -> {
-        cluster.awaitReady(patience);
+        cluster.awaitReady(timeout);
         // Not in the common pool: the kill below needs that pool to observe the process's exit.
         CompletableFuture<Void> change =
             CompletableFuture.runAsync(operator::changeShards, Thread::startVirtualThread);
@@ -300,7 +300,7 @@ public final class Nemesis {
   }
 
   private void erase(Fault.Erase erase) throws InterruptedException {
-    cluster.awaitReady(patience);
+    cluster.awaitReady(timeout);
     CompletableFuture<Void> command =
         CompletableFuture.runAsync(operator::erase, Thread::startVirtualThread);
     elapse(erase.after());
@@ -309,10 +309,10 @@ public final class Nemesis {
   }
 
   private void split(Fault.Split split) throws InterruptedException {
-    cluster.awaitReady(patience);
+    cluster.awaitReady(timeout);
     operator.undoSplit();
     try (NodeViews views = new NodeViews(cluster)) {
-      splitKills.awaitNoMoves(views, patience);
+      splitKills.awaitNoMoves(views, timeout);
       CompletableFuture<Void> command =
           CompletableFuture.runAsync(
               () -> operator.split(split.choice()), Thread::startVirtualThread);
@@ -326,24 +326,24 @@ public final class Nemesis {
 
   private void changeReplication(Fault.Replication change) throws InterruptedException {
     for (boolean restore : List.of(false, true)) {
-      cluster.awaitReady(patience);
+      cluster.awaitReady(timeout);
       int factor =
           restore ? operator.restoreReplication() : operator.changeReplication(change.up());
       elapse(change.after());
       kill(List.of(change.killed()), change.down());
-      cluster.awaitReady(patience);
+      cluster.awaitReady(timeout);
       operator.awaitReplication(factor);
     }
   }
 
   private void failReadsOfLeader(Fault.ReadError error) {
-    cluster.awaitReady(patience);
+    cluster.awaitReady(timeout);
     List<Map.Entry<Integer, ServerId>> leaders = List.copyOf(leaders().entrySet());
     Map.Entry<Integer, ServerId> led = leaders.get(error.choice() % leaders.size());
     if (!readFaults.hasTables(led.getValue(), led.getKey())) {
       // A graceful shutdown flushes the stores.
       restart(led.getValue());
-      cluster.awaitReady(patience);
+      cluster.awaitReady(timeout);
       operator.transferLeader(led.getKey(), operator.node(led.getValue()));
     }
     readFaults.inTables(led.getValue(), led.getKey());
@@ -359,7 +359,7 @@ public final class Nemesis {
 
   /// No entry is delayed unless a client writes to the shard.
   private void holdEntry(Fault.LateEntry late) throws InterruptedException {
-    cluster.awaitReady(patience);
+    cluster.awaitReady(timeout);
     Map<Integer, ServerId> leaders = leaders();
     List<Integer> shards = leaders.keySet().stream().filter(shard -> shard > 0).toList();
     if (shards.isEmpty()) {
@@ -377,13 +377,13 @@ public final class Nemesis {
     Machine machine = cluster.machine(leader);
     machine.holdEntriesOf(shard);
     try {
-      long deadline = SystemClock.INSTANCE.monotonicNanos() + WRITE_PATIENCE.toNanos();
+      long deadline = SystemClock.INSTANCE.monotonicNanos() + WRITE_TIMEOUT.toNanos();
       while (!machine.holdsEntries() && SystemClock.INSTANCE.monotonicNanos() - deadline < 0) {
         LockSupport.parkNanos(POLL_NANOS);
       }
       // Kill the routers, so that the delayed write is not retried at the other leader.
       kill(cluster.servers().stream().filter(server -> !server.isNode()).toList(), Duration.ZERO);
-      cluster.awaitReady(patience);
+      cluster.awaitReady(timeout);
       if (others.stream().anyMatch(other -> operator.transferLeader(shard, other))) {
         elapse(late.away());
         operator.transferLeader(shard, first);
@@ -400,7 +400,7 @@ public final class Nemesis {
     machine.heapLeft((long) memory.megabytes() << 20);
     elapse(memory.length());
     machine.heapLeft(0);
-    long deadline = SystemClock.INSTANCE.monotonicNanos() + patience.toNanos();
+    long deadline = SystemClock.INSTANCE.monotonicNanos() + timeout.toNanos();
     while (!machine.hasWholeHeap() && cluster.state(server) != ClusterDriver.State.DOWN) {
       if (SystemClock.INSTANCE.monotonicNanos() - deadline >= 0) {
         throw new IllegalStateException(server + " stands still for lack of memory");
@@ -423,7 +423,7 @@ public final class Nemesis {
 
   /// A start may take longer than the fault, which the server would then never see.
   private void awaitComplaintAboutClock(ServerId server) {
-    long deadline = SystemClock.INSTANCE.monotonicNanos() + patience.toNanos();
+    long deadline = SystemClock.INSTANCE.monotonicNanos() + timeout.toNanos();
     while (!cluster.unready().getOrDefault(server, "").contains("wall clock")) {
       if (SystemClock.INSTANCE.monotonicNanos() - deadline >= 0) {
         throw new IllegalStateException(server + " does not say that its clock is wrong");
@@ -470,10 +470,10 @@ public final class Nemesis {
             .network()
             .orElseThrow(() -> new IllegalStateException("this cluster's network is not ours"));
     try {
-      network.become(disorder);
+      network.setFaults(disorder);
       elapse(length);
     } finally {
-      network.become(Network.Disorder.NONE);
+      network.setFaults(Network.Disorder.NONE);
     }
   }
 

@@ -43,10 +43,10 @@ final class Operator {
 
   private @Nullable String splitOff;
 
-  /// @param patience how long the cluster may take to rebuild the replicas of a lost node
-  Operator(ClusterDriver cluster, Duration patience) {
+  /// @param timeout how long the cluster may take to rebuild the replicas of a lost node
+  Operator(ClusterDriver cluster, Duration timeout) {
     this.cluster = cluster;
-    this.wait = "--wait=" + patience.toSeconds() + "s";
+    this.wait = "--wait=" + timeout.toSeconds() + "s";
   }
 
   /// Decommissions the node identities that a server had before it lost its data, and waits until

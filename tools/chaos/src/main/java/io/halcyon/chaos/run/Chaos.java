@@ -16,7 +16,7 @@ import io.halcyon.chaos.probe.Sample;
 import io.halcyon.chaos.probe.ShardStalls;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.proto.v1.ClusterState;
-import io.halcyon.verify.run.Disturbance;
+import io.halcyon.verify.run.FaultInjector;
 import io.halcyon.verify.run.FaultLog;
 import io.halcyon.verify.run.Stop;
 import java.time.Duration;
@@ -30,7 +30,7 @@ import java.util.random.RandomGenerator;
 /// is not.
 ///
 /// Owned by the thread that runs it; the results are for when the run is over.
-final class Chaos implements Disturbance {
+final class Chaos implements FaultInjector {
   /// The end of a run is left calm, so that it is seen that the cluster recovers.
   private static final long CALM_END_NANOS_MAX = Duration.ofSeconds(10).toNanos();
 
@@ -61,7 +61,7 @@ final class Chaos implements Disturbance {
     this.admin = admin;
     this.spec = spec;
     this.cluster = cluster;
-    this.nemesis = new Nemesis(cluster, spec.recoveryPatience());
+    this.nemesis = new Nemesis(cluster, spec.recoveryTimeout());
     this.plan = new FaultPlan(spec.traffic().seed(), cluster.servers(), spec.kinds());
     this.timing = Randomness.seeded(~spec.traffic().seed());
   }
@@ -109,7 +109,7 @@ final class Chaos implements Disturbance {
     ClusterState before = admin.state();
     int nodes = before.getNodesCount() + spec.addedNodes().size();
     stop.await(AROUND_GROWTH);
-    faults.say("adding " + spec.addedNodes());
+    faults.report("adding " + spec.addedNodes());
     spec.addedNodes().forEach(cluster::start);
     ClusterState state = before;
     // Waiting for each recovery would let the next splits pass without a kill.
@@ -141,8 +141,8 @@ final class Chaos implements Disturbance {
       return Optional.empty();
     }
     Fault.Split fault = plan.split();
-    long number = faults.begins(fault.describe());
-    faults.say(nemesis.splitKills().kill(views, splitting.get(), fault));
+    long number = faults.begin(fault.describe());
+    faults.report(nemesis.splitKills().kill(views, splitting.get(), fault));
     return Optional.of(
         new Healed(NemesisKind.SPLIT, fault, faults.healed(number), admin.topology()));
   }
@@ -154,7 +154,7 @@ final class Chaos implements Disturbance {
   }
 
   private Duration patienceLeft(long sinceNanos, FaultLog faults) {
-    return spec.recoveryPatience().minusNanos(faults.nowNanos() - sinceNanos);
+    return spec.recoveryTimeout().minusNanos(faults.nowNanos() - sinceNanos);
   }
 
   private boolean one(Probe probe, FaultLog faults) throws InterruptedException {
@@ -166,7 +166,7 @@ final class Chaos implements Disturbance {
     try {
       fault = nemesis.aim(fault);
       topology = admin.topology();
-      number = faults.begins(fault.describe());
+      number = faults.begin(fault.describe());
       nemesis.inflict(fault);
     } catch (IllegalStateException e) {
       problems.add(fault.describe() + " did not come to its end: " + e.getMessage());
@@ -196,7 +196,7 @@ final class Chaos implements Disturbance {
         Outage.of(healed.kind().title(), done, calls, probe.lanes().size(), now, stalls);
     outages.add(outage);
     if (available) {
-      faults.say(
+      faults.report(
           String.format(
               Locale.ROOT,
               "available: writes %.2f s, reads %.2f s after the heal; longest gaps %.2f s, %.2f s",
@@ -205,13 +205,13 @@ final class Chaos implements Disturbance {
               seconds(outage.longestWriteGap()),
               seconds(outage.longestReadGap())));
     }
-    faults.say(StallTable.line(stalls));
+    faults.report(StallTable.line(stalls));
     return available;
   }
 
   private boolean ready(String when) {
     try {
-      cluster.awaitReady(spec.recoveryPatience());
+      cluster.awaitReady(spec.recoveryTimeout());
       return true;
     } catch (IllegalStateException e) {
       problems.add("not every server is ready " + when + ": " + e.getMessage());
@@ -227,9 +227,9 @@ final class Chaos implements Disturbance {
     }
     String problem =
         "not available within %d s %s: %s"
-            .formatted(spec.recoveryPatience().toSeconds(), when, probe.stuck(sinceNanos));
+            .formatted(spec.recoveryTimeout().toSeconds(), when, probe.stuck(sinceNanos));
     problems.add(problem);
-    faults.say(problem);
+    faults.report(problem);
     // What the processes are waiting for is in their logs then.
     cluster.dumpThreads();
     return false;

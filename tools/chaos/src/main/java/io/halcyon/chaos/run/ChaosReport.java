@@ -6,7 +6,7 @@ import io.halcyon.chaos.probe.Outage;
 import io.halcyon.chaos.probe.Sample;
 import io.halcyon.checker.report.HtmlReport;
 import io.halcyon.checker.report.Latencies;
-import io.halcyon.verify.run.Figures;
+import io.halcyon.verify.run.OperationStats;
 import io.halcyon.verify.run.Verification;
 import io.halcyon.verify.workload.Decision;
 import java.time.Duration;
@@ -150,8 +150,8 @@ public record ChaosReport(
 
   /// Returns which share of the workloads' operations is ambiguous, in percent.
   public double ambiguousPercent() {
-    long all = verification.sum(Figures::operations);
-    return all == 0 ? 0 : 100.0 * verification.sum(Figures::ambiguous) / all;
+    long all = verification.sum(OperationStats::operations);
+    return all == 0 ? 0 : 100.0 * verification.sum(OperationStats::ambiguous) / all;
   }
 
   /// Adds to a page what the workloads' report does not have.

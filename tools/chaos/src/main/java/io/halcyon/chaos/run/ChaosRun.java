@@ -9,7 +9,7 @@ import io.halcyon.verify.database.ClientDatabase;
 import io.halcyon.verify.run.Runner;
 import io.halcyon.verify.run.Verification;
 import io.halcyon.verify.run.Watcher;
-import io.halcyon.verify.workload.Judge;
+import io.halcyon.verify.workload.HistoryChecker;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -34,7 +34,7 @@ public final class ChaosRun {
   /// @throws IllegalStateException if the cluster does not become ready, or a fault cannot be
   ///   injected
   /// @throws HalcyonException if no router responds at the start
-  public ChaosReport run(Judge judge) throws InterruptedException {
+  public ChaosReport run(HistoryChecker checker) throws InterruptedException {
     try (cluster;
         AdminClient admin = new AdminClient(cluster)) {
       cluster.servers().stream()
@@ -47,10 +47,10 @@ public final class ChaosRun {
           new ClientDatabase(Endpoints.plain(cluster.routerAddresses()), PREFIX, spec.timeout())) {
         verification =
             new Runner(spec.traffic(), database, SystemClock.INSTANCE, watcher)
-                .run(spec.workloads(), chaos, judge);
+                .run(spec.workloads(), chaos, checker);
       }
       List<String> problems = new ArrayList<>(chaos.problems());
-      ReplicaCheck replicas = ReplicaCheck.of(cluster, spec.recoveryPatience());
+      ReplicaCheck replicas = ReplicaCheck.of(cluster, spec.recoveryTimeout());
       if (!replicas.equal()) {
         problems.add("replicas " + replicas.summary());
       }
@@ -70,7 +70,7 @@ public final class ChaosRun {
 
   private void awaitStart() {
     try {
-      cluster.awaitReady(spec.startPatience());
+      cluster.awaitReady(spec.startTimeout());
     } catch (IllegalStateException e) {
       // The thread dumps in the logs show what the processes are waiting for.
       cluster.dumpThreads();

@@ -15,8 +15,8 @@ import java.util.List;
 /// @param rounds the number of faults of each kind after which the run ends; 0: when its time is
 ///   over
 /// @param timeout the timeout of each operation, retries included
-/// @param startPatience how long the cluster may take to start serving
-/// @param recoveryPatience how long after a fault is healed the cluster may take to be readable and
+/// @param startTimeout how long the cluster may take to start serving
+/// @param recoveryTimeout how long after a fault is healed the cluster may take to be readable and
 ///   writable everywhere; exceeding it is a failure
 /// @param calm the pause between recovery and the next fault
 /// @param addedNodes started only once the workloads run; if there are any, the only faults are
@@ -27,8 +27,8 @@ public record ChaosSpec(
     List<NemesisKind> kinds,
     int rounds,
     Duration timeout,
-    Duration startPatience,
-    Duration recoveryPatience,
+    Duration startTimeout,
+    Duration recoveryTimeout,
     Duration calm,
     List<ServerId> addedNodes) {
   public ChaosSpec {
@@ -44,7 +44,7 @@ public record ChaosSpec(
       List<WorkloadKind> workloads,
       List<NemesisKind> kinds,
       int rounds,
-      Duration recoveryPatience,
+      Duration recoveryTimeout,
       Duration calm) {
     return new ChaosSpec(
         traffic,
@@ -53,14 +53,14 @@ public record ChaosSpec(
         rounds,
         Duration.ofSeconds(8),
         Duration.ofSeconds(300),
-        recoveryPatience,
+        recoveryTimeout,
         calm,
         List.of());
   }
 
   public ChaosSpec withAddedNodes(List<ServerId> nodes) {
     return new ChaosSpec(
-        traffic, workloads, kinds, rounds, timeout, startPatience, recoveryPatience, calm, nodes);
+        traffic, workloads, kinds, rounds, timeout, startTimeout, recoveryTimeout, calm, nodes);
   }
 
   boolean grows() {

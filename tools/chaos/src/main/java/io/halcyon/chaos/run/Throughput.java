@@ -2,8 +2,8 @@ package io.halcyon.chaos.run;
 
 import io.halcyon.checker.report.Fault;
 import io.halcyon.verify.run.WorkloadReport;
-import io.halcyon.verify.workload.Ending;
-import io.halcyon.verify.workload.Recorded;
+import io.halcyon.verify.workload.OperationOutcome;
+import io.halcyon.verify.workload.WorkloadHistory;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -21,9 +21,9 @@ final class Throughput {
   static Throughput of(List<WorkloadReport> workloads) {
     return of(
         workloads.stream()
-            .flatMap(workload -> workload.recorded().samples())
-            .filter(sample -> sample.ending() == Ending.OK)
-            .mapToLong(Recorded.Sample::toNanos)
+            .flatMap(workload -> workload.history().samples())
+            .filter(sample -> sample.outcome() == OperationOutcome.OK)
+            .mapToLong(WorkloadHistory.Sample::toNanos)
             .toArray());
   }
 

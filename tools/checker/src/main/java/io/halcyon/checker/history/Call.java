@@ -27,14 +27,14 @@ public sealed interface Call {
     };
   }
 
-  /// Returns whether `answer` is of the kind that this call gets.
-  default boolean answeredBy(Answer answer) {
+  /// Returns whether `result` is of the kind that this call gets.
+  default boolean answeredBy(CallResult result) {
     return switch (this) {
-      case Get _ -> answer instanceof Answer.Found;
-      case Put _ -> answer instanceof Answer.Done;
-      case Delete _ -> answer instanceof Answer.Done || answer instanceof Answer.Existed;
-      case CompareAndSet _ -> answer instanceof Answer.Swapped;
-      case Increment _ -> answer instanceof Answer.Counted;
+      case Get _ -> result instanceof CallResult.Found;
+      case Put _ -> result instanceof CallResult.Done;
+      case Delete _ -> result instanceof CallResult.Done || result instanceof CallResult.Existed;
+      case CompareAndSet _ -> result instanceof CallResult.Swapped;
+      case Increment _ -> result instanceof CallResult.Counted;
     };
   }
 }

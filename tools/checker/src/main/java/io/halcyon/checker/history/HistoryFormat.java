@@ -89,12 +89,12 @@ public final class HistoryFormat {
       case Outcome.Failed failed -> fields.put("detail", failed.detail());
       case Outcome.Ambiguous ambiguous -> fields.put("detail", ambiguous.detail());
       case Outcome.Ok ok -> {
-        switch (ok.answer()) {
-          case Answer.Found found -> fields.put("value", found.value());
-          case Answer.Done _ -> {}
-          case Answer.Existed existed -> fields.put("existed", existed.existed());
-          case Answer.Swapped swapped -> fields.put("swapped", swapped.swapped());
-          case Answer.Counted counted -> fields.put("counter", counted.value());
+        switch (ok.result()) {
+          case CallResult.Found found -> fields.put("value", found.value());
+          case CallResult.Done _ -> {}
+          case CallResult.Existed existed -> fields.put("existed", existed.existed());
+          case CallResult.Swapped swapped -> fields.put("swapped", swapped.swapped());
+          case CallResult.Counted counted -> fields.put("counter", counted.value());
         }
       }
     }
@@ -157,14 +157,16 @@ public final class HistoryFormat {
     };
   }
 
-  private static Answer answer(Call call, HistoryLine fields) {
+  private static CallResult answer(Call call, HistoryLine fields) {
     return switch (call) {
-      case Call.Get _ -> new Answer.Found(fields.nullableText("value"));
-      case Call.Put _ -> new Answer.Done();
+      case Call.Get _ -> new CallResult.Found(fields.nullableText("value"));
+      case Call.Put _ -> new CallResult.Done();
       case Call.Delete _ ->
-          fields.has("existed") ? new Answer.Existed(fields.flag("existed")) : new Answer.Done();
-      case Call.CompareAndSet _ -> new Answer.Swapped(fields.flag("swapped"));
-      case Call.Increment _ -> new Answer.Counted(fields.number("counter"));
+          fields.has("existed")
+              ? new CallResult.Existed(fields.flag("existed"))
+              : new CallResult.Done();
+      case Call.CompareAndSet _ -> new CallResult.Swapped(fields.flag("swapped"));
+      case Call.Increment _ -> new CallResult.Counted(fields.number("counter"));
     };
   }
 }

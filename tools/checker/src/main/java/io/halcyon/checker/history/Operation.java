@@ -19,8 +19,8 @@ public record Operation(
     }
     switch (outcome) {
       case Outcome.Ok ok -> {
-        if (!call.answeredBy(ok.answer())) {
-          throw new IllegalArgumentException(ok.answer() + " does not answer " + call);
+        if (!call.answeredBy(ok.result())) {
+          throw new IllegalArgumentException(ok.result() + " does not answer " + call);
         }
       }
       case Outcome.Failed _ -> {}
@@ -29,8 +29,13 @@ public record Operation(
   }
 
   public static Operation ok(
-      long process, String key, Call call, long invokedNanos, long completedNanos, Answer answer) {
-    return new Operation(process, key, call, invokedNanos, completedNanos, new Outcome.Ok(answer));
+      long process,
+      String key,
+      Call call,
+      long invokedNanos,
+      long completedNanos,
+      CallResult result) {
+    return new Operation(process, key, call, invokedNanos, completedNanos, new Outcome.Ok(result));
   }
 
   public static Operation ambiguous(long process, String key, Call call, long invokedNanos) {
@@ -51,7 +56,7 @@ public record Operation(
         };
     String end =
         switch (outcome) {
-          case Outcome.Ok ok -> " -> " + describe(ok.answer());
+          case Outcome.Ok ok -> " -> " + describe(ok.result());
           case Outcome.Failed failed -> " -> failed (" + failed.detail() + ")";
           case Outcome.Ambiguous ambiguous -> " -> unknown (" + ambiguous.detail() + ")";
         };
@@ -70,13 +75,13 @@ public record Operation(
         + describeCall();
   }
 
-  private static String describe(Answer answer) {
-    return switch (answer) {
-      case Answer.Found found -> quoted(found.value());
-      case Answer.Done _ -> "done";
-      case Answer.Existed existed -> existed.existed() ? "existed" : "did not exist";
-      case Answer.Swapped swapped -> swapped.swapped() ? "swapped" : "not swapped";
-      case Answer.Counted counted -> Long.toString(counted.value());
+  private static String describe(CallResult result) {
+    return switch (result) {
+      case CallResult.Found found -> quoted(found.value());
+      case CallResult.Done _ -> "done";
+      case CallResult.Existed existed -> existed.existed() ? "existed" : "did not exist";
+      case CallResult.Swapped swapped -> swapped.swapped() ? "swapped" : "not swapped";
+      case CallResult.Counted counted -> Long.toString(counted.value());
     };
   }
 

@@ -3,7 +3,7 @@ package io.halcyon.checker.history;
 /// How a call ended for the client that made it.
 public sealed interface Outcome {
   /// It took effect between its invocation and its completion, with this answer.
-  record Ok(Answer answer) implements Outcome {}
+  record Ok(CallResult result) implements Outcome {}
 
   /// It did not take effect and never will.
   record Failed(String detail) implements Outcome {}

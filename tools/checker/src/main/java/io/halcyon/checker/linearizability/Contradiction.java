@@ -1,7 +1,7 @@
 package io.halcyon.checker.linearizability;
 
-import io.halcyon.checker.history.Answer;
 import io.halcyon.checker.history.Call;
+import io.halcyon.checker.history.CallResult;
 import io.halcyon.checker.history.Operation;
 import io.halcyon.checker.history.Outcome;
 import java.util.ArrayList;
@@ -136,7 +136,8 @@ final class Contradiction<S> {
   }
 
   private static @Nullable String observed(Operation operation) {
-    if (operation.outcome() instanceof Outcome.Ok ok && ok.answer() instanceof Answer.Found found) {
+    if (operation.outcome() instanceof Outcome.Ok ok
+        && ok.result() instanceof CallResult.Found found) {
       return found.value();
     }
     return null;

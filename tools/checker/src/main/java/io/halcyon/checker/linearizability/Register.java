@@ -1,7 +1,7 @@
 package io.halcyon.checker.linearizability;
 
-import io.halcyon.checker.history.Answer;
 import io.halcyon.checker.history.Call;
+import io.halcyon.checker.history.CallResult;
 import io.halcyon.checker.history.Operation;
 import io.halcyon.checker.history.Outcome;
 import java.util.Objects;
@@ -31,7 +31,7 @@ public final class Register implements Specification<Register.Held> {
           case Call.Increment increment -> incremented(state, increment.delta());
         };
     return switch (operation.outcome()) {
-      case Outcome.Ok ok -> possible(state, operation.call(), ok.answer(), after) ? after : null;
+      case Outcome.Ok ok -> possible(state, operation.call(), ok.result(), after) ? after : null;
       case Outcome.Ambiguous _ -> after;
       case Outcome.Failed _ -> state;
     };
@@ -43,11 +43,11 @@ public final class Register implements Specification<Register.Held> {
       case Outcome.Failed _ -> true;
       case Outcome.Ambiguous _ -> operation.call().readOnly();
       case Outcome.Ok ok ->
-          switch (ok.answer()) {
-            case Answer.Found _ -> true;
-            case Answer.Existed existed -> !existed.existed();
-            case Answer.Swapped swapped -> !swapped.swapped();
-            case Answer.Done _, Answer.Counted _ -> false;
+          switch (ok.result()) {
+            case CallResult.Found _ -> true;
+            case CallResult.Existed existed -> !existed.existed();
+            case CallResult.Swapped swapped -> !swapped.swapped();
+            case CallResult.Done _, CallResult.Counted _ -> false;
           };
     };
   }
@@ -61,16 +61,16 @@ public final class Register implements Specification<Register.Held> {
     };
   }
 
-  private static boolean possible(Held before, Call call, Answer answer, Held after) {
-    return switch (answer) {
-      case Answer.Done _ -> true;
-      case Answer.Found found -> Objects.equals(before.value(), found.value());
-      case Answer.Existed existed -> (before.value() != null) == existed.existed();
-      case Answer.Swapped swapped ->
+  private static boolean possible(Held before, Call call, CallResult result, Held after) {
+    return switch (result) {
+      case CallResult.Done _ -> true;
+      case CallResult.Found found -> Objects.equals(before.value(), found.value());
+      case CallResult.Existed existed -> (before.value() != null) == existed.existed();
+      case CallResult.Swapped swapped ->
           swapped.swapped()
               == (call instanceof Call.CompareAndSet cas
                   && Objects.equals(before.value(), cas.expected()));
-      case Answer.Counted counted ->
+      case CallResult.Counted counted ->
           number(before) != null && Long.toString(counted.value()).equals(after.value());
     };
   }

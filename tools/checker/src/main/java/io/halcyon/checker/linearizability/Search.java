@@ -1,7 +1,7 @@
 package io.halcyon.checker.linearizability;
 
-import io.halcyon.checker.history.Answer;
 import io.halcyon.checker.history.Call;
+import io.halcyon.checker.history.CallResult;
 import io.halcyon.checker.history.Operation;
 import io.halcyon.checker.history.Outcome;
 import java.util.ArrayDeque;
@@ -124,12 +124,12 @@ final class Search<S> {
 
   private static int[] twins(List<Operation> ambiguous) {
     int[] twins = new int[ambiguous.size()];
-    record Kind(Call call, @Nullable Answer answer) {}
+    record Kind(Call call, @Nullable CallResult result) {}
     Map<Kind, Integer> last = new HashMap<>();
     for (int i = 0; i < twins.length; i++) {
       Operation operation = ambiguous.get(i);
-      Answer answer = operation.outcome() instanceof Outcome.Ok ok ? ok.answer() : null;
-      Integer twin = last.put(new Kind(operation.call(), answer), i);
+      CallResult result = operation.outcome() instanceof Outcome.Ok ok ? ok.result() : null;
+      Integer twin = last.put(new Kind(operation.call(), result), i);
       twins[i] = twin == null ? -1 : twin;
     }
     return twins;

@@ -18,7 +18,7 @@ record Bar(
     String kind =
         culprit
             ? "culprit"
-            : switch (transaction.fate()) {
+            : switch (transaction.outcome()) {
               case COMMITTED -> "ok";
               case ABORTED -> "aborted";
               case AMBIGUOUS -> "ambiguous";

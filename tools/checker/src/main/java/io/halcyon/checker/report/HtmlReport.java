@@ -102,19 +102,19 @@ public final class HtmlReport {
 
   /// Adds a section about something wrong that no checker finds.
   public HtmlReport problem(String name, String headline, List<String> lines) {
-    sections.add(new RemarkSection(name, Section.State.VIOLATED, headline, lines));
+    sections.add(new TextSection(name, Section.State.VIOLATED, headline, lines));
     return this;
   }
 
   /// Adds a section about something to know, which is not wrong.
   public HtmlReport remark(String name, String headline, List<String> lines) {
-    sections.add(new RemarkSection(name, Section.State.VALID, headline, lines));
+    sections.add(new TextSection(name, Section.State.VALID, headline, lines));
     return this;
   }
 
   /// Adds a section about something that could not be decided.
   public HtmlReport undecided(String name, String headline, List<String> lines) {
-    sections.add(new RemarkSection(name, Section.State.UNKNOWN, headline, lines));
+    sections.add(new TextSection(name, Section.State.UNKNOWN, headline, lines));
     return this;
   }
 

@@ -66,7 +66,7 @@ final class Edges {
     TreeMap<Long, List<Integer>> processes = new TreeMap<>();
     for (int i = 0; i < observations.happened.length; i++) {
       Transaction transaction = transaction(i);
-      if (transaction.fate() == Fate.COMMITTED && !transaction.stale()) {
+      if (transaction.outcome() == ClientOutcome.COMMITTED && !transaction.stale()) {
         processes.computeIfAbsent(transaction.process(), _ -> new ArrayList<>()).add(i);
       }
     }

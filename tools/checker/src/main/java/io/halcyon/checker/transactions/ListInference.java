@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// The longest list that any transaction read defines the order. Elements that were certainly
 /// appended but never read come after it.
 final class ListInference {
-  private static final int NOBODY = -1;
+  private static final int NO_WRITER = -1;
 
   private final Trace trace;
   private final Observations observations;
@@ -69,10 +69,10 @@ final class ListInference {
     for (int i = 0; i < size; i++) {
       boolean again = !met.add(longest.get(i));
       Trace.Write write = observations.effective(trace, longest.get(i));
-      writers[i] = write == null || again ? NOBODY : write.transaction();
+      writers[i] = write == null || again ? NO_WRITER : write.transaction();
     }
     for (int i = size - 1; i >= 0; i--) {
-      nextKnown[i] = writers[i] == NOBODY ? nextKnown[i + 1] : i;
+      nextKnown[i] = writers[i] == NO_WRITER ? nextKnown[i + 1] : i;
       garbage = trace.isGarbage(longest.get(i)) ? i : garbage;
       aborted = isAborted(longest.get(i)) ? i : aborted;
     }
@@ -97,7 +97,7 @@ final class ListInference {
   private boolean isAborted(long element) {
     Trace.Write write = trace.writer(element);
     return write != null
-        && observations.transactions.get(write.transaction()).fate() == Fate.ABORTED;
+        && observations.transactions.get(write.transaction()).outcome() == ClientOutcome.ABORTED;
   }
 
   private Transaction reader(Trace.ListSeen seen) {
@@ -228,7 +228,7 @@ final class ListInference {
     while (last >= 0 && isOwn(seen, read.get(last))) {
       last--;
     }
-    int writer = NOBODY;
+    int writer = NO_WRITER;
     if (last >= 0) {
       Trace.Write write = observations.effective(trace, read.get(last));
       if (write != null) {
@@ -296,9 +296,9 @@ final class ListInference {
   }
 
   private void addOrder() {
-    int before = NOBODY;
+    int before = NO_WRITER;
     for (int i = nextKnown[0]; i < longest.size(); i = nextKnown[i + 1]) {
-      if (before != NOBODY) {
+      if (before != NO_WRITER) {
         edges.add(
             writers[before],
             writers[i],
@@ -307,7 +307,7 @@ final class ListInference {
       }
       before = i;
     }
-    if (before != NOBODY) {
+    if (before != NO_WRITER) {
       for (Trace.Write write : unobserved) {
         edges.add(
             writers[before],

@@ -49,7 +49,7 @@ final class Observations {
   int observedCount() {
     int count = 0;
     for (int i = 0; i < happened.length; i++) {
-      count += happened[i] && transactions.get(i).fate() == Fate.AMBIGUOUS ? 1 : 0;
+      count += happened[i] && transactions.get(i).outcome() == ClientOutcome.AMBIGUOUS ? 1 : 0;
     }
     return count;
   }
@@ -78,7 +78,7 @@ final class Observations {
   private void findHappened() {
     ArrayDeque<Integer> open = new ArrayDeque<>();
     for (int i = 0; i < happened.length; i++) {
-      if (transactions.get(i).fate() == Fate.COMMITTED) {
+      if (transactions.get(i).outcome() == ClientOutcome.COMMITTED) {
         happened[i] = true;
         open.add(i);
       }
@@ -109,7 +109,7 @@ final class Observations {
     Trace.Write write = trace.writer(value);
     if (write != null
         && !happened[write.transaction()]
-        && transactions.get(write.transaction()).fate() == Fate.AMBIGUOUS) {
+        && transactions.get(write.transaction()).outcome() == ClientOutcome.AMBIGUOUS) {
       happened[write.transaction()] = true;
       open.add(write.transaction());
     }

@@ -87,7 +87,7 @@ final class RegisterInference {
     if (write == null) {
       return;
     }
-    if (transaction(write).fate() == Fate.ABORTED) {
+    if (transaction(write).outcome() == ClientOutcome.ABORTED) {
       aborted(seen, write);
       return;
     }

@@ -41,13 +41,14 @@ final class Trace {
   /// Adds a write. If several transactions wrote the same value, aborted ones are ignored in favor
   /// of others. If several remain, the value is untraceable.
   void wrote(Write write, List<Transaction> transactions) {
-    Fate fate = transactions.get(write.transaction()).fate();
-    hasAmbiguous |= fate == Fate.AMBIGUOUS;
+    ClientOutcome outcome = transactions.get(write.transaction()).outcome();
+    hasAmbiguous |= outcome == ClientOutcome.AMBIGUOUS;
     Write other = writes.putIfAbsent(write.value(), write);
-    if (other == null || (fate == Fate.ABORTED && other.transaction() != write.transaction())) {
+    if (other == null
+        || (outcome == ClientOutcome.ABORTED && other.transaction() != write.transaction())) {
       return;
     }
-    if (transactions.get(other.transaction()).fate() == Fate.ABORTED
+    if (transactions.get(other.transaction()).outcome() == ClientOutcome.ABORTED
         || (other.transaction() == write.transaction() && !list)) {
       writes.put(write.value(), write);
       return;

@@ -19,7 +19,7 @@ public record Transaction(
     long invokedNanos,
     long completedNanos,
     List<Action> actions,
-    Fate fate,
+    ClientOutcome outcome,
     boolean stale) {
   /// The end of what never ended.
   public static final long NEVER = Long.MAX_VALUE;
@@ -27,7 +27,7 @@ public record Transaction(
   /// @throws IllegalArgumentException if it ends before it begins, or is stale and writes
   public Transaction {
     actions = List.copyOf(actions);
-    if (fate == Fate.AMBIGUOUS) {
+    if (outcome == ClientOutcome.AMBIGUOUS) {
       completedNanos = NEVER;
     }
     if (completedNanos < invokedNanos) {
@@ -55,7 +55,7 @@ public record Transaction(
     text.append(" .. ").append(completedNanos == NEVER ? "?" : millis(completedNanos));
     text.append(" ms");
     text.append(
-        switch (fate) {
+        switch (outcome) {
           case COMMITTED -> "";
           case ABORTED -> ", aborted";
           case AMBIGUOUS -> ", ambiguous";

@@ -51,15 +51,15 @@ public final class TransactionChecker {
       }
     }
     int dependencies = edges.count();
-    new CycleHunt(edges, model, findings, searchStepsMax, EXAMPLES_MAX).run();
+    new CycleDetector(edges, model, findings, searchStepsMax, EXAMPLES_MAX).run();
     lostUpdates.report(findings);
     registers.forEach(RegisterInference::reportChangedReads);
     Verdict.Counts counts =
         new Verdict.Counts(
             history.transactions().size(),
-            history.count(Fate.COMMITTED),
-            history.count(Fate.ABORTED),
-            history.count(Fate.AMBIGUOUS),
+            history.count(ClientOutcome.COMMITTED),
+            history.count(ClientOutcome.ABORTED),
+            history.count(ClientOutcome.AMBIGUOUS),
             observations.observedCount(),
             dependencies);
     return new Verdict(model, counts, findings.all(), findings.gaps(), findings.notes());

@@ -38,8 +38,8 @@ public final class TransactionFormat {
       for (Action action : transaction.actions()) {
         append(fields(transaction.id(), action), out);
       }
-      Map<String, @Nullable Object> end = line(name(transaction.fate()), transaction.id());
-      if (transaction.fate() != Fate.AMBIGUOUS) {
+      Map<String, @Nullable Object> end = line(name(transaction.outcome()), transaction.id());
+      if (transaction.outcome() != ClientOutcome.AMBIGUOUS) {
         end.put("time", transaction.completedNanos());
       }
       append(end, out);
@@ -58,8 +58,8 @@ public final class TransactionFormat {
     return fields;
   }
 
-  private static String name(Fate fate) {
-    return switch (fate) {
+  private static String name(ClientOutcome outcome) {
+    return switch (outcome) {
       case COMMITTED -> "committed";
       case ABORTED -> "aborted";
       case AMBIGUOUS -> "ambiguous";
@@ -116,9 +116,9 @@ public final class TransactionFormat {
       throw new IllegalArgumentException("transaction " + id + " is not open");
     }
     switch (type) {
-      case "committed" -> draft.end(Fate.COMMITTED, fields.number("time"));
-      case "aborted" -> draft.end(Fate.ABORTED, fields.number("time"));
-      case "ambiguous" -> draft.end(Fate.AMBIGUOUS, Transaction.NEVER);
+      case "committed" -> draft.end(ClientOutcome.COMMITTED, fields.number("time"));
+      case "aborted" -> draft.end(ClientOutcome.ABORTED, fields.number("time"));
+      case "ambiguous" -> draft.end(ClientOutcome.AMBIGUOUS, Transaction.NEVER);
       default -> draft.actions.add(action(type, fields));
     }
   }
@@ -153,7 +153,7 @@ public final class TransactionFormat {
     private final long invokedNanos;
     private final boolean stale;
     private final List<Action> actions = new ArrayList<>();
-    private Fate fate = Fate.AMBIGUOUS;
+    private ClientOutcome outcome = ClientOutcome.AMBIGUOUS;
     private long completedNanos = Transaction.NEVER;
     private boolean ended;
 
@@ -165,15 +165,15 @@ public final class TransactionFormat {
     }
 
     /// Checks the transaction while its line is known.
-    void end(Fate how, long nanos) {
-      fate = how;
+    void end(ClientOutcome how, long nanos) {
+      outcome = how;
       completedNanos = nanos;
       ended = true;
       transaction();
     }
 
     Transaction transaction() {
-      return new Transaction(id, process, invokedNanos, completedNanos, actions, fate, stale);
+      return new Transaction(id, process, invokedNanos, completedNanos, actions, outcome, stale);
     }
   }
 }

@@ -18,10 +18,10 @@ public record TransactionHistory(List<Transaction> transactions) {
   }
 
   /// Returns how many transactions ended this way.
-  public int count(Fate fate) {
+  public int count(ClientOutcome outcome) {
     int count = 0;
     for (Transaction transaction : transactions) {
-      count += transaction.fate() == fate ? 1 : 0;
+      count += transaction.outcome() == outcome ? 1 : 0;
     }
     return count;
   }

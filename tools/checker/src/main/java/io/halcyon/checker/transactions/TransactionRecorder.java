@@ -57,7 +57,7 @@ public final class TransactionRecorder {
   public synchronized TransactionHistory history() {
     List<Transaction> all = new ArrayList<>(closed);
     for (Open each : open) {
-      all.add(each.ended(Fate.AMBIGUOUS, Transaction.NEVER));
+      all.add(each.ended(ClientOutcome.AMBIGUOUS, Transaction.NEVER));
     }
     all.sort(Comparator.comparingLong(Transaction::id));
     return new TransactionHistory(all);
@@ -96,17 +96,17 @@ public final class TransactionRecorder {
 
     /// @param nowNanos read after the commit response has arrived
     public void committed(long nowNanos) {
-      close(Fate.COMMITTED, nowNanos);
+      close(ClientOutcome.COMMITTED, nowNanos);
     }
 
     /// Records that the transaction certainly had no effect and never will.
     public void aborted(long nowNanos) {
-      close(Fate.ABORTED, nowNanos);
+      close(ClientOutcome.ABORTED, nowNanos);
     }
 
     /// Records that the commit may or may not take effect.
     public void ambiguous() {
-      close(Fate.AMBIGUOUS, Transaction.NEVER);
+      close(ClientOutcome.AMBIGUOUS, Transaction.NEVER);
     }
 
     /// Records any action.
@@ -120,18 +120,18 @@ public final class TransactionRecorder {
       }
     }
 
-    private void close(Fate fate, long nowNanos) {
+    private void close(ClientOutcome outcome, long nowNanos) {
       synchronized (TransactionRecorder.this) {
         if (!open.contains(this)) {
           throw new IllegalStateException("T" + id + " has ended");
         }
-        closed.add(ended(fate, nowNanos));
+        closed.add(ended(outcome, nowNanos));
         open.remove(this);
       }
     }
 
-    private Transaction ended(Fate fate, long nowNanos) {
-      return new Transaction(id, process, invokedNanos, nowNanos, actions, fate, stale);
+    private Transaction ended(ClientOutcome outcome, long nowNanos) {
+      return new Transaction(id, process, invokedNanos, nowNanos, actions, outcome, stale);
     }
   }
 }

@@ -1,7 +1,7 @@
 package io.halcyon.checker.workloads;
 
 import io.halcyon.checker.transactions.Action;
-import io.halcyon.checker.transactions.Fate;
+import io.halcyon.checker.transactions.ClientOutcome;
 import io.halcyon.checker.transactions.Transaction;
 import io.halcyon.checker.transactions.TransactionHistory;
 import java.util.HashMap;
@@ -22,17 +22,17 @@ public record BankCheck(Set<String> accounts, long total) implements WorkloadChe
 
   @Override
   public WorkloadVerdict check(TransactionHistory history) {
-    Problems problems = new Problems("bank");
-    problems.figure("reads of all accounts", 0);
+    ViolationCollector violations = new ViolationCollector("bank");
+    violations.figure("reads of all accounts", 0);
     for (Transaction transaction : history.transactions()) {
-      if (transaction.fate() == Fate.COMMITTED) {
-        check(transaction, problems);
+      if (transaction.outcome() == ClientOutcome.COMMITTED) {
+        check(transaction, violations);
       }
     }
-    return problems.verdict();
+    return violations.verdict();
   }
 
-  private void check(Transaction transaction, Problems problems) {
+  private void check(Transaction transaction, ViolationCollector violations) {
     Map<String, @Nullable Long> balances = balances(transaction);
     long sum = 0;
     boolean complete = balances.keySet().containsAll(accounts);
@@ -40,7 +40,7 @@ public record BankCheck(Set<String> accounts, long total) implements WorkloadChe
       Long value = balance.getValue();
       if (value == null) {
         if (complete) {
-          problems.add(
+          violations.add(
               "%s found account %s absent".formatted(transaction.name(), balance.getKey()),
               transaction);
           return;
@@ -49,15 +49,15 @@ public record BankCheck(Set<String> accounts, long total) implements WorkloadChe
       }
       sum += value;
       if (value < 0) {
-        problems.add(
+        violations.add(
             "%s found %d in account %s".formatted(transaction.name(), value, balance.getKey()),
             transaction);
       }
     }
     if (complete) {
-      problems.count("reads of all accounts");
+      violations.count("reads of all accounts");
       if (sum != total) {
-        problems.add(
+        violations.add(
             "%s found %d in all accounts together instead of %d"
                 .formatted(transaction.name(), sum, total),
             transaction);

@@ -1,7 +1,7 @@
 package io.halcyon.checker.workloads;
 
 import io.halcyon.checker.transactions.Action;
-import io.halcyon.checker.transactions.Fate;
+import io.halcyon.checker.transactions.ClientOutcome;
 import io.halcyon.checker.transactions.Transaction;
 import io.halcyon.checker.transactions.TransactionHistory;
 import java.util.ArrayList;
@@ -20,13 +20,13 @@ public record CausalReverseCheck() implements WorkloadCheck {
 
   @Override
   public WorkloadVerdict check(TransactionHistory history) {
-    Problems problems = new Problems("causal reverse");
-    problems.figure("reads", 0);
+    ViolationCollector violations = new ViolationCollector("causal reverse");
+    violations.figure("reads", 0);
     Map<String, List<Comment>> comments = new HashMap<>();
     for (Transaction transaction : history.transactions()) {
       for (Action action : transaction.actions()) {
         Comment comment = comment(transaction, action);
-        if (comment != null && transaction.fate() != Fate.ABORTED) {
+        if (comment != null && transaction.outcome() != ClientOutcome.ABORTED) {
           comments.computeIfAbsent(comment.key(), _ -> new ArrayList<>()).add(comment);
         }
       }
@@ -36,11 +36,11 @@ public record CausalReverseCheck() implements WorkloadCheck {
         .forEach(each ->
             each.sort(Comparator.comparingLong(comment -> comment.writer().completedNanos())));
     for (Transaction transaction : history.transactions()) {
-      if (transaction.fate() == Fate.COMMITTED) {
-        check(transaction, comments, problems);
+      if (transaction.outcome() == ClientOutcome.COMMITTED) {
+        check(transaction, comments, violations);
       }
     }
-    return problems.verdict();
+    return violations.verdict();
   }
 
   private static @Nullable Comment comment(Transaction writer, Action action) {
@@ -52,14 +52,14 @@ public record CausalReverseCheck() implements WorkloadCheck {
   }
 
   private static void check(
-      Transaction reader, Map<String, List<Comment>> comments, Problems problems) {
+      Transaction reader, Map<String, List<Comment>> comments, ViolationCollector violations) {
     Comment latestSeen = null;
     Comment firstMissed = null;
     for (Action action : reader.actions()) {
       if (!action.readOnly()) {
         continue;
       }
-      problems.count("reads");
+      violations.count("reads");
       for (Comment comment : comments.getOrDefault(action.key(), List.of())) {
         if (sees(action, comment)) {
           boolean later =
@@ -75,7 +75,7 @@ public record CausalReverseCheck() implements WorkloadCheck {
     if (latestSeen != null
         && firstMissed != null
         && firstMissed.writer().precedes(latestSeen.writer())) {
-      problems.add(
+      violations.add(
           "%s saw %s = %d of %s, but not %s = %d of %s, which had been answered before that began"
               .formatted(
                   reader.name(),

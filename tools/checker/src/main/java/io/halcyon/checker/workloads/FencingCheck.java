@@ -1,7 +1,7 @@
 package io.halcyon.checker.workloads;
 
 import io.halcyon.checker.transactions.Action;
-import io.halcyon.checker.transactions.Fate;
+import io.halcyon.checker.transactions.ClientOutcome;
 import io.halcyon.checker.transactions.Transaction;
 import io.halcyon.checker.transactions.TransactionHistory;
 import java.util.ArrayList;
@@ -51,39 +51,39 @@ public record FencingCheck() implements WorkloadCheck {
 
   @Override
   public WorkloadVerdict check(TransactionHistory history) {
-    Problems problems = new Problems("fencing");
+    ViolationCollector violations = new ViolationCollector("fencing");
     Map<String, List<Event>> events = new TreeMap<>();
     Set<String> locks = new TreeSet<>();
     for (Transaction transaction : history.transactions()) {
-      if (transaction.fate() == Fate.COMMITTED
+      if (transaction.outcome() == ClientOutcome.COMMITTED
           && !transaction.actions().isEmpty()
           && transaction.actions().getFirst() instanceof Action.Write(String key, long token)) {
         int space = key.indexOf(' ');
         events.computeIfAbsent(key, _ -> new ArrayList<>()).add(new Event(token, transaction));
         locks.add(key.substring(space + 1));
-        problems.count(key.substring(0, Math.max(0, space)));
+        violations.count(key.substring(0, Math.max(0, space)));
       }
     }
     for (String lock : locks) {
       NavigableMap<Long, Transaction> superseding =
-          checkGrants(events.getOrDefault(GRANTED + lock, List.of()), problems);
+          checkGrants(events.getOrDefault(GRANTED + lock, List.of()), violations);
       List<Event> writes = events.getOrDefault(ACCEPTED + lock, List.of());
-      checkWrites(writes, superseding, events.getOrDefault(REVOKED + lock, List.of()), problems);
-      checkOrder(writes, problems);
+      checkWrites(writes, superseding, events.getOrDefault(REVOKED + lock, List.of()), violations);
+      checkOrder(writes, violations);
     }
-    return problems.verdict();
+    return violations.verdict();
   }
 
   /// Returns for each token the grant of it, or of a greater one, that was answered first.
   private static NavigableMap<Long, Transaction> checkGrants(
-      List<Event> grants, Problems problems) {
+      List<Event> grants, ViolationCollector violations) {
     NavigableMap<Long, Transaction> first = new TreeMap<>();
     Transaction earliest = null;
     for (Event grant :
         grants.stream().sorted(Comparator.comparingLong(Event::token).reversed()).toList()) {
       Transaction own = grant.transaction();
       if (earliest != null && (first.containsKey(grant.token()) || earliest.precedes(own))) {
-        problems.add(
+        violations.add(
             "%s was granted token %d, which is not new".formatted(own.name(), grant.token()),
             earliest,
             own);
@@ -98,7 +98,7 @@ public record FencingCheck() implements WorkloadCheck {
       List<Event> writes,
       NavigableMap<Long, Transaction> grants,
       List<Event> revocations,
-      Problems problems) {
+      ViolationCollector violations) {
     Map<Long, Transaction> revoked = new HashMap<>();
     revocations.forEach(
         each -> revoked.merge(each.token(), each.transaction(), FencingCheck::earlier));
@@ -109,7 +109,7 @@ public record FencingCheck() implements WorkloadCheck {
         end = end == null ? successor.getValue() : earlier(end, successor.getValue());
       }
       if (end != null && end.precedes(write.transaction())) {
-        problems.add(
+        violations.add(
             "%s wrote under token %d, which was stale since %s"
                 .formatted(write.transaction().name(), write.token(), end.name()),
             end,
@@ -118,14 +118,14 @@ public record FencingCheck() implements WorkloadCheck {
     }
   }
 
-  private static void checkOrder(List<Event> writes, Problems problems) {
+  private static void checkOrder(List<Event> writes, ViolationCollector violations) {
     List<Event> ordered =
         writes.stream().sorted(Comparator.comparingLong(FencingCheck::position)).toList();
     for (int i = 1; i < ordered.size(); i++) {
       Event before = ordered.get(i - 1);
       Event after = ordered.get(i);
       if (after.token() < before.token() || position(after) == position(before)) {
-        problems.add(
+        violations.add(
             "%s set the counter to %d under token %d, after %d under token %d"
                 .formatted(
                     after.transaction().name(),

@@ -1,7 +1,7 @@
 package io.halcyon.checker.workloads;
 
 import io.halcyon.checker.transactions.Action;
-import io.halcyon.checker.transactions.Fate;
+import io.halcyon.checker.transactions.ClientOutcome;
 import io.halcyon.checker.transactions.Transaction;
 import io.halcyon.checker.transactions.TransactionHistory;
 import java.util.ArrayList;
@@ -23,8 +23,8 @@ public record LongForkCheck() implements WorkloadCheck {
   ///   forks
   @Override
   public WorkloadVerdict check(TransactionHistory history) {
-    Problems problems = new Problems("long fork");
-    problems.figure("reads", 0);
+    ViolationCollector violations = new ViolationCollector("long fork");
+    violations.figure("reads", 0);
     Set<String> written = new HashSet<>();
     Map<Set<String>, List<View>> groups = new HashMap<>();
     for (Transaction transaction : history.transactions()) {
@@ -32,7 +32,7 @@ public record LongForkCheck() implements WorkloadCheck {
       Set<String> present = new TreeSet<>();
       for (Action action : transaction.actions()) {
         if (action instanceof Action.Write write
-            && transaction.fate() != Fate.ABORTED
+            && transaction.outcome() != ClientOutcome.ABORTED
             && !written.add(write.key())) {
           throw new IllegalArgumentException("register " + write.key() + " is written twice");
         }
@@ -40,17 +40,17 @@ public record LongForkCheck() implements WorkloadCheck {
           present.add(read.key());
         }
       }
-      if (keys.size() > 1 && transaction.fate() == Fate.COMMITTED) {
-        problems.count("reads");
+      if (keys.size() > 1 && transaction.outcome() == ClientOutcome.COMMITTED) {
+        violations.count("reads");
         groups.computeIfAbsent(keys, _ -> new ArrayList<>()).add(new View(transaction, present));
       }
     }
-    groups.values().forEach(views -> check(views, problems));
-    return problems.verdict();
+    groups.values().forEach(views -> check(views, violations));
+    return violations.verdict();
   }
 
   /// Views that contain each other pairwise form a chain when sorted by size.
-  private static void check(List<View> views, Problems problems) {
+  private static void check(List<View> views, ViolationCollector violations) {
     views.sort(
         Comparator.<View>comparingInt(view -> view.present().size())
             .thenComparingLong(view -> view.reader().id()));
@@ -62,7 +62,7 @@ public record LongForkCheck() implements WorkloadCheck {
         onlyLess.removeAll(more.present());
         Set<String> onlyMore = new TreeSet<>(more.present());
         onlyMore.removeAll(less.present());
-        problems.add(
+        violations.add(
             "%s saw %s and not %s, %s the other way round"
                 .formatted(less.reader().name(), onlyLess, onlyMore, more.reader().name()),
             less.reader(),

@@ -1,7 +1,7 @@
 package io.halcyon.checker.workloads;
 
 import io.halcyon.checker.transactions.Action;
-import io.halcyon.checker.transactions.Fate;
+import io.halcyon.checker.transactions.ClientOutcome;
 import io.halcyon.checker.transactions.Transaction;
 import io.halcyon.checker.transactions.TransactionHistory;
 import java.util.ArrayList;
@@ -20,32 +20,32 @@ public record MonotonicCheck() implements WorkloadCheck {
 
   @Override
   public WorkloadVerdict check(TransactionHistory history) {
-    Problems problems = new Problems("monotonic");
-    problems.figure("reads", 0);
+    ViolationCollector violations = new ViolationCollector("monotonic");
+    violations.figure("reads", 0);
     Map<String, List<Sight>> reads = new TreeMap<>();
     Map<String, List<Sight>> known = new HashMap<>();
     for (Transaction transaction : history.transactions()) {
-      if (transaction.fate() == Fate.COMMITTED) {
-        collect(transaction, reads, known, problems);
+      if (transaction.outcome() == ClientOutcome.COMMITTED) {
+        collect(transaction, reads, known, violations);
       }
     }
     reads.forEach((key, sights) -> {
-      checkRealTime(sights, known.getOrDefault(key, List.of()), problems);
-      checkProcesses(sights, problems);
+      checkRealTime(sights, known.getOrDefault(key, List.of()), violations);
+      checkProcesses(sights, violations);
     });
-    return problems.verdict();
+    return violations.verdict();
   }
 
   private static void collect(
       Transaction transaction,
       Map<String, List<Sight>> reads,
       Map<String, List<Sight>> known,
-      Problems problems) {
+      ViolationCollector violations) {
     for (Action action : transaction.actions()) {
       if (action instanceof Action.Read read) {
         Long value = read.value();
         Sight sight = new Sight(transaction, read.key(), value == null ? Long.MIN_VALUE : value);
-        problems.count("reads");
+        violations.count("reads");
         reads.computeIfAbsent(read.key(), _ -> new ArrayList<>()).add(sight);
         known.computeIfAbsent(read.key(), _ -> new ArrayList<>()).add(sight);
       } else if (action instanceof Action.Write write) {
@@ -56,7 +56,8 @@ public record MonotonicCheck() implements WorkloadCheck {
     }
   }
 
-  private static void checkRealTime(List<Sight> reads, List<Sight> known, Problems problems) {
+  private static void checkRealTime(
+      List<Sight> reads, List<Sight> known, ViolationCollector violations) {
     List<Sight> byEnd = new ArrayList<>(known);
     byEnd.sort(Comparator.comparingLong(sight -> sight.transaction().completedNanos()));
     List<Sight> byBegin = new ArrayList<>(reads);
@@ -70,12 +71,12 @@ public record MonotonicCheck() implements WorkloadCheck {
         greatest = greatest == null || next.value() > greatest.value() ? next : greatest;
       }
       if (greatest != null && read.value() < greatest.value()) {
-        report(greatest, read, "knew it to be", problems);
+        report(greatest, read, "knew it to be", violations);
       }
     }
   }
 
-  private static void checkProcesses(List<Sight> reads, Problems problems) {
+  private static void checkProcesses(List<Sight> reads, ViolationCollector violations) {
     List<Sight> inOrder = new ArrayList<>(reads);
     inOrder.sort(Comparator.comparingLong(sight -> sight.transaction().invokedNanos()));
     Map<Long, Sight> last = new HashMap<>();
@@ -87,13 +88,13 @@ public record MonotonicCheck() implements WorkloadCheck {
           && (stale
               || before.transaction().stale()
               || !before.transaction().precedes(read.transaction()))) {
-        report(before, read, "of the same process had read", problems);
+        report(before, read, "of the same process had read", violations);
       }
     }
   }
 
-  private static void report(Sight before, Sight after, String how, Problems problems) {
-    problems.add(
+  private static void report(Sight before, Sight after, String how, ViolationCollector violations) {
+    violations.add(
         "%s read %s = %s after %s %s %d"
             .formatted(
                 after.transaction().name(),

@@ -1,7 +1,7 @@
 package io.halcyon.checker.workloads;
 
 import io.halcyon.checker.transactions.Action;
-import io.halcyon.checker.transactions.Fate;
+import io.halcyon.checker.transactions.ClientOutcome;
 import io.halcyon.checker.transactions.Transaction;
 import io.halcyon.checker.transactions.TransactionHistory;
 import java.util.ArrayList;
@@ -18,15 +18,15 @@ import java.util.TreeMap;
 public record QueueCheck(String queue, String taken, boolean drained) implements WorkloadCheck {
   @Override
   public WorkloadVerdict check(TransactionHistory history) {
-    Problems problems = new Problems("queue " + queue);
+    ViolationCollector violations = new ViolationCollector("queue " + queue);
     Map<Long, List<Transaction>> puts = appends(history, queue);
     Map<Long, List<Transaction>> takes = appends(history, taken);
     for (String figure : List.of("put", "taken", "perhaps taken", "left")) {
-      problems.figure(figure, 0);
+      violations.figure(figure, 0);
     }
-    takes.forEach((element, takers) -> checkTakers(element, takers, puts, problems));
-    puts.forEach((element, putters) -> checkLeft(element, putters, takes, problems));
-    return problems.verdict();
+    takes.forEach((element, takers) -> checkTakers(element, takers, puts, violations));
+    puts.forEach((element, putters) -> checkLeft(element, putters, takes, violations));
+    return violations.verdict();
   }
 
   private static Map<Long, List<Transaction>> appends(TransactionHistory history, String key) {
@@ -41,25 +41,26 @@ public record QueueCheck(String queue, String taken, boolean drained) implements
     return appends;
   }
 
-  private static boolean any(List<Transaction> transactions, Fate fate) {
-    return transactions.stream().anyMatch(each -> each.fate() == fate);
+  private static boolean any(List<Transaction> transactions, ClientOutcome outcome) {
+    return transactions.stream().anyMatch(each -> each.outcome() == outcome);
   }
 
   private static void checkTakers(
       long element,
       List<Transaction> takers,
       Map<Long, List<Transaction>> puts,
-      Problems problems) {
-    List<Transaction> sure = takers.stream().filter(each -> each.fate() == Fate.COMMITTED).toList();
+      ViolationCollector violations) {
+    List<Transaction> sure =
+        takers.stream().filter(each -> each.outcome() == ClientOutcome.COMMITTED).toList();
     if (sure.isEmpty()) {
-      if (any(takers, Fate.AMBIGUOUS)) {
-        problems.count("perhaps taken");
+      if (any(takers, ClientOutcome.AMBIGUOUS)) {
+        violations.count("perhaps taken");
       }
       return;
     }
-    problems.count("taken");
+    violations.count("taken");
     for (int i = 1; i < sure.size(); i++) {
-      problems.add(
+      violations.add(
           "%d was taken by %s and by %s"
               .formatted(element, sure.get(i - 1).name(), sure.get(i).name()),
           sure.get(i - 1),
@@ -67,13 +68,13 @@ public record QueueCheck(String queue, String taken, boolean drained) implements
     }
     List<Transaction> putters =
         puts.getOrDefault(element, List.of()).stream()
-            .filter(each -> each.fate() != Fate.ABORTED)
+            .filter(each -> each.outcome() != ClientOutcome.ABORTED)
             .toList();
     Transaction taker = sure.getFirst();
     if (putters.isEmpty()) {
-      problems.add("%s took %d, which nobody put in".formatted(taker.name(), element), taker);
+      violations.add("%s took %d, which nobody put in".formatted(taker.name(), element), taker);
     } else if (putters.stream().allMatch(taker::precedes)) {
-      problems.add(
+      violations.add(
           "%s took %d before %s put it in"
               .formatted(taker.name(), element, putters.getFirst().name()),
           taker,
@@ -85,18 +86,18 @@ public record QueueCheck(String queue, String taken, boolean drained) implements
       long element,
       List<Transaction> putters,
       Map<Long, List<Transaction>> takes,
-      Problems problems) {
-    if (!any(putters, Fate.COMMITTED)) {
+      ViolationCollector violations) {
+    if (!any(putters, ClientOutcome.COMMITTED)) {
       return;
     }
-    problems.count("put");
+    violations.count("put");
     List<Transaction> takers = takes.getOrDefault(element, List.of());
-    if (any(takers, Fate.COMMITTED) || any(takers, Fate.AMBIGUOUS)) {
+    if (any(takers, ClientOutcome.COMMITTED) || any(takers, ClientOutcome.AMBIGUOUS)) {
       return;
     }
-    problems.count("left");
+    violations.count("left");
     if (drained) {
-      problems.add(
+      violations.add(
           "%d is lost: %s put it in and nobody took it"
               .formatted(element, putters.getFirst().name()),
           putters.getFirst());

@@ -19,7 +19,7 @@ public record SequenceCheck(String key, boolean acrossProcesses) implements Work
 
   @Override
   public WorkloadVerdict check(TransactionHistory history) {
-    Problems problems = new Problems("sequence " + key);
+    ViolationCollector violations = new ViolationCollector("sequence " + key);
     Map<Long, Transaction> owners = new HashMap<>();
     List<Taken> taken = new ArrayList<>();
     for (Transaction transaction : history.transactions()) {
@@ -28,7 +28,7 @@ public record SequenceCheck(String key, boolean acrossProcesses) implements Work
           taken.add(new Taken(transaction, append.element(), taken.size()));
           Transaction other = owners.putIfAbsent(append.element(), transaction);
           if (other != null) {
-            problems.add(
+            violations.add(
                 "%d was given to %s and to %s"
                     .formatted(append.element(), other.name(), transaction.name()),
                 other,
@@ -37,15 +37,15 @@ public record SequenceCheck(String key, boolean acrossProcesses) implements Work
         }
       }
     }
-    problems.figure("values", taken.size());
-    checkProcesses(taken, problems);
+    violations.figure("values", taken.size());
+    checkProcesses(taken, violations);
     if (acrossProcesses) {
-      checkRealTime(taken, problems);
+      checkRealTime(taken, violations);
     }
-    return problems.verdict();
+    return violations.verdict();
   }
 
-  private static void checkProcesses(List<Taken> taken, Problems problems) {
+  private static void checkProcesses(List<Taken> taken, ViolationCollector violations) {
     List<Taken> inOrder = new ArrayList<>(taken);
     inOrder.sort(
         Comparator.<Taken>comparingLong(each -> each.by().invokedNanos())
@@ -54,12 +54,12 @@ public record SequenceCheck(String key, boolean acrossProcesses) implements Work
     for (Taken each : inOrder) {
       Taken before = last.put(each.by().process(), each);
       if (before != null && each.value() < before.value()) {
-        report(before, each, problems);
+        report(before, each, violations);
       }
     }
   }
 
-  private static void checkRealTime(List<Taken> taken, Problems problems) {
+  private static void checkRealTime(List<Taken> taken, ViolationCollector violations) {
     List<Taken> byEnd = new ArrayList<>(taken);
     byEnd.sort(Comparator.comparingLong(each -> each.by().completedNanos()));
     List<Taken> byBegin = new ArrayList<>(taken);
@@ -74,13 +74,13 @@ public record SequenceCheck(String key, boolean acrossProcesses) implements Work
       if (greatest != null
           && each.value() < greatest.value()
           && greatest.by().process() != each.by().process()) {
-        report(greatest, each, problems);
+        report(greatest, each, violations);
       }
     }
   }
 
-  private static void report(Taken before, Taken after, Problems problems) {
-    problems.add(
+  private static void report(Taken before, Taken after, ViolationCollector violations) {
+    violations.add(
         "%s was given %d after %s had been given %d"
             .formatted(after.by().name(), after.value(), before.by().name(), before.value()),
         before.by(),

@@ -1,8 +1,8 @@
 package io.halcyon.checker.workloads;
 
 import io.halcyon.checker.transactions.Action;
+import io.halcyon.checker.transactions.ClientOutcome;
 import io.halcyon.checker.transactions.Elements;
-import io.halcyon.checker.transactions.Fate;
 import io.halcyon.checker.transactions.Transaction;
 import io.halcyon.checker.transactions.TransactionHistory;
 import java.util.ArrayList;
@@ -24,9 +24,9 @@ public record SetCheck(String key, boolean staleRefused) implements WorkloadChec
 
   @Override
   public WorkloadVerdict check(TransactionHistory history) {
-    Problems problems = new Problems("set " + key);
+    ViolationCollector violations = new ViolationCollector("set " + key);
     for (String figure : List.of("added", "lost", "stale", "never read")) {
-      problems.figure(figure, 0);
+      violations.figure(figure, 0);
     }
     Map<Long, Transaction> adders = new HashMap<>();
     List<Seen> reads = new ArrayList<>();
@@ -37,45 +37,48 @@ public record SetCheck(String key, boolean staleRefused) implements WorkloadChec
         }
         if (action instanceof Action.ReadList read
             && read.key().equals(key)
-            && transaction.fate() == Fate.COMMITTED) {
-          reads.add(new Seen(transaction, distinct(transaction, read.elements(), problems)));
+            && transaction.outcome() == ClientOutcome.COMMITTED) {
+          reads.add(new Seen(transaction, distinct(transaction, read.elements(), violations)));
         }
       }
     }
     reads.sort(Comparator.comparingLong(seen -> seen.reader().invokedNanos()));
     for (Seen seen : reads) {
-      checkOrigins(seen, adders, problems);
+      checkOrigins(seen, adders, violations);
     }
     List<Seen> fresh = reads.stream().filter(seen -> !seen.reader().stale()).toList();
-    adders.forEach((element, adder) -> checkElement(element, adder, fresh, problems));
-    return problems.verdict();
+    adders.forEach((element, adder) -> checkElement(element, adder, fresh, violations));
+    return violations.verdict();
   }
 
   /// Returns which of two transactions that added the same element is more likely to have taken
   /// effect.
   private static Transaction likelier(Transaction one, Transaction other) {
-    return one.fate().compareTo(other.fate()) <= 0 && one.fate() != Fate.ABORTED ? one : other;
+    return one.outcome().compareTo(other.outcome()) <= 0 && one.outcome() != ClientOutcome.ABORTED
+        ? one
+        : other;
   }
 
-  private Set<Long> distinct(Transaction reader, Elements elements, Problems problems) {
+  private Set<Long> distinct(Transaction reader, Elements elements, ViolationCollector violations) {
     Set<Long> distinct = new HashSet<>();
     for (int i = 0; i < elements.size(); i++) {
       if (!distinct.add(elements.get(i))) {
-        problems.add("%s read %d twice".formatted(reader.name(), elements.get(i)), reader);
+        violations.add("%s read %d twice".formatted(reader.name(), elements.get(i)), reader);
       }
     }
     return distinct;
   }
 
-  private static void checkOrigins(Seen seen, Map<Long, Transaction> adders, Problems problems) {
+  private static void checkOrigins(
+      Seen seen, Map<Long, Transaction> adders, ViolationCollector violations) {
     for (long element : seen.elements()) {
       Transaction adder = adders.get(element);
       if (adder == null) {
-        problems.add(
+        violations.add(
             "%s read %d, which nobody added".formatted(seen.reader().name(), element),
             seen.reader());
-      } else if (adder.fate() == Fate.ABORTED) {
-        problems.add(
+      } else if (adder.outcome() == ClientOutcome.ABORTED) {
+        violations.add(
             "%s read %d, which %s added and aborted"
                 .formatted(seen.reader().name(), element, adder.name()),
             adder,
@@ -84,8 +87,9 @@ public record SetCheck(String key, boolean staleRefused) implements WorkloadChec
     }
   }
 
-  private void checkElement(long element, Transaction adder, List<Seen> reads, Problems problems) {
-    if (adder.fate() == Fate.ABORTED) {
+  private void checkElement(
+      long element, Transaction adder, List<Seen> reads, ViolationCollector violations) {
+    if (adder.outcome() == ClientOutcome.ABORTED) {
       return;
     }
     Transaction witness = adder;
@@ -98,7 +102,7 @@ public record SetCheck(String key, boolean staleRefused) implements WorkloadChec
     if (witness.completedNanos() == Transaction.NEVER) {
       return;
     }
-    problems.count("added");
+    violations.count("added");
     Seen last = null;
     Seen missing = null;
     boolean absentAtLast = false;
@@ -110,21 +114,21 @@ public record SetCheck(String key, boolean staleRefused) implements WorkloadChec
       }
     }
     if (last == null) {
-      problems.count("never read");
+      violations.count("never read");
     } else if (absentAtLast) {
-      problems.count("lost");
-      report(element, witness, last, "lost", problems);
+      violations.count("lost");
+      report(element, witness, last, "lost", violations);
     } else if (missing != null) {
-      problems.count("stale");
+      violations.count("stale");
       if (staleRefused) {
-        report(element, witness, missing, "missing for a while", problems);
+        report(element, witness, missing, "missing for a while", violations);
       }
     }
   }
 
   private static void report(
-      long element, Transaction witness, Seen without, String what, Problems problems) {
-    problems.add(
+      long element, Transaction witness, Seen without, String what, ViolationCollector violations) {
+    violations.add(
         "%d is %s: %s knew it before %s began, which read the set without it"
             .formatted(element, what, witness.name(), without.reader().name()),
         witness,

@@ -1,7 +1,7 @@
 package io.halcyon.checker.workloads;
 
 import io.halcyon.checker.transactions.Action;
-import io.halcyon.checker.transactions.Fate;
+import io.halcyon.checker.transactions.ClientOutcome;
 import io.halcyon.checker.transactions.Transaction;
 import io.halcyon.checker.transactions.TransactionHistory;
 import java.util.HashMap;
@@ -15,26 +15,27 @@ public record UniqueCheck(String prefix) implements WorkloadCheck {
 
   @Override
   public WorkloadVerdict check(TransactionHistory history) {
-    Problems problems = new Problems("unique " + prefix);
-    problems.figure("rows", 0);
+    ViolationCollector violations = new ViolationCollector("unique " + prefix);
+    violations.figure("rows", 0);
     Map<Long, Row> rows = new HashMap<>();
     for (Transaction transaction : history.transactions()) {
-      if (transaction.fate() == Fate.COMMITTED) {
-        checkInserts(transaction, rows, problems);
-        checkReads(transaction, problems);
+      if (transaction.outcome() == ClientOutcome.COMMITTED) {
+        checkInserts(transaction, rows, violations);
+        checkReads(transaction, violations);
       }
     }
-    return problems.verdict();
+    return violations.verdict();
   }
 
-  private void checkInserts(Transaction transaction, Map<Long, Row> rows, Problems problems) {
+  private void checkInserts(
+      Transaction transaction, Map<Long, Row> rows, ViolationCollector violations) {
     for (Action action : transaction.actions()) {
       if (action instanceof Action.Write write && write.key().startsWith(prefix)) {
         Row other = rows.putIfAbsent(write.value(), new Row(write.key(), transaction));
         if (other == null) {
-          problems.count("rows");
+          violations.count("rows");
         } else if (!other.key().equals(write.key())) {
-          problems.add(
+          violations.add(
               "%s inserted %d as %s and %s as %s"
                   .formatted(
                       other.transaction().name(),
@@ -49,14 +50,14 @@ public record UniqueCheck(String prefix) implements WorkloadCheck {
     }
   }
 
-  private void checkReads(Transaction transaction, Problems problems) {
+  private void checkReads(Transaction transaction, ViolationCollector violations) {
     Map<Long, String> seen = new HashMap<>();
     for (Action action : transaction.actions()) {
       if (action instanceof Action.Read read && read.key().startsWith(prefix)) {
         Long value = read.value();
         String other = value == null ? null : seen.putIfAbsent(value, read.key());
         if (other != null && !other.equals(read.key())) {
-          problems.add(
+          violations.add(
               "%s read %d in %s and in %s".formatted(transaction.name(), value, other, read.key()),
               transaction);
         }

@@ -1,7 +1,7 @@
 package io.halcyon.checker.workloads;
 
 import io.halcyon.checker.transactions.Action;
-import io.halcyon.checker.transactions.Fate;
+import io.halcyon.checker.transactions.ClientOutcome;
 import io.halcyon.checker.transactions.Transaction;
 import io.halcyon.checker.transactions.TransactionHistory;
 import java.util.HashMap;
@@ -17,24 +17,27 @@ import java.util.function.UnaryOperator;
 public record WriteSkewCheck(UnaryOperator<String> groupOf) implements WorkloadCheck {
   @Override
   public WorkloadVerdict check(TransactionHistory history) {
-    Problems problems = new Problems("write skew");
-    problems.figure("groups written", 0);
+    ViolationCollector violations = new ViolationCollector("write skew");
+    violations.figure("groups written", 0);
     Map<String, Transaction> winners = new HashMap<>();
     for (Transaction transaction : history.transactions()) {
-      if (transaction.fate() == Fate.COMMITTED) {
-        guarded(transaction).forEach(group -> check(group, transaction, winners, problems));
+      if (transaction.outcome() == ClientOutcome.COMMITTED) {
+        guarded(transaction).forEach(group -> check(group, transaction, winners, violations));
       }
     }
-    return problems.verdict();
+    return violations.verdict();
   }
 
   private static void check(
-      String group, Transaction transaction, Map<String, Transaction> winners, Problems problems) {
+      String group,
+      Transaction transaction,
+      Map<String, Transaction> winners,
+      ViolationCollector violations) {
     Transaction other = winners.putIfAbsent(group, transaction);
     if (other == null) {
-      problems.count("groups written");
+      violations.count("groups written");
     } else {
-      problems.add(
+      violations.add(
           "%s and %s both found group %s empty and wrote to it"
               .formatted(other.name(), transaction.name(), group),
           other,

@@ -11,17 +11,19 @@ import org.junit.jupiter.api.Test;
 class HistoryFormatTest {
   private static final List<Operation> EVERY_KIND =
       List.of(
-          Operation.ok(1, "k", new Call.Get(), 0, 5, new Answer.Found(null)),
-          Operation.ok(1, "k", new Call.Get(), 5, 5, new Answer.Found("a\"\\\n\u0001é")),
-          Operation.ok(1, "k", new Call.Put("v"), 5, 6, new Answer.Done()),
-          Operation.ok(1, "k", new Call.Delete(), 6, 7, new Answer.Existed(true)),
-          Operation.ok(1, "k", new Call.Delete(), 8, 9, new Answer.Done()),
-          Operation.ok(1, "k", new Call.CompareAndSet(null, "x"), 10, 11, new Answer.Swapped(true)),
-          Operation.ok(1, "k", new Call.CompareAndSet("y", "x"), 12, 13, new Answer.Swapped(false)),
-          Operation.ok(1, "k", new Call.Increment(-3), 14, 15, new Answer.Counted(-3)),
+          Operation.ok(1, "k", new Call.Get(), 0, 5, new CallResult.Found(null)),
+          Operation.ok(1, "k", new Call.Get(), 5, 5, new CallResult.Found("a\"\\\n\u0001é")),
+          Operation.ok(1, "k", new Call.Put("v"), 5, 6, new CallResult.Done()),
+          Operation.ok(1, "k", new Call.Delete(), 6, 7, new CallResult.Existed(true)),
+          Operation.ok(1, "k", new Call.Delete(), 8, 9, new CallResult.Done()),
+          Operation.ok(
+              1, "k", new Call.CompareAndSet(null, "x"), 10, 11, new CallResult.Swapped(true)),
+          Operation.ok(
+              1, "k", new Call.CompareAndSet("y", "x"), 12, 13, new CallResult.Swapped(false)),
+          Operation.ok(1, "k", new Call.Increment(-3), 14, 15, new CallResult.Counted(-3)),
           new Operation(2, "k2", new Call.Put("w"), 3, 9, new Outcome.Failed("refused")),
           new Operation(2, "k2", new Call.Put("w"), 10, 12, new Outcome.Ambiguous("timeout")),
-          Operation.ok(2, "k2", new Call.Get(), 13, 14, new Answer.Found("w")));
+          Operation.ok(2, "k2", new Call.Get(), 13, 14, new CallResult.Found("w")));
 
   @Test
   void everyKindOfOperationSurvivesWritingAndReading() throws IOException {
@@ -71,11 +73,11 @@ class HistoryFormatTest {
     HistoryRecorder recorder = new HistoryRecorder(2);
     long first = recorder.invoked(1, "k", new Call.Put("a"), 10);
     recorder.invoked(2, "k", new Call.Put("b"), 11);
-    recorder.completed(first, new Outcome.Ok(new Answer.Done()), 20);
+    recorder.completed(first, new Outcome.Ok(new CallResult.Done()), 20);
 
     assertThat(recorder.history().operations())
         .containsExactly(
-            Operation.ok(1, "k", new Call.Put("a"), 10, 20, new Answer.Done()),
+            Operation.ok(1, "k", new Call.Put("a"), 10, 20, new CallResult.Done()),
             Operation.ambiguous(2, "k", new Call.Put("b"), 11));
     assertThatThrownBy(() -> recorder.invoked(3, "k", new Call.Get(), 30))
         .isInstanceOf(IllegalStateException.class);
@@ -83,9 +85,9 @@ class HistoryFormatTest {
 
   @Test
   void anAnswerThatDoesNotFitItsCallIsRefused() {
-    assertThatThrownBy(() -> Operation.ok(1, "k", new Call.Get(), 0, 1, new Answer.Counted(1)))
+    assertThatThrownBy(() -> Operation.ok(1, "k", new Call.Get(), 0, 1, new CallResult.Counted(1)))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> Operation.ok(1, "k", new Call.Get(), 2, 1, new Answer.Found("v")))
+    assertThatThrownBy(() -> Operation.ok(1, "k", new Call.Get(), 2, 1, new CallResult.Found("v")))
         .isInstanceOf(IllegalArgumentException.class);
   }
 }

@@ -1,7 +1,7 @@
 package io.halcyon.checker.linearizability;
 
-import io.halcyon.checker.history.Answer;
 import io.halcyon.checker.history.Call;
+import io.halcyon.checker.history.CallResult;
 import io.halcyon.checker.history.Operation;
 import io.halcyon.checker.history.Outcome;
 import java.util.ArrayList;
@@ -104,12 +104,14 @@ final class Histories {
   private static Outcome outcome(Call call, @Nullable String state) {
     return new Outcome.Ok(
         switch (call) {
-          case Call.Get _ -> new Answer.Found(state);
-          case Call.Put _ -> new Answer.Done();
-          case Call.Delete _ -> new Answer.Existed(state != null);
-          case Call.CompareAndSet cas -> new Answer.Swapped(Objects.equals(cas.expected(), state));
+          case Call.Get _ -> new CallResult.Found(state);
+          case Call.Put _ -> new CallResult.Done();
+          case Call.Delete _ -> new CallResult.Existed(state != null);
+          case Call.CompareAndSet cas ->
+              new CallResult.Swapped(Objects.equals(cas.expected(), state));
           case Call.Increment increment ->
-              new Answer.Counted(Long.parseLong(Objects.requireNonNull(after(increment, state))));
+              new CallResult.Counted(
+                  Long.parseLong(Objects.requireNonNull(after(increment, state))));
         });
   }
 

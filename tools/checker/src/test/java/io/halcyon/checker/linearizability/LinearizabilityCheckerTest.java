@@ -2,8 +2,8 @@ package io.halcyon.checker.linearizability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.checker.history.Answer;
 import io.halcyon.checker.history.Call;
+import io.halcyon.checker.history.CallResult;
 import io.halcyon.checker.history.History;
 import io.halcyon.checker.history.Operation;
 import io.halcyon.checker.history.Outcome;
@@ -19,15 +19,16 @@ class LinearizabilityCheckerTest {
   private long process;
 
   private Operation put(long from, long to, String value) {
-    return Operation.ok(process++, "k", new Call.Put(value), from, to, new Answer.Done());
+    return Operation.ok(process++, "k", new Call.Put(value), from, to, new CallResult.Done());
   }
 
   private Operation get(long from, long to, @Nullable String value) {
-    return Operation.ok(process++, "k", new Call.Get(), from, to, new Answer.Found(value));
+    return Operation.ok(process++, "k", new Call.Get(), from, to, new CallResult.Found(value));
   }
 
   private Operation delete(long from, long to, boolean existed) {
-    return Operation.ok(process++, "k", new Call.Delete(), from, to, new Answer.Existed(existed));
+    return Operation.ok(
+        process++, "k", new Call.Delete(), from, to, new CallResult.Existed(existed));
   }
 
   private Operation cas(
@@ -38,12 +39,12 @@ class LinearizabilityCheckerTest {
         new Call.CompareAndSet(expected, value),
         from,
         to,
-        new Answer.Swapped(swapped));
+        new CallResult.Swapped(swapped));
   }
 
   private Operation increment(long from, long to, long counted) {
     return Operation.ok(
-        process++, "k", new Call.Increment(1), from, to, new Answer.Counted(counted));
+        process++, "k", new Call.Increment(1), from, to, new CallResult.Counted(counted));
   }
 
   private Operation lost(long from, Call call) {
@@ -184,7 +185,7 @@ class LinearizabilityCheckerTest {
 
   @Test
   void keysAreIndependent() {
-    Operation other = Operation.ok(50, "other", new Call.Get(), 4, 5, new Answer.Found("a"));
+    Operation other = Operation.ok(50, "other", new Call.Get(), 4, 5, new CallResult.Found("a"));
     assertThat(rejects(put(0, 1, "a"), other).key()).isEqualTo("other");
   }
 
@@ -242,10 +243,10 @@ class LinearizabilityCheckerTest {
     List<Operation> operations = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
       operations.add(
-          Operation.ok(process++, key, new Call.Put("v" + i), 0, 100, new Answer.Done()));
+          Operation.ok(process++, key, new Call.Put("v" + i), 0, 100, new CallResult.Done()));
     }
     operations.add(
-        Operation.ok(process++, key, new Call.Get(), 101, 102, new Answer.Found("none")));
+        Operation.ok(process++, key, new Call.Get(), 101, 102, new CallResult.Found("none")));
     return operations;
   }
 
@@ -266,7 +267,8 @@ class LinearizabilityCheckerTest {
   @Test
   void aKeyInTheWrongIsFoundBehindOneThatReachesTheBound() {
     List<Operation> operations = hopeless("k");
-    operations.add(Operation.ok(process++, "z", new Call.Get(), 0, 1, new Answer.Found("nothing")));
+    operations.add(
+        Operation.ok(process++, "z", new Call.Get(), 0, 1, new CallResult.Found("nothing")));
 
     Verdict verdict = new LinearizabilityChecker(1 << 20).check(new History(operations));
 
@@ -279,10 +281,11 @@ class LinearizabilityCheckerTest {
     for (int key = 0; key < 2000; key++) {
       for (int i = 0; i < 6; i++) {
         operations.add(
-            Operation.ok(process++, "k" + key, new Call.Put("v" + i), 0, 100, new Answer.Done()));
+            Operation.ok(
+                process++, "k" + key, new Call.Put("v" + i), 0, 100, new CallResult.Done()));
       }
       operations.add(
-          Operation.ok(process++, "k" + key, new Call.Get(), 101, 102, new Answer.Found("v3")));
+          Operation.ok(process++, "k" + key, new Call.Get(), 101, 102, new CallResult.Found("v3")));
     }
 
     Verdict verdict = new LinearizabilityChecker(1 << 17).check(new History(operations));

@@ -11,12 +11,12 @@ import static io.halcyon.checker.transactions.Script.txn;
 import static io.halcyon.checker.transactions.Script.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.checker.history.Answer;
 import io.halcyon.checker.history.Call;
+import io.halcyon.checker.history.CallResult;
 import io.halcyon.checker.history.History;
 import io.halcyon.checker.history.Operation;
 import io.halcyon.checker.linearizability.LinearizabilityChecker;
-import io.halcyon.checker.transactions.Fate;
+import io.halcyon.checker.transactions.ClientOutcome;
 import io.halcyon.checker.transactions.IsolationModel;
 import io.halcyon.checker.transactions.Transaction;
 import io.halcyon.checker.transactions.TransactionChecker;
@@ -74,7 +74,7 @@ class HtmlReportTest {
     TransactionHistory history =
         history(txn(1, 0, 12, append(evil, 5)), txn(2, 14, 20, list(evil)));
     Operation operation =
-        Operation.ok(1, evil, new Call.Get(), 0, 1, new Answer.Found("<b>" + evil));
+        Operation.ok(1, evil, new Call.Get(), 0, 1, new CallResult.Found("<b>" + evil));
     History single = new History(List.of(operation));
     String page =
         report(history)
@@ -129,9 +129,11 @@ class HtmlReportTest {
     History single =
         new History(
             List.of(
-                Operation.ok(1, "k", new Call.Put("a"), MILLI, 2 * MILLI, new Answer.Done()),
-                Operation.ok(2, "k", new Call.Put("b"), 3 * MILLI, 5 * MILLI, new Answer.Done()),
-                Operation.ok(3, "k", new Call.Get(), 6 * MILLI, 7 * MILLI, new Answer.Found("a"))));
+                Operation.ok(1, "k", new Call.Put("a"), MILLI, 2 * MILLI, new CallResult.Done()),
+                Operation.ok(
+                    2, "k", new Call.Put("b"), 3 * MILLI, 5 * MILLI, new CallResult.Done()),
+                Operation.ok(
+                    3, "k", new Call.Get(), 6 * MILLI, 7 * MILLI, new CallResult.Found("a"))));
     return report(lists)
         .fact("seed", "5")
         .fact("cluster", "3 nodes, 1 router")
@@ -150,15 +152,21 @@ class HtmlReportTest {
         long end = at + random.nextInt(2, 12);
         long id = (long) firstId + all.size();
         Transaction one = by(process, id, at, end, append("y" + id, id));
-        Fate fate =
+        ClientOutcome outcome =
             switch (random.nextInt(12)) {
-              case 0 -> Fate.ABORTED;
-              case 1 -> Fate.AMBIGUOUS;
-              default -> Fate.COMMITTED;
+              case 0 -> ClientOutcome.ABORTED;
+              case 1 -> ClientOutcome.AMBIGUOUS;
+              default -> ClientOutcome.COMMITTED;
             };
         all.add(
             new Transaction(
-                id, process, one.invokedNanos(), one.completedNanos(), one.actions(), fate, false));
+                id,
+                process,
+                one.invokedNanos(),
+                one.completedNanos(),
+                one.actions(),
+                outcome,
+                false));
         at = end + random.nextInt(1, 8);
       }
     }

@@ -55,18 +55,19 @@ class LargeHistoryTest {
     List<Transaction> all = new ArrayList<>(strict(2000, 16).transactions());
     Transaction first =
         all.stream()
-            .filter(each -> each.fate() == Fate.COMMITTED)
+            .filter(each -> each.outcome() == ClientOutcome.COMMITTED)
             .filter(each -> each.actions().getLast() instanceof Action.Append)
             .findFirst()
             .orElseThrow();
     long end =
         all.stream()
-            .filter(each -> each.fate() == Fate.COMMITTED)
+            .filter(each -> each.outcome() == ClientOutcome.COMMITTED)
             .mapToLong(Transaction::completedNanos)
             .max()
             .orElseThrow();
     Action missed = new Action.ReadList(first.actions().getLast().key(), Elements.of());
-    all.add(new Transaction(0, 999, end + 1, end + 2, List.of(missed), Fate.COMMITTED, false));
+    all.add(
+        new Transaction(0, 999, end + 1, end + 2, List.of(missed), ClientOutcome.COMMITTED, false));
 
     Verdict verdict = timed("stale read", new TransactionHistory(all));
 

@@ -15,21 +15,22 @@ public final class Script {
 
   public static Transaction by(long process, long id, long from, long to, Action... actions) {
     return new Transaction(
-        id, process, from * MILLI, to * MILLI, List.of(actions), Fate.COMMITTED, false);
+        id, process, from * MILLI, to * MILLI, List.of(actions), ClientOutcome.COMMITTED, false);
   }
 
   public static Transaction aborted(long id, long from, long to, Action... actions) {
-    return new Transaction(id, id, from * MILLI, to * MILLI, List.of(actions), Fate.ABORTED, false);
+    return new Transaction(
+        id, id, from * MILLI, to * MILLI, List.of(actions), ClientOutcome.ABORTED, false);
   }
 
   public static Transaction lost(long id, long from, Action... actions) {
     return new Transaction(
-        id, id, from * MILLI, Transaction.NEVER, List.of(actions), Fate.AMBIGUOUS, false);
+        id, id, from * MILLI, Transaction.NEVER, List.of(actions), ClientOutcome.AMBIGUOUS, false);
   }
 
   public static Transaction stale(long id, long from, long to, Action... actions) {
     return new Transaction(
-        id, id, from * MILLI, to * MILLI, List.of(actions), Fate.COMMITTED, true);
+        id, id, from * MILLI, to * MILLI, List.of(actions), ClientOutcome.COMMITTED, true);
   }
 
   public static Action append(String key, long element) {

@@ -15,7 +15,9 @@ final class SerialExplanation {
 
   SerialExplanation(TransactionHistory history, boolean realTime) {
     this.transactions =
-        history.transactions().stream().filter(each -> each.fate() != Fate.ABORTED).toList();
+        history.transactions().stream()
+            .filter(each -> each.outcome() != ClientOutcome.ABORTED)
+            .toList();
     this.realTime = realTime;
   }
 
@@ -27,7 +29,7 @@ final class SerialExplanation {
   private boolean exists(boolean[] done, Map<String, List<Long>> state) {
     boolean complete = true;
     for (int i = 0; i < done.length; i++) {
-      complete &= done[i] || transactions.get(i).fate() == Fate.AMBIGUOUS;
+      complete &= done[i] || transactions.get(i).outcome() == ClientOutcome.AMBIGUOUS;
     }
     if (complete) {
       return true;

@@ -34,7 +34,7 @@ final class SimulatedStore {
       long read,
       long commit,
       long end,
-      Fate fate,
+      ClientOutcome outcome,
       Set<String> keys) {}
 
   private record Version(long at, List<Long> content) {}
@@ -60,7 +60,7 @@ final class SimulatedStore {
     for (int i = 0; i < count; i++) {
       int process = random.nextInt(processes);
       Plan plan = plan(i + 1, process, free[process] + random.nextInt(1, 20));
-      free[process] = plan.fate() == Fate.AMBIGUOUS ? plan.begin() + 100 : plan.end();
+      free[process] = plan.outcome() == ClientOutcome.AMBIGUOUS ? plan.begin() + 100 : plan.end();
       plans.add(plan);
     }
     plans.sort(Comparator.comparingLong(Plan::commit).thenComparingLong(Plan::id));
@@ -80,7 +80,10 @@ final class SimulatedStore {
             : read;
     long end = commit + random.nextInt(1, 60);
     int dice = random.nextInt(100);
-    Fate fate = dice < 5 ? Fate.ABORTED : dice < 10 ? Fate.AMBIGUOUS : Fate.COMMITTED;
+    ClientOutcome outcome =
+        dice < 5
+            ? ClientOutcome.ABORTED
+            : dice < 10 ? ClientOutcome.AMBIGUOUS : ClientOutcome.COMMITTED;
     if (behaviour == Behaviour.EARLY_ANSWER && random.nextInt(10) == 0) {
       commit = end + random.nextInt(100, 300);
       read = commit;
@@ -90,7 +93,7 @@ final class SimulatedStore {
       int key = random.nextInt(keys);
       touched.add((key % 2 == 0 ? "list" : "register") + key);
     }
-    return new Plan(id, process, begin, read, commit, end, fate, touched);
+    return new Plan(id, process, begin, read, commit, end, outcome, touched);
   }
 
   private Transaction execute(Plan plan) {
@@ -101,7 +104,8 @@ final class SimulatedStore {
       readAt = plan.begin() - 300;
     }
     boolean takesEffect =
-        plan.fate() == Fate.COMMITTED || (plan.fate() == Fate.AMBIGUOUS && random.nextBoolean());
+        plan.outcome() == ClientOutcome.COMMITTED
+            || (plan.outcome() == ClientOutcome.AMBIGUOUS && random.nextBoolean());
     Map<String, List<Long>> written = new HashMap<>();
     for (String key : plan.keys()) {
       List<Long> seen = at(key, readAt);
@@ -118,10 +122,10 @@ final class SimulatedStore {
         written.put(key, after);
       }
     }
-    Fate fate = plan.fate();
+    ClientOutcome outcome = plan.outcome();
     if (behaviour == Behaviour.SNAPSHOT && conflicts(written.keySet(), plan.read())) {
       takesEffect = false;
-      fate = Fate.ABORTED;
+      outcome = ClientOutcome.ABORTED;
     }
     if (takesEffect) {
       written.forEach((key, content) ->
@@ -130,7 +134,7 @@ final class SimulatedStore {
               .add(new Version(plan.commit(), List.copyOf(content))));
     }
     return new Transaction(
-        plan.id(), plan.process(), plan.begin(), plan.end(), actions, fate, false);
+        plan.id(), plan.process(), plan.begin(), plan.end(), actions, outcome, false);
   }
 
   private boolean conflicts(Set<String> written, long since) {

@@ -50,9 +50,12 @@ final class SmallHistories {
       begin += random.nextInt(6);
       List<Action> actions = plans.get(i).stream().map(this::answered).toList();
       int dice = random.nextInt(10);
-      Fate fate = dice == 0 ? Fate.ABORTED : dice == 1 ? Fate.AMBIGUOUS : Fate.COMMITTED;
+      ClientOutcome outcome =
+          dice == 0
+              ? ClientOutcome.ABORTED
+              : dice == 1 ? ClientOutcome.AMBIGUOUS : ClientOutcome.COMMITTED;
       boolean stale = random.nextInt(5) == 0 && actions.stream().allMatch(Action::readOnly);
-      all.add(new Transaction(i, i, begin, begin + random.nextInt(1, 12), actions, fate, stale));
+      all.add(new Transaction(i, i, begin, begin + random.nextInt(1, 12), actions, outcome, stale));
     }
     return new TransactionHistory(all);
   }

@@ -67,7 +67,8 @@ class TransactionCheckerPropertyTest {
     }
     for (Transaction transaction : history.transactions()) {
       for (Action action : transaction.actions()) {
-        if (action instanceof Action.ReadList read && transaction.fate() == Fate.COMMITTED) {
+        if (action instanceof Action.ReadList read
+            && transaction.outcome() == ClientOutcome.COMMITTED) {
           for (int i = 0; i < read.elements().size(); i++) {
             unread.getOrDefault(read.key(), new HashSet<>()).remove(read.elements().get(i));
           }

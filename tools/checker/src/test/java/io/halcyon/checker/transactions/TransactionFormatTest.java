@@ -62,7 +62,9 @@ class TransactionFormatTest {
 
     List<Transaction> read = TransactionFormat.read(new StringReader(lines)).transactions();
 
-    assertThat(read).extracting(Transaction::fate).containsExactly(Fate.AMBIGUOUS, Fate.COMMITTED);
+    assertThat(read)
+        .extracting(Transaction::outcome)
+        .containsExactly(ClientOutcome.AMBIGUOUS, ClientOutcome.COMMITTED);
     assertThat(read.getFirst().actions()).containsExactly(append("x", 5));
   }
 

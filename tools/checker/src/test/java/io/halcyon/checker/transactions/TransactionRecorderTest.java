@@ -28,7 +28,7 @@ class TransactionRecorderTest {
             "T3 (process 3, 0.000 .. 0.000 ms, aborted): read r, absent, write r = 1",
             "T4 (process 1, 0.000 .. ? ms, ambiguous): write r = 2",
             "T5 (process 2, 0.000 .. ? ms, ambiguous): append 6 to x");
-    assertThat(history.count(Fate.AMBIGUOUS)).isEqualTo(2);
+    assertThat(history.count(ClientOutcome.AMBIGUOUS)).isEqualTo(2);
     assertThat(new TransactionChecker().check(history, IsolationModel.STRICT_SERIALIZABLE).valid())
         .isTrue();
   }

@@ -19,7 +19,9 @@ final class WeakExplanation {
   ///   wrote what it writes; else each is of some state
   WeakExplanation(TransactionHistory history, boolean snapshot) {
     this.transactions =
-        history.transactions().stream().filter(each -> each.fate() != Fate.ABORTED).toList();
+        history.transactions().stream()
+            .filter(each -> each.outcome() != ClientOutcome.ABORTED)
+            .toList();
     this.snapshot = snapshot;
   }
 
@@ -32,7 +34,7 @@ final class WeakExplanation {
   private boolean exists(boolean[] done, List<Map<String, List<Long>>> states) {
     boolean complete = true;
     for (int i = 0; i < done.length; i++) {
-      complete &= done[i] || transactions.get(i).fate() == Fate.AMBIGUOUS;
+      complete &= done[i] || transactions.get(i).outcome() == ClientOutcome.AMBIGUOUS;
     }
     if (complete) {
       return true;

@@ -7,7 +7,7 @@ import static io.halcyon.checker.workloads.FencingCheck.revoked;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.checker.transactions.Action;
-import io.halcyon.checker.transactions.Fate;
+import io.halcyon.checker.transactions.ClientOutcome;
 import io.halcyon.checker.transactions.Transaction;
 import io.halcyon.checker.transactions.TransactionHistory;
 import java.util.ArrayList;
@@ -19,7 +19,8 @@ class FencingCheckTest {
 
   private void during(long from, long to, List<Action> actions) {
     history.add(
-        new Transaction(history.size(), history.size(), from, to, actions, Fate.COMMITTED, false));
+        new Transaction(
+            history.size(), history.size(), from, to, actions, ClientOutcome.COMMITTED, false));
   }
 
   private List<String> problems() {

@@ -131,7 +131,13 @@ class WorkloadChecksTest {
     Transaction first = by(1, 1, 0, 1, read("x", 2));
     Transaction past =
         new Transaction(
-            2, 1, 2_000_000, 3_000_000, stale(2, 2, 3, read("x", 1)).actions(), first.fate(), true);
+            2,
+            1,
+            2_000_000,
+            3_000_000,
+            stale(2, 2, 3, read("x", 1)).actions(),
+            first.outcome(),
+            true);
     rejects(MONOTONIC, "T2 read x = 1 after T1 of the same process had read 2", first, past);
     rejects(
         MONOTONIC, "T2 read x = 1 after T1 knew it to be 2", first, by(1, 2, 2, 3, read("x", 1)));
@@ -294,7 +300,7 @@ class WorkloadChecksTest {
 
   @Test
   void whatMustNeverBeThereIsNeverFound() {
-    WorkloadCheck check = new NothingWrongCheck("orphans");
+    WorkloadCheck check = new EmptyListCheck("orphans");
     accepts(check, txn(1, 0, 1, list("orphans")), aborted(2, 0, 1, list("orphans", 7)));
     rejects(check, "T1 found orphans: [7]", txn(1, 0, 1, list("orphans", 7)));
   }

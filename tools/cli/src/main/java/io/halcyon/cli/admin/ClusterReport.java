@@ -11,9 +11,9 @@ import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.ShardRecord;
-import io.halcyon.router.admin.ClusterFigures;
-import io.halcyon.rpc.release.Build;
+import io.halcyon.router.admin.ClusterSummary;
 import io.halcyon.rpc.state.Placements;
+import io.halcyon.rpc.version.Build;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -31,8 +31,8 @@ public final class ClusterReport {
   public ClusterReport(GetClusterResponse cluster) {
     this.state = cluster.getState();
     this.replicas = cluster.getReplicasList();
-    this.byShard = ClusterFigures.byShard(replicas);
-    this.shares = ClusterFigures.shares(state.getRing());
+    this.byShard = ClusterSummary.byShard(replicas);
+    this.shares = ClusterSummary.tokenFractions(state.getRing());
   }
 
   public void print(Terminal terminal, OutputFormat format) {
@@ -133,7 +133,7 @@ public final class ClusterReport {
   }
 
   private Row shard(ShardRecord shard) {
-    ReplicaStatus leader = ClusterFigures.leader(byShard.apply(shard.getId()), shard.getId());
+    ReplicaStatus leader = ClusterSummary.leader(byShard.apply(shard.getId()), shard.getId());
     long largest =
         byShard.apply(shard.getId()).stream()
             .mapToLong(ReplicaStatus::getStoreBytes)

@@ -131,7 +131,7 @@ final class NodeCommand implements Runnable {
         description = "Return immediately; `halcyon admin cluster` shows the progress.")
     private boolean noWait;
 
-    @Mixin private final Emptying emptying = new Emptying();
+    @Mixin private final DecommissionWaiter waiter = new DecommissionWaiter();
 
     Decommission(Terminal terminal) {
       this.terminal = terminal;
@@ -143,7 +143,7 @@ final class NodeCommand implements Runnable {
       Printer printer = new Printer(terminal, options.format());
       try (var admin = options.connect()) {
         int before = admin.decommission(id);
-        long left = noWait ? before : emptying.await(admin, Set.of(id), before, terminal);
+        long left = noWait ? before : waiter.await(admin, Set.of(id), before, terminal);
         boolean done = left == 0;
         printer.single(
             row(id, done ? "decommissioned" : "decommissioning").with("replicasLeft", left),

@@ -8,7 +8,7 @@ import io.halcyon.cli.output.Terminal;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.ReplicaMove;
 import io.halcyon.proto.v1.ShardRecord;
-import io.halcyon.router.admin.ClusterFigures;
+import io.halcyon.router.admin.ClusterSummary;
 import io.halcyon.rpc.state.Placements;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -54,7 +54,7 @@ final class ReplicationCommand implements Callable<Integer> {
   public Integer call() {
     try (var admin = options.connect()) {
       ClusterState state = factor == null ? admin.cluster().getState() : change(admin, factor);
-      int wanted = factor == null ? ClusterFigures.replicasWanted(state) : factor;
+      int wanted = factor == null ? ClusterSummary.replicationFactor(state) : factor;
       long pending = pending(state, wanted);
       new Printer(terminal, options.format())
           .single(

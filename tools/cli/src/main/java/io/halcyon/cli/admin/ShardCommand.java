@@ -20,7 +20,7 @@ import io.halcyon.proto.v1.RemoveShard;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.proto.v1.SplitShard;
-import io.halcyon.router.admin.ClusterFigures;
+import io.halcyon.router.admin.ClusterSummary;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -100,8 +100,8 @@ final class ShardCommand implements Runnable {
         List<Integer> owners = cluster.getState().getRing().getShardsList();
         Map<Integer, Long> vnodes =
             owners.stream().collect(Collectors.groupingBy(owner -> owner, Collectors.counting()));
-        Map<Integer, Double> shares = ClusterFigures.shares(cluster.getState().getRing());
-        var replicas = ClusterFigures.byShard(cluster.getReplicasList());
+        Map<Integer, Double> shares = ClusterSummary.tokenFractions(cluster.getState().getRing());
+        var replicas = ClusterSummary.byShard(cluster.getReplicasList());
         new Printer(terminal, options.format())
             .rows(
                 cluster.getState().getShardsList().stream()
@@ -122,7 +122,7 @@ final class ShardCommand implements Runnable {
 
     private static Row row(
         ShardRecord shard, long vnodes, double share, List<ReplicaStatus> replicas) {
-      ReplicaStatus leader = ClusterFigures.leader(replicas, shard.getId());
+      ReplicaStatus leader = ClusterSummary.leader(replicas, shard.getId());
       return Row.of("shard", "s" + shard.getId())
           .with("vnodes", vnodes)
           .with("share", "%.1f %%".formatted(100 * share))

@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
     footer = "  halcyon admin node shrink --keep a:7410,b:7410,c:7410")
 final class ShrinkCommand implements Callable<Integer> {
   @Mixin private final AdminOptions options = new AdminOptions();
-  @Mixin private final Emptying emptying = new Emptying();
+  @Mixin private final DecommissionWaiter waiter = new DecommissionWaiter();
   private final Terminal terminal;
 
   @Option(
@@ -87,8 +87,11 @@ final class ShrinkCommand implements Callable<Integer> {
         held += admin.decommission(node);
       }
       long left =
-          emptying.await(
-              admin, leaving, Math.max(held, Emptying.replicas(state, leaving)), terminal);
+          waiter.await(
+              admin,
+              leaving,
+              Math.max(held, DecommissionWaiter.replicas(state, leaving)),
+              terminal);
       new Printer(terminal, options.format())
           .single(
               Row.of("nodes", names).with("replicasLeft", left),

@@ -44,7 +44,7 @@ final class TxnAdminCommand implements Runnable {
 
   static CommandLine line(Terminal terminal) {
     CommandLine line = new CommandLine(new TxnAdminCommand());
-    line.addSubcommand(new ListThem(terminal));
+    line.addSubcommand(new ListCommand(terminal));
     line.addSubcommand(new Show(terminal));
     line.addSubcommand(new Abort(terminal));
     return line;
@@ -99,7 +99,7 @@ final class TxnAdminCommand implements Runnable {
   }
 
   @Command(name = "list", header = "Lists transactions of all routers, the oldest first.")
-  static final class ListThem implements Callable<Integer> {
+  static final class ListCommand implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
     private final Terminal terminal;
 
@@ -120,7 +120,7 @@ final class TxnAdminCommand implements Runnable {
         description = "Maximum number of transactions (${DEFAULT-VALUE}).")
     private int limit;
 
-    ListThem(Terminal terminal) {
+    ListCommand(Terminal terminal) {
       this.terminal = terminal;
     }
 
@@ -137,7 +137,7 @@ final class TxnAdminCommand implements Runnable {
       }
       try (var connection = options.connectForTransactions()) {
         var listing = connection.list(age, blocked, limit);
-        for (String server : listing.silent()) {
+        for (String server : listing.unresponsive()) {
           terminal.err().println("no answer from " + server + ": transactions may be missing");
         }
         List<TxnInfo> all = listing.transactions();

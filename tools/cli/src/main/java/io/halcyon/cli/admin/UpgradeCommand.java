@@ -7,7 +7,7 @@ import io.halcyon.cli.output.Terminal;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.GetClusterResponse;
-import io.halcyon.rpc.release.Upgrade;
+import io.halcyon.rpc.version.Upgrade;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;

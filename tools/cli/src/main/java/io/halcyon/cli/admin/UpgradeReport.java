@@ -8,9 +8,9 @@ import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.RouterStatus;
-import io.halcyon.rpc.release.Build;
-import io.halcyon.rpc.release.Levels;
-import io.halcyon.rpc.release.Upgrade;
+import io.halcyon.rpc.version.Build;
+import io.halcyon.rpc.version.ClusterVersions;
+import io.halcyon.rpc.version.Upgrade;
 import java.util.List;
 import java.util.Locale;
 
@@ -33,8 +33,8 @@ final class UpgradeReport {
     Printer printer = new Printer(terminal, format);
     if (printer.isJson()) {
       printer.single(
-          Row.of("level", Levels.of(state))
-              .with("possible", Levels.possible(state))
+          Row.of("level", ClusterVersions.of(state))
+              .with("possible", ClusterVersions.newestSupported(state))
               .with("nodes", nodes)
               .with("routers", routers)
               .with("routersComplete", cluster.hasRouters() && upgrade.silentNodes().isEmpty())
@@ -55,19 +55,22 @@ final class UpgradeReport {
     if (!upgrade.silentNodes().isEmpty()) {
       terminal.out().println("routers may be missing: no answer from " + upgrade.silentNodes());
     }
-    terminal.out().printf("%nthe cluster version is %d%s%n", Levels.of(state), nextStep(old));
+    terminal
+        .out()
+        .printf("%nthe cluster version is %d%s%n", ClusterVersions.of(state), nextStep(old));
   }
 
   private String nextStep(List<String> old) {
     if (!old.isEmpty()) {
       return "; still to upgrade: " + String.join(", ", old);
     }
-    if (!upgrade.raisesLevel()) {
+    if (!upgrade.raisesClusterVersion()) {
       return ", the newest that all nodes support";
     }
     return "; all nodes support %d%s: halcyon admin upgrade finalize"
         .formatted(
-            Levels.possible(state), cluster.hasRouters() ? "" : ". Upgrade the routers, then");
+            ClusterVersions.newestSupported(state),
+            cluster.hasRouters() ? "" : ". Upgrade the routers, then");
   }
 
   private static Row node(NodeRecord node) {
@@ -75,15 +78,16 @@ final class UpgradeReport {
     Row row =
         Row.of("node", "n" + node.getId())
             .with("state", node.getLiveness().name().toLowerCase(Locale.ROOT));
-    return withRelease(row, build).with("levels", build.levels());
+    return withRelease(row, build).with("levels", build.versions());
   }
 
   private Row router(RouterStatus router) {
     Build build = Build.of(router);
     boolean known = !build.release().isEmpty();
-    String status = build.levels().supports(Levels.of(state)) ? "active" : "cannot serve";
+    String status =
+        build.versions().supports(ClusterVersions.of(state)) ? "active" : "cannot serve";
     Row row = Row.of("router", router.getAddress()).with("state", known ? status : "no answer");
-    return withRelease(row, build).with("levels", known ? build.levels() : null);
+    return withRelease(row, build).with("levels", known ? build.versions() : null);
   }
 
   private static Row withRelease(Row row, Build build) {

@@ -79,7 +79,7 @@ public final class BackupCommand implements Runnable {
   static final class Create implements Callable<Integer> {
     @Mixin private final BackupOptions options = new BackupOptions();
     @Mixin private final PrefixOption prefix = new PrefixOption();
-    @Mixin private final PlaceOptions places = new PlaceOptions();
+    @Mixin private final BackupLocationOptions locations = new BackupLocationOptions();
     private final Terminal terminal;
 
     @Option(
@@ -123,11 +123,11 @@ public final class BackupCommand implements Runnable {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-      try (places;
-          var connection = options.connect(places.patience());
+      try (locations;
+          var connection = options.connect(locations.retryTimeout());
           var progress = new Progress(terminal, "records")) {
-        BackupDirectory target = places.at(to);
-        BackupDirectory earlier = base == null ? null : places.at(base);
+        BackupDirectory target = locations.at(to);
+        BackupDirectory earlier = base == null ? null : locations.at(base);
         BackupRun.Request request =
             new BackupRun.Request(target, options.timestamp(at), earlier, prefix.range());
         Manifest manifest = new BackupRun(connection, request, progress::at).run();
@@ -177,7 +177,7 @@ public final class BackupCommand implements Runnable {
       header = "Lists the backups in a location and its immediate subdirectories, oldest first.")
   static final class ListThem implements Callable<Integer> {
     @Mixin private final Output output = new Output();
-    @Mixin private final PlaceOptions places = new PlaceOptions();
+    @Mixin private final BackupLocationOptions locations = new BackupLocationOptions();
     private final Terminal terminal;
 
     @Parameters(paramLabel = "PLACE", description = "A directory, or s3://BUCKET/PATH.")
@@ -192,8 +192,8 @@ public final class BackupCommand implements Runnable {
       record Found(BackupDirectory directory, Manifest manifest) {}
       List<Found> found = new ArrayList<>();
       List<Row> windows = new ArrayList<>();
-      try (places) {
-        BackupDirectory top = places.at(place);
+      try (locations) {
+        BackupDirectory top = locations.at(place);
         List<BackupDirectory> candidates = new ArrayList<>(List.of(top));
         top.store().below().forEach(store -> candidates.add(top.at(store.place())));
         for (BackupDirectory candidate : candidates) {
@@ -230,7 +230,7 @@ public final class BackupCommand implements Runnable {
           "It checks the manifests and the names and sizes of files. Only halcyon backup verify reads their contents.")
   static final class Show implements Callable<Integer> {
     @Mixin private final Output output = new Output();
-    @Mixin private final PlaceOptions places = new PlaceOptions();
+    @Mixin private final BackupLocationOptions locations = new BackupLocationOptions();
     private final Terminal terminal;
 
     @Parameters(paramLabel = "PLACE", description = "The backup's directory or s3://BUCKET/PATH.")
@@ -253,8 +253,8 @@ public final class BackupCommand implements Runnable {
 
     @Override
     public Integer call() throws IOException {
-      try (places) {
-        BackupDirectory directory = places.at(place);
+      try (locations) {
+        BackupDirectory directory = locations.at(place);
         Archive archive = new Archive(directory);
         if (archive.exists()) {
           show(archive.timeline().withoutDamage());

@@ -32,7 +32,7 @@ final class BackupOptions {
 
   /// Returns a packed timestamp; 0 if none was typed.
   long timestamp(@Nullable String typed) {
-    return Moments.option(typed, spec);
+    return PointInTimeParser.option(typed, spec);
   }
 
   private ParameterException wrong(IllegalArgumentException e) {

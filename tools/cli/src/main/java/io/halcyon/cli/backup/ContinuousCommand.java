@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
     footer = "  halcyon backup continuous --in s3://backups/shop --full-every 1d --keep 7d")
 final class ContinuousCommand implements Callable<Integer>, ContinuousBackup.Listener {
   @Mixin private final BackupOptions options = new BackupOptions();
-  @Mixin private final PlaceOptions places = new PlaceOptions();
+  @Mixin private final BackupLocationOptions locations = new BackupLocationOptions();
   private final Terminal terminal;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private volatile boolean hadGap;
@@ -87,11 +87,11 @@ final class ContinuousCommand implements Callable<Integer>, ContinuousBackup.Lis
       throw options.wrong("--interval, --full-every, --keep and --rounds must be positive");
     }
     var retention = new ContinuousBackup.Retention(fullEvery, keep);
-    try (places;
-        BackupConnection connection = options.connect(places.patience());
+    try (locations;
+        BackupConnection connection = options.connect(locations.retryTimeout());
         var backup =
             new ContinuousBackup(
-                connection, connection, new Archive(places.at(place)), retention, this)) {
+                connection, connection, new Archive(locations.at(place)), retention, this)) {
       Thread atExit = Thread.ofPlatform().name("halcyon-backup-end").unstarted(() -> stop(backup));
       Runtime.getRuntime().addShutdownHook(atExit);
       try {

@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
     footer = "  halcyon backup history s3://backups/shop --table orders")
 final class HistoryCommand implements Callable<Integer> {
   @Mixin private final BackupCommand.Output output = new BackupCommand.Output();
-  @Mixin private final PlaceOptions places = new PlaceOptions();
+  @Mixin private final BackupLocationOptions locations = new BackupLocationOptions();
   private final Terminal terminal;
 
   @Parameters(paramLabel = "PLACE", description = "The backup's directory or s3://BUCKET/PATH.")
@@ -49,8 +49,8 @@ final class HistoryCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (places) {
-      Archive archive = new Archive(places.at(place));
+    try (locations) {
+      Archive archive = new Archive(locations.at(place));
       if (!archive.exists()) {
         throw new BackupException(archive.name() + " holds no continuous backup");
       }

@@ -49,7 +49,7 @@ import picocli.CommandLine.Option;
 public final class RestoreCommand implements Callable<Integer> {
   @Mixin private final BackupOptions options = new BackupOptions();
   @Mixin private final PrefixOption prefix = new PrefixOption();
-  @Mixin private final PlaceOptions places = new PlaceOptions();
+  @Mixin private final BackupLocationOptions locations = new BackupLocationOptions();
   @Mixin private final NewestOption newest = new NewestOption();
   private final Terminal terminal;
 
@@ -67,7 +67,7 @@ public final class RestoreCommand implements Callable<Integer> {
       paramLabel = "TIME",
       description =
           "Any moment of a continuous backup, or the timestamp of a backup in a chain: "
-              + Moments.HELP
+              + PointInTimeParser.HELP
               + " Default: the latest.")
   private @Nullable String at;
 
@@ -125,10 +125,10 @@ public final class RestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Selection selection = selection();
-    try (places;
-        var connection = options.connect(places.patience());
+    try (locations;
+        var connection = options.connect(locations.retryTimeout());
         var progress = new Progress(terminal, "records")) {
-      BackupDirectory backup = newest.of(places.at(from));
+      BackupDirectory backup = newest.of(locations.at(from));
       RestoreRun.Request request =
           new RestoreRun.Request(
               backup, options.timestamp(at), prefix.range(), selection, overwrite);

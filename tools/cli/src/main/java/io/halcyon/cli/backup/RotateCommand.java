@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
 final class RotateCommand implements Callable<Integer> {
   @Mixin private final BackupOptions options = new BackupOptions();
   @Mixin private final PrefixOption prefix = new PrefixOption();
-  @Mixin private final PlaceOptions places = new PlaceOptions();
+  @Mixin private final BackupLocationOptions locations = new BackupLocationOptions();
   private final Terminal terminal;
 
   @Option(
@@ -76,10 +76,10 @@ final class RotateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (places;
-        BackupConnection connection = options.connect(places.patience());
+    try (locations;
+        BackupConnection connection = options.connect(locations.retryTimeout());
         var progress = new Progress(terminal, "records")) {
-      BackupDirectory root = places.at(place);
+      BackupDirectory root = locations.at(place);
       Series series = new Series(root);
       String cluster = connection.begin(BeginExportRequest.getDefaultInstance()).getClusterId();
       BackupDirectory base = Series.base(series.members(), cluster, fullEvery, now());

@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
 final class TryCommand implements Callable<Integer> {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  @Mixin private final PlaceOptions places = new PlaceOptions();
+  @Mixin private final BackupLocationOptions locations = new BackupLocationOptions();
   @Mixin private final NewestOption newest = new NewestOption();
   private final Terminal terminal;
 
@@ -70,12 +70,12 @@ final class TryCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (places;
+    try (locations;
         var progress = new Progress(terminal, "records")) {
-      BackupDirectory backup = newest.of(places.at(place));
+      BackupDirectory backup = newest.of(locations.at(place));
       RestoreRun.Request request =
           new RestoreRun.Request(
-              backup, Moments.option(at, spec), KeyRange.ALL, Selection.TRIAL, false);
+              backup, PointInTimeParser.option(at, spec), KeyRange.ALL, Selection.TRIAL, false);
       try (EmbeddedCluster cluster = Halcyon.cluster(1).shards(1).start()) {
         RestoreRun.Result result;
         try (BackupConnection connection = new BackupConnection(cluster.endpoints(), PATIENCE)) {

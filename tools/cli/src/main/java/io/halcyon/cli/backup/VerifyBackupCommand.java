@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
     description = "A continuous backup must also have no gap.")
 final class VerifyBackupCommand implements Callable<Integer> {
   @Mixin private final BackupCommand.Output output = new BackupCommand.Output();
-  @Mixin private final PlaceOptions places = new PlaceOptions();
+  @Mixin private final BackupLocationOptions locations = new BackupLocationOptions();
   private final Terminal terminal;
   private int backups;
   private long records;
@@ -56,9 +56,9 @@ final class VerifyBackupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (places;
+    try (locations;
         var progress = new Progress(terminal, "records")) {
-      BackupDirectory backup = places.at(place);
+      BackupDirectory backup = locations.at(place);
       Archive archive = new Archive(backup);
       long timestamp =
           archive.exists()
@@ -78,7 +78,7 @@ final class VerifyBackupCommand implements Callable<Integer> {
                   backups == 1 ? "" : "s",
                   Reports.speed(bytes, progress.elapsed()));
       if (against != null) {
-        long keys = compare(backup, RestorePoint.of(places.at(against), 0));
+        long keys = compare(backup, RestorePoint.of(locations.at(against), 0));
         row = row.with("compared", keys);
         text += "; %,d keys are as in %s".formatted(keys, against);
       }
@@ -129,6 +129,6 @@ final class VerifyBackupCommand implements Callable<Integer> {
     return Comparison.requireEqual(
         RestorePoint.of(backup, reference.timestamp()),
         reference,
-        record -> !record.isSql() || CatalogKeys.contain(record) || live.contain(record.key()));
+        record -> !record.isSql() || CatalogKeys.contain(record) || live.contains(record.key()));
   }
 }

@@ -1,6 +1,6 @@
 package io.halcyon.cli.chaos;
 
-import io.halcyon.chaos.agent.Defect;
+import io.halcyon.chaos.agent.InjectedDefect;
 import io.halcyon.chaos.cluster.Backend;
 import io.halcyon.chaos.cluster.Commands;
 import io.halcyon.chaos.cluster.FileSystem;
@@ -26,7 +26,7 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.verify.run.RunFiles;
 import io.halcyon.verify.run.RunSpec;
-import io.halcyon.verify.workload.Judge;
+import io.halcyon.verify.workload.HistoryChecker;
 import io.halcyon.verify.workload.WorkloadKind;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -93,7 +93,7 @@ public final class ChaosCommand implements Callable<Integer> {
   private static final class DefectNames implements Iterable<String> {
     @Override
     public Iterator<String> iterator() {
-      return Defect.titles().iterator();
+      return InjectedDefect.titles().iterator();
     }
   }
 
@@ -294,7 +294,7 @@ public final class ChaosCommand implements Callable<Integer> {
                 ChaosSpec.of(traffic, works, kinds, 0, patience, calm).withAddedNodes(added),
                 cluster,
                 new LiveView(terminal, traffic.length()))
-            .run(new Judge(Runtime.getRuntime().maxMemory() / 2));
+            .run(new HistoryChecker(Runtime.getRuntime().maxMemory() / 2));
     Path page =
         RunFiles.write(result.verification(), facts(chosen, result), result::addTo, directory);
     Files.writeString(directory.resolve("stalls.csv"), result.stalls().csv());
@@ -411,15 +411,15 @@ public final class ChaosCommand implements Callable<Integer> {
     return Optional.of(type);
   }
 
-  private Set<Defect> defects() {
-    Set<Defect> found = EnumSet.noneOf(Defect.class);
+  private Set<InjectedDefect> defects() {
+    Set<InjectedDefect> found = EnumSet.noneOf(InjectedDefect.class);
     for (String name : defects) {
       found.add(
-          Defect.named(name)
+          InjectedDefect.named(name)
               .orElseThrow(() ->
                   wrong(
                       "--without: no %s; there are %s"
-                          .formatted(name, String.join(", ", Defect.titles())))));
+                          .formatted(name, String.join(", ", InjectedDefect.titles())))));
     }
     return found;
   }

@@ -203,13 +203,13 @@ final class MemberProcess {
             .filter(process -> startMillis(process) == member.startedMillis());
   }
 
-  /// Terminates a process (SIGTERM), and kills it (SIGKILL) if that takes longer than `patience`.
+  /// Terminates a process (SIGTERM), and kills it (SIGKILL) if that takes longer than `timeout`.
   ///
   /// @return whether it exited without being killed
-  static boolean stop(ProcessHandle process, Duration patience) throws InterruptedException {
+  static boolean stop(ProcessHandle process, Duration timeout) throws InterruptedException {
     process.destroy();
     try {
-      process.onExit().get(patience.toMillis(), TimeUnit.MILLISECONDS);
+      process.onExit().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
       return true;
     } catch (TimeoutException e) {
       kill(process);

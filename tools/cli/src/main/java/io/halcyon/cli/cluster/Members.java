@@ -22,7 +22,7 @@ public interface Members {
   void stop(String name) throws InterruptedException;
 
   /// Starts a member that does not run, and waits until it is ready.
-  void start(String name, Duration patience) throws IOException, InterruptedException;
+  void start(String name, Duration timeout) throws IOException, InterruptedException;
 
   /// Freezes a member.
   void pause(String name) throws IOException, InterruptedException;
@@ -30,5 +30,5 @@ public interface Members {
   /// Resumes a frozen member, without waiting.
   void resume(String name) throws IOException, InterruptedException;
 
-  void awaitReady(String name, Duration patience) throws InterruptedException;
+  void awaitReady(String name, Duration timeout) throws InterruptedException;
 }

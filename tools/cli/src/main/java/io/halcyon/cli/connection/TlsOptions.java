@@ -1,6 +1,6 @@
 package io.halcyon.cli.connection;
 
-import io.halcyon.bench.Protection;
+import io.halcyon.bench.TlsOptionsProvider;
 import io.halcyon.rpc.tls.Login;
 import io.halcyon.rpc.tls.PemFiles;
 import io.halcyon.rpc.tls.Tls;
@@ -17,7 +17,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /// The options that protect the connection with a router.
-public final class TlsOptions implements Protection {
+public final class TlsOptions implements TlsOptionsProvider {
   @Spec(Spec.Target.MIXEE)
   @SuppressWarnings("NullAway.Init") // set by picocli
   private CommandSpec spec;

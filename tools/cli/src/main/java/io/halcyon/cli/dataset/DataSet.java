@@ -24,7 +24,7 @@ public enum DataSet {
   /// Returns the records, made on the way, in the order of their keys as far as that is natural.
   public Stream<DataRecord> records() {
     return switch (this) {
-      case WORLD -> World.records();
+      case WORLD -> WorldDataset.records();
       case UNICODE -> Characters.records();
     };
   }

@@ -90,7 +90,7 @@ public final class DemoCommand implements Callable<Integer> {
     try (EmbeddedCluster cluster = start()) {
       Runtime.getRuntime()
           .addShutdownHook(Thread.ofPlatform().name("halcyon-demo-end").unstarted(cluster::close));
-      var _ = cluster.router().warmedUp();
+      var _ = cluster.router().startWarmUp();
       long loaded = empty ? 0 : load(cluster.client());
       introduce(cluster, clock.elapsed(), loaded, log);
       if (noShell) {

@@ -241,7 +241,7 @@ public final class FeedCommand implements Callable<Integer> {
             new SinkProtection(
                 client, to.toRealPath() + fingerprint(spec), terminal.err()::println);
         Feed feed = client.feed(kept.position().isEmpty() ? spec : spec.from(kept.position()))) {
-      new FeedPortions(kept, fileTime, protection::committed)
+      new FeedSegmenter(kept, fileTime, protection::committed)
           .run(feed, batch -> isOver(batch, end.apply(feed)));
     }
   }

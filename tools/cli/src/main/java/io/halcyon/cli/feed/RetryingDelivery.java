@@ -109,7 +109,7 @@ final class RetryingDelivery {
           }
         };
     try (Feed feed = client.feed(from)) {
-      new FeedPortions(sink, from.progress(), committed)
+      new FeedSegmenter(sink, from.progress(), committed)
           .run(feed, batch -> isOver.test(feed, batch));
     }
   }

@@ -82,7 +82,7 @@ final class CasCommand implements Callable<Integer> {
       return Condition.valueEquals(raw, options.read(expected.value));
     }
     if (expected.timestamp != null) {
-      return Condition.unchangedSince(raw, ReadChoice.timestamp(expected.timestamp, options));
+      return Condition.unchangedSince(raw, ReadOptionsMixin.timestamp(expected.timestamp, options));
     }
     return Condition.absent(raw);
   }

@@ -22,7 +22,7 @@ final class DeleteCommand implements Callable<Integer> {
   @Parameters(paramLabel = "KEY", description = "The key.")
   private String key = "";
 
-  @Mixin private WriteChoice choice = new WriteChoice();
+  @Mixin private WriteOptionsMixin writeOptions = new WriteOptionsMixin();
 
   DeleteCommand(KvContext context) {
     this.options = new KvOptions(context);
@@ -44,12 +44,12 @@ final class DeleteCommand implements Callable<Integer> {
   }
 
   private DeleteResult delete(HalcyonClient client) {
-    WriteOptions write = choice.options(options);
+    WriteOptions write = writeOptions.options(options);
     if (write.equals(WriteOptions.DEFAULT)) {
       return client.delete(options.read(key));
     }
     DeleteRangeResult result = client.delete(options.read(key), write);
-    result.previous().forEach(entry -> WriteChoice.printPrevious(entry, options));
+    result.previous().forEach(entry -> WriteOptionsMixin.printPrevious(entry, options));
     return new DeleteResult(result.deleted() > 0, result.timestamp());
   }
 }

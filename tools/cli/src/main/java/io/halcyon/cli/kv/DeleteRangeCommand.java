@@ -16,7 +16,7 @@ final class DeleteRangeCommand implements Callable<Integer> {
   @Mixin private final KvOptions options;
 
   @Mixin private KeyRange range = new KeyRange();
-  @Mixin private WriteChoice choice = new WriteChoice();
+  @Mixin private WriteOptionsMixin writeOptions = new WriteOptionsMixin();
 
   @Option(names = "--all", description = "Allow a range without bounds: every key.")
   private boolean all;
@@ -33,8 +33,9 @@ final class DeleteRangeCommand implements Callable<Integer> {
           "name a range with --prefix, --from or --to; or --all to delete every key");
     }
     try (var connection = options.connect()) {
-      DeleteRangeResult result = connection.client().deleteRange(keys, choice.options(options));
-      result.previous().forEach(entry -> WriteChoice.printPrevious(entry, options));
+      DeleteRangeResult result =
+          connection.client().deleteRange(keys, writeOptions.options(options));
+      result.previous().forEach(entry -> WriteOptionsMixin.printPrevious(entry, options));
       options
           .printer()
           .single(

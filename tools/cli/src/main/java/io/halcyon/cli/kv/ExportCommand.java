@@ -32,7 +32,7 @@ final class ExportCommand implements Callable<Integer> {
   private static final int PAGE_PAIRS = 1_000;
 
   @Mixin private final KvOptions options;
-  @Mixin private final ReadChoice read = new ReadChoice();
+  @Mixin private final ReadOptionsMixin read = new ReadOptionsMixin();
   @Mixin private final KeyRange range = new KeyRange();
   private final KvContext context;
 

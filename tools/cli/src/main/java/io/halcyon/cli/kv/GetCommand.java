@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     })
 final class GetCommand implements Callable<Integer> {
   @Mixin private final KvOptions options;
-  @Mixin private final ReadChoice read = new ReadChoice();
+  @Mixin private final ReadOptionsMixin read = new ReadOptionsMixin();
   private final KvContext context;
 
   @Parameters(paramLabel = "KEY", description = "The key.")

@@ -51,7 +51,7 @@ public final class KvCommand implements Runnable {
           new WatchCommand(context),
           new ImportCommand(context),
           new ExportCommand(context),
-          new TxnCommand(context)
+          new KvTxnCommand(context)
         }) {
       CommandLine line = new CommandLine(command);
       commands.put(line.getCommandName(), line);

@@ -153,7 +153,7 @@ final class LockCommand implements Runnable {
     @Override
     public Integer call() {
       try (var connection = options.connect()) {
-        connection.client().locks().proclaim(WriteChoice.fence(fence, options), value);
+        connection.client().locks().proclaim(WriteOptionsMixin.fence(fence, options), value);
         options.printer().single(Row.of("proclaimed", true), "proclaimed");
         return 0;
       }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
     footer = "  halcyon kv multi-get country/CH country/AT country/XX")
 final class MultiGetCommand implements Callable<Integer> {
   @Mixin private final KvOptions options;
-  @Mixin private final ReadChoice read = new ReadChoice();
+  @Mixin private final ReadOptionsMixin read = new ReadOptionsMixin();
 
   @Parameters(arity = "1..*", paramLabel = "KEY", description = "The keys.")
   private List<String> keys = List.of();

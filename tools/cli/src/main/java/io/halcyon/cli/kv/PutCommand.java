@@ -48,7 +48,7 @@ final class PutCommand implements Callable<Integer> {
   @Option(names = "--lease", paramLabel = "ID", description = "Attach the key to this lease.")
   private long leaseId;
 
-  @Mixin private WriteChoice choice = new WriteChoice();
+  @Mixin private WriteOptionsMixin writeOptions = new WriteOptionsMixin();
 
   PutCommand(KvContext context) {
     this.context = context;
@@ -58,7 +58,7 @@ final class PutCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Duration life = ttl == null ? Duration.ZERO : options.duration("--ttl", ttl);
-    WriteOptions write = choice.options(options).withLease(leaseId);
+    WriteOptions write = writeOptions.options(options).withLease(leaseId);
     boolean plain = write.equals(WriteOptions.DEFAULT);
     if (ttl != null && !plain) {
       throw options.wrong("--ttl excludes --lease, --fence and --previous");
@@ -69,7 +69,7 @@ final class PutCommand implements Callable<Integer> {
               ? new PutResult(
                   lease.client().put(options.read(key), value(), life), Optional.empty())
               : lease.client().put(options.read(key), value(), write);
-      result.previous().ifPresent(entry -> WriteChoice.printPrevious(entry, options));
+      result.previous().ifPresent(entry -> WriteOptionsMixin.printPrevious(entry, options));
       HlcTimestamp timestamp = result.timestamp();
       options.printer().single(Row.of("timestamp", timestamp), "OK at " + timestamp);
       return 0;

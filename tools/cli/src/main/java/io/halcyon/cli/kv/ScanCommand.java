@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
     })
 final class ScanCommand implements Callable<Integer> {
   @Mixin private final KvOptions options;
-  @Mixin private final ReadChoice read = new ReadChoice();
+  @Mixin private final ReadOptionsMixin read = new ReadOptionsMixin();
   @Mixin private final KeyRange range = new KeyRange();
   private final KvContext context;
 

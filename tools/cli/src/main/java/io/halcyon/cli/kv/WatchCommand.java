@@ -73,7 +73,7 @@ final class WatchCommand implements Callable<Integer> {
     byte[] raw = options.read(key);
     WatchSpec spec = prefix ? WatchSpec.prefix(raw) : WatchSpec.key(raw);
     if (after != null) {
-      spec = spec.after(ReadChoice.timestamp(after, options));
+      spec = spec.after(ReadOptionsMixin.timestamp(after, options));
     }
     if (to != null || previous) {
       followRange(range(raw), spec.after());

@@ -9,7 +9,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.node.recovery.RecoveryPlan;
 import io.halcyon.node.recovery.StoppedNode;
-import io.halcyon.node.recovery.Survivor;
+import io.halcyon.node.recovery.SurvivorReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -92,9 +92,9 @@ public final class RecoverCommand implements Runnable {
     private OutputFormat format = OutputFormat.TABLE;
 
     RecoveryPlan plan() throws IOException {
-      List<Survivor> survivors = new ArrayList<>();
+      List<SurvivorReport> survivors = new ArrayList<>();
       for (Path file : files) {
-        survivors.add(Survivor.read(file));
+        survivors.add(SurvivorReport.read(file));
       }
       return RecoveryPlan.of(survivors);
     }
@@ -154,13 +154,13 @@ public final class RecoverCommand implements Runnable {
       return 0;
     }
 
-    private static Row row(RecoveryPlan.Fate fate) {
-      return Row.of("shard", fate.best().shard())
-          .with("voters", fate.best().voters())
-          .with("left", fate.left())
-          .with("from", fate.forced() ? fate.best().node() : null)
-          .with("entry", fate.best().index())
-          .with("writes", fate.majority() ? "all kept" : "the last may be lost");
+    private static Row row(RecoveryPlan.ShardPlan shardPlan) {
+      return Row.of("shard", shardPlan.best().shard())
+          .with("voters", shardPlan.best().voters())
+          .with("left", shardPlan.left())
+          .with("from", shardPlan.forced() ? shardPlan.best().node() : null)
+          .with("entry", shardPlan.best().index())
+          .with("writes", shardPlan.majority() ? "all kept" : "the last may be lost");
     }
   }
 

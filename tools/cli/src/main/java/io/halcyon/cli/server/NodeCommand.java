@@ -69,8 +69,8 @@ public final class NodeCommand implements Callable<Integer> {
     Logs.forServer(logs.json());
     ServerProcess.logBuild();
     ServerProcess.logUncaught();
-    ServerProcess.forgetNamesSoon();
-    ServerProcess.traceNoBuffers();
+    ServerProcess.shortenDnsCache();
+    ServerProcess.disableLeakDetection();
     ServerProcess.logSettings(config, "node");
     if (withRouter) {
       ServerProcess.logSettings(config, "router");
@@ -80,7 +80,7 @@ public final class NodeCommand implements Callable<Integer> {
         withRouter
             ? Optional.of(
                 Router.start(config.value().router().withContacts(List.of(node.addresses().rpc())))
-                    .warmedUp())
+                    .startWarmUp())
             : Optional.empty();
     return ServerProcess.serve(
         node.whenClosed(),

@@ -48,10 +48,10 @@ public final class RouterCommand implements Callable<Integer> {
     Logs.forServer(logs.json());
     ServerProcess.logBuild();
     ServerProcess.logUncaught();
-    ServerProcess.forgetNamesSoon();
-    ServerProcess.traceNoBuffers();
+    ServerProcess.shortenDnsCache();
+    ServerProcess.disableLeakDetection();
     ServerProcess.logSettings(config, "router");
-    Router router = Router.start(config.value().router()).warmedUp();
+    Router router = Router.start(config.value().router()).startWarmUp();
     return ServerProcess.serve(
         new CompletableFuture<>(),
         BoundedShutdown.after(config.value().router().closeGrace(), router::close));

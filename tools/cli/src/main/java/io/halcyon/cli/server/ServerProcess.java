@@ -3,7 +3,7 @@ package io.halcyon.cli.server;
 import io.halcyon.core.config.Configured;
 import io.halcyon.core.config.Setting;
 import io.halcyon.core.runtime.Machine;
-import io.halcyon.rpc.release.Build;
+import io.halcyon.rpc.version.Build;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.security.Security;
@@ -25,14 +25,14 @@ final class ServerProcess {
   /// Shortens the JVM's DNS cache times, so that new or moved servers are found soon. The defaults
   /// are 10 s for a failed lookup and 30 s for a successful one. Only the first lookup of a process
   /// reads the settings, so call this before it.
-  static void forgetNamesSoon() {
+  static void shortenDnsCache() {
     Security.setProperty("networkaddress.cache.negative.ttl", "1");
     Security.setProperty("networkaddress.cache.ttl", "5");
   }
 
   /// Disables Netty's buffer leak detection, unless the operator has configured it. Tests keep it
   /// enabled to find leaks. Netty reads the setting when it allocates the first buffer.
-  static void traceNoBuffers() {
+  static void disableLeakDetection() {
     System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
   }
 
@@ -52,7 +52,7 @@ final class ServerProcess {
     log.atInfo()
         .addKeyValue("release", build.release())
         .addKeyValue("commit", build.commit().isEmpty() ? "unknown" : build.commit())
-        .addKeyValue("clusterVersions", build.levels().toString())
+        .addKeyValue("clusterVersions", build.versions().toString())
         .log("halcyon starting");
   }
 

@@ -12,9 +12,9 @@ import io.halcyon.cli.output.Bytes;
 import io.halcyon.cli.output.OutputFormat;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Terminal;
-import io.halcyon.cli.sql.DiscreetHistory;
 import io.halcyon.cli.sql.EmbeddedSql;
-import io.halcyon.cli.txn.TxnConversation;
+import io.halcyon.cli.sql.PasswordFilteringHistory;
+import io.halcyon.cli.txn.TxnInterpreter;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.rpc.Endpoints;
 import java.io.Console;
@@ -49,7 +49,7 @@ public final class Shell {
   private final Terminal terminal;
   private final HalcyonClient client;
   private final CommandLine commands;
-  private final TxnConversation transaction;
+  private final TxnInterpreter transaction;
   private final EmbeddedSql sql;
 
   /// What `help` shows above the list of commands.
@@ -88,8 +88,7 @@ public final class Shell {
     this.terminal = terminal;
     this.client = client;
     this.transaction =
-        new TxnConversation(
-            client, terminal, new Printer(terminal, OutputFormat.TABLE), Bytes.TEXT);
+        new TxnInterpreter(client, terminal, new Printer(terminal, OutputFormat.TABLE), Bytes.TEXT);
     CommandLine root = new CommandLine(new Root());
     KvCommand.commands(new KvContext(terminal, Clients.shared(client)))
         .forEach(root::addSubcommand);
@@ -177,7 +176,7 @@ public final class Shell {
   private boolean worked(String line, UnaryOperator<String> check) {
     List<String> words;
     try {
-      words = TxnConversation.words(check.apply(line));
+      words = TxnInterpreter.words(check.apply(line));
     } catch (IllegalArgumentException e) {
       terminal.report("error: " + e.getMessage());
       return false;
@@ -205,7 +204,7 @@ public final class Shell {
                   (isSql(line) ? sql.parser() : words).parse(line, cursor, context))
               .completer((editor, line, candidates) ->
                   (isSql(line.line()) ? sql.completer() : keys).complete(editor, line, candidates))
-              .history(new DiscreetHistory())
+              .history(new PasswordFilteringHistory())
               .variable(LineReader.SECONDARY_PROMPT_PATTERN, "halcyon-> ")
               .variable(LineReader.HISTORY_FILE, Path.of(System.getProperty("user.home"), HISTORY))
               .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
@@ -264,8 +263,8 @@ public final class Shell {
               + " cannot run in a SQL transaction: end it with COMMIT; or ROLLBACK;");
       return 1;
     }
-    if (transaction.takes(words.getFirst()) && !isLockCommand(words)) {
-      int said = transaction.say(words) ? 0 : 1;
+    if (transaction.accepts(words.getFirst()) && !isLockCommand(words)) {
+      int said = transaction.execute(words) ? 0 : 1;
       terminal.flush();
       return said;
     }

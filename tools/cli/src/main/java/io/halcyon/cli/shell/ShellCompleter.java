@@ -1,6 +1,6 @@
 package io.halcyon.cli.shell;
 
-import io.halcyon.cli.txn.TxnConversation;
+import io.halcyon.cli.txn.TxnInterpreter;
 import io.halcyon.client.AsyncClient;
 import io.halcyon.client.Entry;
 import io.halcyon.client.HalcyonClient;
@@ -37,7 +37,7 @@ final class ShellCompleter implements Completer {
               candidates.add(new Candidate(name, name, null, summary(command), null, null, true));
             }
           });
-      TxnConversation.verbs().stream()
+      TxnInterpreter.verbs().stream()
           .sorted()
           .forEach(verb ->
               candidates.add(

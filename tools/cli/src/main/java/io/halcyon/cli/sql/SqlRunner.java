@@ -62,10 +62,10 @@ final class SqlRunner {
 
   /// Runs one statement that exchanges no copy data.
   void run(String sql) throws IOException {
-    timed(running -> {
+    timed(progress -> {
       String tag = state.encoding().apply(sql);
       if (tag.isEmpty()) {
-        results(sql, running);
+        results(sql, progress);
         adoptSessionEncoding();
       } else {
         tell(tag);
@@ -79,12 +79,12 @@ final class SqlRunner {
           "WARNING:  COPY writes exact data, formulas included; use SELECT for a spreadsheet");
     }
     boolean printsData = !copy.in() && (copy.usesStandardStream() || copy.target().is("pstdout"));
-    timed(running -> {
+    timed(progress -> {
       if (printsData) {
-        running.hide();
+        progress.hide();
       }
       long rows = copier.copy(copy, inline);
-      running.hide();
+      progress.hide();
       if (copy.usesStandardStream() && copy.in()) {
         tell("COPY " + rows);
       } else if (!printsData && !isQuiet()) {
@@ -115,38 +115,38 @@ final class SqlRunner {
   }
 
   private interface Work {
-    void run(Running running) throws IOException;
+    void run(StatementProgress progress) throws IOException;
   }
 
   private void timed(Work work) throws IOException {
-    Running running = new Running(terminal);
-    try (running) {
-      work.run(running);
+    StatementProgress progress = new StatementProgress(terminal);
+    try (progress) {
+      work.run(progress);
       terminal.deliver();
     } finally {
       if (timing) {
-        terminal.report("Time: %.3f ms".formatted(running.elapsed().toNanos() / 1e6));
+        terminal.report("Time: %.3f ms".formatted(progress.elapsed().toNanos() / 1e6));
       }
     }
   }
 
-  private void results(String sql, Running running) throws IOException {
+  private void results(String sql, StatementProgress progress) throws IOException {
     try (SqlResult result =
         RowPrinter.wantsText(format) ? session().executeAsText(sql) : session().execute(sql)) {
       do {
         if (result.returnsRows()) {
-          print(result, running);
+          print(result, progress);
         } else if (!result.tag().isEmpty()) {
-          running.hide();
+          progress.hide();
           tell(result.tag());
         }
       } while (result.nextStatement());
     }
   }
 
-  private void print(SqlResult result, Running running) throws IOException {
+  private void print(SqlResult result, StatementProgress progress) throws IOException {
     SqlRow row = result.next();
-    running.hide();
+    progress.hide();
     RowPrinter printer =
         switch (format) {
           case TABLE ->

@@ -37,7 +37,7 @@ final class SqlShell {
               .appName("halcyon-sql")
               .parser(new SqlLineParser())
               .completer(new SqlCompleter(connection::client))
-              .history(new DiscreetHistory())
+              .history(new PasswordFilteringHistory())
               .variable(LineReader.HISTORY_FILE, Path.of(System.getProperty("user.home"), HISTORY))
               .variable(LineReader.SECONDARY_PROMPT_PATTERN, "halcyon-> ")
               .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// interrupted import can resume from there. Of two pairs with the same key, the later one wins.
 /// Memory is bounded by the pairs in flight. Not thread-safe.
 public final class Importer {
-  private static final int UNDER_WAY_MAX = 2048;
-  private static final int UNDER_WAY_BYTES_MAX = 8 << 20;
+  private static final int IN_FLIGHT_MAX = 2048;
+  private static final int IN_FLIGHT_BYTES_MAX = 8 << 20;
 
   /// The result of an import.
   ///
@@ -37,8 +37,8 @@ public final class Importer {
   private final AsyncClient client;
   private final Duration ttl;
   private final Progress progress;
-  private final SequencedMap<ByteBuffer, Sent> underWay = new LinkedHashMap<>();
-  private long bytesUnderWay;
+  private final SequencedMap<ByteBuffer, Sent> inFlight = new LinkedHashMap<>();
+  private long bytesInFlight;
   private long pairs;
   private long bytes;
 
@@ -77,12 +77,12 @@ public final class Importer {
     ByteBuffer key = ByteBuffer.wrap(pair.key());
     Result failed =
         settleWhile(() ->
-            underWay.size() >= UNDER_WAY_MAX
-                || bytesUnderWay + pair.bytes() > UNDER_WAY_BYTES_MAX
-                || underWay.containsKey(key));
+            inFlight.size() >= IN_FLIGHT_MAX
+                || bytesInFlight + pair.bytes() > IN_FLIGHT_BYTES_MAX
+                || inFlight.containsKey(key));
     if (failed == null) {
-      underWay.put(key, new Sent(line, pair.bytes(), client.put(pair.key(), pair.value(), ttl)));
-      bytesUnderWay += pair.bytes();
+      inFlight.put(key, new Sent(line, pair.bytes(), client.put(pair.key(), pair.value(), ttl)));
+      bytesInFlight += pair.bytes();
     }
     return failed;
   }
@@ -90,15 +90,15 @@ public final class Importer {
   /// Waits for the oldest pairs while there are some and a condition holds; returns null unless one
   /// has failed.
   private @Nullable Result settleWhile(BooleanSupplier condition) throws InterruptedException {
-    while (!underWay.isEmpty() && condition.getAsBoolean()) {
-      Sent oldest = underWay.pollFirstEntry().getValue();
+    while (!inFlight.isEmpty() && condition.getAsBoolean()) {
+      Sent oldest = inFlight.pollFirstEntry().getValue();
       try {
         oldest.answer().get();
       } catch (ExecutionException e) {
-        underWay.values().forEach(later -> later.answer().cancel(false));
+        inFlight.values().forEach(later -> later.answer().cancel(false));
         return new Result(pairs, bytes, oldest.line(), message(e));
       }
-      bytesUnderWay -= oldest.bytes();
+      bytesInFlight -= oldest.bytes();
       pairs++;
       bytes += oldest.bytes();
     }

@@ -6,7 +6,7 @@ import io.halcyon.verify.run.HistoryFile;
 import io.halcyon.verify.run.Verification;
 import io.halcyon.verify.run.VerificationPage;
 import io.halcyon.verify.run.WorkloadReport;
-import io.halcyon.verify.workload.Judge;
+import io.halcyon.verify.workload.HistoryChecker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,12 +50,12 @@ final class CheckCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    Judge judge = VerifyCommand.judge();
+    HistoryChecker checker = VerifyCommand.checker();
     List<WorkloadReport> workloads = new ArrayList<>();
-    Verification last = HistoryFile.check(files.getFirst(), judge);
+    Verification last = HistoryFile.check(files.getFirst(), checker);
     workloads.addAll(last.workloads());
     for (Path file : files.subList(1, files.size())) {
-      last = HistoryFile.check(file, judge);
+      last = HistoryFile.check(file, checker);
       workloads.addAll(last.workloads());
     }
     // Files of one run have the same seed and faults.

@@ -22,7 +22,7 @@ public final class LiveView implements Watcher {
   }
 
   @Override
-  public synchronized void said(Duration at, String what) {
+  public synchronized void onEvent(Duration at, String what) {
     clear();
     terminal.err().println(String.format(Locale.ROOT, "  %6.1f s  %s", at.toMillis() / 1e3, what));
   }

@@ -2,7 +2,7 @@ package io.halcyon.cli.verify;
 
 import io.halcyon.cli.cluster.Members;
 import io.halcyon.core.runtime.Randomness;
-import io.halcyon.verify.run.Disturbance;
+import io.halcyon.verify.run.FaultInjector;
 import io.halcyon.verify.run.FaultLog;
 import io.halcyon.verify.run.Stop;
 import java.io.IOException;
@@ -25,7 +25,7 @@ import java.util.random.RandomGenerator;
 /// from the seed.
 ///
 /// Owned by the thread that runs it, but for {@link #release}.
-final class LocalFaults implements Disturbance {
+final class LocalFaults implements FaultInjector {
   /// Of the time of one fault: how much is calm before it, and how much it lasts.
   private static final double CALM_SHARE = 0.3;
 
@@ -106,7 +106,7 @@ final class LocalFaults implements Disturbance {
         FaultKind kind = round.removeFirst();
         List<String> candidates = kind.ofNode() ? members.nodes() : members.routers();
         String victim = candidates.get(random.nextInt(candidates.size()));
-        long fault = faults.begins(kind.means().verb() + " " + victim);
+        long fault = faults.begin(kind.means().verb() + " " + victim);
         inflict(kind, victim, time(HELD_SHARE), stop);
         faults.healed(fault);
       }

@@ -5,7 +5,7 @@ import io.halcyon.cli.output.OutputFormat;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Row;
 import io.halcyon.cli.output.Terminal;
-import io.halcyon.verify.run.Figures;
+import io.halcyon.verify.run.OperationStats;
 import io.halcyon.verify.run.Verification;
 import io.halcyon.verify.run.VerificationPage;
 import io.halcyon.verify.run.WorkloadReport;
@@ -50,16 +50,16 @@ public final class Summary {
   private void table(Verification run, Map<String, String> facts) {
     Printer printer = new Printer(terminal, format);
     for (WorkloadReport each : run.workloads()) {
-      Figures figures = each.figures();
+      OperationStats stats = each.stats();
       printer.row(
           Row.of("workload", each.kind().title())
               .with("verdict", each.decision().word())
-              .with("ok", "%,d".formatted(figures.ok()))
-              .with("failed", "%,d".formatted(figures.failed()))
-              .with("ambiguous", "%,d".formatted(figures.ambiguous()))
-              .with("median", VerificationPage.show(figures, figures.median()))
-              .with("p99", VerificationPage.show(figures, figures.p99()))
-              .with("longest gap", VerificationPage.show(figures, figures.longestGap())));
+              .with("ok", "%,d".formatted(stats.ok()))
+              .with("failed", "%,d".formatted(stats.failed()))
+              .with("ambiguous", "%,d".formatted(stats.ambiguous()))
+              .with("median", VerificationPage.show(stats, stats.median()))
+              .with("p99", VerificationPage.show(stats, stats.p99()))
+              .with("longest gap", VerificationPage.show(stats, stats.longestGap())));
     }
     printer.end();
     for (WorkloadReport each : run.workloads()) {
@@ -80,10 +80,10 @@ public final class Summary {
         .printf(
             "%s: %,d operations (%,d ok, %,d failed, %,d ambiguous) in %s, seed %d%n",
             run.decision().word(),
-            run.sum(Figures::operations),
-            run.sum(Figures::ok),
-            run.sum(Figures::failed),
-            run.sum(Figures::ambiguous),
+            run.sum(OperationStats::operations),
+            run.sum(OperationStats::ok),
+            run.sum(OperationStats::failed),
+            run.sum(OperationStats::ambiguous),
             VerificationPage.show(run.length()),
             run.seed());
     facts.forEach((name, value) -> terminal.out().println(name + ": " + value));
@@ -116,10 +116,10 @@ public final class Summary {
         Row.of("verdict", run.decision().word())
             .with("seed", run.seed())
             .with("millis", run.length().toMillis())
-            .with("operations", run.sum(Figures::operations))
-            .with("ok", run.sum(Figures::ok))
-            .with("failed", run.sum(Figures::failed))
-            .with("ambiguous", run.sum(Figures::ambiguous))
+            .with("operations", run.sum(OperationStats::operations))
+            .with("ok", run.sum(OperationStats::ok))
+            .with("failed", run.sum(OperationStats::failed))
+            .with("ambiguous", run.sum(OperationStats::ambiguous))
             .with("longestGapMillis", run.longestGap().toMillis())
             .with("workloads", run.workloads().stream().map(Summary::workload).toList())
             .with("faults", run.faults().stream().map(Summary::fault).toList());
@@ -128,17 +128,17 @@ public final class Summary {
   }
 
   private static Row workload(WorkloadReport report) {
-    Figures figures = report.figures();
+    OperationStats stats = report.stats();
     return Row.of("workload", report.kind().title())
         .with("verdict", report.decision().word())
         .with("headline", report.headline())
-        .with("ok", figures.ok())
-        .with("failed", figures.failed())
-        .with("ambiguous", figures.ambiguous())
-        .with("medianMicros", micros(figures.median()))
-        .with("p99Micros", micros(figures.p99()))
-        .with("slowestMicros", micros(figures.slowest()))
-        .with("longestGapMillis", figures.longestGap().toMillis());
+        .with("ok", stats.ok())
+        .with("failed", stats.failed())
+        .with("ambiguous", stats.ambiguous())
+        .with("medianMicros", micros(stats.median()))
+        .with("p99Micros", micros(stats.p99()))
+        .with("slowestMicros", micros(stats.slowest()))
+        .with("longestGapMillis", stats.longestGap().toMillis());
   }
 
   private static Row fault(Fault fault) {

@@ -10,12 +10,12 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.rpc.Endpoints;
 import io.halcyon.verify.database.ClientDatabase;
-import io.halcyon.verify.run.Disturbance;
+import io.halcyon.verify.run.FaultInjector;
 import io.halcyon.verify.run.RunFiles;
 import io.halcyon.verify.run.RunSpec;
 import io.halcyon.verify.run.Runner;
 import io.halcyon.verify.run.Verification;
-import io.halcyon.verify.workload.Judge;
+import io.halcyon.verify.workload.HistoryChecker;
 import io.halcyon.verify.workload.WorkloadKind;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -169,8 +169,8 @@ public final class VerifyCommand implements Callable<Integer> {
   }
 
   /// Returns a judge that may use most of this process's memory.
-  static Judge judge() {
-    return new Judge(Runtime.getRuntime().maxMemory() / 2);
+  static HistoryChecker checker() {
+    return new HistoryChecker(Runtime.getRuntime().maxMemory() / 2);
   }
 
   @Override
@@ -182,7 +182,7 @@ public final class VerifyCommand implements Callable<Integer> {
     long chosen = seed == null ? Randomness.identity() >>> 16 : seed;
     RunSpec run = runSpec(chosen);
     if (faultKinds.isEmpty()) {
-      return verify(kinds, run, shared.routers(), Disturbance.NONE);
+      return verify(kinds, run, shared.routers(), FaultInjector.NONE);
     }
     try (LocalMembers members = LocalMembers.open(data)) {
       for (FaultKind kind : faultKinds) {
@@ -230,7 +230,7 @@ public final class VerifyCommand implements Callable<Integer> {
   }
 
   private int verify(
-      List<WorkloadKind> kinds, RunSpec run, Endpoints routers, Disturbance disturbance)
+      List<WorkloadKind> kinds, RunSpec run, Endpoints routers, FaultInjector faultInjector)
       throws IOException, InterruptedException {
     String id = Long.toString(SystemClock.INSTANCE.millis(), Character.MAX_RADIX);
     String range = prefix == null ? "verify/" + id + "/" : prefix;
@@ -247,7 +247,8 @@ public final class VerifyCommand implements Callable<Integer> {
     try (ClientDatabase database = database(routers, range)) {
       LiveView view = new LiveView(terminal, run.length());
       Verification verification =
-          new Runner(run, database, SystemClock.INSTANCE, view).run(kinds, disturbance, judge());
+          new Runner(run, database, SystemClock.INSTANCE, view)
+              .run(kinds, faultInjector, checker());
       Path page = RunFiles.write(verification, facts(run, routers, range), _ -> {}, directory);
       erase(database, range);
       new Summary(terminal, shared.format()).print(verification, Map.of("report", page.toString()));

@@ -3,7 +3,7 @@ package io.halcyon.cli.input;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.cli.txn.TxnConversation;
+import io.halcyon.cli.txn.TxnInterpreter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,14 +32,14 @@ class WordsTest {
           get a b # both                => get|a|b
           """)
   void wordsKeepTheirText(String line, String words) {
-    assertThat(String.join("|", TxnConversation.words(line))).isEqualTo(words);
+    assertThat(String.join("|", TxnInterpreter.words(line))).isEqualTo(words);
   }
 
   @Test
   void whatIsUncertainIsRefused() {
-    assertThatThrownBy(() -> TxnConversation.words("put a \"never closed"))
+    assertThatThrownBy(() -> TxnInterpreter.words("put a \"never closed"))
         .hasMessage("the quote \" in column 7 is not closed");
-    assertThatThrownBy(() -> TxnConversation.words("put a \\\\host\\share"))
+    assertThatThrownBy(() -> TxnInterpreter.words("put a \\\\host\\share"))
         .hasMessageContaining("single quotes");
   }
 }

@@ -72,7 +72,7 @@ class ServerConfigTest {
 
   @Test
   void namesThatWereNotFoundAreLookedUpAgainSoon() {
-    ServerProcess.forgetNamesSoon();
+    ServerProcess.shortenDnsCache();
 
     assertThat(Security.getProperty("networkaddress.cache.negative.ttl")).isEqualTo("1");
   }

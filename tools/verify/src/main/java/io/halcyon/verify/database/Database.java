@@ -9,10 +9,11 @@ public interface Database extends AutoCloseable {
   /// Returns the same over rows of a table, by SQL; {@link Tables#create} comes first.
   Session sqlSession(int number);
 
-  /// Returns the same over tables of their own, which {@link Tables#reshape} may be done to.
+  /// Returns the same over tables of their own, which {@link Tables#runSchemaChangeJob} may be done
+  /// to.
   Session reshapedSession(int number);
 
-  /// Returns the same over pinned partitions, which {@link Tables#reshape} moves.
+  /// Returns the same over pinned partitions, which {@link Tables#runSchemaChangeJob} moves.
   Session pinnedSession(int number);
 
   /// Returns the same over tables of their own, in which a read of several keys scans all rows.

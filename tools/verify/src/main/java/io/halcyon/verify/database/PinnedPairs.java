@@ -59,7 +59,7 @@ record PinnedPairs(SqlClient sql, SqlSchema schema) {
         .isEmpty();
   }
 
-  /// Returns the statements of each change, as {@link Reshaping} runs them.
+  /// Returns the statements of each change, as {@link SchemaChangeJobs} runs them.
   List<List<String>> changes() {
     List<String> index =
         List.of(

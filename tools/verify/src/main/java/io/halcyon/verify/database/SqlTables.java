@@ -55,12 +55,12 @@ final class SqlTables implements Tables {
 
   private final SqlClient sql;
   private final SqlSchema schema;
-  private final Reshaping reshaping;
+  private final SchemaChangeJobs schemaChanges;
 
   SqlTables(SqlClient sql, SqlSchema schema) {
     this.sql = sql;
     this.schema = schema;
-    this.reshaping = new Reshaping(sql, schema);
+    this.schemaChanges = new SchemaChangeJobs(sql, schema);
   }
 
   @Override
@@ -228,7 +228,7 @@ final class SqlTables implements Tables {
 
   @Override
   public void fill() {
-    reshaping.fill();
+    schemaChanges.fill();
   }
 
   @Override
@@ -243,12 +243,12 @@ final class SqlTables implements Tables {
   }
 
   @Override
-  public void reshape(int choice) {
-    reshaping.change(choice);
+  public void runSchemaChangeJob(int choice) {
+    schemaChanges.change(choice);
   }
 
   @Override
   public void inspect() {
-    reshaping.inspect();
+    schemaChanges.inspect();
   }
 }

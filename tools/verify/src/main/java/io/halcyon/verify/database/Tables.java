@@ -99,7 +99,7 @@ public interface Tables {
   /// take a minute.
   ///
   /// @param choice selects the DDL; a number of any size
-  void reshape(int choice);
+  void runSchemaChangeJob(int choice);
 
   /// Checks that the pair table has the rows of {@link #fill}, and that its indexes match it.
   ///

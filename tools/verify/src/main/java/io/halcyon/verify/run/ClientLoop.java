@@ -3,7 +3,7 @@ package io.halcyon.verify.run;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.verify.database.WrongAnswerException;
 import io.halcyon.verify.workload.Client;
-import io.halcyon.verify.workload.Ending;
+import io.halcyon.verify.workload.OperationOutcome;
 import io.halcyon.verify.workload.Workload;
 import java.time.Duration;
 
@@ -13,15 +13,16 @@ final class ClientLoop implements Runnable {
   /// After a failure: what is down is not up again at once.
   private static final Duration PAUSE = Duration.ofMillis(20);
 
-  private final Track track;
+  private final WorkloadRun workloadRun;
   private final Client client;
   private final PhysicalClock clock;
   private final Stop stop;
   private final long intervalNanos;
 
   /// @param interval between the begins of two operations, if they take less
-  ClientLoop(Track track, Client client, PhysicalClock clock, Stop stop, Duration interval) {
-    this.track = track;
+  ClientLoop(
+      WorkloadRun workloadRun, Client client, PhysicalClock clock, Stop stop, Duration interval) {
+    this.workloadRun = workloadRun;
     this.client = client;
     this.clock = clock;
     this.stop = stop;
@@ -33,10 +34,10 @@ final class ClientLoop implements Runnable {
     long due = clock.monotonicNanos();
     try {
       while (!stop.await(Duration.ofNanos(due - clock.monotonicNanos()))
-          && track.claimOperation()) {
-        Ending ending = step(track.workload()::step);
+          && workloadRun.claimOperation()) {
+        OperationOutcome outcome = step(workloadRun.workload()::step);
         due = Math.max(due + intervalNanos, clock.monotonicNanos() - intervalNanos);
-        if (ending != Ending.OK) {
+        if (outcome != OperationOutcome.OK) {
           due = Math.max(due, clock.monotonicNanos() + PAUSE.toNanos());
         }
       }
@@ -45,19 +46,19 @@ final class ClientLoop implements Runnable {
     }
   }
 
-  private Ending step(Workload.Step step) {
-    Ending ending;
+  private OperationOutcome step(Workload.Step step) {
+    OperationOutcome outcome;
     try {
-      ending = step.run(client);
+      outcome = step.run(client);
     } catch (WrongAnswerException e) {
-      track.damaged(String.valueOf(e.getMessage()));
-      ending = Ending.FAILED;
+      workloadRun.damaged(String.valueOf(e.getMessage()));
+      outcome = OperationOutcome.FAILED;
     }
-    track.count(ending);
-    if (ending == Ending.AMBIGUOUS) {
+    workloadRun.count(outcome);
+    if (outcome == OperationOutcome.AMBIGUOUS) {
       client.becomeAnotherProcess();
     }
-    return ending;
+    return outcome;
   }
 
   /// Makes a step again until it succeeds.
@@ -65,8 +66,8 @@ final class ClientLoop implements Runnable {
   /// @param untilNanos when to give up
   /// @return whether it succeeded
   boolean insist(Workload.Step step, long untilNanos) throws InterruptedException {
-    while (track.claimSpare()) {
-      if (step(step) == Ending.OK) {
+    while (workloadRun.claimSpare()) {
+      if (step(step) == OperationOutcome.OK) {
         return true;
       }
       if (clock.monotonicNanos() + PAUSE.toNanos() >= untilNanos || stop.await(PAUSE)) {

@@ -11,15 +11,15 @@ import java.util.function.Consumer;
 /// The faults of a run, timed by the run's clock. Thread-safe; the lock is this object.
 public final class FaultLog {
   private final PhysicalClock clock;
-  private final Consumer<String> said;
+  private final Consumer<String> listener;
   private final List<Fault> healed = new ArrayList<>();
   private final Map<Long, Fault> open = new LinkedHashMap<>();
   private long begun;
 
-  /// @param said receives a message for the start and the end of each fault
-  public FaultLog(PhysicalClock clock, Consumer<String> said) {
+  /// @param listener receives a message for the start and the end of each fault
+  public FaultLog(PhysicalClock clock, Consumer<String> listener) {
     this.clock = clock;
-    this.said = said;
+    this.listener = listener;
   }
 
   /// Returns the monotonic reading of the run's clock, by which faults and histories are timed.
@@ -28,16 +28,16 @@ public final class FaultLog {
   }
 
   /// Reports an event that is not a fault.
-  public void say(String what) {
-    said.accept(what);
+  public void report(String what) {
+    listener.accept(what);
   }
 
   /// Records that a fault is about to begin.
   ///
   /// @return the id to pass to {@link #healed}
-  public synchronized long begins(String name) {
+  public synchronized long begin(String name) {
     open.put(++begun, new Fault(name, clock.monotonicNanos(), Long.MAX_VALUE));
-    said.accept(name);
+    listener.accept(name);
     return begun;
   }
 
@@ -51,7 +51,7 @@ public final class FaultLog {
     }
     Fault whole = new Fault(over.name(), over.fromNanos(), clock.monotonicNanos());
     healed.add(whole);
-    said.accept("healed: " + over.name());
+    listener.accept("healed: " + over.name());
     return whole;
   }
 

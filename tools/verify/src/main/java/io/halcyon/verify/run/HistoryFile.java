@@ -4,8 +4,8 @@ import io.halcyon.checker.history.HistoryFormat;
 import io.halcyon.checker.history.HistoryLine;
 import io.halcyon.checker.report.Fault;
 import io.halcyon.checker.transactions.TransactionFormat;
-import io.halcyon.verify.workload.Judge;
-import io.halcyon.verify.workload.Recorded;
+import io.halcyon.verify.workload.HistoryChecker;
+import io.halcyon.verify.workload.WorkloadHistory;
 import io.halcyon.verify.workload.WorkloadKind;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -49,9 +49,9 @@ public final class HistoryFile {
       for (Map<String, @Nullable Object> head : heads) {
         out.append(HistoryLine.write(head)).append('\n');
       }
-      switch (workload.recorded()) {
-        case Recorded.Calls calls -> HistoryFormat.write(calls.history(), out);
-        case Recorded.Transactions transactions ->
+      switch (workload.history()) {
+        case WorkloadHistory.Calls calls -> HistoryFormat.write(calls.history(), out);
+        case WorkloadHistory.Transactions transactions ->
             TransactionFormat.write(transactions.history(), out);
       }
     }
@@ -84,7 +84,7 @@ public final class HistoryFile {
   /// Reads a file, and judges it again.
   ///
   /// @throws IOException if it cannot be read, or is not such a file
-  public static Verification check(Path file, Judge judge) throws IOException {
+  public static Verification check(Path file, HistoryChecker checker) throws IOException {
     try (BufferedReader in = Files.newBufferedReader(file)) {
       HistoryLine first = head(in);
       WorkloadKind kind =
@@ -99,12 +99,12 @@ public final class HistoryFile {
       for (long i = 0; i < count; i++) {
         heads.add(head(in));
       }
-      Recorded recorded =
+      WorkloadHistory history =
           kind.recordsCalls()
-              ? new Recorded.Calls(HistoryFormat.read(in))
-              : new Recorded.Transactions(TransactionFormat.read(in));
+              ? new WorkloadHistory.Calls(HistoryFormat.read(in))
+              : new WorkloadHistory.Transactions(TransactionFormat.read(in));
       WorkloadReport report =
-          WorkloadReport.judged(judge, kind, recorded, heads.damaged, heads.gaps, heads.notes);
+          WorkloadReport.check(checker, kind, history, heads.damaged, heads.gaps, heads.notes);
       return new Verification(
           first.number("seed"),
           Duration.ofNanos(first.number("nanos")),

@@ -9,9 +9,14 @@ import java.time.Duration;
 /// @param clients the number of clients of each workload, each with one operation in flight
 /// @param rateMax the limit on each workload's operations per second; 0 for none
 /// @param operationsMax the limit on each workload's recorded operations, at which it stops
-/// @param patience the timeout for the initial writes, and separately for the final reads
+/// @param phaseTimeout the timeout for the initial writes, and separately for the final reads
 public record RunSpec(
-    long seed, Duration length, int clients, int rateMax, int operationsMax, Duration patience) {
+    long seed,
+    Duration length,
+    int clients,
+    int rateMax,
+    int operationsMax,
+    Duration phaseTimeout) {
   private static final int CLIENTS_MAX = 10_000;
 
   /// @throws IllegalArgumentException naming what is out of range
@@ -22,7 +27,7 @@ public record RunSpec(
         "clients must be 1 to " + CLIENTS_MAX + ": " + clients);
     require(rateMax >= 0, "the rate must not be negative: " + rateMax);
     require(operationsMax >= 1, "at least one operation must be recorded: " + operationsMax);
-    require(patience.isPositive(), "the patience must be positive: " + patience);
+    require(phaseTimeout.isPositive(), "the patience must be positive: " + phaseTimeout);
   }
 
   private static void require(boolean holds, String otherwise) {

@@ -6,10 +6,10 @@ import io.halcyon.core.runtime.Randomness;
 import io.halcyon.verify.database.Database;
 import io.halcyon.verify.database.Session;
 import io.halcyon.verify.workload.Client;
-import io.halcyon.verify.workload.Ending;
-import io.halcyon.verify.workload.Judge;
-import io.halcyon.verify.workload.Setting;
+import io.halcyon.verify.workload.HistoryChecker;
+import io.halcyon.verify.workload.OperationOutcome;
 import io.halcyon.verify.workload.Workload;
+import io.halcyon.verify.workload.WorkloadContext;
 import io.halcyon.verify.workload.WorkloadKind;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ public final class Runner {
   private static final Duration TICK = Duration.ofSeconds(1);
 
   /// The timeout for the first response, which is shorter than those for a cluster under faults.
-  private static final Duration FIRST_ANSWER = Duration.ofSeconds(10);
+  private static final Duration FIRST_RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
   private final RunSpec spec;
   private final Database database;
@@ -35,7 +35,7 @@ public final class Runner {
   private final Watcher watcher;
   private final FaultLog faults;
   private final StopSignal stop = new StopSignal();
-  private final List<Track> tracks = new ArrayList<>();
+  private final List<WorkloadRun> workloadRuns = new ArrayList<>();
   private int sessions;
 
   public Runner(RunSpec spec, Database database, PhysicalClock clock, Watcher watcher) {
@@ -43,7 +43,7 @@ public final class Runner {
     this.database = database;
     this.clock = new RunClock(clock);
     this.watcher = watcher;
-    this.faults = new FaultLog(this.clock, this::say);
+    this.faults = new FaultLog(this.clock, this::report);
   }
 
   /// Runs the workloads and checks their histories.
@@ -51,30 +51,32 @@ public final class Runner {
   /// @throws HalcyonException if no router responds at the start
   /// @throws IllegalStateException if fault injection failed, leaving the cluster in an unknown
   ///   state
-  public Verification run(List<WorkloadKind> kinds, Disturbance disturbance, Judge judge)
+  public Verification run(
+      List<WorkloadKind> kinds, FaultInjector faultInjector, HistoryChecker checker)
       throws InterruptedException {
     boolean transactions = servesTransactions();
     for (WorkloadKind kind : kinds) {
-      open(kind, transactions);
+      runOpening(kind, transactions);
     }
-    List<Track> running = tracks.stream().filter(Track::runs).toList();
-    say(
+    List<WorkloadRun> running = workloadRuns.stream().filter(WorkloadRun::isRunnable).toList();
+    report(
         "running: "
             + String.join(", ", running.stream().map(each -> each.kind().title()).toList()));
-    disturbed(running, disturbance);
-    say("reading everything once more");
-    for (Track track : running) {
-      close(track);
+    runWithFaults(running, faultInjector);
+    report("reading everything once more");
+    for (WorkloadRun workloadRun : running) {
+      runClosing(workloadRun);
     }
     Duration length = now();
-    say("judging");
-    List<WorkloadReport> reports = tracks.stream().map(track -> track.judged(judge)).toList();
+    report("judging");
+    List<WorkloadReport> reports =
+        workloadRuns.stream().map(workloadRun -> workloadRun.check(checker)).toList();
     return new Verification(spec.seed(), length, reports, faults.faults());
   }
 
   /// Retries until a router responds.
   private boolean servesTransactions() throws InterruptedException {
-    long until = clock.monotonicNanos() + FIRST_ANSWER.toNanos();
+    long until = clock.monotonicNanos() + FIRST_RESPONSE_TIMEOUT.toNanos();
     while (true) {
       try {
         return database.servesTransactions();
@@ -86,30 +88,33 @@ public final class Runner {
     }
   }
 
-  private void open(WorkloadKind kind, boolean transactions) throws InterruptedException {
-    Setting setting = new Setting(spec.operationsMax() + Track.SPARE, transactions);
-    Workload workload = kind.create(setting);
-    Track track = new Track(kind, workload, spec.operationsMax());
-    tracks.add(track);
+  private void runOpening(WorkloadKind kind, boolean transactions) throws InterruptedException {
+    WorkloadContext context =
+        new WorkloadContext(spec.operationsMax() + WorkloadRun.SPARE, transactions);
+    Workload workload = kind.create(context);
+    WorkloadRun workloadRun = new WorkloadRun(kind, workload, spec.operationsMax());
+    workloadRuns.add(workloadRun);
     if (kind.needsTransactions() && !transactions) {
-      track.gap("not run: the cluster does not serve transactions");
+      workloadRun.recordGap("not run: the cluster does not serve transactions");
       return;
     }
-    ClientLoop opener = loop(track, 0);
-    long until = clock.monotonicNanos() + spec.patience().toNanos();
+    ClientLoop opener = loop(workloadRun, 0);
+    long until = clock.monotonicNanos() + spec.phaseTimeout().toNanos();
     for (Workload.Step step : workload.opening()) {
       if (!opener.insist(step, until)) {
-        track.gap("not run: its first writes did not succeed within " + seconds(spec.patience()));
+        workloadRun.recordGap(
+            "not run: its first writes did not succeed within " + seconds(spec.phaseTimeout()));
         return;
       }
     }
   }
 
-  private void disturbed(List<Track> running, Disturbance disturbance) throws InterruptedException {
+  private void runWithFaults(List<WorkloadRun> running, FaultInjector faultInjector)
+      throws InterruptedException {
     List<Thread> clients = new ArrayList<>();
-    for (Track track : running) {
+    for (WorkloadRun workloadRun : running) {
       for (int number = 1; number <= spec.clients(); number++) {
-        clients.add(start("verify-client", loop(track, number), track));
+        clients.add(start("verify-client", loop(workloadRun, number), workloadRun));
       }
     }
     List<Throwable> failures = new ArrayList<>();
@@ -118,20 +123,20 @@ public final class Runner {
             .name("verify-faults")
             .uncaughtExceptionHandler((_, failure) -> {
               failures.add(failure);
-              stop.now();
+              stop.signal();
             })
             .start(() -> {
               try {
-                disturbance.run(stop, faults);
-                if (disturbance.endsRun()) {
-                  stop.now();
+                faultInjector.run(stop, faults);
+                if (faultInjector.endsRun()) {
+                  stop.signal();
                 }
               } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
               }
             });
     awaitEnd(running, clients);
-    stop.now();
+    stop.signal();
     for (Thread client : clients) {
       client.join();
     }
@@ -142,15 +147,17 @@ public final class Runner {
     }
   }
 
-  private static Thread start(String name, Runnable body, Track track) {
+  private static Thread start(String name, Runnable body, WorkloadRun workloadRun) {
     return Thread.ofVirtual()
         .name(name)
         .uncaughtExceptionHandler((_, crash) ->
-            track.gap("a client ended by itself, which is a bug of the client library: " + crash))
+            workloadRun.recordGap(
+                "a client ended by itself, which is a bug of the client library: " + crash))
         .start(body);
   }
 
-  private void awaitEnd(List<Track> running, List<Thread> clients) throws InterruptedException {
+  private void awaitEnd(List<WorkloadRun> running, List<Thread> clients)
+      throws InterruptedException {
     long end = clock.monotonicNanos() + spec.length().toNanos();
     while (clock.monotonicNanos() < end
         && !stop.isNow()
@@ -159,55 +166,55 @@ public final class Runner {
           Duration.ofNanos(Math.min(TICK.toNanos(), Math.max(1, end - clock.monotonicNanos()))));
       long succeeded = 0;
       long ambiguous = 0;
-      for (Track track : running) {
-        succeeded += track.counted(Ending.OK);
-        ambiguous += track.counted(Ending.AMBIGUOUS);
+      for (WorkloadRun workloadRun : running) {
+        succeeded += workloadRun.countOf(OperationOutcome.OK);
+        ambiguous += workloadRun.countOf(OperationOutcome.AMBIGUOUS);
       }
       watcher.progress(now(), succeeded, ambiguous, faults.open());
     }
   }
 
-  private void close(Track track) throws InterruptedException {
-    ClientLoop closer = closer(track);
-    long until = clock.monotonicNanos() + spec.patience().toNanos();
-    List<Workload.Step> steps = track.workload().closing();
+  private void runClosing(WorkloadRun workloadRun) throws InterruptedException {
+    ClientLoop closer = closer(workloadRun);
+    long until = clock.monotonicNanos() + spec.phaseTimeout().toNanos();
+    List<Workload.Step> steps = workloadRun.workload().closing();
     for (int i = 0; i < steps.size(); i++) {
       if (!closer.insist(steps.get(i), until)) {
-        track.gap(
+        workloadRun.recordGap(
             "%d of %d last reads did not succeed within %s"
-                .formatted(steps.size() - i, steps.size(), seconds(spec.patience())));
+                .formatted(steps.size() - i, steps.size(), seconds(spec.phaseTimeout())));
         return;
       }
     }
   }
 
-  private ClientLoop loop(Track track, int number) {
-    return loop(track, number, stop);
+  private ClientLoop loop(WorkloadRun workloadRun, int number) {
+    return loop(workloadRun, number, stop);
   }
 
   /// Returns a client that keeps running after the stop signal.
-  private ClientLoop closer(Track track) {
-    return loop(track, spec.clients() + 1, new StopSignal());
+  private ClientLoop closer(WorkloadRun workloadRun) {
+    return loop(workloadRun, spec.clients() + 1, new StopSignal());
   }
 
-  private ClientLoop loop(Track track, int number, Stop until) {
-    Session session = track.kind().session(database, sessions++);
-    long ownSeed = spec.seed() + 31L * track.kind().title().hashCode() + 1_000_003L * number;
+  private ClientLoop loop(WorkloadRun workloadRun, int number, Stop until) {
+    Session session = workloadRun.kind().session(database, sessions++);
+    long ownSeed = spec.seed() + 31L * workloadRun.kind().title().hashCode() + 1_000_003L * number;
     Client client =
         new Client(session, Randomness.seeded(ownSeed), clock, number, spec.clients() + 2L);
     Duration interval =
         spec.rateMax() == 0
             ? Duration.ZERO
             : Duration.ofSeconds(spec.clients()).dividedBy(spec.rateMax());
-    return new ClientLoop(track, client, clock, until, interval);
+    return new ClientLoop(workloadRun, client, clock, until, interval);
   }
 
   private Duration now() {
     return Duration.ofNanos(clock.monotonicNanos());
   }
 
-  private void say(String what) {
-    watcher.said(now(), what);
+  private void report(String what) {
+    watcher.onEvent(now(), what);
   }
 
   private static String seconds(Duration time) {

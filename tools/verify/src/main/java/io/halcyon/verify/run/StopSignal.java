@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 final class StopSignal implements Stop {
   private final CountDownLatch latch = new CountDownLatch(1);
 
-  void now() {
+  void signal() {
     latch.countDown();
   }
 

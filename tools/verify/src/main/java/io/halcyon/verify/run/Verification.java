@@ -27,14 +27,14 @@ public record Verification(
   }
 
   /// Returns a number summed over all workloads.
-  public long sum(ToLongFunction<Figures> figure) {
-    return workloads.stream().mapToLong(each -> figure.applyAsLong(each.figures())).sum();
+  public long sum(ToLongFunction<OperationStats> figure) {
+    return workloads.stream().mapToLong(each -> figure.applyAsLong(each.stats())).sum();
   }
 
   /// Returns the longest time that some workload was without a success.
   public Duration longestGap() {
     return workloads.stream()
-        .map(each -> each.figures().longestGap())
+        .map(each -> each.stats().longestGap())
         .max(Duration::compareTo)
         .orElse(Duration.ZERO);
   }

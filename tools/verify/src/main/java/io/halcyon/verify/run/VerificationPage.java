@@ -3,8 +3,8 @@ package io.halcyon.verify.run;
 import io.halcyon.checker.report.Activity;
 import io.halcyon.checker.report.HtmlReport;
 import io.halcyon.verify.workload.Decision;
-import io.halcyon.verify.workload.Ending;
 import io.halcyon.verify.workload.Finding;
+import io.halcyon.verify.workload.OperationOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -45,7 +45,7 @@ public final class VerificationPage {
     page.activity(
         new Activity(
             run.workloads().stream()
-                .filter(each -> each.figures().operations() > 0)
+                .filter(each -> each.stats().operations() > 0)
                 .map(VerificationPage::lane)
                 .toList()));
     table(page);
@@ -62,10 +62,10 @@ public final class VerificationPage {
   private String operations() {
     return "%,d: %,d ok, %,d failed, %,d ambiguous"
         .formatted(
-            run.sum(Figures::operations),
-            run.sum(Figures::ok),
-            run.sum(Figures::failed),
-            run.sum(Figures::ambiguous));
+            run.sum(OperationStats::operations),
+            run.sum(OperationStats::ok),
+            run.sum(OperationStats::failed),
+            run.sum(OperationStats::ambiguous));
   }
 
   private void table(HtmlReport page) {
@@ -80,17 +80,17 @@ public final class VerificationPage {
         "slowest",
         "longest gap");
     for (WorkloadReport each : run.workloads()) {
-      Figures figures = each.figures();
+      OperationStats stats = each.stats();
       page.row(
           each.kind().title(),
           each.decision().word(),
-          "%,d".formatted(figures.ok()),
-          "%,d".formatted(figures.failed()),
-          "%,d".formatted(figures.ambiguous()),
-          show(figures, figures.median()),
-          show(figures, figures.p99()),
-          show(figures, figures.slowest()),
-          show(figures, figures.longestGap()));
+          "%,d".formatted(stats.ok()),
+          "%,d".formatted(stats.failed()),
+          "%,d".formatted(stats.ambiguous()),
+          show(stats, stats.median()),
+          show(stats, stats.p99()),
+          show(stats, stats.slowest()),
+          show(stats, stats.longestGap()));
     }
   }
 
@@ -106,7 +106,7 @@ public final class VerificationPage {
     remarks.addAll(report.notes());
     if (!report.gaps().isEmpty()) {
       page.undecided(title + ": not decided", remarks.removeFirst(), remarks);
-    } else if (report.figures().ok() == 0) {
+    } else if (report.stats().ok() == 0) {
       page.undecided(title + ": not decided", "no operation succeeded", remarks);
     } else if (!remarks.isEmpty()) {
       page.remark(title + ": to know", remarks.removeFirst(), remarks);
@@ -116,7 +116,7 @@ public final class VerificationPage {
   private static Activity.Lane lane(WorkloadReport report) {
     List<Activity.Count> seconds = new ArrayList<>();
     report
-        .recorded()
+        .history()
         .samples()
         .forEach(sample -> {
           long at = sample.toNanos() == Long.MAX_VALUE ? sample.fromNanos() : sample.toNanos();
@@ -124,16 +124,16 @@ public final class VerificationPage {
           while (seconds.size() <= second) {
             seconds.add(new Activity.Count(0, 0, 0));
           }
-          seconds.set(second, counted(seconds.get(second), sample.ending()));
+          seconds.set(second, counted(seconds.get(second), sample.outcome()));
         });
     return new Activity.Lane(report.kind().title(), seconds);
   }
 
-  private static Activity.Count counted(Activity.Count before, Ending ending) {
+  private static Activity.Count counted(Activity.Count before, OperationOutcome outcome) {
     long ok = before.ok();
     long failed = before.failed();
     long ambiguous = before.ambiguous();
-    return switch (ending) {
+    return switch (outcome) {
       case OK -> new Activity.Count(ok + 1, failed, ambiguous);
       case FAILED -> new Activity.Count(ok, failed + 1, ambiguous);
       case AMBIGUOUS -> new Activity.Count(ok, failed, ambiguous + 1);
@@ -141,8 +141,8 @@ public final class VerificationPage {
   }
 
   /// Formats a duration from a workload's statistics; a dash if there were no operations.
-  public static String show(Figures figures, Duration time) {
-    return figures.operations() == 0 ? "-" : show(time);
+  public static String show(OperationStats stats, Duration time) {
+    return stats.operations() == 0 ? "-" : show(time);
   }
 
   /// Formats a duration for display.

@@ -6,10 +6,10 @@ import java.util.List;
 /// Receives the events and progress of a run, from several threads.
 public interface Watcher {
   /// Ignores all events.
-  Watcher NOBODY =
+  Watcher NONE =
       new Watcher() {
         @Override
-        public void said(Duration at, String what) {}
+        public void onEvent(Duration at, String what) {}
 
         @Override
         public void progress(Duration at, long succeeded, long ambiguous, List<String> faults) {}
@@ -18,7 +18,7 @@ public interface Watcher {
   /// Reports an event.
   ///
   /// @param at the time since the run began
-  void said(Duration at, String what);
+  void onEvent(Duration at, String what);
 
   /// Called about once a second.
   ///

@@ -2,22 +2,22 @@ package io.halcyon.verify.run;
 
 import io.halcyon.verify.workload.Decision;
 import io.halcyon.verify.workload.Finding;
-import io.halcyon.verify.workload.Judge;
-import io.halcyon.verify.workload.Recorded;
+import io.halcyon.verify.workload.HistoryChecker;
+import io.halcyon.verify.workload.WorkloadHistory;
 import io.halcyon.verify.workload.WorkloadKind;
 import java.util.List;
 
 /// The results of one workload.
 ///
-/// @param recorded its history
+/// @param history its history
 /// @param findings the checkers' results
 /// @param damaged the values that were read but never written
 /// @param gaps the problems that make the verdict inconclusive
 /// @param notes other remarks
 public record WorkloadReport(
     WorkloadKind kind,
-    Recorded recorded,
-    Figures figures,
+    WorkloadHistory history,
+    OperationStats stats,
     List<Finding> findings,
     List<String> damaged,
     List<String> gaps,
@@ -30,19 +30,19 @@ public record WorkloadReport(
   }
 
   /// Checks a history and returns the report.
-  static WorkloadReport judged(
-      Judge judge,
+  static WorkloadReport check(
+      HistoryChecker checker,
       WorkloadKind kind,
-      Recorded recorded,
+      WorkloadHistory history,
       List<String> damaged,
       List<String> gaps,
       List<String> notes) {
-    Figures figures = Figures.of(recorded);
+    OperationStats stats = OperationStats.of(history);
     return new WorkloadReport(
         kind,
-        recorded,
-        figures,
-        figures.ok() == 0 ? List.of() : judge.judge(kind, recorded),
+        history,
+        stats,
+        stats.ok() == 0 ? List.of() : checker.check(kind, history),
         damaged,
         gaps,
         notes);
@@ -50,7 +50,7 @@ public record WorkloadReport(
 
   /// Returns the overall verdict. A history without a successful operation is inconclusive.
   public Decision decision() {
-    Decision worst = gaps.isEmpty() && figures.ok() > 0 ? Decision.VALID : Decision.UNKNOWN;
+    Decision worst = gaps.isEmpty() && stats.ok() > 0 ? Decision.VALID : Decision.UNKNOWN;
     for (Finding finding : findings) {
       worst = worst.and(finding.decision());
     }
@@ -70,6 +70,6 @@ public record WorkloadReport(
     if (!gaps.isEmpty()) {
       return gaps.getFirst();
     }
-    return figures.ok() == 0 ? "no operation succeeded" : findings.getFirst().headline();
+    return stats.ok() == 0 ? "no operation succeeded" : findings.getFirst().headline();
   }
 }

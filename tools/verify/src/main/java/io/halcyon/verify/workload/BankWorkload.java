@@ -15,8 +15,8 @@ final class BankWorkload implements Workload {
 
   private final TxnLog log;
 
-  BankWorkload(Setting setting) {
-    log = new TxnLog(setting.operationsMax());
+  BankWorkload(WorkloadContext context) {
+    log = new TxnLog(context.operationsMax());
   }
 
   @Override
@@ -26,11 +26,11 @@ final class BankWorkload implements Workload {
   }
 
   @Override
-  public Ending step(Client client) {
+  public OperationOutcome step(Client client) {
     return client.chance(60) ? transfer(client) : readAll(client);
   }
 
-  private Ending transfer(Client client) {
+  private OperationOutcome transfer(Client client) {
     int from = client.hot(ACCOUNTS.size());
     int to = (from + 1 + client.hot(ACCOUNTS.size() - 1)) % ACCOUNTS.size();
     List<String> both = List.of(ACCOUNTS.get(from), ACCOUNTS.get(to));
@@ -50,7 +50,7 @@ final class BankWorkload implements Workload {
         });
   }
 
-  private Ending readAll(Client client) {
+  private OperationOutcome readAll(Client client) {
     if (client.chance(50)) {
       return log.read(client, reads -> reads.registers(ACCOUNTS));
     }
@@ -74,7 +74,7 @@ final class BankWorkload implements Workload {
   }
 
   @Override
-  public Recorded recorded() {
-    return new Recorded.Transactions(log.history());
+  public WorkloadHistory history() {
+    return new WorkloadHistory.Transactions(log.history());
   }
 }

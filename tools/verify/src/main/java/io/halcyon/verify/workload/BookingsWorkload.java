@@ -19,17 +19,17 @@ final class BookingsWorkload implements Workload {
 
   private final TxnLog log;
 
-  BookingsWorkload(Setting setting) {
-    log = new TxnLog(setting.operationsMax());
+  BookingsWorkload(WorkloadContext context) {
+    log = new TxnLog(context.operationsMax());
   }
 
   @Override
   public List<Step> opening() {
-    return List.of(client -> Ending.of(client.session().tables()::openRooms));
+    return List.of(client -> OperationOutcome.of(client.session().tables()::openRooms));
   }
 
   @Override
-  public Ending step(Client client) {
+  public OperationOutcome step(Client client) {
     long room = client.hot(ROOMS);
     if (client.random().nextInt(4) == 0) {
       return vacate(client, room);
@@ -40,7 +40,7 @@ final class BookingsWorkload implements Workload {
     return log.tell(client, _ -> client.session().tables().book(booking, isolation));
   }
 
-  private Ending vacate(Client client, long room) {
+  private OperationOutcome vacate(Client client, long room) {
     return log.tell(
         client,
         actions -> {
@@ -62,7 +62,7 @@ final class BookingsWorkload implements Workload {
   }
 
   @Override
-  public Recorded recorded() {
-    return new Recorded.Transactions(log.history());
+  public WorkloadHistory history() {
+    return new WorkloadHistory.Transactions(log.history());
   }
 }

@@ -17,17 +17,17 @@ final class BulkWorkload implements Workload {
 
   private final TxnLog log;
 
-  BulkWorkload(Setting setting) {
-    log = new TxnLog(setting.operationsMax());
+  BulkWorkload(WorkloadContext context) {
+    log = new TxnLog(context.operationsMax());
   }
 
   @Override
   public List<Step> opening() {
-    return List.of(client -> Ending.of(counter(client)::create));
+    return List.of(client -> OperationOutcome.of(counter(client)::create));
   }
 
   @Override
-  public Ending step(Client client) {
+  public OperationOutcome step(Client client) {
     if (client.chance(INCREMENTS_PERCENT)) {
       return increment(client);
     }
@@ -38,7 +38,7 @@ final class BulkWorkload implements Workload {
     return read(client, () -> counter(client).readOne(row));
   }
 
-  private Ending increment(Client client) {
+  private OperationOutcome increment(Client client) {
     return log.write(
         client,
         null,
@@ -50,7 +50,7 @@ final class BulkWorkload implements Workload {
         });
   }
 
-  private Ending read(Client client, LongSupplier value) {
+  private OperationOutcome read(Client client, LongSupplier value) {
     return log.tell(client, actions -> actions.add(new Action.Read(COUNTER, value.getAsLong())));
   }
 
@@ -65,7 +65,7 @@ final class BulkWorkload implements Workload {
   }
 
   @Override
-  public Recorded recorded() {
-    return new Recorded.Transactions(log.history());
+  public WorkloadHistory history() {
+    return new WorkloadHistory.Transactions(log.history());
   }
 }

@@ -13,13 +13,13 @@ import java.util.stream.LongStream;
 final class CausalReverseWorkload implements Workload {
   private static final int READ_TOGETHER = 10;
 
-  private final Setting setting;
+  private final WorkloadContext context;
   private final TxnLog log;
   private final AtomicLong comments = new AtomicLong();
 
-  CausalReverseWorkload(Setting setting) {
-    this.setting = setting;
-    log = new TxnLog(setting.operationsMax());
+  CausalReverseWorkload(WorkloadContext context) {
+    this.context = context;
+    log = new TxnLog(context.operationsMax());
   }
 
   @Override
@@ -28,14 +28,14 @@ final class CausalReverseWorkload implements Workload {
   }
 
   @Override
-  public Ending step(Client client) {
+  public OperationOutcome step(Client client) {
     return client.chance(50) ? write(client) : read(client);
   }
 
-  private Ending write(Client client) {
+  private OperationOutcome write(Client client) {
     long number = comments.incrementAndGet();
     String key = key(number);
-    if (setting.transactions() && client.chance(30)) {
+    if (context.transactions() && client.chance(30)) {
       return log.run(client, txn -> txn.write(key, number));
     }
     return log.write(
@@ -47,10 +47,10 @@ final class CausalReverseWorkload implements Workload {
         });
   }
 
-  private Ending read(Client client) {
+  private OperationOutcome read(Client client) {
     List<String> newest = new ArrayList<>(newest());
     Collections.rotate(newest, client.random().nextInt(READ_TOGETHER));
-    if (setting.transactions() && client.chance(50)) {
+    if (context.transactions() && client.chance(50)) {
       return log.run(client, txn -> newest.forEach(txn::read));
     }
     return log.read(client, reads -> reads.registers(newest));
@@ -75,7 +75,7 @@ final class CausalReverseWorkload implements Workload {
   }
 
   @Override
-  public Recorded recorded() {
-    return new Recorded.Transactions(log.history());
+  public WorkloadHistory history() {
+    return new WorkloadHistory.Transactions(log.history());
   }
 }

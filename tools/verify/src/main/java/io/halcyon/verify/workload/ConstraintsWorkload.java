@@ -27,18 +27,20 @@ final class ConstraintsWorkload implements Workload {
   private final boolean shadowed;
 
   /// @param shadowed whether the index is an inverted one, on a table that a trigger maintains
-  ConstraintsWorkload(Setting setting, boolean shadowed) {
+  ConstraintsWorkload(WorkloadContext context, boolean shadowed) {
     this.shadowed = shadowed;
-    log = new TxnLog(setting.operationsMax());
+    log = new TxnLog(context.operationsMax());
   }
 
   @Override
   public List<Step> opening() {
-    return shadowed ? List.of(client -> Ending.of(client.session().tables()::shadow)) : List.of();
+    return shadowed
+        ? List.of(client -> OperationOutcome.of(client.session().tables()::shadow))
+        : List.of();
   }
 
   @Override
-  public Ending step(Client client) {
+  public OperationOutcome step(Client client) {
     int choice = client.random().nextInt(1_000);
     if (choice < 250) {
       return audit(client);
@@ -63,11 +65,11 @@ final class ConstraintsWorkload implements Workload {
     return change(client, () -> tables.put(member));
   }
 
-  private Ending change(Client client, Runnable change) {
+  private OperationOutcome change(Client client, Runnable change) {
     return log.tell(client, _ -> change.run());
   }
 
-  private Ending audit(Client client) {
+  private OperationOutcome audit(Client client) {
     long score = client.random().nextInt(SCORES);
     return log.tell(
         client,
@@ -104,7 +106,7 @@ final class ConstraintsWorkload implements Workload {
   }
 
   @Override
-  public Recorded recorded() {
-    return new Recorded.Transactions(log.history());
+  public WorkloadHistory history() {
+    return new WorkloadHistory.Transactions(log.history());
   }
 }

@@ -31,7 +31,7 @@ final class FeedWorkload implements Workload {
   /// Keys below this number are written together with their neighbour.
   private static final int TWINS = 12;
 
-  private final Setting setting;
+  private final WorkloadContext context;
   private final TxnLog log;
   private final AtomicLong values = new AtomicLong();
 
@@ -40,9 +40,9 @@ final class FeedWorkload implements Workload {
   private final Map<Long, String> copy = new HashMap<>();
   private @Nullable Follower follower;
 
-  FeedWorkload(Setting setting) {
-    this.setting = setting;
-    log = new TxnLog(setting.operationsMax());
+  FeedWorkload(WorkloadContext context) {
+    this.context = context;
+    log = new TxnLog(context.operationsMax());
   }
 
   private static String key(long number) {
@@ -55,7 +55,7 @@ final class FeedWorkload implements Workload {
   }
 
   @Override
-  public Ending step(Client client) {
+  public OperationOutcome step(Client client) {
     int choice = client.random().nextInt(100);
     int number = client.random().nextInt(KEYS);
     if (choice < 15 && following.tryLock()) {
@@ -67,7 +67,7 @@ final class FeedWorkload implements Workload {
     }
     long serial = values.incrementAndGet();
     String value = Long.toString(serial);
-    if (choice >= 60 || (number < TWINS && !setting.transactions())) {
+    if (choice >= 60 || (number < TWINS && !context.transactions())) {
       return log.tell(client, _ -> client.session().put(key(KEYS + serial), value));
     }
     if (number >= TWINS) {
@@ -88,7 +88,7 @@ final class FeedWorkload implements Workload {
                 }));
   }
 
-  private Ending look(Client client) {
+  private OperationOutcome look(Client client) {
     following.lock();
     try {
       return log.tell(client, actions -> actions.add(found(wrong(client))));
@@ -134,7 +134,7 @@ final class FeedWorkload implements Workload {
     return List.of(this::compare);
   }
 
-  private Ending compare(Client client) {
+  private OperationOutcome compare(Client client) {
     following.lock();
     try {
       return log.tell(
@@ -142,10 +142,10 @@ final class FeedWorkload implements Workload {
           actions -> {
             Set<Long> wrong = wrong(client);
             Map<String, String> found = client.session().scan(PREFIX);
-            Map<String, String> told = new HashMap<>();
-            copy.forEach((number, value) -> told.put(key(number), value));
+            Map<String, String> delivered = new HashMap<>();
+            copy.forEach((number, value) -> delivered.put(key(number), value));
             for (long number = 0; number <= KEYS + values.get(); number++) {
-              if (!Objects.equals(found.get(key(number)), told.get(key(number)))) {
+              if (!Objects.equals(found.get(key(number)), delivered.get(key(number)))) {
                 wrong.add(number);
               }
             }
@@ -157,7 +157,7 @@ final class FeedWorkload implements Workload {
   }
 
   @Override
-  public Recorded recorded() {
-    return new Recorded.Transactions(log.history());
+  public WorkloadHistory history() {
+    return new WorkloadHistory.Transactions(log.history());
   }
 }

@@ -18,8 +18,8 @@ final class FencingWorkload implements Workload {
   /// The latest grants, the oldest first. Guarded by itself.
   private final List<Grant> grants = new ArrayList<>();
 
-  FencingWorkload(Setting setting) {
-    log = new TxnLog(setting.operationsMax());
+  FencingWorkload(WorkloadContext context) {
+    log = new TxnLog(context.operationsMax());
   }
 
   @Override
@@ -28,7 +28,7 @@ final class FencingWorkload implements Workload {
   }
 
   @Override
-  public Ending step(Client client) {
+  public OperationOutcome step(Client client) {
     Grant grant = client.chance(30) ? null : anyGrant(client);
     if (grant == null) {
       return acquire(client, "lock" + client.random().nextInt(LOCKS));
@@ -43,7 +43,7 @@ final class FencingWorkload implements Workload {
     }
   }
 
-  private Ending acquire(Client client, String lock) {
+  private OperationOutcome acquire(Client client, String lock) {
     return log.tell(
         client,
         actions ->
@@ -62,7 +62,7 @@ final class FencingWorkload implements Workload {
                 }));
   }
 
-  private Ending revoke(Client client, Grant grant) {
+  private OperationOutcome revoke(Client client, Grant grant) {
     return log.tell(
         client,
         actions -> {
@@ -71,7 +71,7 @@ final class FencingWorkload implements Workload {
         });
   }
 
-  private Ending write(Client client, Grant grant) {
+  private OperationOutcome write(Client client, Grant grant) {
     return log.tell(
         client,
         actions -> {
@@ -89,7 +89,7 @@ final class FencingWorkload implements Workload {
   }
 
   @Override
-  public Recorded recorded() {
-    return new Recorded.Transactions(log.history());
+  public WorkloadHistory history() {
+    return new WorkloadHistory.Transactions(log.history());
   }
 }

@@ -20,29 +20,30 @@ final class JobsWorkload implements Workload {
 
   @Override
   public List<Step> opening() {
-    Step fill = client -> Ending.of(client.session().tables()::fill);
+    Step fill = client -> OperationOutcome.of(client.session().tables()::fill);
     return Stream.concat(Stream.of(fill), beside.opening().stream()).toList();
   }
 
   @Override
-  public Ending step(Client client) {
-    Ending recorded = beside.step(client);
-    if (recorded != Ending.OK
+  public OperationOutcome step(Client client) {
+    OperationOutcome recorded = beside.step(client);
+    if (recorded != OperationOutcome.OK
         || !client.chance(CHANGES_PERCENT)
         || !changing.compareAndSet(false, true)) {
       return recorded;
     }
     try {
       int choice = client.random().nextInt(Integer.MAX_VALUE);
-      Ending ending = Ending.of(() -> client.session().tables().reshape(choice));
-      return ending == Ending.OK ? inspect(client) : ending;
+      OperationOutcome outcome =
+          OperationOutcome.of(() -> client.session().tables().runSchemaChangeJob(choice));
+      return outcome == OperationOutcome.OK ? inspect(client) : outcome;
     } finally {
       changing.set(false);
     }
   }
 
-  private static Ending inspect(Client client) {
-    return Ending.of(client.session().tables()::inspect);
+  private static OperationOutcome inspect(Client client) {
+    return OperationOutcome.of(client.session().tables()::inspect);
   }
 
   @Override
@@ -52,7 +53,7 @@ final class JobsWorkload implements Workload {
   }
 
   @Override
-  public Recorded recorded() {
-    return beside.recorded();
+  public WorkloadHistory history() {
+    return beside.history();
   }
 }

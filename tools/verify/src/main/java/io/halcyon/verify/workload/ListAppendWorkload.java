@@ -18,8 +18,8 @@ final class ListAppendWorkload implements Workload {
   private final KeyPool lists = new KeyPool("list", LISTS, APPENDS_MAX);
   private final AtomicLong elements = new AtomicLong();
 
-  ListAppendWorkload(Setting setting) {
-    log = new TxnLog(setting.operationsMax());
+  ListAppendWorkload(WorkloadContext context) {
+    log = new TxnLog(context.operationsMax());
   }
 
   /// Returns what keys begin with: of the lists that are in use at a time, each has its own.
@@ -33,7 +33,7 @@ final class ListAppendWorkload implements Workload {
   }
 
   @Override
-  public Ending step(Client client) {
+  public OperationOutcome step(Client client) {
     if (client.chance(15)) {
       String list = lists.look(client.hot(LISTS));
       return log.read(client, reads -> reads.list(list));
@@ -56,7 +56,7 @@ final class ListAppendWorkload implements Workload {
 
   /// Reads all lists that are in use at once; or twice in a transaction, the second time at a
   /// timestamp that others have passed.
-  Ending readAll(Client client) {
+  OperationOutcome readAll(Client client) {
     List<String> all = IntStream.range(0, LISTS).mapToObj(lists::look).toList();
     if (client.chance(70)) {
       return log.read(client, reads -> reads.lists(all));
@@ -81,7 +81,7 @@ final class ListAppendWorkload implements Workload {
   }
 
   @Override
-  public Recorded recorded() {
-    return new Recorded.Transactions(log.history());
+  public WorkloadHistory history() {
+    return new WorkloadHistory.Transactions(log.history());
   }
 }

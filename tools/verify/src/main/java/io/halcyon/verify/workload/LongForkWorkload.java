@@ -13,13 +13,13 @@ final class LongForkWorkload implements Workload {
   private static final int GROUP = 4;
   private static final int LAST_GROUPS = 20;
 
-  private final Setting setting;
+  private final WorkloadContext context;
   private final TxnLog log;
   private final AtomicLong writes = new AtomicLong();
 
-  LongForkWorkload(Setting setting) {
-    this.setting = setting;
-    log = new TxnLog(setting.operationsMax());
+  LongForkWorkload(WorkloadContext context) {
+    this.context = context;
+    log = new TxnLog(context.operationsMax());
   }
 
   @Override
@@ -28,14 +28,14 @@ final class LongForkWorkload implements Workload {
   }
 
   @Override
-  public Ending step(Client client) {
+  public OperationOutcome step(Client client) {
     return client.chance(35) ? write(client) : read(client);
   }
 
-  private Ending write(Client client) {
+  private OperationOutcome write(Client client) {
     long number = writes.getAndIncrement();
     String key = key(number / GROUP, (int) (number % GROUP));
-    if (setting.transactions() && client.chance(50)) {
+    if (context.transactions() && client.chance(50)) {
       return log.run(client, txn -> txn.write(key, number));
     }
     return log.write(
@@ -47,11 +47,11 @@ final class LongForkWorkload implements Workload {
         });
   }
 
-  private Ending read(Client client) {
+  private OperationOutcome read(Client client) {
     long newest = writes.get() / GROUP;
     List<String> group = new ArrayList<>(keys(Math.max(0, newest - client.random().nextInt(2))));
     Collections.rotate(group, client.random().nextInt(GROUP));
-    if (setting.transactions() && client.chance(50)) {
+    if (context.transactions() && client.chance(50)) {
       return log.run(client, txn -> group.forEach(txn::read));
     }
     return log.read(client, reads -> reads.registers(group));
@@ -77,7 +77,7 @@ final class LongForkWorkload implements Workload {
   }
 
   @Override
-  public Recorded recorded() {
-    return new Recorded.Transactions(log.history());
+  public WorkloadHistory history() {
+    return new WorkloadHistory.Transactions(log.history());
   }
 }

@@ -9,12 +9,12 @@ import java.util.stream.IntStream;
 final class MonotonicWorkload implements Workload {
   static final List<String> COUNTERS = IntStream.range(0, 3).mapToObj(i -> "counter/" + i).toList();
 
-  private final Setting setting;
+  private final WorkloadContext context;
   private final TxnLog log;
 
-  MonotonicWorkload(Setting setting) {
-    this.setting = setting;
-    log = new TxnLog(setting.operationsMax());
+  MonotonicWorkload(WorkloadContext context) {
+    this.context = context;
+    log = new TxnLog(context.operationsMax());
   }
 
   /// Returns under which name it is noted who was given a counter's values.
@@ -28,7 +28,7 @@ final class MonotonicWorkload implements Workload {
   }
 
   @Override
-  public Ending step(Client client) {
+  public OperationOutcome step(Client client) {
     String counter = COUNTERS.get(client.hot(COUNTERS.size()));
     int choice = client.random().nextInt(100);
     if (choice < 30) {
@@ -37,12 +37,12 @@ final class MonotonicWorkload implements Workload {
     if (choice < 45) {
       return log.read(client, reads -> reads.registers(COUNTERS));
     }
-    return setting.transactions() && choice < 65
+    return context.transactions() && choice < 65
         ? incrementByTransaction(client, counter)
         : increment(client, counter);
   }
 
-  private Ending increment(Client client, String counter) {
+  private OperationOutcome increment(Client client, String counter) {
     return log.write(
         client,
         null,
@@ -53,7 +53,7 @@ final class MonotonicWorkload implements Workload {
         });
   }
 
-  private Ending incrementByTransaction(Client client, String counter) {
+  private OperationOutcome incrementByTransaction(Client client, String counter) {
     return log.run(
         client,
         txn -> {
@@ -74,7 +74,7 @@ final class MonotonicWorkload implements Workload {
   }
 
   @Override
-  public Recorded recorded() {
-    return new Recorded.Transactions(log.history());
+  public WorkloadHistory history() {
+    return new WorkloadHistory.Transactions(log.history());
   }
 }

@@ -17,8 +17,8 @@ final class QueueWorkload implements Workload {
   private final TxnLog log;
   private final AtomicLong elements = new AtomicLong();
 
-  QueueWorkload(Setting setting) {
-    log = new TxnLog(setting.operationsMax());
+  QueueWorkload(WorkloadContext context) {
+    log = new TxnLog(context.operationsMax());
   }
 
   @Override
@@ -27,7 +27,7 @@ final class QueueWorkload implements Workload {
   }
 
   @Override
-  public Ending step(Client client) {
+  public OperationOutcome step(Client client) {
     if (client.chance(40)) {
       return take(client, 1 + client.random().nextInt(TAKEN_TOGETHER), true);
     }
@@ -41,7 +41,7 @@ final class QueueWorkload implements Workload {
         });
   }
 
-  private Ending take(Client client, int most, boolean skipping) {
+  private OperationOutcome take(Client client, int most, boolean skipping) {
     return log.tell(
         client,
         actions ->
@@ -69,7 +69,7 @@ final class QueueWorkload implements Workload {
   }
 
   @Override
-  public Recorded recorded() {
-    return new Recorded.Transactions(log.history());
+  public WorkloadHistory history() {
+    return new WorkloadHistory.Transactions(log.history());
   }
 }

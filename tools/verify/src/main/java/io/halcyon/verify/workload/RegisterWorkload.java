@@ -1,7 +1,7 @@
 package io.halcyon.verify.workload;
 
-import io.halcyon.checker.history.Answer;
 import io.halcyon.checker.history.Call;
+import io.halcyon.checker.history.CallResult;
 import io.halcyon.checker.history.HistoryRecorder;
 import io.halcyon.checker.history.Outcome;
 import io.halcyon.core.failure.HalcyonException;
@@ -27,8 +27,8 @@ final class RegisterWorkload implements Workload {
   /// What was last read or written of each key, so that comparisons are often right.
   private final Map<String, String> seen = new ConcurrentHashMap<>();
 
-  RegisterWorkload(Setting setting) {
-    recorder = new HistoryRecorder(setting.operationsMax());
+  RegisterWorkload(WorkloadContext context) {
+    recorder = new HistoryRecorder(context.operationsMax());
   }
 
   @Override
@@ -37,7 +37,7 @@ final class RegisterWorkload implements Workload {
   }
 
   @Override
-  public Ending step(Client client) {
+  public OperationOutcome step(Client client) {
     String key = registers.use(client.hot(REGISTERS));
     int choice = client.random().nextInt(100);
     if (choice < 40) {
@@ -55,18 +55,20 @@ final class RegisterWorkload implements Workload {
     return make(client, key, new Call.Delete());
   }
 
-  private Ending make(Client client, String key, Call call) {
+  private OperationOutcome make(Client client, String key, Call call) {
     long ticket = recorder.invoked(client.process(), key, call, client.nowNanos());
-    Ending ending;
+    OperationOutcome ending;
     Outcome outcome;
     try {
       outcome = new Outcome.Ok(send(client.session(), key, call));
-      ending = Ending.OK;
+      ending = OperationOutcome.OK;
     } catch (HalcyonException e) {
-      ending = call.readOnly() ? Ending.FAILED : Ending.ofWrite(e.failure());
+      ending = call.readOnly() ? OperationOutcome.FAILED : OperationOutcome.ofWrite(e.failure());
       String detail = e.failure().getClass().getSimpleName() + ": " + e.failure().message();
       outcome =
-          ending == Ending.FAILED ? new Outcome.Failed(detail) : new Outcome.Ambiguous(detail);
+          ending == OperationOutcome.FAILED
+              ? new Outcome.Failed(detail)
+              : new Outcome.Ambiguous(detail);
     } catch (WrongAnswerException e) {
       String detail = String.valueOf(e.getMessage());
       recorder.completed(ticket, new Outcome.Failed(detail), client.nowNanos());
@@ -76,32 +78,32 @@ final class RegisterWorkload implements Workload {
     return ending;
   }
 
-  private Answer send(Session session, String key, Call call) {
+  private CallResult send(Session session, String key, Call call) {
     return switch (call) {
       case Call.Get _ -> {
         String value = session.get(key);
         saw(key, value);
-        yield new Answer.Found(value);
+        yield new CallResult.Found(value);
       }
       case Call.Put put -> {
         session.put(key, put.value());
         saw(key, put.value());
-        yield new Answer.Done();
+        yield new CallResult.Done();
       }
       case Call.Delete _ -> {
         boolean existed = session.delete(key);
         saw(key, null);
-        yield new Answer.Existed(existed);
+        yield new CallResult.Existed(existed);
       }
       case Call.CompareAndSet cas -> {
         boolean swapped = session.compareAndSet(key, cas.expected(), cas.value());
         if (swapped) {
           saw(key, cas.value());
         }
-        yield new Answer.Swapped(swapped);
+        yield new CallResult.Swapped(swapped);
       }
       case Call.Increment increment ->
-          new Answer.Counted(session.increment(key, increment.delta()));
+          new CallResult.Counted(session.increment(key, increment.delta()));
     };
   }
 
@@ -117,7 +119,7 @@ final class RegisterWorkload implements Workload {
   }
 
   @Override
-  public Recorded recorded() {
-    return new Recorded.Calls(recorder.history());
+  public WorkloadHistory history() {
+    return new WorkloadHistory.Calls(recorder.history());
   }
 }

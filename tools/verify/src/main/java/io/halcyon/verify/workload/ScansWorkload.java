@@ -15,12 +15,13 @@ record ScansWorkload(ListAppendWorkload lists) implements Workload {
   public List<Step> opening() {
     Stream<Step> padding =
         lists.prefixes().stream()
-            .map(prefix -> client -> Ending.of(() -> client.session().tables().pad(prefix)));
+            .map(prefix ->
+                client -> OperationOutcome.of(() -> client.session().tables().pad(prefix)));
     return Stream.concat(padding, lists.opening().stream()).toList();
   }
 
   @Override
-  public Ending step(Client client) {
+  public OperationOutcome step(Client client) {
     return client.chance(SCANS_PERCENT) ? lists.readAll(client) : lists.step(client);
   }
 
@@ -30,7 +31,7 @@ record ScansWorkload(ListAppendWorkload lists) implements Workload {
   }
 
   @Override
-  public Recorded recorded() {
-    return lists.recorded();
+  public WorkloadHistory history() {
+    return lists.history();
   }
 }

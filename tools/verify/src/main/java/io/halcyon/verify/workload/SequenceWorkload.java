@@ -9,8 +9,8 @@ final class SequenceWorkload implements Workload {
 
   private final TxnLog log;
 
-  SequenceWorkload(Setting setting) {
-    log = new TxnLog(setting.operationsMax());
+  SequenceWorkload(WorkloadContext context) {
+    log = new TxnLog(context.operationsMax());
   }
 
   @Override
@@ -19,7 +19,7 @@ final class SequenceWorkload implements Workload {
   }
 
   @Override
-  public Ending step(Client client) {
+  public OperationOutcome step(Client client) {
     return log.write(
         client,
         null,
@@ -32,7 +32,7 @@ final class SequenceWorkload implements Workload {
   }
 
   @Override
-  public Recorded recorded() {
-    return new Recorded.Transactions(log.history());
+  public WorkloadHistory history() {
+    return new WorkloadHistory.Transactions(log.history());
   }
 }

@@ -9,14 +9,14 @@ import java.util.concurrent.atomic.AtomicLong;
 final class SetsWorkload implements Workload {
   private static final int ELEMENTS_MAX = 150;
 
-  private final Setting setting;
+  private final WorkloadContext context;
   private final TxnLog log;
   private final KeyPool sets = new KeyPool("set", 2, ELEMENTS_MAX);
   private final AtomicLong elements = new AtomicLong();
 
-  SetsWorkload(Setting setting) {
-    this.setting = setting;
-    log = new TxnLog(setting.operationsMax());
+  SetsWorkload(WorkloadContext context) {
+    this.context = context;
+    log = new TxnLog(context.operationsMax());
   }
 
   @Override
@@ -25,11 +25,11 @@ final class SetsWorkload implements Workload {
   }
 
   @Override
-  public Ending step(Client client) {
+  public OperationOutcome step(Client client) {
     int slot = client.random().nextInt(sets.slots());
     if (client.chance(25)) {
       String set = sets.look(slot);
-      return setting.transactions() && client.chance(40)
+      return context.transactions() && client.chance(40)
           ? log.run(client, txn -> txn.readSet(set))
           : log.read(client, reads -> reads.set(set));
     }
@@ -52,7 +52,7 @@ final class SetsWorkload implements Workload {
   }
 
   @Override
-  public Recorded recorded() {
-    return new Recorded.Transactions(log.history());
+  public WorkloadHistory history() {
+    return new WorkloadHistory.Transactions(log.history());
   }
 }

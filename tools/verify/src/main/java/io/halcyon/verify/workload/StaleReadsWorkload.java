@@ -20,23 +20,23 @@ final class StaleReadsWorkload implements Workload {
   // By the time of acknowledgement; bounded by the log.
   private final NavigableMap<Long, Long> acknowledged = new ConcurrentSkipListMap<>();
 
-  StaleReadsWorkload(Setting setting) {
-    log = new TxnLog(setting.operationsMax());
+  StaleReadsWorkload(WorkloadContext context) {
+    log = new TxnLog(context.operationsMax());
   }
 
   @Override
   public List<Step> opening() {
-    return List.of(client -> Ending.of(counter(client)::create));
+    return List.of(client -> OperationOutcome.of(counter(client)::create));
   }
 
   @Override
-  public Ending step(Client client) {
+  public OperationOutcome step(Client client) {
     return client.chance(INCREMENTS_PERCENT)
         ? increment(client)
         : log.tell(client, _ -> read(client));
   }
 
-  private Ending increment(Client client) {
+  private OperationOutcome increment(Client client) {
     return log.write(
         client,
         null,
@@ -72,7 +72,7 @@ final class StaleReadsWorkload implements Workload {
   }
 
   @Override
-  public Recorded recorded() {
-    return new Recorded.Transactions(log.history());
+  public WorkloadHistory history() {
+    return new WorkloadHistory.Transactions(log.history());
   }
 }

@@ -30,20 +30,20 @@ final class TxnLog {
   }
 
   /// Runs a transaction, one time in two with the client's retries and else in a single attempt.
-  Ending run(Client client, Consumer<LoggedTxn> body) {
+  OperationOutcome run(Client client, Consumer<LoggedTxn> body) {
     return run(client, body, _ -> List.of());
   }
 
   /// @param ifCommitted what is noted in addition, once it has committed, of the actions of the
   ///   attempt that did
-  Ending run(
+  OperationOutcome run(
       Client client, Consumer<LoggedTxn> body, Function<List<Action>, List<Action>> ifCommitted) {
     return client.chance(50)
         ? repeated(client, body, ifCommitted)
         : once(client, body, ifCommitted);
   }
 
-  private Ending repeated(
+  private OperationOutcome repeated(
       Client client, Consumer<LoggedTxn> body, Function<List<Action>, List<Action>> ifCommitted) {
     List<LoggedTxn> attempts = new ArrayList<>();
     TransactionRecorder.Open open = recorder.begin(client.process(), client.nowNanos());
@@ -59,7 +59,7 @@ final class TxnLog {
               });
       return committed(client, open, actions, ifCommitted);
     } catch (HalcyonException e) {
-      return ended(client, open, writes(attempts), Ending.ofWrite(e.failure()));
+      return ended(client, open, writes(attempts), OperationOutcome.ofWrite(e.failure()));
     } catch (RuntimeException e) {
       ended(client, open, writes(attempts), ofCrash(e));
       throw e;
@@ -75,11 +75,11 @@ final class TxnLog {
 
   /// A transaction in which a damaged value was read was rolled back. Of other exceptions, which
   /// are bugs, nothing can be said.
-  private static Ending ofCrash(RuntimeException e) {
-    return e instanceof WrongAnswerException ? Ending.FAILED : Ending.AMBIGUOUS;
+  private static OperationOutcome ofCrash(RuntimeException e) {
+    return e instanceof WrongAnswerException ? OperationOutcome.FAILED : OperationOutcome.AMBIGUOUS;
   }
 
-  private Ending once(
+  private OperationOutcome once(
       Client client, Consumer<LoggedTxn> body, Function<List<Action>, List<Action>> ifCommitted) {
     TransactionRecorder.Open open = recorder.begin(client.process(), client.nowNanos());
     LoggedTxn logged = null;
@@ -91,15 +91,16 @@ final class TxnLog {
       txn.commit();
       return committed(client, open, logged.actions(), ifCommitted);
     } catch (HalcyonException e) {
-      Ending ending = committing ? Ending.ofWrite(e.failure()) : Ending.FAILED;
-      return ended(client, open, logged == null ? List.of() : logged.actions(), ending);
+      OperationOutcome outcome =
+          committing ? OperationOutcome.ofWrite(e.failure()) : OperationOutcome.FAILED;
+      return ended(client, open, logged == null ? List.of() : logged.actions(), outcome);
     } catch (RuntimeException e) {
       ended(client, open, logged == null ? List.of() : logged.actions(), ofCrash(e));
       throw e;
     }
   }
 
-  private static Ending committed(
+  private static OperationOutcome committed(
       Client client,
       TransactionRecorder.Open open,
       List<Action> actions,
@@ -107,18 +108,21 @@ final class TxnLog {
     note(open, actions);
     note(open, ifCommitted.apply(actions));
     open.committed(client.nowNanos());
-    return Ending.OK;
+    return OperationOutcome.OK;
   }
 
-  private static Ending ended(
-      Client client, TransactionRecorder.Open open, List<Action> actions, Ending ending) {
+  private static OperationOutcome ended(
+      Client client,
+      TransactionRecorder.Open open,
+      List<Action> actions,
+      OperationOutcome outcome) {
     note(open, actions);
-    if (ending == Ending.AMBIGUOUS) {
+    if (outcome == OperationOutcome.AMBIGUOUS) {
       open.ambiguous();
     } else {
       open.aborted(client.nowNanos());
     }
-    return ending;
+    return outcome;
   }
 
   private static void note(TransactionRecorder.Open open, List<Action> actions) {
@@ -126,33 +130,33 @@ final class TxnLog {
   }
 
   /// Makes a read that is a single operation.
-  Ending read(Client client, Consumer<SingleReads> body) {
+  OperationOutcome read(Client client, Consumer<SingleReads> body) {
     TransactionRecorder.Open open = recorder.begin(client.process(), client.nowNanos());
     SingleReads reads = new SingleReads(client.session());
     try {
       body.accept(reads);
     } catch (HalcyonException e) {
       open.aborted(client.nowNanos());
-      return Ending.FAILED;
+      return OperationOutcome.FAILED;
     } catch (RuntimeException e) {
       open.aborted(client.nowNanos());
       throw e;
     }
     note(open, reads.actions());
     open.committed(client.nowNanos());
-    return Ending.OK;
+    return OperationOutcome.OK;
   }
 
   /// Makes an operation that says itself what it does, a write at the latest before it may take
   /// effect.
-  Ending tell(Client client, Consumer<List<Action>> operation) {
+  OperationOutcome tell(Client client, Consumer<List<Action>> operation) {
     TransactionRecorder.Open open = recorder.begin(client.process(), client.nowNanos());
     List<Action> actions = new ArrayList<>();
     try {
       operation.accept(actions);
       return committed(client, open, actions, _ -> List.of());
     } catch (HalcyonException e) {
-      return ended(client, open, actions, Ending.ofWrite(e.failure()));
+      return ended(client, open, actions, OperationOutcome.ofWrite(e.failure()));
     } catch (RuntimeException e) {
       ended(client, open, actions, ofCrash(e));
       throw e;
@@ -163,20 +167,21 @@ final class TxnLog {
   ///
   /// @param known what it does, as far as that is known before its answer
   /// @param write returns what the answer tells in addition
-  Ending write(Client client, @Nullable Action known, Function<Client, List<Action>> write) {
+  OperationOutcome write(
+      Client client, @Nullable Action known, Function<Client, List<Action>> write) {
     TransactionRecorder.Open open = recorder.begin(client.process(), client.nowNanos());
     note(open, known == null ? List.of() : List.of(known));
     List<Action> told;
     try {
       told = write.apply(client);
     } catch (HalcyonException e) {
-      return ended(client, open, List.of(), Ending.ofWrite(e.failure()));
+      return ended(client, open, List.of(), OperationOutcome.ofWrite(e.failure()));
     } catch (RuntimeException e) {
       open.ambiguous();
       throw e;
     }
     note(open, told);
     open.committed(client.nowNanos());
-    return Ending.OK;
+    return OperationOutcome.OK;
   }
 }

@@ -11,18 +11,18 @@ import java.util.List;
 public interface Workload {
   /// An action of a client, whose outcome is recorded.
   interface Step {
-    Ending run(Client client);
+    OperationOutcome run(Client client);
   }
 
   /// Returns the steps that must succeed, in order, before clients begin. Each may be retried.
   List<Step> opening();
 
   /// Runs the client's next operation.
-  Ending step(Client client);
+  OperationOutcome step(Client client);
 
   /// Returns the final reads, which run when nothing else is in flight. Each may be retried.
   List<Step> closing();
 
   /// Returns the recorded history. Call it when no operation is in flight.
-  Recorded recorded();
+  WorkloadHistory history();
 }

@@ -81,29 +81,29 @@ public enum WorkloadKind {
   }
 
   /// Returns a fresh run of the workload.
-  public Workload create(Setting setting) {
+  public Workload create(WorkloadContext context) {
     Workload workload =
         switch (this) {
-          case BANK, SQL_BANK -> new BankWorkload(setting);
-          case LIST_APPEND, SQL_LIST_APPEND -> new ListAppendWorkload(setting);
-          case REGISTER, SQL_REGISTER -> new RegisterWorkload(setting);
-          case LONG_FORK, SQL_LONG_FORK -> new LongForkWorkload(setting);
-          case WRITE_SKEW, SQL_WRITE_SKEW -> new WriteSkewWorkload(setting);
-          case MONOTONIC, SQL_MONOTONIC -> new MonotonicWorkload(setting);
-          case SETS, SQL_SETS -> new SetsWorkload(setting);
-          case CAUSAL_REVERSE, SQL_CAUSAL_REVERSE -> new CausalReverseWorkload(setting);
-          case FEED, SQL_FEED -> new FeedWorkload(setting);
-          case FENCING -> new FencingWorkload(setting);
-          case QUEUE -> new QueueWorkload(setting);
-          case SEQUENCE -> new SequenceWorkload(setting);
-          case CONSTRAINTS, TRIGGERS -> new ConstraintsWorkload(setting, this == TRIGGERS);
-          case BOOKINGS -> new BookingsWorkload(setting);
-          case BULK -> new BulkWorkload(setting);
-          case STALE_READS -> new StaleReadsWorkload(setting);
-          case JOBS, PINNED -> new JobsWorkload(new ListAppendWorkload(setting));
-          case SCANS -> new ScansWorkload(new ListAppendWorkload(setting));
+          case BANK, SQL_BANK -> new BankWorkload(context);
+          case LIST_APPEND, SQL_LIST_APPEND -> new ListAppendWorkload(context);
+          case REGISTER, SQL_REGISTER -> new RegisterWorkload(context);
+          case LONG_FORK, SQL_LONG_FORK -> new LongForkWorkload(context);
+          case WRITE_SKEW, SQL_WRITE_SKEW -> new WriteSkewWorkload(context);
+          case MONOTONIC, SQL_MONOTONIC -> new MonotonicWorkload(context);
+          case SETS, SQL_SETS -> new SetsWorkload(context);
+          case CAUSAL_REVERSE, SQL_CAUSAL_REVERSE -> new CausalReverseWorkload(context);
+          case FEED, SQL_FEED -> new FeedWorkload(context);
+          case FENCING -> new FencingWorkload(context);
+          case QUEUE -> new QueueWorkload(context);
+          case SEQUENCE -> new SequenceWorkload(context);
+          case CONSTRAINTS, TRIGGERS -> new ConstraintsWorkload(context, this == TRIGGERS);
+          case BOOKINGS -> new BookingsWorkload(context);
+          case BULK -> new BulkWorkload(context);
+          case STALE_READS -> new StaleReadsWorkload(context);
+          case JOBS, PINNED -> new JobsWorkload(new ListAppendWorkload(context));
+          case SCANS -> new ScansWorkload(new ListAppendWorkload(context));
         };
-    return overSql() ? new OverSql(workload) : workload;
+    return overSql() ? new TableBackedWorkload(workload) : workload;
   }
 
   /// Returns whether it records calls on single keys; the others record transactions.

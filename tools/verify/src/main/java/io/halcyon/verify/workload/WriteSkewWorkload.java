@@ -13,8 +13,8 @@ final class WriteSkewWorkload implements Workload {
   private final TxnLog log;
   private final AtomicLong tries = new AtomicLong();
 
-  WriteSkewWorkload(Setting setting) {
-    log = new TxnLog(setting.operationsMax());
+  WriteSkewWorkload(WorkloadContext context) {
+    log = new TxnLog(context.operationsMax());
   }
 
   /// Returns the pair that a key belongs to.
@@ -28,7 +28,7 @@ final class WriteSkewWorkload implements Workload {
   }
 
   @Override
-  public Ending step(Client client) {
+  public OperationOutcome step(Client client) {
     long number = tries.getAndIncrement();
     List<String> pair = keys(number / TRIES);
     if (client.chance(15)) {
@@ -65,7 +65,7 @@ final class WriteSkewWorkload implements Workload {
   }
 
   @Override
-  public Recorded recorded() {
-    return new Recorded.Transactions(log.history());
+  public WorkloadHistory history() {
+    return new WorkloadHistory.Transactions(log.history());
   }
 }

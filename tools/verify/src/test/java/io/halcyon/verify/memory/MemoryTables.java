@@ -189,7 +189,7 @@ final class MemoryTables implements Tables {
   public void pad(String prefix) {}
 
   @Override
-  public void reshape(int choice) {}
+  public void runSchemaChangeJob(int choice) {}
 
   @Override
   public void inspect() {}

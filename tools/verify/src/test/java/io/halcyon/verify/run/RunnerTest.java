@@ -10,7 +10,7 @@ import io.halcyon.verify.memory.Defect;
 import io.halcyon.verify.memory.MemoryDatabase;
 import io.halcyon.verify.memory.Turns;
 import io.halcyon.verify.workload.Decision;
-import io.halcyon.verify.workload.Judge;
+import io.halcyon.verify.workload.HistoryChecker;
 import io.halcyon.verify.workload.WorkloadKind;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,58 +23,58 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs end at a number of operations here, so that nothing depends on time.
 class RunnerTest {
-  private static final Judge JUDGE = new Judge(256L << 20);
+  private static final HistoryChecker JUDGE = new HistoryChecker(256L << 20);
   private static final int OPERATIONS = 300;
 
   @TempDir Path directory;
 
   private static Verification run(
-      Defect defect, boolean transactions, List<WorkloadKind> kinds, Disturbance disturbance)
+      Defect defect, boolean transactions, List<WorkloadKind> kinds, FaultInjector faultInjector)
       throws InterruptedException {
-    return run(defect, transactions, kinds, disturbance, 4);
+    return run(defect, transactions, kinds, faultInjector, 4);
   }
 
   private static Verification run(
       Defect defect,
       boolean transactions,
       List<WorkloadKind> kinds,
-      Disturbance disturbance,
+      FaultInjector faultInjector,
       int clients)
       throws InterruptedException {
     RunSpec spec =
         new RunSpec(5, Duration.ofHours(1), clients, 0, OPERATIONS, Duration.ofMinutes(1));
     Turns nobodyWaits = new Turns(Randomness.seeded(1));
     try (MemoryDatabase database = new MemoryDatabase(defect, 2, nobodyWaits, transactions)) {
-      return new Runner(spec, database, SystemClock.INSTANCE, Watcher.NOBODY)
-          .run(kinds, disturbance, JUDGE);
+      return new Runner(spec, database, SystemClock.INSTANCE, Watcher.NONE)
+          .run(kinds, faultInjector, JUDGE);
     }
   }
 
   @Test
   void everyWorkloadRunsToItsEndAndIsJudged() throws InterruptedException {
-    Verification run = run(Defect.NONE, true, List.of(WorkloadKind.values()), Disturbance.NONE);
+    Verification run = run(Defect.NONE, true, List.of(WorkloadKind.values()), FaultInjector.NONE);
 
     assertThat(run.decision()).isEqualTo(Decision.VALID);
     assertThat(run.workloads())
         .hasSize(WorkloadKind.values().length)
         .allSatisfy(each -> {
-          assertThat(each.figures().operations()).isGreaterThanOrEqualTo(OPERATIONS);
+          assertThat(each.stats().operations()).isGreaterThanOrEqualTo(OPERATIONS);
           assertThat(each.notes())
               .containsExactly("ended before its time: no more operations may be recorded");
         });
     // One write in thirty: a workload with few writes may have none, all together have dozens.
-    assertThat(run.workloads().stream().mapToLong(each -> each.figures().ambiguous()).sum())
+    assertThat(run.workloads().stream().mapToLong(each -> each.stats().ambiguous()).sum())
         .isPositive();
   }
 
   @Test
   void workloadsThatNeedTransactionsAreUndecidedWhereThereAreNone() throws InterruptedException {
     Verification run =
-        run(Defect.NONE, false, List.of(WorkloadKind.BANK, WorkloadKind.SETS), Disturbance.NONE);
+        run(Defect.NONE, false, List.of(WorkloadKind.BANK, WorkloadKind.SETS), FaultInjector.NONE);
 
     assertThat(run.decision()).isEqualTo(Decision.UNKNOWN);
     assertThat(run.workloads().get(0).headline()).contains("does not serve transactions");
-    assertThat(run.workloads().get(0).figures().operations()).isZero();
+    assertThat(run.workloads().get(0).stats().operations()).isZero();
     assertThat(run.workloads().get(1).decision()).isEqualTo(Decision.VALID);
   }
 
@@ -83,7 +83,7 @@ class RunnerTest {
     // One client: the runner's threads are not scheduled by seed, and four of them draw the
     // database's random numbers in an order that damages nothing once in a hundred runs.
     Verification run =
-        run(Defect.DAMAGE, true, List.of(WorkloadKind.REGISTER), Disturbance.NONE, 1);
+        run(Defect.DAMAGE, true, List.of(WorkloadKind.REGISTER), FaultInjector.NONE, 1);
 
     assertThat(run.decision()).isEqualTo(Decision.ANOMALIES);
     assertThat(run.workloads().getFirst().headline()).contains("that nobody wrote");
@@ -96,7 +96,7 @@ class RunnerTest {
             Defect.NONE,
             true,
             List.of(WorkloadKind.REGISTER),
-            (_, faults) -> faults.healed(faults.begins("kill n2")));
+            (_, faults) -> faults.healed(faults.begin("kill n2")));
 
     assertThat(run.faults()).extracting(Fault::name).containsExactly("kill n2");
     assertThat(run.faults().getFirst().toNanos()).isLessThan(Long.MAX_VALUE);
@@ -123,8 +123,8 @@ class RunnerTest {
             true,
             List.of(WorkloadKind.values()),
             (_, faults) -> {
-              faults.healed(faults.begins("pause r1"));
-              var _ = faults.begins("kill \"n2\"");
+              faults.healed(faults.begin("pause r1"));
+              var _ = faults.begin("kill \"n2\"");
             });
 
     for (WorkloadReport report : run.workloads()) {
@@ -137,8 +137,8 @@ class RunnerTest {
       assertThat(again.seed()).isEqualTo(run.seed());
       assertThat(copy.decision()).isEqualTo(report.decision());
       assertThat(copy.headline()).isEqualTo(report.headline());
-      assertThat(copy.figures().ok()).isEqualTo(report.figures().ok());
-      assertThat(copy.figures().ambiguous()).isEqualTo(report.figures().ambiguous());
+      assertThat(copy.stats().ok()).isEqualTo(report.stats().ok());
+      assertThat(copy.stats().ambiguous()).isEqualTo(report.stats().ambiguous());
       assertThat(copy.notes()).isEqualTo(report.notes());
     }
     assertThat(run.decision()).isEqualTo(Decision.ANOMALIES);
@@ -161,7 +161,7 @@ class RunnerTest {
             Defect.LOST_WRITE,
             true,
             List.of(WorkloadKind.values()),
-            (_, faults) -> faults.healed(faults.begins("kill n2 <now>")));
+            (_, faults) -> faults.healed(faults.begin("kill n2 <now>")));
     String page = new VerificationPage(run, Map.of("routers", "127.0.0.1:1")).render();
     Files.createDirectories(Path.of("target"));
     Files.writeString(Path.of("target", "sample-verification.html"), page);

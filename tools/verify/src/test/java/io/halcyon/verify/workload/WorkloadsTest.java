@@ -25,10 +25,10 @@ class WorkloadsTest {
   private static final int CLIENTS = 5;
   private static final int STEPS = 120;
   private static final long MEMORY = 256L << 20;
-  private static final Judge JUDGE = new Judge(MEMORY);
+  private static final HistoryChecker JUDGE = new HistoryChecker(MEMORY);
 
   /// What a run came to.
-  private record Outcome(Recorded recorded, List<Finding> findings, int damaged) {
+  private record Outcome(WorkloadHistory history, List<Finding> findings, int damaged) {
     Decision decision() {
       return findings.stream().map(Finding::decision).reduce(Decision.VALID, Decision::and);
     }
@@ -45,7 +45,7 @@ class WorkloadsTest {
   private static Outcome run(
       WorkloadKind kind, Defect defect, long seed, boolean transactions, TickingClock clock) {
     Turns turns = new Turns(Randomness.seeded(seed));
-    Workload workload = kind.create(new Setting(10_000, transactions));
+    Workload workload = kind.create(new WorkloadContext(10_000, transactions));
     AtomicInteger damaged = new AtomicInteger();
     try (MemoryDatabase database = new MemoryDatabase(defect, seed + 1, turns, transactions)) {
       List<Client> clients = new ArrayList<>();
@@ -69,13 +69,13 @@ class WorkloadsTest {
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }
-    return new Outcome(workload.recorded(), JUDGE.judge(kind, workload.recorded()), damaged.get());
+    return new Outcome(workload.history(), JUDGE.check(kind, workload.history()), damaged.get());
   }
 
   private static void loop(Workload workload, Client client, AtomicInteger damaged) {
     for (int i = 0; i < STEPS; i++) {
       try {
-        if (workload.step(client) == Ending.AMBIGUOUS) {
+        if (workload.step(client) == OperationOutcome.AMBIGUOUS) {
           client.becomeAnotherProcess();
         }
       } catch (WrongAnswerException e) {
@@ -85,14 +85,14 @@ class WorkloadsTest {
   }
 
   private static void insist(Workload.Step step, Client client) {
-    Ending ending;
+    OperationOutcome outcome;
     do {
       try {
-        ending = step.run(client);
+        outcome = step.run(client);
       } catch (WrongAnswerException again) {
-        ending = Ending.FAILED;
+        outcome = OperationOutcome.FAILED;
       }
-    } while (ending != Ending.OK);
+    } while (outcome != OperationOutcome.OK);
   }
 
   @SeededTest(runs = 10)
@@ -199,16 +199,16 @@ class WorkloadsTest {
   @Test
   void theSameSeedIsTheSameHistory() {
     for (WorkloadKind kind : WorkloadKind.values()) {
-      assertThat(run(kind, Defect.NONE, 7, true).recorded())
-          .isEqualTo(run(kind, Defect.NONE, 7, true).recorded());
+      assertThat(run(kind, Defect.NONE, 7, true).history())
+          .isEqualTo(run(kind, Defect.NONE, 7, true).history());
     }
   }
 
   @Test
   void ambiguousOperationsAreKept() {
     for (WorkloadKind kind : WorkloadKind.values()) {
-      Recorded recorded = run(kind, Defect.NONE, 3, true).recorded();
-      assertThat(recorded.samples().filter(each -> each.ending() == Ending.AMBIGUOUS))
+      WorkloadHistory history = run(kind, Defect.NONE, 3, true).history();
+      assertThat(history.samples().filter(each -> each.outcome() == OperationOutcome.AMBIGUOUS))
           .as(kind.title())
           .isNotEmpty();
     }

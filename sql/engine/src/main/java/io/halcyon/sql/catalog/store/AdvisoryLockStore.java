@@ -65,7 +65,7 @@ public final class AdvisoryLockStore {
       StorageTransaction transaction, int processId, Wait wait, Duration life) {
     ByteBuffer buffer = ByteBuffer.allocate(Integer.BYTES + 2 * Long.BYTES + 1);
     buffer.putInt(wait.space()).putLong(wait.number()).put((byte) (wait.exclusive() ? 1 : 0));
-    transaction.putFor(waitKey(processId), buffer.putLong(wait.sinceMillis()).array(), life);
+    transaction.putWithTtl(waitKey(processId), buffer.putLong(wait.sinceMillis()).array(), life);
   }
 
   public static void removeWait(StorageTransaction transaction, int processId) {

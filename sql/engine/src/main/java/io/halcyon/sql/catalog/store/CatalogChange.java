@@ -4,7 +4,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
-import io.halcyon.sql.catalog.Difference;
+import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.ObjectName;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaConflicts;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class CatalogChange {
   private final CatalogSnapshot before;
   private final CatalogSnapshot after;
-  private final List<Difference> roles;
+  private final List<DescriptorDiff> roles;
 
   CatalogChange(CatalogSnapshot from, CatalogSnapshot to) {
     this.before = from.whole();
@@ -44,28 +44,28 @@ final class CatalogChange {
         Stream.concat(before.roles().stream(), after.roles().stream())
             .map(Descriptor::id)
             .distinct()
-            .map(id -> new Difference(before.find(id), after.find(id)))
-            .filter(each -> !Objects.equals(each.old(), each.now()))
+            .map(id -> new DescriptorDiff(before.find(id), after.find(id)))
+            .filter(each -> !Objects.equals(each.oldDescriptor(), each.newDescriptor()))
             .toList();
   }
 
   /// Returns a role whose change may affect any object; null if there is none.
   private @Nullable Descriptor globalRoleChange() {
-    for (Difference change : roles) {
+    for (DescriptorDiff change : roles) {
       boolean local =
-          change.now() instanceof RoleDescriptor is
-              && (change.old() instanceof RoleDescriptor was
+          change.newDescriptor() instanceof RoleDescriptor is
+              && (change.oldDescriptor() instanceof RoleDescriptor was
                   ? was.withoutObjects().equals(is.withoutObjects())
                   : is.defaults().isEmpty());
       if (!local) {
-        return change.old() == null ? change.now() : change.old();
+        return change.oldDescriptor() == null ? change.newDescriptor() : change.oldDescriptor();
       }
     }
     return null;
   }
 
   /// Returns whether this change creates, alters or drops an object, or changes its owner or
-  /// privileges. A table that only gets a new version does not count; see {@link Concerned}.
+  /// privileges. A table that only gets a new version does not count; see {@link AffectedTables}.
   private boolean touches(int id) {
     Descriptor old = before.find(id);
     Descriptor now = after.find(id);
@@ -80,8 +80,8 @@ final class CatalogChange {
   /// Returns the objects that this change touches, and the tables that only get a new version.
   private SortedSet<Integer> changedObjects() {
     SortedSet<Integer> ids = new TreeSet<>();
-    for (Difference change : Difference.between(before, after)) {
-      if (!(change.old() instanceof RoleDescriptor)) {
+    for (DescriptorDiff change : DescriptorDiff.between(before, after)) {
+      if (!(change.oldDescriptor() instanceof RoleDescriptor)) {
         ids.add(change.latest().id());
       }
     }
@@ -98,12 +98,12 @@ final class CatalogChange {
     for (CatalogChange change : List.of(first, this)) {
       for (TablespaceDescriptor tablespace : change.before.tablespaces().all()) {
         if (change.touches(tablespace.id())) {
-          throw lost("One of the transactions changes tablespace \"%s\".", tablespace.name());
+          throw conflict("One of the transactions changes tablespace \"%s\".", tablespace.name());
         }
       }
       Descriptor role = change.globalRoleChange();
       if (role != null) {
-        throw lost(
+        throw conflict(
             "One of the transactions changes role \"%s\", which may affect all objects.",
             role.name());
       }
@@ -113,19 +113,19 @@ final class CatalogChange {
     Set<Integer> changed = first.changedObjects();
     for (int id : changed) {
       if (mine.test(id)) {
-        throw lost("Both change \"%s\".", nameOf(id, first));
+        throw conflict("Both change \"%s\".", nameOf(id, first));
       }
     }
     List<Integer> touched = changed.stream().filter(first::touches).toList();
     for (int id : touched) {
       if (Lists.any(new Dependencies(before).on(id), mine)
           || Lists.any(new Dependencies(after).on(id), mine)) {
-        throw lost("It changed \"%s\", which this transaction depends on.", nameOf(id, first));
+        throw conflict("It changed \"%s\", which this transaction depends on.", nameOf(id, first));
       }
     }
     for (int id : first.dependenciesOf(touched)) {
       if (mine.test(id)) {
-        throw lost(
+        throw conflict(
             "This transaction changes \"%s\", which the other depends on.", nameOf(id, first));
       }
     }
@@ -137,11 +137,11 @@ final class CatalogChange {
 
   private void requireUnused(ObjectName name) {
     if (Lists.any(after.holders(name), holder -> touches(holder.id()))) {
-      throw lost("Both transactions use the name \"%s\".", name.name());
+      throw conflict("Both transactions use the name \"%s\".", name.name());
     }
   }
 
-  private static SqlError lost(String why, String name) {
+  private static SqlError conflict(String why, String name) {
     return SchemaConflicts.changedMeanwhile(
         "Another transaction has committed first. " + why.formatted(name));
   }
@@ -164,8 +164,8 @@ final class CatalogChange {
   CatalogSnapshot appliedTo(CatalogSnapshot other) {
     List<Descriptor> written = new ArrayList<>();
     List<Integer> removed = new ArrayList<>();
-    for (Difference change : Difference.between(before, after)) {
-      if (change.now() == null) {
+    for (DescriptorDiff change : DescriptorDiff.between(before, after)) {
+      if (change.newDescriptor() == null) {
         removed.add(change.latest().id());
       } else if (other.find(change.latest().id()) instanceof RoleDescriptor role) {
         RoleDescriptor merged = role;

@@ -3,7 +3,7 @@ package io.halcyon.sql.catalog.store;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
-import io.halcyon.sql.catalog.Difference;
+import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.IdSet;
 import io.halcyon.sql.catalog.PinnedFunctions;
 import io.halcyon.sql.catalog.SchemaConflicts;
@@ -49,7 +49,7 @@ public final class CatalogEdit {
   }
 
   /// Returns whether any persistent object has changed.
-  public boolean changed() {
+  public boolean hasChanges() {
     return !state.shared().isEmpty();
   }
 
@@ -58,7 +58,7 @@ public final class CatalogEdit {
   /// @return the size in bytes of the definitions of the session's temporary tables, including the
   ///   edits
   /// @throws io.halcyon.sql.error.SqlError 54000
-  public long requireRoom() {
+  public long requireWithinSizeLimit() {
     size = size == null ? new CatalogSize(base) : size;
     return size.require(base, snapshot());
   }
@@ -127,7 +127,7 @@ public final class CatalogEdit {
             first, id -> own.shared().contains(id) || own.temporary().contains(id));
     CatalogSnapshot both = first.appliedTo(own.catalog());
     // One change may have stored results of a function that the other has modified.
-    List<Descriptor> theirs = Difference.written(Difference.between(base, committed));
+    List<Descriptor> theirs = DescriptorDiff.written(DescriptorDiff.between(base, committed));
     if (new PinnedFunctions(own.catalog()).outdatedIn(both) != null
         || new PinnedFunctions(committed).outdatedIn(both, theirs) != null) {
       throw SchemaConflicts.changedMeanwhile();

@@ -17,7 +17,7 @@ public enum CatalogIndex {
   GATES(6),
   /// See `sql.catalog.store.StatisticsStore`.
   STATISTICS(7),
-  /// See {@link StorageNumbers}, also for the next two.
+  /// See {@link StorageIdAllocator}, also for the next two.
   UNUSED(8),
   NEXT_NUMBER(9),
   GIVEN_UP(10),

@@ -3,8 +3,8 @@ package io.halcyon.sql.catalog.store;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
-import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.Grant;
@@ -21,13 +21,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Assembles objects from the catalog's rows. A row is an object or, from {@link
-/// CatalogLevel#INCREMENTAL} on, one {@link Grant} of a role. The row of a role with separate grant
-/// rows starts with that cluster version's marker; any other role has its grants inline.
+/// CatalogVersionGate#INCREMENTAL} on, one {@link Grant} of a role. The row of a role with separate
+/// grant rows starts with that cluster version's marker; any other role has its grants inline.
 ///
 /// A row id is `object id (32 bits) | 0`, or `role id | object id` for a grant, whose key is the
 /// role's followed by the object id. Not thread-safe.
 final class CatalogRows {
-  private static final String MARK = DescriptorCodec.NEEDS_LEVEL + CatalogLevel.INCREMENTAL + " ";
+  private static final String MARK =
+      DescriptorCodec.NEEDS_LEVEL + CatalogVersionGate.INCREMENTAL + " ";
   private static final byte[] ROLE_MARK = MARK.getBytes(StandardCharsets.US_ASCII);
   private static final byte[] GRANT_MARK = (MARK + "grant ").getBytes(StandardCharsets.US_ASCII);
 

@@ -4,7 +4,7 @@ import io.halcyon.sql.catalog.AclEntry;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorCodec;
-import io.halcyon.sql.catalog.Difference;
+import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.error.SqlError;
@@ -40,8 +40,8 @@ final class CatalogSize {
   /// @return the size in bytes of the temporary tables' definitions
   /// @throws SqlError 54000
   long require(CatalogSnapshot base, CatalogSnapshot now) {
-    for (Difference change : Difference.between(measured, now.whole())) {
-      long more = of(change.now()) - of(change.old());
+    for (DescriptorDiff change : DescriptorDiff.between(measured, now.whole())) {
+      long more = of(change.newDescriptor()) - of(change.oldDescriptor());
       total += more;
       temporary += SchemaDescriptor.isTemporary(change.latest()) ? more : 0;
     }

@@ -3,8 +3,8 @@ package io.halcyon.sql.catalog.store;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
-import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.error.SqlError;
@@ -81,13 +81,13 @@ public final class CatalogStore {
       for (int at = Long.BYTES; at < value.length; at += Integer.BYTES) {
         changed.add(CatalogRows.rowId(ByteBuffer.wrap(value).getInt(at), 0));
       }
-    } else if (known.version() == 0 || storage.level() < CatalogLevel.INCREMENTAL) {
+    } else if (known.version() == 0 || storage.clusterVersion() < CatalogVersionGate.INCREMENTAL) {
       changed = null;
     } else if (version > known.version()) {
       changed = LOG.between(transaction, known.version(), version);
     } else {
       changed =
-          storage.<@Nullable SortedSet<Long>>look(
+          storage.<@Nullable SortedSet<Long>>readSnapshot(
               now -> LOG.between(now, version, known.version()));
     }
     return changed == null ? load(transaction) : refresh(transaction, known, version, changed);
@@ -127,9 +127,9 @@ public final class CatalogStore {
   /// @return the first id
   /// @throws SqlError 54000 if the ids are exhausted; higher numbers are reserved for allocated
   ///   storage ids
-  public static int takeIds(StorageTransaction transaction, int count) {
-    int first = count(transaction, CatalogIndex.NEXT_ID, CatalogSnapshot.FIRST_USER_ID, count);
-    if (StorageNumbers.isDraft(first + count - 1)) {
+  public static int allocateIds(StorageTransaction transaction, int count) {
+    int first = allocate(transaction, CatalogIndex.NEXT_ID, CatalogSnapshot.FIRST_USER_ID, count);
+    if (StorageIdAllocator.isShadow(first + count - 1)) {
       throw new SqlError(SqlState.PROGRAM_LIMIT_EXCEEDED, "object IDs are exhausted")
           .withHint("Move the database to a new cluster with pg_dump.");
     }
@@ -137,11 +137,11 @@ public final class CatalogStore {
   }
 
   /// Allocates consecutive numbers from a counter, and returns the first.
-  static int count(StorageTransaction transaction, CatalogIndex counter, int start, int count) {
-    return count(transaction, single(counter), start, count);
+  static int allocate(StorageTransaction transaction, CatalogIndex counter, int start, int count) {
+    return allocate(transaction, single(counter), start, count);
   }
 
-  static int count(StorageTransaction transaction, byte[] counter, int start, int count) {
+  static int allocate(StorageTransaction transaction, byte[] counter, int start, int count) {
     byte[] value = locked(transaction, counter);
     int first = value == null ? start : ByteBuffer.wrap(value).getInt();
     byte[] next = ByteBuffer.allocate(Integer.BYTES).putInt(Math.addExact(first, count)).array();

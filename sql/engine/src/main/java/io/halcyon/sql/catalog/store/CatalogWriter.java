@@ -1,11 +1,11 @@
 package io.halcyon.sql.catalog.store;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorCodec;
-import io.halcyon.sql.catalog.Difference;
+import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.Grant;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -32,7 +32,7 @@ final class CatalogWriter {
   /// @param level the cluster version
   CatalogWriter(StorageTransaction transaction, int level) {
     this.transaction = transaction;
-    this.incremental = level >= CatalogLevel.INCREMENTAL;
+    this.incremental = level >= CatalogVersionGate.INCREMENTAL;
   }
 
   /// Writes the change. Each affected table is written with its next version, even if it is
@@ -44,16 +44,16 @@ final class CatalogWriter {
   /// @param locked selects the tables that were locked against readers, even if they are unchanged
   void write(
       CatalogSnapshot before, CatalogSnapshot after, Collection<Integer> ids, IntPredicate locked) {
-    Map<Integer, Difference> changes = new TreeMap<>();
-    ids.forEach(id -> changes.put(id, new Difference(before.find(id), after.find(id))));
-    Set<Integer> forReaders = Concerned.forReaders(before, after);
-    for (int id : Concerned.tables(before, after)) {
+    Map<Integer, DescriptorDiff> changes = new TreeMap<>();
+    ids.forEach(id -> changes.put(id, new DescriptorDiff(before.find(id), after.find(id))));
+    Set<Integer> forReaders = AffectedTables.forReaders(before, after);
+    for (int id : AffectedTables.tables(before, after)) {
       if (forReaders.contains(id) || locked.test(id)) {
         ReadVersions.write(transaction, id, before.version() + 1, after.find(id) == null);
       }
       if (after.find(id) instanceof TableDescriptor table
           && table.version() == before.table(id).version()) {
-        changes.put(id, new Difference(before.find(id), table.next()));
+        changes.put(id, new DescriptorDiff(before.find(id), table.next()));
       }
     }
     // A restore can bring a built-in object back.
@@ -62,7 +62,7 @@ final class CatalogWriter {
     for (RoleDescriptor role : after.roles()) {
       RoleDescriptor pruned = withoutGrantsOn(dropped, role);
       if (!pruned.equals(role)) {
-        changes.put(role.id(), new Difference(before.find(role.id()), pruned));
+        changes.put(role.id(), new DescriptorDiff(before.find(role.id()), pruned));
       }
     }
     changes.forEach(this::writeObject);
@@ -78,11 +78,11 @@ final class CatalogWriter {
     return left;
   }
 
-  private void writeObject(int id, Difference change) {
+  private void writeObject(int id, DescriptorDiff change) {
     changedRows.add(CatalogRows.rowId(id, 0));
     boolean split =
         change.versions().anyMatch(RoleDescriptor.class::isInstance) && writeGrants(change);
-    Descriptor now = change.now();
+    Descriptor now = change.newDescriptor();
     if (now == null) {
       transaction.delete(CatalogStore.objectKey(id));
     } else {
@@ -93,11 +93,11 @@ final class CatalogWriter {
   }
 
   /// Returns false if the role keeps its grants inline.
-  private boolean writeGrants(Difference change) {
+  private boolean writeGrants(DescriptorDiff change) {
     RoleDescriptor role = change.newRole();
     // Another router may have learned of the cluster version before this one.
     boolean wasSplit =
-        change.old() != null
+        change.oldDescriptor() != null
             && CatalogRows.isSplit(
                 transaction.peek(List.of(CatalogStore.objectKey(role.id()))).getFirst());
     if (!wasSplit && !incremental) {

@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// so a checkpoint that is stored again after an ambiguous commit still finds its row key. The keys
 /// are deleted with the shadow storage id, which no catalog ever references.
 ///
-/// @param draft the shadow storage id; 0 if the table is not pinned
-public record CheckpointKeys(int draft) {
+/// @param shadowId the shadow storage id; 0 if the table is not pinned
+public record CheckpointKeys(int shadowId) {
   public static CheckpointKeys of(Storage storage, int group) {
-    return new CheckpointKeys(group == 0 ? 0 : StorageNumbers.draft(storage, group));
+    return new CheckpointKeys(group == 0 ? 0 : StorageIdAllocator.allocateShadow(storage, group));
   }
 
   /// Returns a checkpoint in the form that the transaction has to store; null if the shadow storage
@@ -24,14 +24,14 @@ public record CheckpointKeys(int draft) {
   public JobRun.@Nullable Checkpoint store(
       StorageTransaction transaction, JobRun.Checkpoint checkpoint) {
     byte[] next = checkpoint.next();
-    if (draft == 0 || next == null) {
+    if (shadowId == 0 || next == null) {
       return checkpoint;
     }
-    if (!StorageNumbers.keep(transaction, draft)) {
+    if (!StorageIdAllocator.renew(transaction, shadowId)) {
       return null;
     }
     byte[] key =
-        StorageNumbers.auxiliaryKey(draft)
+        StorageIdAllocator.auxiliaryKey(shadowId)
             .appendInt8(checkpoint.draftsAt(), KeyOrder.ASC_NULLS_LAST)
             .distributedBy(0, 0)
             .toBytes();
@@ -42,17 +42,18 @@ public record CheckpointKeys(int draft) {
   /// Returns the checkpoint that an earlier owner of the job stored; null if its key has expired.
   public JobRun.@Nullable Checkpoint load(Storage storage, JobRun.Checkpoint stored) {
     byte[] key = stored.next();
-    if (draft == 0 || key == null) {
+    if (shadowId == 0 || key == null) {
       return stored;
     }
-    byte[] next = storage.look(now -> Optional.ofNullable(now.getValidated(key))).orElse(null);
+    byte[] next =
+        storage.readSnapshot(now -> Optional.ofNullable(now.getValidated(key))).orElse(null);
     return next == null ? null : withNext(stored, next);
   }
 
   /// Releases the keys after the job has succeeded.
   public void discard(Storage storage) {
-    if (draft != 0) {
-      StorageNumbers.giveUp(storage, draft);
+    if (shadowId != 0) {
+      StorageIdAllocator.abandon(storage, shadowId);
     }
   }
 

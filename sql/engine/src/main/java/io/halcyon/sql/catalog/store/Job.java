@@ -27,8 +27,8 @@ public record Job(
     int id,
     String statement,
     String table,
-    @Nullable Reach reach,
-    Asker asker,
+    @Nullable InvolvedTables reach,
+    Submitter asker,
     State state,
     long owner,
     int resumed,
@@ -47,8 +47,8 @@ public record Job(
   /// The ids of the tables that the job involves, as of its submission.
   ///
   /// @param read the tables whose rows the job depends on, including `changed`
-  public record Reach(int changed, Set<Integer> read) {
-    public Reach {
+  public record InvolvedTables(int changed, Set<Integer> read) {
+    public InvolvedTables {
       read = Set.copyOf(read);
     }
   }
@@ -57,7 +57,7 @@ public record Job(
   ///
   /// @param micros `now()`, in microseconds since 2000-01-01 UTC
   /// @param settings the settings by their lower-case names
-  public record Asker(
+  public record Submitter(
       String user,
       boolean authenticated,
       String database,
@@ -69,20 +69,20 @@ public record Job(
       long micros,
       Map<String, String> settings) {
 
-    public Asker {
+    public Submitter {
       // Jobs that were stored before multiple databases existed have no database id.
       databaseId = databaseId == 0 ? DatabaseDescriptor.FIRST_ID : databaseId;
       searchPath = List.copyOf(searchPath);
       settings = Map.copyOf(settings);
     }
 
-    public static Asker of(SessionContext session, int databaseId) {
+    public static Submitter of(SessionContext session, int databaseId) {
       Map<String, String> settings = new HashMap<>();
       session
           .services()
           .settings()
           .forEach(each -> settings.put(each.name().toLowerCase(Locale.ROOT), each.value()));
-      return new Asker(
+      return new Submitter(
           session.user(),
           session.services().authenticated(),
           session.database(),
@@ -111,7 +111,7 @@ public record Job(
 
             @Override
             public String shownSetting(String name, String value) {
-              return SettingValues.shown(name, value);
+              return SettingValues.formatForShow(name, value);
             }
           };
       return new SessionContext(
@@ -133,18 +133,18 @@ public record Job(
   /// @param timestamp the HLC timestamp at which the job ended
   /// @param rows the number of rows processed
   /// @param problem null if the job succeeded
-  public record End(long timestamp, long rows, @Nullable Problem problem) {}
+  public record End(long timestamp, long rows, @Nullable StoredError problem) {}
 
   /// The stored form of an error.
-  public record Problem(
+  public record StoredError(
       String sqlState,
       String message,
       @Nullable String detail,
       @Nullable String hint,
       SqlError.@Nullable Subject subject) {
 
-    public static Problem of(SqlError error) {
-      return new Problem(
+    public static StoredError of(SqlError error) {
+      return new StoredError(
           error.sqlState(), error.message(), error.detail(), error.hint(), error.subject());
     }
 
@@ -157,8 +157,8 @@ public record Job(
 
   /// Returns whether this job has to wait for another, because the commit of either would force the
   /// other to restart. It does not wait for a paused job.
-  public boolean comesAfter(Job other) {
-    Reach theirs = other.reach;
+  public boolean mustWaitFor(Job other) {
+    InvolvedTables theirs = other.reach;
     return other.id < id
         && other.state == State.RUNNING
         && reach != null
@@ -166,7 +166,7 @@ public record Job(
         && (reach.read().contains(theirs.changed()) || theirs.read().contains(reach.changed()));
   }
 
-  public Job in(State newState) {
+  public Job withState(State newState) {
     return new Job(id, statement, table, reach, asker, newState, owner, resumed, end);
   }
 
@@ -180,7 +180,7 @@ public record Job(
     if (problem != null) {
       last = problem.sqlState().equals(SqlState.QUERY_CANCELED) ? State.CANCELED : State.FAILED;
     }
-    End how = new End(timestamp, rows, problem == null ? null : Problem.of(problem));
+    End how = new End(timestamp, rows, problem == null ? null : StoredError.of(problem));
     return new Job(id, statement, table, reach, asker, last, owner, resumed, how);
   }
 }

@@ -52,17 +52,17 @@ public record JobRun(
     return new JobRun(timestamp, positions, checkpoint, setbacks, trouble);
   }
 
-  public JobRun reached(Checkpoint now, List<Integer> taken) {
+  public JobRun withCheckpoint(Checkpoint now, List<Integer> taken) {
     return now.rows() > rows()
         ? new JobRun(until, taken, now, 0, null)
         : new JobRun(until, taken, now, setbacks, trouble);
   }
 
-  public JobRun setBack() {
+  public JobRun afterTakeover() {
     return new JobRun(until, positions, checkpoint, setbacks + 1, trouble);
   }
 
-  public JobRun troubledBy(String problem) {
+  public JobRun interruptedBy(String problem) {
     return new JobRun(until, positions, checkpoint, setbacks, problem);
   }
 }

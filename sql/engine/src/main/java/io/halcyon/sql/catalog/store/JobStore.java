@@ -26,16 +26,16 @@ import org.jspecify.annotations.Nullable;
 /// job's final transaction. `table 1 | index 15` holds the last id (4). Stateless.
 public final class JobStore {
   /// How long a finished job is retained.
-  private static final Duration KEPT = Duration.ofDays(7);
+  private static final Duration RETENTION = Duration.ofDays(7);
 
   private static final String ERASED = "the error message was erased";
 
   private JobStore() {}
 
   /// Allocates the id of a new job.
-  public static int takeId(StorageTransaction transaction) {
+  public static int allocateId(StorageTransaction transaction) {
     // The counter stores the last id, not the next.
-    return CatalogStore.count(transaction, CatalogIndex.NEXT_JOB, 0, 1) + 1;
+    return CatalogStore.allocate(transaction, CatalogIndex.NEXT_JOB, 0, 1) + 1;
   }
 
   /// Returns a job; null if it does not exist or its retention has expired.
@@ -61,10 +61,10 @@ public final class JobStore {
   }
 
   /// Returns whether a job has to wait for another one.
-  public static boolean holdsBack(StorageTransaction transaction, Job job) {
+  public static boolean mustWait(StorageTransaction transaction, Job job) {
     return runs(transaction).keySet().stream()
         .flatMap(id -> Stream.ofNullable(job(transaction, id)))
-        .anyMatch(job::comesAfter);
+        .anyMatch(job::mustWaitFor);
   }
 
   /// Returns all runs, by job id. A run may still exist after its job has ended.
@@ -105,16 +105,16 @@ public final class JobStore {
   public static void end(
       StorageTransaction transaction, Job job, long rows, @Nullable SqlError problem) {
     Job ended = job.ended(transaction.readTimestamp(), rows, problem);
-    transaction.putFor(key(CatalogIndex.JOBS, job.id()), format(ended), KEPT);
+    transaction.putWithTtl(key(CatalogIndex.JOBS, job.id()), format(ended), RETENTION);
   }
 
   /// Removes the text of a failed job's error, which may quote a row.
   public static void eraseError(StorageTransaction transaction, Job job) {
     Job.End end = job.end();
-    Job.Problem problem = end == null ? null : end.problem();
+    Job.StoredError problem = end == null ? null : end.problem();
     if (end != null && problem != null && !problem.message().equals(ERASED)) {
       Job erased = job.ended(end.timestamp(), end.rows(), new SqlError(problem.sqlState(), ERASED));
-      transaction.putFor(key(CatalogIndex.JOBS, job.id()), format(erased), KEPT);
+      transaction.putWithTtl(key(CatalogIndex.JOBS, job.id()), format(erased), RETENTION);
     }
   }
 

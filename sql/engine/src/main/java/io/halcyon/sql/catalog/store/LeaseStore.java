@@ -26,15 +26,15 @@ public final class LeaseStore {
   /// A lease or a fence.
   ///
   /// @param until the last timestamp at which it is valid
-  public record Held(byte[] key, long until) {}
+  public record ExpiringEntry(byte[] key, long until) {}
 
   /// Returns all leases, including expired ones.
-  public static List<Held> leases(StorageTransaction transaction) {
+  public static List<ExpiringEntry> leases(StorageTransaction transaction) {
     return all(transaction, CatalogIndex.LEASES);
   }
 
   /// Returns all fences, including expired ones.
-  public static List<Held> fences(StorageTransaction transaction) {
+  public static List<ExpiringEntry> fences(StorageTransaction transaction) {
     return all(transaction, CatalogIndex.FENCES);
   }
 
@@ -55,7 +55,7 @@ public final class LeaseStore {
   }
 
   /// Returns the key of a table's metadata lock.
-  public static byte[] gate(int table) {
+  public static byte[] metadataLockKey(int table) {
     return CatalogIndex.GATES
         .key()
         .appendInt4(table, KeyOrder.ASC_NULLS_LAST)
@@ -64,9 +64,9 @@ public final class LeaseStore {
   }
 
   /// Returns the number in a metadata lock's key; 0 for any other key.
-  public static int gateOf(byte[] key) {
+  public static int metadataLockOf(byte[] key) {
     byte[] prefix = CatalogIndex.GATES.key().toBytes();
-    if (Arrays.mismatch(prefix, key) != prefix.length || key.length != gate(0).length) {
+    if (Arrays.mismatch(prefix, key) != prefix.length || key.length != metadataLockKey(0).length) {
       return 0;
     }
     KeyDecoder columns = new KeyDecoder(key, prefix.length, key.length - prefix.length);
@@ -74,12 +74,12 @@ public final class LeaseStore {
         Objects.requireNonNull(columns.next(KeyType.Scalar.INT4, KeyOrder.ASC_NULLS_LAST));
   }
 
-  private static List<Held> all(StorageTransaction transaction, CatalogIndex index) {
-    List<Held> all = new ArrayList<>();
+  private static List<ExpiringEntry> all(StorageTransaction transaction, CatalogIndex index) {
+    List<ExpiringEntry> all = new ArrayList<>();
     PrefixScan.forEach(
         transaction,
         index.key().toBytes(),
-        (key, value) -> all.add(new Held(key, ByteBuffer.wrap(value).getLong())));
+        (key, value) -> all.add(new ExpiringEntry(key, ByteBuffer.wrap(value).getLong())));
     return all;
   }
 

@@ -27,7 +27,7 @@ public final class ObjectIds {
   public int take(int count) {
     if (end - next < count) {
       int taken = Math.max(count, Math.min(Math.max(used, expected), AHEAD_MAX));
-      next = storage.transact(apart -> CatalogStore.takeIds(apart, taken));
+      next = storage.transact(transaction -> CatalogStore.allocateIds(transaction, taken));
       end = next + taken;
     }
     used += count;
@@ -37,7 +37,7 @@ public final class ObjectIds {
 
   /// Discards the preallocated ids when the transaction switches to another catalog. A restored
   /// catalog may already use them.
-  public void forget() {
+  public void discardPreallocated() {
     next = end;
   }
 }

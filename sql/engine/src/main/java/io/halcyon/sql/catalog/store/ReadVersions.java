@@ -2,12 +2,12 @@ package io.halcyon.sql.catalog.store;
 
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
-import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.nio.ByteBuffer;
@@ -21,19 +21,19 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Keys: `table 1 | index 22 | table (4)`, with a catalog version (8). They are written at every
 /// cluster version, because routers learn of a new one at different times; older releases never
-/// read them. They are relied on only from {@link CatalogLevel#INCREMENTAL} on.
+/// read them. They are relied on only from {@link CatalogVersionGate#INCREMENTAL} on.
 ///
 /// An instance serves one transaction.
 public final class ReadVersions {
   /// Longer than any transaction that can have read a dropped table.
-  private static final Duration KEPT_AFTER_DROP = Duration.ofDays(2);
+  private static final Duration RETENTION_AFTER_DROP = Duration.ofDays(2);
 
   private final Storage storage;
   private final boolean reliable;
 
   public ReadVersions(Storage storage) {
     this.storage = storage;
-    this.reliable = storage.level() >= CatalogLevel.INCREMENTAL;
+    this.reliable = storage.clusterVersion() >= CatalogVersionGate.INCREMENTAL;
   }
 
   /// Returns the key that changes when the readers of a table must not commit.
@@ -43,11 +43,11 @@ public final class ReadVersions {
 
   /// Returns whether a table can still be read with its descriptor from an earlier catalog. Blocks
   /// on a read if the table has changed.
-  public boolean stillReadable(int table, CatalogSnapshot earlier, CatalogSnapshot later) {
+  public boolean isStillReadable(int table, CatalogSnapshot earlier, CatalogSnapshot later) {
     return earlier.sameTable(table, later)
         || (reliable
-            && readsAlike(earlier.table(table), later.find(table))
-            && storage.look(now -> read(now, table)) <= earlier.version());
+            && isReadCompatible(earlier.table(table), later.find(table))
+            && storage.readSnapshot(now -> read(now, table)) <= earlier.version());
   }
 
   private static long read(StorageTransaction transaction, int table) {
@@ -59,14 +59,14 @@ public final class ReadVersions {
     byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(version).array();
     if (dropped) {
       // Deleting a key that was never written would not be seen as a change.
-      transaction.putFor(key(table), value, KEPT_AFTER_DROP);
+      transaction.putWithTtl(key(table), value, RETENTION_AFTER_DROP);
     } else {
       transaction.put(key(table), value);
     }
   }
 
   /// Returns whether a table or type differs at most by new indexes or changed comments.
-  static boolean readsAlike(@Nullable Descriptor old, @Nullable Descriptor now) {
+  static boolean isReadCompatible(@Nullable Descriptor old, @Nullable Descriptor now) {
     if (old instanceof TableDescriptor was && now instanceof TableDescriptor is) {
       List<IndexDescriptor> kept =
           Lists.filter(is.indexes(), index -> index.number() < was.nextIndex());
@@ -74,8 +74,8 @@ public final class ReadVersions {
           .unversioned()
           .equals(is.withIndexes(kept, was.nextIndex()).uncommented().unversioned());
     }
-    return old instanceof OwnType was
-        && now instanceof OwnType is
+    return old instanceof UserDefinedType was
+        && now instanceof UserDefinedType is
         && was.commented(null).equals(is.commented(null));
   }
 

@@ -86,7 +86,7 @@ public final class SavedCatalog {
   /// Advances the cluster's id counter past the backup's ids, for a restore in which objects keep
   /// their ids.
   public void takeIds(StorageTransaction transaction) {
-    int next = CatalogStore.takeIds(transaction, 0);
-    var _ = CatalogStore.takeIds(transaction, Math.max(0, nextId - next));
+    int next = CatalogStore.allocateIds(transaction, 0);
+    var _ = CatalogStore.allocateIds(transaction, Math.max(0, nextId - next));
   }
 }

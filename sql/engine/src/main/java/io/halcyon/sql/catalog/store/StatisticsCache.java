@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /// placement group delays no other table's statistics.
 public final class StatisticsCache implements KnownStatistics {
   private static final Logger log = LoggerFactory.getLogger(StatisticsCache.class);
-  private static final Duration KEPT = Duration.ofSeconds(60);
+  private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(60);
 
   /// A full read takes about one request for this many tables.
   private static final int TABLES_PER_PAGE = 50;
@@ -33,7 +33,7 @@ public final class StatisticsCache implements KnownStatistics {
   private final PhysicalClock clock;
   private final AtomicBoolean reading = new AtomicBoolean();
   private final Set<Entry> failed = ConcurrentHashMap.newKeySet();
-  private volatile Map<Long, Entry> known = new ConcurrentHashMap<>();
+  private volatile Map<Long, Entry> cached = new ConcurrentHashMap<>();
   // Guarded by this.
   private long version;
   private volatile long readAgainNanos;
@@ -64,7 +64,7 @@ public final class StatisticsCache implements KnownStatistics {
     if (clock.monotonicNanos() - readAgainNanos >= 0 && reading.compareAndSet(false, true)) {
       Thread.ofVirtual().name("halcyon-sql-statistics").start(this::readInBackground);
     }
-    Entry entry = known.get(table);
+    Entry entry = cached.get(table);
     if (entry == null) {
       return null;
     }
@@ -76,7 +76,7 @@ public final class StatisticsCache implements KnownStatistics {
 
   /// Reads the values of a table now, if it is pinned.
   public void readValues(long table) {
-    Entry entry = known.get(table);
+    Entry entry = cached.get(table);
     if (entry != null && entry.loaded.valuesAt() != 0) {
       entry.valuesDue.set(false);
       readValues(entry);
@@ -85,7 +85,7 @@ public final class StatisticsCache implements KnownStatistics {
 
   private void readValues(Entry entry) {
     try {
-      entry.current = storage.look(now -> StatisticsStore.loadPinned(now, entry.loaded));
+      entry.current = storage.readSnapshot(now -> StatisticsStore.loadPinned(now, entry.loaded));
     } catch (HalcyonException | SqlError e) {
       log.atDebug().addKeyValue("problem", e.getMessage()).log("no statistics of a pinned table");
       failed.add(entry);
@@ -103,7 +103,7 @@ public final class StatisticsCache implements KnownStatistics {
       // Planning continues with the cached statistics.
       log.atDebug().addKeyValue("problem", e.getMessage()).log("no statistics");
     } finally {
-      readAgainNanos = clock.monotonicNanos() + KEPT.toNanos();
+      readAgainNanos = clock.monotonicNanos() + REFRESH_INTERVAL.toNanos();
       reading.set(false);
     }
   }
@@ -111,22 +111,22 @@ public final class StatisticsCache implements KnownStatistics {
   /// Reads the statistics that have changed. Calls are serialized, so that an older read cannot
   /// overwrite a newer one.
   public synchronized void read() {
-    version = storage.look(this::refresh);
+    version = storage.readSnapshot(this::refresh);
   }
 
   private long refresh(StorageTransaction transaction) {
     long now = StatisticsStore.version(transaction);
     Set<Long> changed =
         version == 0 ? null : StatisticsStore.LOG.between(transaction, version, now);
-    if (changed == null || changed.size() > 1 + known.size() / TABLES_PER_PAGE) {
+    if (changed == null || changed.size() > 1 + cached.size() / TABLES_PER_PAGE) {
       Map<Long, Entry> all = new ConcurrentHashMap<>();
       StatisticsStore.load(transaction)
-          .forEach((table, read) -> all.put(table, new Entry(read, known.get(table))));
-      known = all;
+          .forEach((table, read) -> all.put(table, new Entry(read, cached.get(table))));
+      cached = all;
     } else {
       for (long table : changed) {
         StatisticsStore.Loaded read = StatisticsStore.load(transaction, table);
-        known.compute(table, (_, previous) -> read == null ? null : new Entry(read, previous));
+        cached.compute(table, (_, previous) -> read == null ? null : new Entry(read, previous));
       }
     }
     return now;
@@ -135,7 +135,7 @@ public final class StatisticsCache implements KnownStatistics {
   /// Returns all cached statistics, by table id.
   public Map<Long, TableStatistics> all() {
     Map<Long, TableStatistics> all = new HashMap<>();
-    known.forEach((table, entry) -> all.put(table, entry.current));
+    cached.forEach((table, entry) -> all.put(table, entry.current));
     return all;
   }
 }

@@ -9,8 +9,8 @@ import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
-import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.ColumnStatistics;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -62,7 +62,7 @@ public final class StatisticsStore {
   /// @param rows the table's row count
   /// @param type the OID of the column's type; 0 for the table
   /// @param valuesAt the storage id of a pinned table; 0 for columns and other tables
-  record Stored(
+  record StatisticsRow(
       int table,
       int column,
       long rows,
@@ -143,20 +143,20 @@ public final class StatisticsStore {
                 .values()
                 .getFirst());
     // Another router may have learned of the cluster version before this one.
-    if (last > 0 || level >= CatalogLevel.INCREMENTAL) {
+    if (last > 0 || level >= CatalogVersionGate.INCREMENTAL) {
       LOG.append(transaction, last + 1, tables);
       transaction.put(versionKey(), ByteBuffer.allocate(Long.BYTES).putLong(last + 1).array());
     }
   }
 
   private static Map<Long, Loaded> load(StorageTransaction transaction, byte[] prefix) {
-    Map<Long, Stored> tables = new HashMap<>();
+    Map<Long, StatisticsRow> tables = new HashMap<>();
     Map<Long, Map<Integer, ColumnStatistics>> columns = new HashMap<>();
     PrefixScan.forEach(
         transaction,
         prefix,
         (_, value) -> {
-          Stored stored = parse(value);
+          StatisticsRow stored = parse(value);
           if (stored.column() == OF_TABLE) {
             tables.put((long) stored.table(), stored);
           } else {
@@ -182,7 +182,7 @@ public final class StatisticsStore {
         transaction.peek(
             columns.keySet().stream().map(id -> pinnedKey(table.valuesAt(), id)).toList())) {
       if (value != null) {
-        Stored stored = parse(value);
+        StatisticsRow stored = parse(value);
         columns.put(stored.column(), column(stored));
       }
     }
@@ -197,7 +197,7 @@ public final class StatisticsStore {
     transaction.put(
         key(table.id(), OF_TABLE),
         format(
-            new Stored(
+            new StatisticsRow(
                 table.id(), OF_TABLE, rows, 0, 0, 0, List.of(), List.of(), List.of(), valuesAt)));
     (valuesAt == 0 ? statistics : statistics.withoutValues())
         .columns()
@@ -211,8 +211,9 @@ public final class StatisticsStore {
     }
   }
 
-  private static Stored stored(TableDescriptor table, int id, long rows, ColumnStatistics column) {
-    return new Stored(
+  private static StatisticsRow stored(
+      TableDescriptor table, int id, long rows, ColumnStatistics column) {
+    return new StatisticsRow(
         table.id(),
         id,
         rows,
@@ -243,7 +244,7 @@ public final class StatisticsStore {
     if (!stale.isEmpty()) {
       logChange(
           transaction,
-          CatalogLevel.TABLESPACES,
+          CatalogVersionGate.TABLESPACES,
           stale.keySet().stream().map(Integer::longValue).toList());
       stale
           .values()
@@ -295,7 +296,7 @@ public final class StatisticsStore {
     return TextFormats.write(storedType(type), stored, SessionContext.FOR_TEXTS);
   }
 
-  private static ColumnStatistics column(Stored stored) {
+  private static ColumnStatistics column(StatisticsRow stored) {
     SqlType type = Types.byOid(stored.type());
     return new ColumnStatistics(
         type,
@@ -326,13 +327,13 @@ public final class StatisticsStore {
   }
 
   private static byte[] pinnedKey(int storage, int column) {
-    return StorageNumbers.auxiliaryKey(storage)
+    return StorageIdAllocator.auxiliaryKey(storage)
         .appendInt4(column, KeyOrder.ASC_NULLS_LAST)
         .distributedBy(0, 0)
         .toBytes();
   }
 
-  private static byte[] format(Stored stored) {
+  private static byte[] format(StatisticsRow stored) {
     try {
       return JSON.writeValueAsBytes(stored);
     } catch (JsonProcessingException e) {
@@ -340,9 +341,9 @@ public final class StatisticsStore {
     }
   }
 
-  private static Stored parse(byte[] json) {
+  private static StatisticsRow parse(byte[] json) {
     try {
-      @Nullable Stored stored = JSON.readValue(json, Stored.class);
+      @Nullable StatisticsRow stored = JSON.readValue(json, StatisticsRow.class);
       return Objects.requireNonNull(stored);
     } catch (IOException e) {
       throw new SqlError(SqlState.DATA_CORRUPTED, "statistics are damaged: " + e.getMessage());

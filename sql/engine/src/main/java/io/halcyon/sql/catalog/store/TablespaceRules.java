@@ -27,7 +27,7 @@ public record TablespaceRules(Storage storage) {
   /// Each attempt to create a tablespace has its own rule, so a failed attempt cannot change the
   /// rule of the successful one.
   private static String ruleName(String tablespace, int reservation) {
-    return tablespace + "#" + (reservation - StorageNumbers.FIRST);
+    return tablespace + "#" + (reservation - StorageIdAllocator.FIRST);
   }
 
   /// Creates a placement group. The group is dropped again if its reservation expires before a
@@ -35,28 +35,28 @@ public record TablespaceRules(Storage storage) {
   ///
   /// @throws SqlError 22023 if the cluster cannot satisfy the rule
   public TablespaceDescriptor create(int id, String name, PlacementOptions options) {
-    int reservation = StorageNumbers.draft(storage, 0);
+    int reservation = StorageIdAllocator.allocateShadow(storage, 0);
     try {
       int group = storage.placement().define(ruleName(name, reservation), 0, options);
-      storage.change(transaction -> StorageNumbers.reuseGroup(transaction, group));
+      storage.update(transaction -> StorageIdAllocator.reuseGroup(transaction, group));
       return new TablespaceDescriptor(id, name, group, reservation, options, null);
     } catch (HalcyonException | SqlError e) {
-      StorageNumbers.giveUp(storage, reservation);
+      StorageIdAllocator.abandon(storage, reservation);
       throw e;
     }
   }
 
   /// Lets a transaction that adds a tablespace commit only while its group is reserved.
   public static void requireReserved(StorageTransaction transaction, TablespaceDescriptor created) {
-    if (StorageNumbers.isGivenUp(transaction, created.reservation())) {
+    if (StorageIdAllocator.isAbandoned(transaction, created.reservation())) {
       throw SchemaConflicts.changedMeanwhile();
     }
   }
 
   /// Ends the reservation of a tablespace that a transaction drops.
   public static void release(StorageTransaction transaction, TablespaceDescriptor dropped) {
-    StorageNumbers.markGivenUp(transaction, dropped.reservation());
-    StorageNumbers.dropGroup(transaction, dropped.group());
+    StorageIdAllocator.markAbandoned(transaction, dropped.reservation());
+    StorageIdAllocator.dropGroup(transaction, dropped.group());
   }
 
   /// Applies a committed catalog change to the placement rules. Returns a warning for each change
@@ -69,7 +69,7 @@ public record TablespaceRules(Storage storage) {
       String problem = "";
       try {
         if (before.find(each.id()) == null) {
-          StorageNumbers.giveUp(storage, each.reservation());
+          StorageIdAllocator.abandon(storage, each.reservation());
         } else {
           problem = apply(each, after.find(each.id()));
         }
@@ -112,11 +112,11 @@ public record TablespaceRules(Storage storage) {
     if (!name.matches()) {
       return;
     }
-    int reservation = StorageNumbers.FIRST + Integer.parseInt(name.group(1));
+    int reservation = StorageIdAllocator.FIRST + Integer.parseInt(name.group(1));
     // The order of these reads matters: once the reservation has ended, no catalog can gain the
     // group.
-    boolean ended = storage.look(now -> StorageNumbers.isGivenUp(now, reservation));
-    TablespaceDescriptor owner = storage.look(catalogs).tablespaces().ofGroup(rule.group());
+    boolean ended = storage.readSnapshot(now -> StorageIdAllocator.isAbandoned(now, reservation));
+    TablespaceDescriptor owner = storage.readSnapshot(catalogs).tablespaces().ofGroup(rule.group());
     if (owner == null && ended) {
       storage.placement().drop(rule.group());
     } else if (owner != null && !owner.options().equals(rule.options())) {

@@ -85,13 +85,13 @@ public final class CardinalityEstimator {
     return switch (plan) {
       case BoundQuery.SingleRow _ -> Estimate.of(1);
       case BoundQuery.Rows rows -> Estimate.of(rows.rows().size());
-      case BoundQuery.Given given ->
+      case BoundQuery.TransitionTable given ->
           Estimate.of(given.rows().stream().mapToDouble(Batch::size).sum());
       case BoundQuery.FunctionScan scan ->
           Estimate.of(scan.calls().stream().mapToDouble(this::functionRows).max().orElse(1));
-      case BoundQuery.Working _ -> Estimate.of(WORK_TABLE_ROWS);
+      case BoundQuery.WorkTable _ -> Estimate.of(WORK_TABLE_ROWS);
       case BoundQuery.Recursion _ -> Estimate.of(UNKNOWN_ROWS);
-      case BoundQuery.Changed changed -> Estimate.of(ofSubquery(changed.change().source()).rows());
+      case BoundQuery.DmlCte changed -> Estimate.of(ofSubquery(changed.dml().source()).rows());
       case BoundQuery.CommonTable table -> ofSubquery(table.definition().query());
       case BoundQuery.Scan scan -> scan(scan);
       case Filter filter -> filter(filter);

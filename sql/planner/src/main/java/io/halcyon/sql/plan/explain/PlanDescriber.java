@@ -167,9 +167,9 @@ public final class PlanDescriber {
       case BoundQuery.FunctionScan scan ->
           node("Function Scan", plan)
               .with("Function Call", texts(scan.calls(), ColumnLabels.of(plan)));
-      case BoundQuery.Changed changed -> node("CTE Scan on " + changed.name(), plan);
-      case BoundQuery.Given _ -> node("Named Tuplestore Scan", plan);
-      case BoundQuery.Working _ -> node("WorkTable Scan", plan);
+      case BoundQuery.DmlCte changed -> node("CTE Scan on " + changed.name(), plan);
+      case BoundQuery.TransitionTable _ -> node("Named Tuplestore Scan", plan);
+      case BoundQuery.WorkTable _ -> node("WorkTable Scan", plan);
       default -> node("Result", plan);
     };
   }

@@ -4,8 +4,8 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.OuterReferences;
-import io.halcyon.sql.bound.Repeatable;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.function.Function;
 import java.util.ArrayList;
@@ -184,7 +184,9 @@ public final class Conjuncts {
   public static List<BoundExpression> union(
       List<BoundExpression> first, List<BoundExpression> second) {
     List<BoundExpression> all = new ArrayList<>(first);
-    all.addAll(Lists.filter(second, each -> !(first.contains(each) && Repeatable.is(each))));
+    all.addAll(
+        Lists.filter(
+            second, each -> !(first.contains(each) && DeterminismAnalyzer.isDeterministic(each))));
     return all;
   }
 

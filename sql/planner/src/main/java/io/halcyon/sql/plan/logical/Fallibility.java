@@ -3,7 +3,7 @@ package io.halcyon.sql.plan.logical;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.evaluate.Folding;
-import io.halcyon.sql.evaluate.Totality;
+import io.halcyon.sql.evaluate.TotalityAnalyzer;
 import io.halcyon.sql.function.Operators;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -11,7 +11,7 @@ import java.util.function.UnaryOperator;
 /// Tells which expressions can raise an error. These must not be evaluated for more rows than the
 /// query as written evaluates them for. Stateless.
 public final class Fallibility {
-  private static final Totality TOTALITY = new Totality(UnaryOperator.identity());
+  private static final TotalityAnalyzer TOTALITY = new TotalityAnalyzer(UnaryOperator.identity());
 
   private Fallibility() {}
 

@@ -2,7 +2,7 @@ package io.halcyon.sql.plan.logical;
 
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
-import io.halcyon.sql.evaluate.Totality;
+import io.halcyon.sql.evaluate.TotalityAnalyzer;
 import io.halcyon.sql.type.Types;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -41,7 +41,7 @@ public record Leakproof(UnaryOperator<BoundExpression> folding) {
   /// A condition is checked after the barrier's own, or when all that needs no row has been
   /// computed; so it may compare with what can fail.
   private boolean tellsNothing(BoundExpression condition) {
-    return new Totality(folding)
+    return new TotalityAnalyzer(folding)
         .neverFails(condition, operand -> Conjuncts.columns(operand).isEmpty());
   }
 }

@@ -6,8 +6,8 @@ import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.Join;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.OuterReferences;
-import io.halcyon.sql.bound.Repeatable;
 import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.bound.TableAccess.RowLock;
@@ -141,7 +141,7 @@ public record LockPlan(
       return new LockPlan(
           query,
           List.of(new Input(columns, places, locked)),
-          rows -> new BoundQuery.Given("", columns, List.of(rows.next())));
+          rows -> new BoundQuery.TransitionTable("", columns, List.of(rows.next())));
     }
 
     private LockPlan scan(BoundQuery.Scan scan, BitSet needed) {
@@ -159,7 +159,7 @@ public record LockPlan(
       List<BoundExpression> own = new ArrayList<>(project.expressions());
       for (int i = needed.nextClearBit(0); i < own.size(); i = needed.nextClearBit(i + 1)) {
         BoundExpression unused = own.get(i);
-        if (Repeatable.is(unused)) {
+        if (DeterminismAnalyzer.isDeterministic(unused)) {
           own.set(
               i, new BoundExpression.Constant(unused.at(), unused.type(), unused.modifier(), null));
         }

@@ -133,9 +133,9 @@ public final class LogicalPlans {
           BoundQuery.Scan _,
           BoundQuery.FunctionScan _,
           BoundQuery.CommonTable _,
-          BoundQuery.Changed _,
-          BoundQuery.Given _,
-          BoundQuery.Working _ ->
+          BoundQuery.DmlCte _,
+          BoundQuery.TransitionTable _,
+          BoundQuery.WorkTable _ ->
           throw new IllegalArgumentException("a leaf has no inputs");
     };
   }

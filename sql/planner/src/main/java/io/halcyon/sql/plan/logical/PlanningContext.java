@@ -6,18 +6,18 @@ import io.halcyon.sql.bound.BoundExpression.Call;
 import io.halcyon.sql.bound.BoundExpression.Constant;
 import io.halcyon.sql.bound.BoundExpression.RuntimeValue;
 import io.halcyon.sql.bound.BoundTrees;
-import io.halcyon.sql.bound.Ranking;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.bound.TableAccess.RowLock;
+import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.context.VectorSettings;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.Folding;
-import io.halcyon.sql.evaluate.Totality;
+import io.halcyon.sql.evaluate.TotalityAnalyzer;
 import io.halcyon.sql.statistics.TableProfile;
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.SqlType;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -79,7 +79,7 @@ public final class PlanningContext {
 
   /// Fails if the statement was cancelled or has timed out.
   public void checkCancelled() {
-    environment.evaluation().room().requireGoing();
+    environment.evaluation().expressionMemory().checkNotCancelled();
   }
 
   /// Returns whether reading unwanted rows can cause no serialization failure.
@@ -112,11 +112,9 @@ public final class PlanningContext {
   }
 
   /// Returns the path by a vector index, unless the session asks for exact searches.
-  public @Nullable AccessPath nearestPath(TableAccess access, Ranking ranking) {
+  public @Nullable AccessPath nearestPath(TableAccess access, TopN topN) {
     AccessPath path =
-        access.relation().kind().computed()
-            ? null
-            : environment.tables().nearestPath(access, ranking);
+        access.relation().kind().computed() ? null : environment.tables().nearestPath(access, topN);
     return path != null && observe(now -> VectorSettings.usesIndexes(now.evaluation().session()))
         ? path
         : null;
@@ -155,7 +153,7 @@ public final class PlanningContext {
           value != null
               && assumptions.size() < ASSUMPTIONS_MAX
               && Folding.isImmutable(expression, true)
-              && (value.value() == null || value.type().carrier() != Carrier.OBJECT);
+              && (value.value() == null || value.type().physicalType() != PhysicalType.OBJECT);
       if (reusable) {
         assumptions.add(now -> Objects.equals(value, evaluate(expression, now)));
       }
@@ -194,7 +192,7 @@ public final class PlanningContext {
   /// Returns whether a predicate may be evaluated for rows that other predicates would have
   /// excluded.
   public boolean neverFails(BoundExpression predicate) {
-    return new Totality(this::fold)
+    return new TotalityAnalyzer(this::fold)
         .neverFails(
             predicate,
             operand -> !(operand instanceof BoundExpression.Leaf) && value(operand) != null);

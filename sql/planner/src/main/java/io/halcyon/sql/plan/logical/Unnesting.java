@@ -5,8 +5,8 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.Join.Kind;
 import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.OuterReferences;
-import io.halcyon.sql.bound.Repeatable;
 import io.halcyon.sql.bound.UserCalls;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +60,7 @@ public record Unnesting(BoundQuery rows, List<BoundExpression> conditions) {
       if (OuterReferences.columns(each).isEmpty()) {
         kept.add(each);
       } else if (Conjuncts.movable(each)
-          || (Repeatable.is(each) && UserCalls.in(List.of(each)).isEmpty())) {
+          || (DeterminismAnalyzer.isDeterministic(each) && UserCalls.in(List.of(each)).isEmpty())) {
         pulled.add(each);
       } else {
         return null;
@@ -88,7 +88,7 @@ public record Unnesting(BoundQuery rows, List<BoundExpression> conditions) {
   ///
   /// @param width how many columns these have, which come first
   public List<BoundExpression> over(int width) {
-    return Guards.around(
+    return JoinKeyGuards.guardPredicates(
         Lists.map(conditions, each -> BoundTrees.appendToOuterRow(each, width)), width);
   }
 }

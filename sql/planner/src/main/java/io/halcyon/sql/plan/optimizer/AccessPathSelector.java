@@ -118,7 +118,7 @@ record AccessPathSelector(List<BoundExpression> predicates, RequiredProperties r
   /// Returns whether a path's rows come in the order that is welcome.
   boolean delivers(AccessPath path) {
     return !required.order().isEmpty()
-        && !path.apart()
+        && !path.orderedPerValue()
         && ordered(path, required.order(), fixed(predicates, false));
   }
 

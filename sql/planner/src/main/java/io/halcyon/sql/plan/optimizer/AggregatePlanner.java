@@ -5,8 +5,8 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.Column;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.Group;
-import io.halcyon.sql.bound.Ranking;
 import io.halcyon.sql.bound.SortKey;
+import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.plan.logical.Comparisons;
 import io.halcyon.sql.plan.logical.Conjuncts;
@@ -205,7 +205,7 @@ record AggregatePlanner(Planner planner) {
                   RequiredProperties.of(table.needed())
                       .ordered(order)
                       .limited(1)
-                      .ranked(new Ranking(order, 1)));
+                      .ranked(new TopN(order, 1)));
       if (scan.sorted()) {
         return Planner.limited(scan, new LimitBounds(0, 1));
       }

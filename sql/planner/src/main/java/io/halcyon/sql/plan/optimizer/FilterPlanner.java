@@ -41,7 +41,7 @@ record FilterPlanner(Planner planner) {
         required.rowsMax() < RequiredProperties.ALL
             && filter.input() instanceof BoundQuery.Scan scan
             && scan.locks()
-            && VolatileCalls.in(conjuncts).leaveNoTrace();
+            && VolatileCalls.in(conjuncts).areUnobservable();
 
     for (BoundExpression conjunct : conjuncts) {
       if (beforeLocks || planner.rules().isPushable(conjunct, conjuncts)) {

@@ -7,7 +7,7 @@ import io.halcyon.sql.bound.BoundExpression.RuntimeValue;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.BoundTrees;
-import io.halcyon.sql.bound.Repeatable;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.plan.logical.Conjuncts;
@@ -103,7 +103,7 @@ final class FragmentPlanner {
   /// A fallback reads broadcast inputs a second time, so the query must have no side effects.
   private boolean isAllowed() {
     if (allowed == null) {
-      allowed = Repeatable.is(query) && context.joinsAtShards();
+      allowed = DeterminismAnalyzer.isDeterministic(query) && context.joinsAtShards();
     }
     return allowed;
   }

@@ -5,8 +5,8 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.plan.estimate.Estimate;
 import io.halcyon.sql.plan.estimate.JoinCardinality;
-import io.halcyon.sql.plan.logical.Guards;
 import io.halcyon.sql.plan.logical.JoinGraph;
+import io.halcyon.sql.plan.logical.JoinKeyGuards;
 import io.halcyon.sql.plan.logical.JoinKind;
 import io.halcyon.sql.plan.logical.RuleName;
 import io.halcyon.sql.plan.physical.PhysicalPlan;
@@ -162,7 +162,7 @@ final class JoinEnumerator {
       needed.set(i, later.get(columns[i]));
     }
     List<BoundExpression> on =
-        Guards.around(
+        JoinKeyGuards.guardPredicates(
             Lists.map(
                 graph.between(left.set, right.set),
                 each -> BoundTrees.remap(each, index -> places[index])),

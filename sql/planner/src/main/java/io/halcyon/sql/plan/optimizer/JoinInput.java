@@ -6,7 +6,7 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.RuntimeValue;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundTrees;
-import io.halcyon.sql.bound.Repeatable;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.plan.estimate.Estimate;
 import io.halcyon.sql.plan.logical.JoinKey;
@@ -53,7 +53,7 @@ final class JoinInput {
   }
 
   static JoinInput of(Planner planner, BoundQuery node, RequiredProperties required) {
-    boolean restrictable = LogicalPlans.isTable(node) || Repeatable.is(node);
+    boolean restrictable = LogicalPlans.isTable(node) || DeterminismAnalyzer.isDeterministic(node);
     return new JoinInput(
         planner.plan(node, required),
         planner.estimator().of(node),

@@ -7,8 +7,8 @@ import io.halcyon.sql.bound.BoundQuery.Join.Kind;
 import io.halcyon.sql.bound.OuterReferences;
 import io.halcyon.sql.plan.estimate.CardinalityEstimator;
 import io.halcyon.sql.plan.logical.Conjuncts;
-import io.halcyon.sql.plan.logical.Guards;
 import io.halcyon.sql.plan.logical.JoinGraph;
+import io.halcyon.sql.plan.logical.JoinKeyGuards;
 import io.halcyon.sql.plan.logical.JoinKind;
 import io.halcyon.sql.plan.logical.RuleName;
 import io.halcyon.sql.plan.physical.PhysicalOperator;
@@ -40,7 +40,8 @@ record JoinPlanner(Planner planner) {
 
   private PhysicalPlan outer(Join join, RequiredProperties required) {
     int leftWidth = join.left().columns().size();
-    List<BoundExpression> on = Guards.around(Conjuncts.of(join.condition()), leftWidth);
+    List<BoundExpression> on =
+        JoinKeyGuards.guardPredicates(Conjuncts.of(join.condition()), leftWidth);
     BitSet read = required.reading(on).needed();
     RequiredProperties ofLeft = required.unordered(read.get(0, leftWidth));
     JoinInput first =

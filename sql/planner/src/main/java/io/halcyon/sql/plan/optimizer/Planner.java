@@ -7,11 +7,11 @@ import io.halcyon.sql.bound.BoundQuery.Filter;
 import io.halcyon.sql.bound.BoundQuery.Group;
 import io.halcyon.sql.bound.BoundQuery.Join;
 import io.halcyon.sql.bound.BoundQuery.Project;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.OuterReferences;
-import io.halcyon.sql.bound.Ranking;
-import io.halcyon.sql.bound.Repeatable;
 import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.bound.TableAccess.RowLock;
+import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.plan.estimate.CardinalityEstimator;
 import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.plan.logical.LockPlan;
@@ -122,9 +122,9 @@ final class Planner {
       case BoundQuery.SingleRow _,
           BoundQuery.Rows _,
           BoundQuery.FunctionScan _,
-          BoundQuery.Given _,
-          BoundQuery.Working _,
-          BoundQuery.Changed _ ->
+          BoundQuery.TransitionTable _,
+          BoundQuery.WorkTable _,
+          BoundQuery.DmlCte _ ->
           of(new PhysicalOperator.Source(node), node, required, Cost.ZERO);
       case BoundQuery.Scan scan -> new ScanPlanner(this, scan).plan(List.of(), required);
       case Filter filter -> new FilterPlanner(this).plan(filter, required);
@@ -160,17 +160,14 @@ final class Planner {
   }
 
   /// Plans exactly the first rows of a node, in order.
-  PhysicalPlan firstRows(BoundQuery node, BitSet needed, Ranking ranking) {
+  PhysicalPlan firstRows(BoundQuery node, BitSet needed, TopN topN) {
     PhysicalPlan input =
         plan(
             node,
-            RequiredProperties.of(needed)
-                .ordered(ranking.keys())
-                .limited(ranking.count())
-                .ranked(ranking));
+            RequiredProperties.of(needed).ordered(topN.keys()).limited(topN.count()).ranked(topN));
     return input.sorted()
-        ? limited(input, new LimitBounds(0, ranking.count()))
-        : sorted(input, ranking.keys(), ranking.count());
+        ? limited(input, new LimitBounds(0, topN.count()))
+        : sorted(input, topN.keys(), topN.count());
   }
 
   static PhysicalPlan limited(PhysicalPlan input, LimitBounds bounds) {
@@ -209,7 +206,7 @@ final class Planner {
     PhysicalPlan input =
         plan(
             sort.input(),
-            below.ranked(kept < Batch.ROWS ? new Ranking(sort.keys(), (int) kept) : null));
+            below.ranked(kept < Batch.ROWS ? new TopN(sort.keys(), (int) kept) : null));
     PhysicalPlan rows =
         (input.sorted() ? input : sorted(input, sort.keys(), kept)).withSorted(same);
     int width = sort.columns().size();
@@ -256,13 +253,11 @@ final class Planner {
     boolean appends = union && set.all();
     RequiredProperties below =
         required.unordered((appends ? required : RequiredProperties.all(set)).needed());
-    Ranking ranking = appends ? required.rankingWithin(0, set.columns().size()) : null;
+    TopN topN = appends ? required.rankingWithin(0, set.columns().size()) : null;
     PhysicalPlan left =
-        ranking == null ? plan(set.left(), below) : firstRows(set.left(), below.needed(), ranking);
+        topN == null ? plan(set.left(), below) : firstRows(set.left(), below.needed(), topN);
     PhysicalPlan right =
-        ranking == null
-            ? plan(set.right(), below)
-            : firstRows(set.right(), below.needed(), ranking);
+        topN == null ? plan(set.right(), below) : firstRows(set.right(), below.needed(), topN);
     double rows = left.rows() + right.rows();
     Cost cost = left.cost().plus(right.cost()).plus(appends ? 0 : rows * CostModel.HASH_INSERT);
     if (!union) {
@@ -287,10 +282,10 @@ final class Planner {
   private PhysicalPlan commonTable(BoundQuery.CommonTable table, RequiredProperties required) {
     BoundQuery.CommonTable.Definition definition = table.definition();
     BoundQuery query = definition.query();
-    if (query instanceof BoundQuery.Changed) {
+    if (query instanceof BoundQuery.DmlCte) {
       return plan(query, required);
     }
-    boolean effects = Repeatable.hasEffects(query);
+    boolean effects = DeterminismAnalyzer.hasEffects(query);
     boolean correlated = OuterReferences.in(query);
     if (definition.references() > 1 && (effects || !(definition.inlined() || correlated))) {
       return of(new PhysicalOperator.CommonTableScan(definition, null), table, required, Cost.ZERO);

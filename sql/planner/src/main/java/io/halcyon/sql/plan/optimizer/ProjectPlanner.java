@@ -3,9 +3,9 @@ package io.halcyon.sql.plan.optimizer;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.Constant;
 import io.halcyon.sql.bound.BoundQuery.Project;
-import io.halcyon.sql.bound.Ranking;
-import io.halcyon.sql.bound.Repeatable;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.SortKey;
+import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.plan.logical.Comparisons;
 import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.plan.physical.PhysicalOperator;
@@ -40,7 +40,7 @@ record ProjectPlanner(Planner planner) {
     PhysicalPlan input =
         planner.plan(
             project.input(),
-            below.ranked(predicates.isEmpty() ? below(required.ranking(), expressions) : null));
+            below.ranked(predicates.isEmpty() ? below(required.topN(), expressions) : null));
     boolean sorted = input.sorted() && keepsOrder;
     return new PhysicalPlan(
         new PhysicalOperator.Project(input, expressions, predicates, required.rowsWanted(sorted)),
@@ -60,7 +60,7 @@ record ProjectPlanner(Planner planner) {
     List<BoundExpression> pruned = new ArrayList<>(all);
     for (int i = needed.nextClearBit(0); i < all.size(); i = needed.nextClearBit(i + 1)) {
       BoundExpression unused = all.get(i);
-      if (Repeatable.is(unused)) {
+      if (DeterminismAnalyzer.isDeterministic(unused)) {
         pruned.set(i, new Constant(unused.at(), unused.type(), unused.modifier(), null));
       }
     }
@@ -68,14 +68,13 @@ record ProjectPlanner(Planner planner) {
   }
 
   /// Returns a ranking of a projection's rows as one of its input's; null if there is none.
-  private static @Nullable Ranking below(
-      @Nullable Ranking ranking, List<BoundExpression> expressions) {
-    if (ranking == null
-        || !ranking.expressions().stream()
+  private static @Nullable TopN below(@Nullable TopN topN, List<BoundExpression> expressions) {
+    if (topN == null
+        || !topN.expressions().stream()
             .allMatch(key -> Conjuncts.substitutable(key, expressions))) {
       return null;
     }
-    Ranking below = ranking.with(key -> Conjuncts.substitute(key, expressions::get));
+    TopN below = topN.with(key -> Conjuncts.substitute(key, expressions::get));
     return below.expressions().stream().allMatch(Conjuncts::movable) ? below : null;
   }
 

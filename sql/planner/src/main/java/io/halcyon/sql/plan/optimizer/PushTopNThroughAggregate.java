@@ -6,9 +6,9 @@ import io.halcyon.sql.bound.BoundExpression.RuntimeValue;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.Join;
 import io.halcyon.sql.bound.BoundQuery.Join.Kind;
-import io.halcyon.sql.bound.Ranking;
-import io.halcyon.sql.bound.Repeatable;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.SortKey;
+import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.function.Operators;
 import io.halcyon.sql.plan.estimate.Estimate;
 import io.halcyon.sql.plan.logical.Comparisons;
@@ -42,11 +42,11 @@ record PushTopNThroughAggregate(Planner planner) {
       List<BoundExpression> keys,
       PhysicalPlan all,
       RequiredProperties required) {
-    Ranking ranking = required.ranking();
-    if (ranking == null
-        || ranking.count() == 0
+    TopN topN = required.topN();
+    if (topN == null
+        || topN.count() == 0
         || !planner.explores(RuleName.PUSH_TOP_N_THROUGH_AGGREGATE)
-        || !(ranking.expressions().getFirst() instanceof Column first
+        || !(topN.expressions().getFirst() instanceof Column first
             && first.levelsUp() == 0
             && first.index() < keys.size()
             && keys.get(first.index()) instanceof Column key
@@ -58,13 +58,12 @@ record PushTopNThroughAggregate(Planner planner) {
     if (estimate.rows() < ROWS_MIN
         || estimate.column(key).origin() == null
         || Operators.exact("<", key.type(), key.type()) == null
-        || !Repeatable.byAnyPlan(input)) {
+        || !DeterminismAnalyzer.isDeterministicUnderAnyPlan(input)) {
       return all;
     }
     SortKey order =
-        new SortKey(
-            key, ranking.keys().getFirst().descending(), ranking.keys().getFirst().nullsFirst());
-    RuntimeValue bound = planner.context().runtimeValue(key.type(), ranking.count());
+        new SortKey(key, topN.keys().getFirst().descending(), topN.keys().getFirst().nullsFirst());
+    RuntimeValue bound = planner.context().runtimeValue(key.type(), topN.count());
     List<PhysicalPlan> probes = probes(withSameKeys(input, key), order, bound);
     BoundQuery bounded =
         LogicalPlans.withInputs(
@@ -72,8 +71,7 @@ record PushTopNThroughAggregate(Planner planner) {
     PhysicalPlan few = planner.optimize(bounded, RequiredProperties.of(required.needed()));
     return all.orCheaper(
         few.under(
-                new PhysicalOperator.TopNGroups(
-                    few, all, probes, key.index(), ranking.count(), bound))
+                new PhysicalOperator.TopNGroups(few, all, probes, key.index(), topN.count(), bound))
             .estimated(few.rows(), few.cost().plus(probes.getFirst().cost().blocking())));
   }
 
@@ -90,7 +88,7 @@ record PushTopNThroughAggregate(Planner planner) {
           planner.firstRows(
               probes.isEmpty() ? rows : later,
               new BitSet(),
-              new Ranking(List.of(order), (int) Math.min(Batch.ROWS - 1, size * expected))));
+              new TopN(List.of(order), (int) Math.min(Batch.ROWS - 1, size * expected))));
     }
     return List.copyOf(probes);
   }

@@ -2,7 +2,7 @@ package io.halcyon.sql.plan.optimizer;
 
 import io.halcyon.sql.bound.BoundQuery.Join;
 import io.halcyon.sql.bound.BoundQuery.Join.Kind;
-import io.halcyon.sql.bound.Ranking;
+import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.plan.logical.JoinGraph;
 import io.halcyon.sql.plan.logical.LogicalPlans;
 import io.halcyon.sql.plan.logical.RuleName;
@@ -33,14 +33,14 @@ record PushTopNThroughJoin(Planner planner) {
   /// Returns the first rows of the left input of a left join, each of which gives at least one row;
   /// null if the rule does not match.
   @Nullable JoinInput preservedInput(Join join, BitSet needed, RequiredProperties required) {
-    Ranking ranking = required.rankingWithin(0, join.left().columns().size());
-    if (ranking == null
+    TopN topN = required.rankingWithin(0, join.left().columns().size());
+    if (topN == null
         || join.kind() != Kind.LEFT
         || !planner.context().isEnabled(RuleName.PUSH_TOP_N_THROUGH_JOIN)) {
       return null;
     }
     return JoinInput.fixed(
-        planner.firstRows(join.left(), needed, ranking), planner.estimator().of(join.left()));
+        planner.firstRows(join.left(), needed, topN), planner.estimator().of(join.left()));
   }
 
   /// Returns the better of a plan for all rows of inner joins and one that stops early.
@@ -52,12 +52,12 @@ record PushTopNThroughJoin(Planner planner) {
     }
     for (int i = 0; i < graph.inputs().size(); i++) {
       JoinGraph.Input input = graph.inputs().get(i);
-      Ranking ranking = required.rankingWithin(input.first(), input.end());
-      if (ranking == null || !LogicalPlans.isTable(input.query())) {
+      TopN topN = required.rankingWithin(input.first(), input.end());
+      if (topN == null || !LogicalPlans.isTable(input.query())) {
         continue;
       }
       double matching = all.rows() / planner.estimator().of(input.query()).rows();
-      int count = Math.max(1, ranking.count());
+      int count = Math.max(1, topN.count());
       // A second page costs round trips, so the first has a margin if the joins will drop rows.
       double firstPage =
           matching >= ALL_MATCH ? count : Math.max(2 * count / matching, PAGE_ROWS_MIN);
@@ -65,7 +65,7 @@ record PushTopNThroughJoin(Planner planner) {
           planner.plan(
               input.query(),
               RequiredProperties.of(orders.neededOf(i))
-                  .ordered(ranking.keys())
+                  .ordered(topN.keys())
                   .limited((long) firstPage));
       if (ordered.sorted()) {
         int slot = planner.context().runtimeValue(Types.INT8, 0).slot();
@@ -73,7 +73,7 @@ record PushTopNThroughJoin(Planner planner) {
             orders.drivenBy(
                 i,
                 ordered
-                    .under(new PhysicalOperator.TopNDriver(ordered, slot, ranking.count()))
+                    .under(new PhysicalOperator.TopNDriver(ordered, slot, topN.count()))
                     .stoppedAfter(firstPage));
         return few.cost().total() <= PREFERENCE * all.cost().total()
             ? few.under(new PhysicalOperator.TopNJoin(few, slot))

@@ -5,8 +5,8 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.Column;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundTrees;
-import io.halcyon.sql.bound.Ranking;
 import io.halcyon.sql.bound.SortKey;
+import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.plan.logical.Conjuncts;
 import java.util.BitSet;
 import java.util.List;
@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 ///   none
 /// @param rowsMax how many rows it takes at most, if they come in that order
 /// @param rowsEach how many rows it takes for each combination of looked-up keys, in that order
-/// @param ranking allows the input to drop all but the first rows; null if all are needed. It must
-///   not reach rows that are still to be filtered or joined
+/// @param topN allows the input to drop all but the first rows; null if all are needed. It must not
+///   reach rows that are still to be filtered or joined
 /// @param underLimit whether a limit may stop it sooner than `rowsMax` says
 
 record RequiredProperties(
@@ -28,7 +28,7 @@ record RequiredProperties(
     List<SortKey> order,
     long rowsMax,
     long rowsEach,
-    @Nullable Ranking ranking,
+    @Nullable TopN topN,
     boolean underLimit) {
   static final long ALL = Long.MAX_VALUE;
 
@@ -48,24 +48,23 @@ record RequiredProperties(
   RequiredProperties reading(List<? extends BoundExpression> expressions) {
     BitSet all = Conjuncts.columns(expressions);
     all.or(needed);
-    return new RequiredProperties(all, order, rowsMax, rowsEach, ranking, underLimit);
+    return new RequiredProperties(all, order, rowsMax, rowsEach, topN, underLimit);
   }
 
   RequiredProperties ordered(List<SortKey> keys) {
-    return new RequiredProperties(needed, keys, rowsMax, rowsEach, ranking, underLimit)
+    return new RequiredProperties(needed, keys, rowsMax, rowsEach, topN, underLimit)
         .reading(Lists.map(keys, SortKey::expression));
   }
 
   RequiredProperties limited(long count) {
-    return new RequiredProperties(
-        needed, order, count, rowsEach, ranking, underLimit || count < ALL);
+    return new RequiredProperties(needed, order, count, rowsEach, topN, underLimit || count < ALL);
   }
 
   RequiredProperties limitedForEachKey(long count) {
-    return new RequiredProperties(needed, order, rowsMax, count, ranking, underLimit);
+    return new RequiredProperties(needed, order, rowsMax, count, topN, underLimit);
   }
 
-  RequiredProperties ranked(@Nullable Ranking by) {
+  RequiredProperties ranked(@Nullable TopN by) {
     return new RequiredProperties(needed, order, rowsMax, rowsEach, by, underLimit);
   }
 
@@ -86,15 +85,15 @@ record RequiredProperties(
   }
 
   /// Returns the ranking over a range of the columns; null unless all its keys are columns there.
-  @Nullable Ranking rankingWithin(int first, int end) {
-    return ranking != null
-            && ranking.expressions().stream()
+  @Nullable TopN rankingWithin(int first, int end) {
+    return topN != null
+            && topN.expressions().stream()
                 .allMatch(key ->
                     key instanceof Column column
                         && column.levelsUp() == 0
                         && column.index() >= first
                         && column.index() < end)
-        ? ranking.with(key -> BoundTrees.shift(key, -first))
+        ? topN.with(key -> BoundTrees.shift(key, -first))
         : null;
   }
 }

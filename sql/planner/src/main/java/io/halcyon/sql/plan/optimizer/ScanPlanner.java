@@ -8,9 +8,9 @@ import io.halcyon.sql.bound.BoundExpression.Subquery;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Comparison;
-import io.halcyon.sql.bound.Ranking;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.plan.logical.DerivedPredicates;
 import io.halcyon.sql.plan.logical.PlanningContext;
@@ -109,13 +109,13 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
   }
 
   /// Plans the read by one access path.
-  PhysicalPlan single(List<BoundExpression> predicates, RequiredProperties asked) {
+  PhysicalPlan single(List<BoundExpression> predicates, RequiredProperties requested) {
     PlanningContext context = planner.context();
     RelationDescriptor table = scan.relation();
     RequiredProperties required =
-        asked.order().isEmpty()
-            ? asked
-            : asked.ordered(AccessPathSelector.plain(asked.order(), table));
+        requested.order().isEmpty()
+            ? requested
+            : requested.ordered(AccessPathSelector.plain(requested.order(), table));
     List<BoundExpression> derived =
         table.kind().computed() ? List.of() : new DerivedPredicates(context).by(predicates);
     List<Integer> columns =
@@ -135,8 +135,8 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
       path = context.readsFreely() ? selector.orAtShards(path, paths) : path;
     }
     List<BoundExpression> bounds = List.copyOf(context.bounding(all, path));
-    Ranking ranking = required.ranking();
-    AccessPath nearest = ranking == null ? null : context.nearestPath(all, ranking);
+    TopN topN = required.topN();
+    AccessPath nearest = topN == null ? null : context.nearestPath(all, topN);
     if (nearest != null
         && (bounds.isEmpty()
             || path.costInAnyOrder() > EXACT_SEARCH_COST_FACTOR * nearest.cost())) {
@@ -162,7 +162,7 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
             access,
             firstOfEach ? taken.firstOfEach(required.rowsEach()) : taken,
             bounds,
-            sorted ? null : required.ranking(),
+            sorted ? null : required.topN(),
             sorted ? fallback(all, paths, required) : null);
     // The path's estimate treated an OR and the predicates derived from it as independent.
     boolean countedTwice =
@@ -195,15 +195,15 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
 
   private PhysicalOperator.@Nullable Scan fallback(
       TableAccess all, List<AccessPath> paths, RequiredProperties required) {
-    Ranking ranking = required.ranking();
-    if (ranking == null || all.conditions().isEmpty() || scan.lock() != null) {
+    TopN topN = required.topN();
+    if (topN == null || all.conditions().isEmpty() || scan.lock() != null) {
       return null;
     }
     return new PhysicalOperator.Scan(
         all,
         AccessPathSelector.bestInAnyOrder(paths).inAnyOrder(),
         List.of(),
-        new Ranking(required.order(), ranking.count()),
+        new TopN(required.order(), topN.count()),
         null);
   }
 

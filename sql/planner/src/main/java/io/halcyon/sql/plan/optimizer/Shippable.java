@@ -35,7 +35,7 @@ final class Shippable {
             && scan.path().costInAnyOrder() < scan.path().cost()
             && !scan.access().relation().partitioned()
             && !plan.sorted()
-            && scan.ranking() == null
+            && scan.topN() == null
             && scan.access().rowsMax() == RequiredProperties.ALL
             && scan.path().rowsEach() == RequiredProperties.ALL
             && scan.access().relation().kind() != RelationDescriptor.Kind.UNPOPULATED

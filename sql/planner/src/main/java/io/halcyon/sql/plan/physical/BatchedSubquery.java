@@ -33,7 +33,7 @@ public sealed interface BatchedSubquery {
   /// @param bounds of the rows for each outer row
   record ByJoin(
       PhysicalPlan plan,
-      BoundQuery.Working domain,
+      BoundQuery.WorkTable domain,
       List<Integer> outerColumns,
       int outerRowsMin,
       LimitBounds bounds)

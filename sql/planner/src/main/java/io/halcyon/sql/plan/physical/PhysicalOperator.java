@@ -4,10 +4,10 @@ import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.RuntimeValue;
 import io.halcyon.sql.bound.BoundQuery;
-import io.halcyon.sql.bound.Ranking;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.plan.logical.JoinKey;
 import io.halcyon.sql.plan.logical.JoinKind;
@@ -53,13 +53,13 @@ public sealed interface PhysicalOperator {
   /// Reads a table. The shards evaluate predicates and ranking on long unordered ranges.
   ///
   /// @param bounds those of the access's conditions that bound the keys
-  /// @param ranking which rows are needed; null for all
+  /// @param topN which rows are needed; null for all
   /// @param fallback the unordered scan that takes over when this ordered one has cost as much
   record Scan(
       TableAccess access,
       AccessPath path,
       List<BoundExpression> bounds,
-      @Nullable Ranking ranking,
+      @Nullable TopN topN,
       @Nullable Scan fallback)
       implements PhysicalOperator {}
 

@@ -22,8 +22,8 @@ public record PhysicalPlan(
   }
 
   /// Returns the plan of an operator that passes on the rows of this one.
-  public PhysicalPlan under(PhysicalOperator above) {
-    return new PhysicalPlan(above, columns, rows, width, cost, sorted);
+  public PhysicalPlan under(PhysicalOperator parent) {
+    return new PhysicalPlan(parent, columns, rows, width, cost, sorted);
   }
 
   public PhysicalPlan estimated(double count, Cost price) {

@@ -12,9 +12,9 @@ import io.halcyon.sql.bound.BoundQuery.Join.Kind;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.BoundQuery.Project;
 import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.OuterReferences;
 import io.halcyon.sql.bound.QueryParts;
-import io.halcyon.sql.bound.Repeatable;
 import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.plan.logical.Comparisons;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 public final class DecorrelateByJoin {
   private final List<Integer> outerColumns;
-  private final BoundQuery.Working domain;
+  private final BoundQuery.WorkTable domain;
   private final boolean inlinesValues;
 
   /// A decorrelated subquery.
@@ -50,7 +50,7 @@ public final class DecorrelateByJoin {
   /// @param limit applies to the rows of each outer row; null if there is none
   public record Result(
       BoundQuery rows,
-      BoundQuery.Working domain,
+      BoundQuery.WorkTable domain,
       List<Integer> outerColumns,
       BoundQuery.@Nullable Limit limit) {}
 
@@ -63,7 +63,7 @@ public final class DecorrelateByJoin {
         .forEach(each -> columns.add(new OutputColumn(each.name(), each.type(), each.modifier())));
     columns.add(new OutputColumn("outer_row", Types.INT4, -1));
     this.outerColumns = List.copyOf(references.keySet());
-    this.domain = new BoundQuery.Working(columns);
+    this.domain = new BoundQuery.WorkTable(columns);
   }
 
   /// Returns null if the rule does not match.
@@ -73,7 +73,7 @@ public final class DecorrelateByJoin {
   public static @Nullable Result apply(BoundQuery query, boolean exists, boolean inlinesValues) {
     // A user's function may raise any error for a row that is not needed.
     if (OuterReferences.columns(query).isEmpty()
-        || !Repeatable.is(query)
+        || !DeterminismAnalyzer.isDeterministic(query)
         || !UserCalls.in(query).isEmpty()) {
       return null;
     }

@@ -3,8 +3,8 @@ package io.halcyon.sql.plan.rule;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.OuterReferences;
-import io.halcyon.sql.bound.Repeatable;
 import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.plan.logical.Conjuncts;
@@ -44,7 +44,7 @@ public record DecorrelateByKeys(
   ///
   /// @param exists whether it is only asked if it has rows
   public static @Nullable DecorrelateByKeys of(BoundQuery query, boolean exists) {
-    if (OuterReferences.in(query, 1) || !Repeatable.is(query)) {
+    if (OuterReferences.in(query, 1) || !DeterminismAnalyzer.isDeterministic(query)) {
       return null;
     }
     if (!exists) {

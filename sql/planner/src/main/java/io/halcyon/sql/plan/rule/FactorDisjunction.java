@@ -5,7 +5,7 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.Filter;
 import io.halcyon.sql.bound.BoundQuery.Join;
-import io.halcyon.sql.bound.Repeatable;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.plan.logical.LogicalPlans;
 import io.halcyon.sql.plan.logical.PlanningContext;
@@ -57,7 +57,7 @@ final class FactorDisjunction implements Rule {
     List<BoundExpression> common = new ArrayList<>(operands.getFirst());
     operands.forEach(common::retainAll);
     common.removeIf(each -> !context.neverFails(each));
-    if (common.isEmpty() || !Repeatable.is(or)) {
+    if (common.isEmpty() || !DeterminismAnalyzer.isDeterministic(or)) {
       return List.of();
     }
     operands.forEach(operand -> operand.removeAll(common));

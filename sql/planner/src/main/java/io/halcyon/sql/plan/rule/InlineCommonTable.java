@@ -1,8 +1,8 @@
 package io.halcyon.sql.plan.rule;
 
 import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.OuterReferences;
-import io.halcyon.sql.bound.Repeatable;
 import io.halcyon.sql.plan.logical.RuleName;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +32,6 @@ final class InlineCommonTable implements Rule {
   private static boolean inlines(BoundQuery.CommonTable.Definition table) {
     return !table.fenced()
         && (table.inlined() || OuterReferences.in(table.query()))
-        && !Repeatable.hasEffects(table.query());
+        && !DeterminismAnalyzer.hasEffects(table.query());
   }
 }

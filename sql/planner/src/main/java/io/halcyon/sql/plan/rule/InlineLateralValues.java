@@ -8,10 +8,10 @@ import io.halcyon.sql.bound.BoundQuery.Join;
 import io.halcyon.sql.bound.BoundQuery.Join.Kind;
 import io.halcyon.sql.bound.BoundQuery.Project;
 import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.OuterReferences;
-import io.halcyon.sql.bound.Repeatable;
 import io.halcyon.sql.plan.logical.Conjuncts;
-import io.halcyon.sql.plan.logical.Guards;
+import io.halcyon.sql.plan.logical.JoinKeyGuards;
 import io.halcyon.sql.plan.logical.LogicalPlans;
 import io.halcyon.sql.plan.logical.RuleName;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ final class InlineLateralValues implements Rule {
   }
 
   private static @Nullable BoundQuery inline(Join join) {
-    if (Repeatable.hasEffects(join.right())) {
+    if (DeterminismAnalyzer.hasEffects(join.right())) {
       return null;
     }
     OneRow row = OneRow.of(join.right());
@@ -102,7 +102,8 @@ final class InlineLateralValues implements Rule {
     columns.addAll(values);
     List<BoundExpression> tests = new ArrayList<>(over(left, row.predicates));
     for (BoundExpression conjunct : Conjuncts.of(join.condition())) {
-      if (!Repeatable.is(conjunct) || !Conjuncts.substitutable(conjunct, columns)) {
+      if (!DeterminismAnalyzer.isDeterministic(conjunct)
+          || !Conjuncts.substitutable(conjunct, columns)) {
         return null;
       }
       if (!(conjunct instanceof BoundExpression.Constant constant
@@ -117,7 +118,7 @@ final class InlineLateralValues implements Rule {
     BoundExpression matches =
         Conjuncts.all(
             Lists.map(tests, test -> new BoundExpression.IsTruth(test.at(), test, true, false)));
-    return extended(join, left, Lists.map(values, value -> Guards.onlyIf(matches, value)));
+    return extended(join, left, Lists.map(values, value -> JoinKeyGuards.onlyIf(matches, value)));
   }
 
   private static List<BoundExpression> over(BoundQuery left, List<BoundExpression> expressions) {

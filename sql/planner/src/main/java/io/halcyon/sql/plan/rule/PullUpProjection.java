@@ -9,9 +9,9 @@ import io.halcyon.sql.bound.BoundQuery.Join;
 import io.halcyon.sql.bound.BoundQuery.Join.Kind;
 import io.halcyon.sql.bound.BoundQuery.Project;
 import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.OuterReferences;
 import io.halcyon.sql.bound.QueryParts;
-import io.halcyon.sql.bound.Repeatable;
 import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.plan.logical.Comparisons;
 import io.halcyon.sql.plan.logical.Conjuncts;
@@ -239,7 +239,7 @@ final class PullUpProjection {
       BoundExpression each = all.get(i);
       moved.set(i, Fallibility.canFail(each) && allowed.test(i) && isWorthMoving(each, i, uses));
     }
-    if (moved.isEmpty() || !all.stream().allMatch(Repeatable::is)) {
+    if (moved.isEmpty() || !all.stream().allMatch(DeterminismAnalyzer::isDeterministic)) {
       return null;
     }
     List<BoundExpression> below =

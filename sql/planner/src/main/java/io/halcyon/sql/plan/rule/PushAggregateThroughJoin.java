@@ -10,7 +10,7 @@ import io.halcyon.sql.bound.BoundQuery.Group;
 import io.halcyon.sql.bound.BoundQuery.Join;
 import io.halcyon.sql.bound.BoundQuery.Project;
 import io.halcyon.sql.bound.BoundTrees;
-import io.halcyon.sql.bound.Repeatable;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.evaluate.Folding;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
@@ -49,7 +49,7 @@ public final class PushAggregateThroughJoin {
   public static @Nullable BoundQuery apply(Group group, CardinalityEstimator estimator) {
     if (!(group.input() instanceof Join)
         || Lists.any(group.aggregates(), each -> !decomposes(each))
-        || !Repeatable.is(group)) {
+        || !DeterminismAnalyzer.isDeterministic(group)) {
       return null;
     }
     List<JoinGraph.Input> tables = new ArrayList<>();

@@ -8,7 +8,7 @@ import io.halcyon.sql.plan.logical.Comparisons;
 import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.plan.logical.Fallibility;
 import io.halcyon.sql.plan.logical.RuleName;
-import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.Types;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +42,7 @@ final class PushFilterThroughSetOperation implements Rule {
         && (set.operator() != Query.SetOperator.EXCEPT
             || Conjuncts.columns(condition).stream()
                 .mapToObj(column -> set.columns().get(column).type())
-                .allMatch(type -> type.carrier() == Carrier.LONG || type.equals(Types.TEXT)));
+                .allMatch(
+                    type -> type.physicalType() == PhysicalType.LONG || type.equals(Types.TEXT)));
   }
 }

@@ -7,8 +7,8 @@ import io.halcyon.sql.bound.BoundQuery.Filter;
 import io.halcyon.sql.bound.BoundQuery.Join;
 import io.halcyon.sql.bound.BoundQuery.Join.Kind;
 import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.OuterReferences;
-import io.halcyon.sql.bound.Repeatable;
 import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.plan.logical.JoinGraph;
 import io.halcyon.sql.plan.logical.LogicalPlans;
@@ -48,7 +48,7 @@ final class PushLateralThroughJoin implements Rule {
     flatten(join.left(), 0, inputs, predicates);
     if (inputs.size() == 1
         || above.isEmpty()
-        || Repeatable.hasEffects(join)
+        || DeterminismAnalyzer.hasEffects(join)
         || !predicates.stream().allMatch(Conjuncts::movable)) {
       return null;
     }

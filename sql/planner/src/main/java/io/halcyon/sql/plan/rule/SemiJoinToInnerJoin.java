@@ -4,7 +4,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.Join;
 import io.halcyon.sql.bound.BoundQuery.Join.Kind;
-import io.halcyon.sql.bound.Repeatable;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.plan.logical.Comparisons;
 import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.plan.logical.JoinKey;
@@ -28,7 +28,9 @@ public final class SemiJoinToInnerJoin {
   public static @Nullable BoundQuery apply(BoundQuery left, SubqueryToSemiJoin semi) {
     int width = left.columns().size();
     SubqueryToSemiJoin distinct = semi.kind() == JoinKind.SEMI ? semi.onDistinctKeys(width) : null;
-    if (distinct == null || !(semi.hasOnlyKeys(width) || Repeatable.byAnyPlan(semi.rows()))) {
+    if (distinct == null
+        || !(semi.hasOnlyKeys(width)
+            || DeterminismAnalyzer.isDeterministicUnderAnyPlan(semi.rows()))) {
       return null;
     }
     // Another join order would compute the key for rows that the left input excludes.

@@ -7,9 +7,9 @@ import io.halcyon.sql.bound.BoundExpression.Subquery.SubqueryKind;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.Group;
 import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.OuterReferences;
 import io.halcyon.sql.bound.QueryParts;
-import io.halcyon.sql.bound.Repeatable;
 import io.halcyon.sql.function.Operators;
 import io.halcyon.sql.plan.logical.Comparisons;
 import io.halcyon.sql.plan.logical.Conjuncts;
@@ -67,7 +67,7 @@ public record SubqueryToSemiJoin(
         && Conjuncts.movable(in.left())
         && in.array() instanceof Subquery subquery
         && hasRowForEachElement(in, subquery)
-        && Repeatable.is(subquery.query())) {
+        && DeterminismAnalyzer.isDeterministic(subquery.query())) {
       BoundQuery matches = member(in, subquery.query());
       if (Unnesting.of(matches) == null && Unnesting.withSubqueries(matches) != null) {
         return new Subquery(in.at(), Types.BOOL, -1, SubqueryKind.EXISTS, matches);
@@ -99,7 +99,7 @@ public record SubqueryToSemiJoin(
   private static @Nullable SubqueryToSemiJoin of(
       BoundExpression condition, JoinKind kind, BoundQuery query, BoundQuery relevant, int width) {
     Unnesting unnesting = Unnesting.of(relevant);
-    if (unnesting == null || !Repeatable.is(query)) {
+    if (unnesting == null || !DeterminismAnalyzer.isDeterministic(query)) {
       return null;
     }
     List<BoundExpression> on = unnesting.over(width);

@@ -12,7 +12,7 @@ import io.halcyon.rpc.Channels;
 import io.halcyon.rpc.Endpoints;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.Failures;
-import io.halcyon.rpc.release.RouterDiscovery;
+import io.halcyon.rpc.version.RouterDiscovery;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

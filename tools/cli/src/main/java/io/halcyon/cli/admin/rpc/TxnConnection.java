@@ -30,8 +30,8 @@ public final class TxnConnection implements AutoCloseable {
     this.calls = new RouterCalls(routers, timeout);
   }
 
-  /// @param silent the servers that did not respond, whose transactions may be missing
-  public record Listing(List<TxnInfo> transactions, List<String> silent) {}
+  /// @param unresponsive the servers that did not respond, whose transactions may be missing
+  public record Listing(List<TxnInfo> transactions, List<String> unresponsive) {}
 
   /// Lists the open transactions of all routers, oldest first.
   ///

@@ -1,6 +1,0 @@
-/// Identifies this build, the cluster versions that it supports, and the progress of a rolling
-/// upgrade.
-@NullMarked
-package io.halcyon.rpc.release;
-
-import org.jspecify.annotations.NullMarked;

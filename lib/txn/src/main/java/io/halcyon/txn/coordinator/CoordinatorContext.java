@@ -1,0 +1,402 @@
+package io.halcyon.txn.coordinator;
+
+import io.halcyon.core.id.ShardId;
+import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.participant.Response;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.TxnOutcome;
+import io.halcyon.txn.record.TxnRef;
+import io.halcyon.txn.record.Write;
+import io.halcyon.txn.spill.BufferedWrite;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The state and operations that a coordinator's tasks share: the attempt, the pending requests,
+/// cleanup, and returning results to the session.
+final class CoordinatorContext {
+  /// A callback that runs when all intents are resolved, or all locks are released.
+  interface CleanupCallback {
+    void onComplete(CoordinatorStep step);
+  }
+
+  private final CoordinatorConfig config;
+  private final Routing routing;
+  private final Attempt attempt;
+  private final PendingRequests requests;
+  // The transactions that block this one; reported to the anchor for deadlock detection.
+  private List<TxnRef> waitsFor = List.of();
+  private @Nullable Key waitsOn;
+  private long lockTimeoutMillis;
+  // The ring epoch for which the shards of all held locks are known.
+  private long locksEpoch;
+  private boolean isBusy;
+  private boolean hasEnded;
+
+  CoordinatorContext(CoordinatorConfig config, Routing routing, Attempt attempt) {
+    this.config = config;
+    this.routing = routing;
+    this.attempt = attempt;
+    this.locksEpoch = routing.ringEpoch();
+    this.requests = new PendingRequests(config.restMillis(), config.piecesAheadMax());
+  }
+
+  CoordinatorConfig config() {
+    return config;
+  }
+
+  /// Returns the lock timeout; 0 for none.
+  long lockTimeoutMillis() {
+    return lockTimeoutMillis > 0 ? lockTimeoutMillis : config.lockTimeoutMillis();
+  }
+
+  void setLockTimeout(long millis) {
+    lockTimeoutMillis = millis;
+  }
+
+  Routing routing() {
+    return routing;
+  }
+
+  Attempt attempt() {
+    return attempt;
+  }
+
+  PendingRequests requests() {
+    return requests;
+  }
+
+  /// Returns whether a command is in progress.
+  boolean isBusy() {
+    return isBusy;
+  }
+
+  void beginCommand() {
+    isBusy = true;
+  }
+
+  boolean hasEnded() {
+    return hasEnded;
+  }
+
+  /// Completes the command in progress with a result.
+  void returnResult(CoordinatorStep step, TxnResult result) {
+    if (isBusy) {
+      isBusy = false;
+      waitsFor = List.of();
+      requests.cancelCommand();
+      step.add(new Effect.ReturnResult(result));
+    }
+  }
+
+  /// Completes the command in progress and ends the transaction.
+  void finish(CoordinatorStep step, TxnResult result) {
+    hasEnded = true;
+    returnResult(step, result);
+  }
+
+  /// Rolls the transaction back. The caller must have ensured that it cannot commit.
+  void rollBack(CoordinatorStep step, TxnResult result) {
+    discardIntents(step, TxnOutcome.Cause.COORDINATOR, true);
+    releaseLocks(step);
+    finish(step, result);
+  }
+
+  /// Fails the attempt with a conflict and discards its intents. The session may restart.
+  void failAttempt(CoordinatorStep step, Conflict conflict) {
+    if (conflict.kind() == Conflict.Kind.DEADLOCK) {
+      abortDeadlockVictim(step, conflict);
+      return;
+    }
+    discardIntents(step, TxnOutcome.Cause.COORDINATOR, false);
+    reportConflict(step, conflict);
+  }
+
+  /// Releases all intents and locks of a deadlock victim before it may restart. Otherwise its next
+  /// attempt could take the locks again before the waiters have acquired them.
+  private void abortDeadlockVictim(CoordinatorStep step, Conflict conflict) {
+    requests.cancelCommand();
+    TxnRef txn = attempt.ref();
+    if (txn == null) {
+      reportConflict(step, conflict);
+      return;
+    }
+
+    TxnOutcome aborted = new TxnOutcome.Aborted(TxnOutcome.Cause.COORDINATOR);
+    resolveOwn(
+        step,
+        txn,
+        aborted,
+        true,
+        resolved ->
+            releaseLocks(
+                resolved,
+                released -> {
+                  attempt.lockShards().clear();
+                  reportConflict(released, conflict);
+                }));
+  }
+
+  private void reportConflict(CoordinatorStep step, Conflict conflict) {
+    if (attempt.restarts() >= config.restartsMax()) {
+      releaseLocks(step);
+      finish(step, new TxnResult.Failed(TxnResult.Reason.CONFLICT, conflict.explain(), conflict));
+    } else {
+      attempt.markFailed(conflict);
+      returnResult(step, new TxnResult.MustRestart(conflict));
+    }
+  }
+
+  /// Removes the attempt's intents in the background. The caller must have ensured that the attempt
+  /// cannot commit. On shards without intents only locks are released, which needs no log entry.
+  void discardIntents(CoordinatorStep step, TxnOutcome.Cause cause, boolean ended) {
+    TxnRef txn = attempt.ref();
+    if (txn == null || !attempt.preparing()) {
+      return;
+    }
+    if (attempt.writes().hasSpilled()) {
+      resolveOwn(step, txn, new TxnOutcome.Aborted(cause), ended, _ -> {});
+
+      return;
+    }
+    List<Key> intentKeys = attempt.possibleIntentKeys();
+    Set<ShardId> locked = new LinkedHashSet<>();
+    attempt.writes().keys().forEach(key -> locked.add(routing.shardOf(key)));
+    intentKeys.forEach(key -> locked.remove(routing.shardOf(key)));
+    for (ShardId shard : locked) {
+      requests.send(
+          step,
+          PendingRequests.Scope.BACKGROUND,
+          () -> shard,
+          new Request.Release(txn),
+          (_, _) -> {});
+    }
+    resolve(step, txn, intentKeys, new TxnOutcome.Aborted(cause), ended, _ -> {});
+  }
+
+  /// Resolves the intents of a committed attempt, then removes its transaction record.
+  void resolveCommitted(CoordinatorStep step, TxnRef txn, TxnOutcome.Committed committed) {
+    // A one-phase commit and intent resolution also release the locks on their shard.
+    if (!attempt.writes().hasSpilled()) {
+      attempt.writes().keys().forEach(key -> attempt.lockShards().remove(routing.shardOf(key)));
+    }
+    if (!attempt.preparing()) {
+      return;
+    }
+    resolveOwn(
+        step,
+        txn,
+        committed,
+        true,
+        next ->
+            requests.send(
+                next,
+                PendingRequests.Scope.BACKGROUND,
+                () -> routing.shardOf(txn.anchor()),
+                new Request.Forget(txn),
+                (_, _) -> {}));
+  }
+
+  /// Resolves the intents that the attempt may have, in the background.
+  private void resolveOwn(
+      CoordinatorStep step, TxnRef txn, TxnOutcome outcome, boolean ended, CleanupCallback done) {
+    if (!attempt.writes().hasSpilled()) {
+      resolve(
+          step,
+          txn,
+          attempt.preparing() ? attempt.possibleIntentKeys() : List.of(),
+          outcome,
+          ended,
+          done);
+      return;
+    }
+    WriteBatches prepared = attempt.takePrepared();
+    if (prepared == null) {
+      done.onComplete(step);
+      return;
+    }
+    if (outcome instanceof TxnOutcome.Aborted(TxnOutcome.Cause cause)) {
+      // Removing the intents takes long. Meanwhile the abort record lets other transactions ignore
+      // them.
+      requests.send(
+          step,
+          PendingRequests.Scope.BACKGROUND,
+          () -> routing.shardOf(txn.anchor()),
+          new Request.Abort(txn, cause),
+          (_, _) -> {});
+    }
+    new BatchedResolution(this, prepared, txn, outcome, ended, done).proceed(step);
+  }
+
+  /// Resolves intents in the background. A key may be listed twice, for example if a read met its
+  /// intent in two spans.
+  void resolve(
+      CoordinatorStep step,
+      TxnRef txn,
+      List<Key> keys,
+      TxnOutcome outcome,
+      boolean ended,
+      CleanupCallback done) {
+    List<List<Key>> chunks = new ArrayList<>();
+    for (List<Key> all :
+        RequestChunker.byShard(routing, List.copyOf(new LinkedHashSet<>(keys)), key -> key)) {
+      chunks.addAll(
+          RequestChunker.split(
+              all, RequestChunker::size, config.pieceBytesMax(), config.pieceKeysMax()));
+    }
+    Set<List<Key>> open = new HashSet<>(chunks);
+    for (List<Key> chunk : chunks) {
+      resolve(step, new Request.Resolve(txn, chunk, outcome, ended), open, done);
+    }
+    if (chunks.isEmpty()) {
+      done.onComplete(step);
+    }
+  }
+
+  private void resolve(
+      CoordinatorStep step, Request.Resolve request, Set<List<Key>> open, CleanupCallback done) {
+    List<Key> chunk = request.keys();
+    requests.send(
+        step,
+        PendingRequests.Scope.BACKGROUND,
+        () -> routing.shardOf(chunk.getFirst()),
+        request,
+        new PendingRequests.ResponseHandler() {
+          @Override
+          public void answered(CoordinatorStep next, Response response) {
+            open.remove(chunk);
+            if (open.isEmpty()) {
+              done.onComplete(next);
+            }
+          }
+
+          @Override
+          public boolean retryAfterFailure(CoordinatorStep next) {
+            Collection<List<Key>> parts = RequestChunker.byShard(routing, chunk, key -> key);
+            if (parts.size() == 1) {
+              return true;
+            }
+            // The keys are now on several shards.
+            open.remove(chunk);
+            open.addAll(parts);
+            parts.forEach(part ->
+                resolve(
+                    next,
+                    new Request.Resolve(request.txn(), part, request.outcome(), request.over()),
+                    open,
+                    done));
+            return false;
+          }
+        });
+  }
+
+  /// Adds the shards to which locks have moved with their tokens.
+  void followMovedLocks() {
+    if (routing.ringEpoch() != locksEpoch) {
+      attempt.locks().forEach((key, _) -> attempt.lockShards().add(routing.shardOf(key)));
+      attempt.speculative().keys().forEach(key -> attempt.lockShards().add(routing.shardOf(key)));
+      // A running command may still add locks that were granted before the move.
+      locksEpoch = isBusy ? locksEpoch : routing.ringEpoch();
+    }
+  }
+
+  /// Releases the prefetched locks that no command has claimed, in the background.
+  void releaseSpeculative(CoordinatorStep step) {
+    if (!attempt.speculative().isEmpty()) {
+      new UnlockTask(this, PendingRequests.Scope.BACKGROUND, _ -> {})
+          .start(step, attempt.speculative().drain(attempt.locks()));
+    }
+  }
+
+  /// Releases all locks, in the background.
+  void releaseLocks(CoordinatorStep step) {
+    releaseLocks(step, _ -> {});
+  }
+
+  private void releaseLocks(CoordinatorStep step, CleanupCallback done) {
+    followMovedLocks();
+    TxnRef txn = attempt.ref();
+    Set<ShardId> open = new HashSet<>(attempt.lockShards());
+    if (txn == null || open.isEmpty()) {
+      done.onComplete(step);
+      return;
+    }
+    long epoch = routing.ringEpoch();
+    for (ShardId shard : attempt.lockShards()) {
+      requests.send(
+          step,
+          PendingRequests.Scope.BACKGROUND,
+          () -> shard,
+          new Request.Release(txn),
+          (next, _) -> {
+            open.remove(shard);
+            if (!open.isEmpty()) {
+              return;
+            }
+            if (routing.fencesByEpoch() && routing.ringEpoch() != epoch) {
+              // Some locks may have moved to another shard before the release arrived.
+              releaseLocks(next, done);
+            } else {
+              done.onComplete(next);
+            }
+          });
+    }
+  }
+
+  /// Returns the writes by shard, in chunks that each fit in one message and one log entry.
+  List<List<Write>> writeChunks() {
+    return chunks(attempt.writes().all());
+  }
+
+  /// Splits the given writes into chunks by shard.
+  List<List<Write>> chunks(Iterator<BufferedWrite> some) {
+    List<List<Write>> chunks = new ArrayList<>();
+    // Each intent contains the anchor, so its size counts for every write.
+    TxnRef txn = attempt.ref();
+    long anchor = txn == null ? 0 : RequestChunker.size(txn.anchor());
+    for (List<Write> writes : attempt.byShard(some, routing).values()) {
+      chunks.addAll(
+          RequestChunker.split(
+              writes,
+              write -> anchor + RequestChunker.size(write),
+              config.pieceBytesMax(),
+              config.pieceKeysMax()));
+    }
+    return chunks;
+  }
+
+  /// Returns the writes to send with the commit request: those on the anchor's shard, if they form
+  /// a single chunk.
+  List<Write> writesWithCommit(TxnRef txn, List<List<Write>> chunks) {
+    if (!routing.writesWithDecision()) {
+      return List.of();
+    }
+    ShardId anchor = routing.shardOf(txn.anchor());
+    List<List<Write>> there =
+        chunks.stream()
+            .filter(chunk -> routing.shardOf(chunk.getFirst().key()).equals(anchor))
+            .toList();
+    return there.size() == 1 ? there.getFirst() : List.of();
+  }
+
+  List<TxnRef> waitsFor() {
+    return waitsFor;
+  }
+
+  void waitsFor(List<TxnRef> others) {
+    waitsFor = List.copyOf(others);
+  }
+
+  @Nullable Key waitsOn() {
+    return waitsOn;
+  }
+
+  void waitsOn(Key key) {
+    waitsOn = key;
+  }
+}

@@ -1,0 +1,240 @@
+package io.halcyon.txn.coordinator;
+
+import io.halcyon.txn.lock.LockMode;
+import io.halcyon.txn.participant.IndexJoin;
+import io.halcyon.txn.participant.Request.Check;
+import io.halcyon.txn.participant.Request.WaitPolicy;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Span;
+import io.halcyon.txn.record.Value;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// A command that a session sends to its transaction's coordinator, one at a time. Any command may
+/// also return `MustRestart` or `Failed`.
+public sealed interface TxnCommand {
+  /// Whether the commit validates that the read is unchanged.
+  enum Validation {
+    BY_ISOLATION,
+    ALWAYS,
+    /// Never validated; the read also does not prevent the snapshot from advancing.
+    NEVER
+  }
+
+  /// Reads keys. Result: `Rows`, or `Failed` with `INVALID` if the values exceed `bytesMax`; the
+  /// transaction then stays open.
+  ///
+  /// @param join if the keys are index entries, makes shards return their rows too. A following
+  ///   `Get` uses these rows without a request, and only then do they count as read
+  record Get(List<Key> keys, long bytesMax, Validation validation, @Nullable IndexJoin join)
+      implements TxnCommand {
+    public Get {
+      keys = List.copyOf(keys);
+    }
+
+    public Get(List<Key> keys, long bytesMax, Validation validation) {
+      this(keys, bytesMax, validation, null);
+    }
+
+    public Get(List<Key> keys, long bytesMax) {
+      this(keys, bytesMax, Validation.BY_ISOLATION);
+    }
+
+    /// Creates a read without a byte limit.
+    public Get(List<Key> keys) {
+      this(keys, Long.MAX_VALUE);
+    }
+  }
+
+  /// Reads a range in key order. Result: `Rows`. There are fewer than `limit` rows if `bytesMax` is
+  /// reached, but at least one.
+  ///
+  /// @param validated whether the commit validates the range regardless of the isolation level
+  /// @param whole whether the whole range counts as read, because the session reads the rest by
+  ///   other means at the same snapshot; all its shards have recorded the read
+  /// @param join as in `Get`
+  record Scan(
+      Span span,
+      int limit,
+      boolean reverse,
+      long bytesMax,
+      boolean validated,
+      boolean whole,
+      @Nullable IndexJoin join)
+      implements TxnCommand {
+    public Scan(
+        Span span, int limit, boolean reverse, long bytesMax, boolean validated, boolean whole) {
+      this(span, limit, reverse, bytesMax, validated, whole, null);
+    }
+
+    public Scan(Span span, int limit, boolean reverse, long bytesMax, boolean validated) {
+      this(span, limit, reverse, bytesMax, validated, false);
+    }
+
+    public Scan(Span span, int limit, boolean reverse, long bytesMax) {
+      this(span, limit, reverse, bytesMax, false);
+    }
+
+    /// Creates a scan without a byte limit.
+    public Scan(Span span, int limit, boolean reverse) {
+      this(span, limit, reverse, Long.MAX_VALUE);
+    }
+  }
+
+  /// Reads several ranges with one round of requests. Result: `Rows`, range by range, with the
+  /// unread remainders. At least one row of the first range is returned, unless that range is
+  /// empty.
+  ///
+  /// @param spans disjoint spans, in the order in which they are read
+  /// @param limit the approximate number of rows to return now
+  /// @param limitEach the maximum number of rows of each range; further rows are not needed. The
+  ///   count restarts for the remainder of a range
+  /// @param validated as in `Scan`
+  /// @param join as in `Get`
+  record Ranges(
+      List<Span> spans,
+      int limit,
+      int limitEach,
+      boolean reverse,
+      boolean validated,
+      @Nullable IndexJoin join)
+      implements TxnCommand {
+    public Ranges(List<Span> spans, int limit, int limitEach, boolean reverse, boolean validated) {
+      this(spans, limit, limitEach, reverse, validated, null);
+    }
+
+    public Ranges {
+      spans = List.copyOf(spans);
+      if (limit < 1 || limitEach < 1) {
+        throw new IllegalArgumentException("limits must be positive");
+      }
+    }
+  }
+
+  /// Locks and reads keys. Result: `Locked` or `Refused`.
+  ///
+  /// `KEY_SHARED` also returns the newest versions, but does not count as a read and does not
+  /// advance the snapshot.
+  ///
+  /// @param existingOnly whether absent keys are only read and not left locked
+  record Lock(List<Key> keys, LockMode mode, WaitPolicy policy, boolean existingOnly)
+      implements TxnCommand {
+    public Lock {
+      keys = List.copyOf(keys);
+    }
+
+    /// Creates a command that also locks absent keys.
+    public Lock(List<Key> keys, LockMode mode, WaitPolicy policy) {
+      this(keys, mode, policy, false);
+    }
+  }
+
+  /// Fetches in one round trip the keys that the next commands will read and lock. It does not
+  /// change their results and never waits for a lock. Result: `Done`.
+  record Prefetch(List<Key> reads, Map<Key, LockMode> locks) implements TxnCommand {
+    public Prefetch {
+      reads = List.copyOf(reads);
+      locks = Collections.unmodifiableMap(new LinkedHashMap<>(locks));
+    }
+  }
+
+  /// Releases the prefetched locks that no command has claimed. Result: `Done`.
+  record EndPrefetch() implements TxnCommand {}
+
+  /// Buffers a write; a null `value` deletes the key. Result: `Done`.
+  ///
+  /// @param derived whether the write follows from another write, whose conflict check covers both.
+  ///   Under `READ_COMMITTED` it then does not conflict with writes since the statement's snapshot
+  /// @param keepsKey as in {@link io.halcyon.txn.record.Write}
+  record Put(Key key, @Nullable Value value, boolean derived, boolean keepsKey)
+      implements TxnCommand {
+    public Put(Key key, @Nullable Value value, boolean derived) {
+      this(key, value, derived, false);
+    }
+
+    public Put(Key key, @Nullable Value value) {
+      this(key, value, false);
+    }
+  }
+
+  /// Assumes that keys are absent without reading them. A commit that writes one of them fails if
+  /// the key exists (docs/internals/two-phase-commit.md#blind-writes). The assumption holds for the
+  /// whole attempt, regardless of savepoints. The shards must support {@link
+  /// io.halcyon.txn.record.Write.Kind}. Result: `Done`.
+  record AssumeAbsent(List<Key> keys) implements TxnCommand {
+    public AssumeAbsent {
+      keys = List.copyOf(keys);
+    }
+  }
+
+  /// Buffers a patch of a value that the transaction has not written, without reading it. The
+  /// commit fails if the key is absent. Only a commit or rollback may follow, because the
+  /// coordinator does not know the resulting value. The shards must support it, as for
+  /// `AssumeAbsent`. Result: `Done`.
+  ///
+  /// @param patch the input for the shard's {@link io.halcyon.txn.participant.Patcher}, which
+  ///   preserves the row's key columns; null deletes the key
+  record Patch(Key key, @Nullable Value patch) implements TxnCommand {}
+
+  /// Under `READ_COMMITTED`, starts a new snapshot that all reads share until the next such
+  /// command. If the session never sends one, each read has its own snapshot. Result: `Done`.
+  record NewSnapshot() implements TxnCommand {}
+
+  /// Like {@link NewSnapshot}, for a statement nested in another. Result: empty `Rows` with the
+  /// previous snapshot, which is 0 if nothing was read at it.
+  ///
+  /// @param to a snapshot that an earlier swap returned, to restore it; 0 for a new snapshot
+  record SwapSnapshot(long to) implements TxnCommand {}
+
+  /// Advances the snapshot to a timestamp at which a shard has read. The attempt fails if a
+  /// validated read has changed. Under `SNAPSHOT` the snapshot is fixed after the first read; under
+  /// `READ_COMMITTED` a new snapshot starts. Result: `Done`.
+  record Advance(long to) implements TxnCommand {}
+
+  /// Creates a savepoint. Result: `Done`.
+  record Savepoint(String name) implements TxnCommand {}
+
+  /// Undoes the writes since the savepoint, which remains valid. Result: `Done`.
+  ///
+  /// @param unlocks whether the locks are rolled back too
+  record RollbackTo(String name, boolean unlocks) implements TxnCommand {
+    /// Creates a rollback that keeps the locks.
+    public RollbackTo(String name) {
+      this(name, false);
+    }
+  }
+
+  /// Releases the savepoint and all later ones, and keeps the writes. Result: `Done`.
+  record ReleaseSavepoint(String name) implements TxnCommand {}
+
+  /// Commits the transaction. Result: `Committed`, `MustRestart`, `Failed` or `Ambiguous`.
+  ///
+  /// @param answer the response to store with the commit, for retries of the request
+  /// @param remember whether the outcome must be stored even without writes; true if the request
+  ///   may be retried and its response could then differ (T3)
+  /// @param notAfter the greatest allowed commit timestamp; exceeding it returns `MustRestart`
+  /// @param assumptions assumptions: spans that were not read but are known to be unchanged up to
+  ///   `from`. They are validated if the commit timestamp is later
+  record Commit(Value answer, boolean remember, long notAfter, List<Check> assumptions)
+      implements TxnCommand {
+    public Commit {
+      assumptions = List.copyOf(assumptions);
+    }
+
+    /// Creates a commit without a timestamp limit.
+    public Commit(Value answer, boolean remember) {
+      this(answer, remember, Long.MAX_VALUE, List.of());
+    }
+  }
+
+  /// Rolls the transaction back. It may also be sent while a command is in progress, unless that
+  /// command is a commit that may already have succeeded. Result: `RolledBack`.
+  record Rollback() implements TxnCommand {}
+
+  /// After `MustRestart`, starts a new attempt with the same age and the previous attempt's locks.
+  /// Result: `Done`.
+  record Restart() implements TxnCommand {}
+}

@@ -1,0 +1,175 @@
+package io.halcyon.txn.participant;
+
+import io.halcyon.core.id.RequestId;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.txn.record.Change;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Span;
+import io.halcyon.txn.record.Version;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Tracks the proposals that are not yet known to be applied. Reads at or above their writes must
+/// wait for them (C1), and their commit or abort decisions must not be made twice.
+final class InFlightProposals {
+  /// A callback that runs when a proposal is applied or rejected.
+  interface CompletionCallback {
+    void onCompleted(ParticipantStep step, boolean applied);
+
+    /// Returns a callback that responds to the call if the changes were applied, and drops the call
+    /// otherwise.
+    static CompletionCallback responding(Call call, Response response, long shown) {
+      return (step, applied) -> {
+        if (applied) {
+          step.reply(call, response, shown);
+        } else {
+          step.drop(call);
+        }
+      };
+    }
+  }
+
+  /// A proposal in flight.
+  ///
+  /// @param at the timestamp of its new intents or commit; `Long.MAX_VALUE` if it has neither
+  record Proposal(
+      List<Key> keys, long at, @Nullable RequestId decision, CompletionCallback callback) {
+    Proposal {
+      keys = List.copyOf(keys);
+    }
+  }
+
+  private final Map<Long, Proposal> byNumber = new HashMap<>();
+  private final NavigableMap<Key, Long> keys = new TreeMap<>();
+  private final Set<RequestId> decisions = new HashSet<>();
+  private final Map<Key, Version> resolving = new HashMap<>();
+  private long proposals;
+
+  /// Proposes changes.
+  ///
+  /// @param touched the keys on which other calls must wait for the proposal
+  /// @param at the lowest read timestamp that depends on the proposal; the HLC must reach it too
+  /// @param decision the request that the proposal decides, if any
+  void propose(
+      ParticipantStep step,
+      List<Change> changes,
+      Collection<Key> touched,
+      long at,
+      @Nullable RequestId decision,
+      CompletionCallback callback) {
+    add(
+        new Proposal(
+            new ArrayList<>(touched),
+            addsWrites(changes) ? at : Long.MAX_VALUE,
+            decision,
+            callback),
+        at);
+    step.add(new Effect.Propose(proposals, changes, at));
+  }
+
+  /// Proposes a new version that belongs to no request.
+  void proposeVersion(ParticipantStep step, Change.PutVersion version) {
+    add(new Proposal(List.of(version.key()), version.at(), null, (_, _) -> {}), version.at());
+    step.add(new Effect.Propose(proposals, List.of(version), version.at()));
+  }
+
+  /// Treats a commit as in flight during its validation, so that its timestamp stays valid.
+  /// Readers, writers and other decisions wait, and no timestamp at or above `at` is closed.
+  ///
+  /// @return the proposal number with which to complete the reservation
+  long reserve(List<Key> written, long at, RequestId decision) {
+    add(new Proposal(written, at, decision, (_, _) -> {}), at);
+    return proposals;
+  }
+
+  private void add(Proposal proposal, long readsFrom) {
+    proposals++;
+    byNumber.put(proposals, proposal);
+    proposal.keys().forEach(key -> keys.put(key, readsFrom));
+    if (proposal.decision() != null) {
+      decisions.add(proposal.decision());
+    }
+  }
+
+  /// Lets reads pass the resolution in flight on these keys. They must use a snapshot.
+  void admitReads(List<Key> resolved) {
+    resolved.forEach(key -> keys.put(key, Long.MAX_VALUE));
+  }
+
+  /// Removes a completed proposal and returns it; null if it is unknown (reported twice).
+  @Nullable Proposal complete(long proposal) {
+    Proposal completed = byNumber.remove(proposal);
+    if (completed != null) {
+      completed.keys().forEach(keys::remove);
+      completed.keys().forEach(resolving::remove);
+      RequestId decision = completed.decision();
+      if (decision != null) {
+        decisions.remove(decision);
+      }
+    }
+    return completed;
+  }
+
+  /// Records that the proposal in flight on a key resolves an intent into this version.
+  void markResolving(Key key, Version version) {
+    resolving.put(key, version);
+  }
+
+  /// Returns a key's newest version if it is an intent whose resolution is in flight. The version
+  /// is committed whether or not that proposal is applied.
+  @Nullable Version resolving(Key key) {
+    return resolving.get(key);
+  }
+
+  boolean isBusy(Key key) {
+    return keys.containsKey(key);
+  }
+
+  boolean isDeciding(RequestId request) {
+    return decisions.contains(request);
+  }
+
+  /// Returns a key of `span` with changes in flight that a read at `readAt` depends on.
+  @Nullable Key firstBusyKey(Span span, long readAt) {
+    if (span.isPoint()) {
+      Long at = keys.get(span.start());
+      return at != null && at <= readAt ? span.start() : null;
+    }
+    Key end = span.end();
+    NavigableMap<Key, Long> inside =
+        end == null
+            ? keys.tailMap(span.start(), true)
+            : keys.subMap(span.start(), true, end, false);
+    for (Map.Entry<Key, Long> entry : inside.entrySet()) {
+      if (entry.getValue() <= readAt) {
+        return entry.getKey();
+      }
+    }
+    return null;
+  }
+
+  /// Returns whether the changes add an intent or a commit at a timestamp. Resolution does not,
+  /// because the intent existed before.
+  private static boolean addsWrites(List<Change> changes) {
+    return Lists.any(
+        changes,
+        change -> change instanceof Change.PutIntent || change instanceof Change.RememberRequest);
+  }
+
+  /// Returns the lowest timestamp of a new write in flight; `Long.MAX_VALUE` if there is none.
+  long minTimestamp() {
+    long least = Long.MAX_VALUE;
+    for (Proposal proposal : byNumber.values()) {
+      least = Math.min(least, proposal.at());
+    }
+    return least;
+  }
+}

@@ -1,0 +1,22 @@
+package io.halcyon.txn.participant;
+
+import io.halcyon.txn.cache.ReadCache;
+import io.halcyon.txn.lock.LockTable;
+import io.halcyon.txn.record.TxnRef;
+
+/// The state that the components of a participant share.
+record ParticipantContext(
+    TermBound bound,
+    EvaluationState state,
+    IntentIndex intents,
+    ReadCache cache,
+    InFlightProposals inFlight,
+    LockTable locks,
+    RecentWriters writers,
+    Patcher patcher) {
+  /// Returns whether the request is older than the deduplication horizon. Such a request must not
+  /// be evaluated, because it may already have taken effect.
+  boolean isTooOld(TxnRef txn) {
+    return txn.id().request().createdMillis() < state.deduplicationHorizonMillis();
+  }
+}

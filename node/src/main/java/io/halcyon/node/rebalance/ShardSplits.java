@@ -1,0 +1,146 @@
+package io.halcyon.node.rebalance;
+
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.id.Epoch;
+import io.halcyon.core.id.ShardId;
+import io.halcyon.core.ring.Ring;
+import io.halcyon.node.replica.RingCodec;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.ReplicaRecord;
+import io.halcyon.proto.v1.RingRecord;
+import io.halcyon.proto.v1.ShardRecord;
+import io.halcyon.proto.v1.ShardSplit;
+import io.halcyon.rpc.version.ClusterVersions;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// The transitions of the cluster state during a shard split (docs/internals/splitting.md). Pure.
+public final class ShardSplits {
+  private ShardSplits() {}
+
+  /// Returns why a shard cannot split now; empty if it can.
+  public static Optional<RingChangeRejection> rejection(ClusterState state, ShardId parent) {
+    if (ClusterVersions.of(state) < ClusterVersions.SPLITS) {
+      return Optional.of(
+          RingChangeRejection.invalid(
+              "splitting needs cluster version "
+                  + ClusterVersions.SPLITS
+                  + "; finalize the upgrade first"));
+    }
+    if (parent.equals(ShardId.SYSTEM)) {
+      return Optional.of(
+          RingChangeRejection.invalid("it is the system shard, which owns no tokens"));
+    }
+    Optional<RingChangeRejection> inProgress = RingChangeRejection.inProgress(state);
+    if (inProgress.isPresent()) {
+      return inProgress;
+    }
+    if (!state.getRing().getShardsList().contains(parent.value())) {
+      return Optional.of(RingChangeRejection.invalid("it is not on the ring"));
+    }
+    ShardRecord record = record(state, parent.value());
+    if (record.hasMove()) {
+      return Optional.of(RingChangeRejection.temporary("one of its replicas is moving"));
+    }
+    if (2 * MoveCalls.hosts(state, parent.value()).size() <= record.getReplicasCount()) {
+      return Optional.of(
+          RingChangeRejection.invalid("it has no majority of replicas on active nodes"));
+    }
+    if (RingCodec.parse(state.getRing()).refinedFor(parent).isEmpty()) {
+      return Optional.of(
+          RingChangeRejection.invalid(
+              "it has one virtual node, and the ring has no room for more"));
+    }
+    return Optional.empty();
+  }
+
+  /// Returns the state in which a split is recorded; {@link ShardSplitter} carries it out.
+  ///
+  /// @throws HalcyonException if there is a {@link #rejection}
+  public static ClusterState begin(ClusterState state, ShardId parent) {
+    Optional<RingChangeRejection> refused = rejection(state, parent);
+    if (refused.isPresent()) {
+      throw refused.get().exception("shard " + parent + " cannot be split: ");
+    }
+    Ring ring = RingCodec.parse(state.getRing()).refinedFor(parent).orElseThrow();
+    List<Long> vnodes = ring.vnodesOf(parent);
+    int child = RingPlans.lastShard(state) + 1;
+    long epoch = ring.epoch().value() + 1;
+    // With the same preferred leader, balancing would pause the parent a second time at once.
+    List<ReplicaRecord> replicas = new ArrayList<>(record(state, parent.value()).getReplicasList());
+    Collections.rotate(replicas, -1);
+    return state.toBuilder()
+        .setRing(RingCodec.toRecord(ring))
+        .setLastShard(child)
+        .addShards(
+            ShardRecord.newBuilder()
+                .setId(child)
+                .addAllReplicas(replicas)
+                .setFounded(true)
+                .setGroup(record(state, parent.value()).getGroup())
+                .setOwnedEpoch(epoch)
+                .setSplitFrom(parent.value())
+                .setSplitEpoch(epoch))
+        .setSplit(
+            ShardSplit.newBuilder()
+                .setParent(parent.value())
+                .setChild(child)
+                .setFirstToken(vnodes.get(vnodes.size() / 2)))
+        .build();
+  }
+
+  /// Returns whether a shard is the parent or the child of the split in progress.
+  public static boolean involves(ClusterState state, int shard) {
+    return state.hasSplit()
+        && (state.getSplit().getParent() == shard || state.getSplit().getChild() == shard);
+  }
+
+  /// Returns the ring after the split in progress.
+  static Ring ringAfter(ClusterState state) {
+    ShardSplit split = state.getSplit();
+    Ring ring = RingCodec.parse(state.getRing());
+    Set<Long> moved =
+        ring.vnodesOf(new ShardId(split.getParent())).stream()
+            .filter(token -> Long.compareUnsigned(token, split.getFirstToken()) >= 0)
+            .collect(Collectors.toSet());
+    return ring.withMoved(
+        moved,
+        new ShardId(split.getChild()),
+        new Epoch(record(state, split.getChild()).getSplitEpoch()));
+  }
+
+  /// Returns the ownership record of both halves: {@link #ringAfter} with each run of other shards'
+  /// vnodes merged into one.
+  static RingRecord ownership(ClusterState state) {
+    return RingCodec.ownedPart(
+        RingCodec.toRecord(ringAfter(state)),
+        Set.of(state.getSplit().getParent(), state.getSplit().getChild()));
+  }
+
+  static boolean isPublished(ClusterState state) {
+    return state.getRing().getShardsList().contains(state.getSplit().getChild());
+  }
+
+  /// Returns the state with the child on the ring; the same state if `split` has finished.
+  static ClusterState published(ClusterState state, ShardSplit split) {
+    return state.getSplit().equals(split)
+        ? TokenMoves.withRing(
+            state, RingCodec.toRecord(ringAfter(state)), Set.of(split.getParent()))
+        : state;
+  }
+
+  static ClusterState finished(ClusterState state, ShardSplit split) {
+    return state.getSplit().equals(split) ? state.toBuilder().clearSplit().build() : state;
+  }
+
+  private static ShardRecord record(ClusterState state, int shard) {
+    return state.getShardsList().stream()
+        .filter(each -> each.getId() == shard)
+        .findAny()
+        .orElseThrow();
+  }
+}

@@ -1,0 +1,250 @@
+package io.halcyon.node.replica;
+
+import com.google.protobuf.ByteString;
+import io.halcyon.core.id.NodeId;
+import io.halcyon.core.runtime.Randomness;
+import io.halcyon.raftstorage.engine.ShardStore;
+import io.halcyon.raftstorage.entry.EntryWriter;
+import io.halcyon.raftstorage.log.ReplicatedLog;
+import io.halcyon.rpc.version.ClusterVersions;
+import io.halcyon.txn.lock.LockHandover;
+import io.halcyon.txn.lock.LockPages;
+import io.halcyon.txn.lock.LockTable;
+import io.halcyon.txn.lock.SavedLock;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Runs {@link LockHandover}s for a replica: before a planned leader change, after an election that
+/// finds saved locks, and when the shard's ownership changes. Nothing else is evaluated meanwhile.
+///
+/// The pages of locks are records of the shard's metadata, so they survive restarts and reach a
+/// replica that catches up by snapshot.
+///
+/// Owned by the shard's executor, unless a method states otherwise.
+final class LockHandoverDriver {
+  private static final byte[] FIRST_PAGE = pageName(0);
+  private static final int PAGE_BYTES = 256 << 10;
+
+  /// The locks of moving tokens travel in one message and one entry.
+  private static final int MOVING_BYTES_MAX = 2 << 20;
+
+  private static final long RETRY_NANOS = 10_000_000;
+
+  /// The proposer's operations that a handover uses.
+  interface ProposerCallbacks {
+    /// Stops the participant and returns its locks; an empty table if there is no participant.
+    LockTable end();
+
+    void begin(LeaderState leader, LockTable locks);
+
+    /// Called when all locks are saved and no entry is in flight.
+    void onSuspended(LeaderState leader);
+
+    void propose(LeaderState leader, InFlightEntry entry, Consumer<EntryWriter> effects);
+  }
+
+  private final Replica replica;
+  private final ReplicaContext context;
+  private final EvaluationExecutors executors;
+  private final ProposerCallbacks callbacks;
+  private final AtomicInteger suspensions = new AtomicInteger();
+  private final Queue<CompletableFuture<Void>> awaitingSave = new ConcurrentLinkedQueue<>();
+  private volatile boolean hasSavedLocks;
+  private @Nullable LeaderState term;
+  private @Nullable LockHandover running;
+  private @Nullable InFlightEntry proposed;
+
+  LockHandoverDriver(
+      Replica replica,
+      ReplicaContext context,
+      EvaluationExecutors executors,
+      ProposerCallbacks callbacks) {
+    this.replica = replica;
+    this.context = context;
+    this.executors = executors;
+    this.callbacks = callbacks;
+  }
+
+  private static byte[] pageName(int page) {
+    return ("locks/" + page).getBytes(StandardCharsets.UTF_8);
+  }
+
+  /// Returns whether the cluster version allows saving locks. An older release would neither
+  /// respect nor remove them. Callable from any thread.
+  boolean isEnabled() {
+    return !replica.isSystem()
+        && ClusterVersions.of(replica.cluster()) >= ClusterVersions.FAULT_ISOLATION;
+  }
+
+  /// Saves the locks, then transfers leadership. Resumes serving if that fails. Callable from any
+  /// thread.
+  CompletableFuture<Void> transfer(NodeId target) {
+    ReplicatedLog log = replica.log();
+    if (!isEnabled() || replica.leader() == null) {
+      return log.transferLeadership(target);
+    }
+    return whileSuspended(() -> log.transferLeadership(target));
+  }
+
+  /// Saves the locks, runs `action`, and resumes serving when it has completed. Callable from any
+  /// thread.
+  <T> CompletableFuture<T> whileSuspended(Supplier<CompletableFuture<T>> action) {
+    return suspend()
+        .thenComposeAsync(_ -> action.get(), executors.pool())
+        .whenComplete((_, _) -> {
+          suspensions.decrementAndGet();
+          replica.proposer().schedule();
+        });
+  }
+
+  /// Stops evaluating, in this term and later ones. Callable from any thread.
+  ///
+  /// @return a future that completes when the locks are saved or the replica is not the leader
+  CompletableFuture<Void> suspend() {
+    var saved = new CompletableFuture<Void>();
+    suspensions.incrementAndGet();
+    awaitingSave.add(saved);
+    replica.proposer().schedule();
+    return saved;
+  }
+
+  /// Handles an applied metadata record. Called by the apply thread.
+  void onMetadataApplied(byte[] name, int valueBytes) {
+    if (Arrays.equals(name, FIRST_PAGE)) {
+      hasSavedLocks = valueBytes > 0;
+    }
+  }
+
+  /// Reloads the state from a store that was opened or replaced. Called by the apply thread.
+  void onStoreRestored(ShardStore store) {
+    hasSavedLocks = store.meta(FIRST_PAGE) != null;
+  }
+
+  /// Switches to the current term, discarding the handover of a term that has ended.
+  void switchTerm(@Nullable LeaderState leader) {
+    if (leader != term) {
+      term = leader;
+      running = null;
+      proposed = null;
+    }
+    if (leader == null) {
+      reportSaved();
+    }
+  }
+
+  /// Returns whether {@link #step} must run before any evaluation.
+  boolean isPending() {
+    ParticipantHost host = replica.proposer().participantHost();
+    return running != null
+        || hasSavedLocks
+        || suspensions.get() > 0
+        || (host == null ? isDeposed() : !host.isCurrent(term));
+  }
+
+  /// Returns whether a successor may have taken the saved locks (rule H4). Call this after checking
+  /// for pages: the successor's first entry is applied before it removes them.
+  private boolean isDeposed() {
+    return term != null && replica.store().appliedTerm() > term.term && isEnabled();
+  }
+
+  /// Executes one step, and returns whether to continue. The term's first entry must be applied,
+  /// and no entry may be in flight.
+  boolean step(LeaderState leader) {
+    LockHandover handover = running;
+    if (handover == null) {
+      handover =
+          new LockHandover(
+              callbacks.end(),
+              page -> replica.store().meta(pageName(page)),
+              Randomness::identity,
+              PAGE_BYTES);
+      running = handover;
+    }
+    InFlightEntry last = proposed;
+    proposed = null;
+    if (last != null && !(last.outcome instanceof ReplicatedLog.Outcome.Applied)) {
+      executors.scheduler().schedule(replica.proposer()::schedule, RETRY_NANOS);
+      return false;
+    }
+    if (last != null) {
+      handover.applied();
+    }
+    switch (handover.next(suspensions.get() > 0, key -> replica.owns(key.bytes()), millis())) {
+      case LockHandover.Write write -> propose(leader, write);
+      case LockHandover.Continue _ -> {}
+      case LockHandover.Suspended _ -> {
+        reportSaved();
+        callbacks.onSuspended(leader);
+        return false;
+      }
+      case LockHandover.Serve(LockTable locks) -> {
+        if (isDeposed()) {
+          return false;
+        }
+        running = null;
+        callbacks.begin(leader, locks);
+      }
+    }
+    return true;
+  }
+
+  private void propose(LeaderState leader, LockHandover.Write write) {
+    var entry = new InFlightEntry(context.lease().session(), context.clock().peek());
+    proposed = entry;
+    callbacks.propose(
+        leader,
+        entry,
+        writer -> {
+          switch (write) {
+            case LockHandover.Save save -> writer.meta(pageName(save.page()), save.locks().bytes());
+            case LockHandover.Remove(int pages) -> {
+              for (int page = 0; page < pages; page++) {
+                writer.meta(pageName(page), new byte[0]);
+              }
+            }
+          }
+        });
+  }
+
+  private void reportSaved() {
+    CompletableFuture<Void> saved;
+    while ((saved = awaitingSave.poll()) != null) {
+      saved.complete(null);
+    }
+  }
+
+  /// Returns a page with the locks of the keys that the shard gives up in the ownership change
+  /// being evaluated; empty if there are none. Locks that do not fit are lost, those of the largest
+  /// owners first.
+  ByteString exportLocks(Ownership next) {
+    ParticipantHost host = replica.proposer().participantHost();
+    if (host == null || !isEnabled()) {
+      return ByteString.EMPTY;
+    }
+    Iterator<SavedLock> locks =
+        host.locks().save(key -> replica.owns(key.bytes()) && !next.owns(key.bytes()), millis());
+    return locks.hasNext()
+        ? ByteString.copyFrom(LockPages.encode(locks, MOVING_BYTES_MAX))
+        : ByteString.EMPTY;
+  }
+
+  /// Stores the page that {@link #exportLocks} returned at the source shard, in the entry that
+  /// takes ownership of its keys.
+  static void importLocks(ByteString page, EntryWriter entry) {
+    if (!page.isEmpty()) {
+      entry.meta(FIRST_PAGE, page.toByteArray());
+    }
+  }
+
+  private long millis() {
+    return context.nowNanos() / 1_000_000;
+  }
+}

@@ -1,0 +1,250 @@
+package io.halcyon.node.replica;
+
+import com.google.protobuf.ByteString;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.id.ShardId;
+import io.halcyon.core.ring.TokenSet;
+import io.halcyon.proto.v1.RingRecord;
+import io.halcyon.raftstorage.engine.ShardStore;
+import io.halcyon.raftstorage.entry.EntryWriter;
+import io.halcyon.txn.movement.MoveSession;
+import io.halcyon.txn.movement.OwnershipFence;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/// A shard's side of token moves and splits: changes which tokens it owns, and which session may
+/// import records. {@link OwnershipFence} defines the rules; this class applies them to the
+/// replica.
+///
+/// Thread-safe. Calls block, except those from the shard's executor.
+public final class TokenOwnership {
+  private static final byte[] SESSION = "session".getBytes(StandardCharsets.UTF_8);
+  private static final byte[] HISTORY = "history".getBytes(StandardCharsets.UTF_8);
+  private static final int SESSION_BYTES = Long.BYTES + Integer.BYTES + 1;
+  private static final int TIMEOUT_SECONDS = 10;
+
+  /// The state that the source passes to the target after releasing tokens.
+  ///
+  /// @param bound at or above every timestamp that the source has served (C1)
+  /// @param forgottenBefore the deduplication horizon: outcomes of older requests may have been
+  ///   dropped
+  /// @param historyFrom the GC horizon: older versions may be missing
+  /// @param locks a page with the locks of the tokens' keys; empty if there are none
+  public record HandoverState(
+      long bound, long forgottenBefore, long historyFrom, ByteString locks) {}
+
+  private final Replica replica;
+  private final ReplicaContext context;
+  private final Purge purge;
+  private volatile OwnershipFence admitted = OwnershipFence.FIRST;
+
+  TokenOwnership(Replica replica, ReplicaContext context) {
+    this.replica = replica;
+    this.context = context;
+    this.purge = new Purge(replica);
+  }
+
+  public Purge purge() {
+    return purge;
+  }
+
+  private OwnershipFence fence() {
+    OwnershipFence now = admitted;
+    return new OwnershipFence(replica.ownedEpoch(), now.latest(), now.open());
+  }
+
+  /// Handles an applied metadata record.
+  void onMetadataApplied(byte[] name, byte[] value, ShardStore store) {
+    purge.onMetadataApplied(name, value);
+    ReplicaErasure.applied(name, store);
+    if (Arrays.equals(name, SESSION)) {
+      ByteBuffer record = ByteBuffer.wrap(value);
+      MoveSession latest = new MoveSession(record.getLong(), record.getInt());
+      admitted = new OwnershipFence(0, latest, record.get() != 0);
+    } else if (Arrays.equals(name, HISTORY)) {
+      store.raiseHorizon(ByteBuffer.wrap(value).getLong());
+    }
+  }
+
+  /// Adds an effect that raises the GC horizon of every replica.
+  static void raiseGcHorizon(long timestamp, EntryWriter entry) {
+    entry.meta(HISTORY, ByteBuffer.allocate(Long.BYTES).putLong(timestamp).array());
+  }
+
+  void onStoreRestored(ShardStore store) {
+    purge.onStoreRestored(store);
+    byte[] session = store.meta(SESSION);
+    if (session != null) {
+      onMetadataApplied(SESSION, session, store);
+    }
+    byte[] history = store.meta(HISTORY);
+    if (history != null) {
+      onMetadataApplied(HISTORY, history, store);
+    }
+    ReplicaErasure.restored(store);
+  }
+
+  /// Returns why records must not be written or removed, or null. Called by the shard's executor.
+  @Nullable Failure checkRecords(Command.Records records) {
+    if (records.purge()) {
+      return purge.covers(records.tokens()) ? null : superseded();
+    }
+    MoveSession session = records.session();
+    boolean allowed =
+        session == null
+            ? fence().mayClean(replica.ownership().ownsAny(records.tokens()))
+            : fence().mayWrite(session);
+    return allowed ? null : superseded();
+  }
+
+  private static Failure superseded() {
+    return new Failure.Invalid("the movement of these tokens has been taken over by another");
+  }
+
+  /// Allows one session, and no other, to write records of tokens that the shard does not own.
+  ///
+  /// @return whether the shard already owns any of the tokens; nothing is admitted then
+  public boolean admit(MoveSession session, TokenSet tokens) {
+    boolean[] owned = new boolean[1];
+    await(
+        replica
+            .internalWrites()
+            .changeOwnership((_, entry) -> {
+              owned[0] = replica.ownership().ownsAny(tokens);
+              if (owned[0]) {
+                return null;
+              }
+              // The mover clears these tokens itself, and the purge must not remove its copies.
+              purge.exclude(tokens, entry);
+              return writeAdmission(session, entry);
+            }));
+    return owned[0];
+  }
+
+  /// Writes the admission of a session for tokens that the shard does not own, or returns why it is
+  /// rejected.
+  @Nullable Failure writeAdmission(MoveSession session, EntryWriter entry) {
+    if (!fence().mayAdmit(session, false)) {
+      return superseded();
+    }
+    write(fence().withSession(session), entry);
+    return null;
+  }
+
+  private static void write(OwnershipFence fence, EntryWriter entry) {
+    entry.meta(
+        SESSION,
+        ByteBuffer.allocate(SESSION_BYTES)
+            .putLong(fence.latest().move())
+            .putInt(fence.latest().attempt())
+            .put((byte) (fence.open() ? 1 : 0))
+            .array());
+  }
+
+  /// Writes the shard's ownership of its part of a ring, or returns why it is rejected. Does
+  /// nothing if the shard already has that epoch.
+  @Nullable Failure writeOwnership(RingRecord ring, EntryWriter entry) {
+    if (ring.getEpoch() == fence().epoch()) {
+      return null;
+    }
+    if (!fence().mayOwn(ring.getEpoch())) {
+      return superseded();
+    }
+    if (fence().open()) {
+      write(fence().withEpoch(ring.getEpoch()), entry);
+    }
+    entry.meta(
+        Ownership.META, RingCodec.ownedPart(ring, Set.of(replica.shard().value())).toByteArray());
+    return null;
+  }
+
+  /// Makes the shard own its part of a ring, which may lack tokens that it has served so far.
+  public HandoverState adoptRing(RingRecord ring) {
+    Ownership next = Ownership.parse(replica.shard(), ring.toByteArray(), replica.hotKeySampler());
+    var locks = new AtomicReference<>(ByteString.EMPTY);
+    await(
+        replica
+            .internalWrites()
+            .changeOwnership((_, entry) -> {
+              locks.set(replica.proposer().handovers().exportLocks(next));
+              return writeOwnership(ring, entry);
+            }));
+    ShardStore store = replica.store();
+    return new HandoverState(
+        store.bound(), store.forgottenBeforeMillis(), store.gcHorizon(), locks.get());
+  }
+
+  /// Makes the shard own the tokens whose records it imported in a session.
+  ///
+  /// The clock is merged first. This leader then writes above everything that the source has
+  /// served. The entry's bound is above that too, and every later leader writes above the bound.
+  public void install(RingRecord ring, MoveSession session, HandoverState terms) {
+    if (!context.clock().merge(terms.bound())) {
+      throw new HalcyonException(
+          new Failure.ClockSkew("this node's clock is too far behind that of the tokens' shard"));
+    }
+    await(
+        replica
+            .internalWrites()
+            .changeOwnership((_, entry) -> {
+              if (ring.getEpoch() == fence().epoch()) {
+                return null;
+              }
+              if (!fence().mayWrite(session)) {
+                return superseded();
+              }
+              entry.forgetBefore(terms.forgottenBefore());
+              raiseGcHorizon(terms.historyFrom(), entry);
+              LockHandoverDriver.importLocks(terms.locks(), entry);
+              // Last: the tokens are served from then on.
+              return writeOwnership(ring, entry);
+            }));
+  }
+
+  /// Splits off `child`, which owns its part of the ring, unless that has been done. The child
+  /// inherits everything through the store: ownership record, bound and saved locks.
+  public void split(RingRecord ring, ShardId child) {
+    if (replica.ownedEpoch() == 0) {
+      throw new HalcyonException(
+          new Failure.Unavailable("shard " + replica.shard() + " owns no tokens yet"));
+    }
+    if (fence().mayOwn(ring.getEpoch())) {
+      await(
+          replica
+              .internalWrites()
+              .changeOwnershipWithSavedLocks((_, entry) -> {
+                if (fence().mayOwn(ring.getEpoch())) {
+                  write(fence().withEpoch(ring.getEpoch()), entry);
+                  purge.split(RingCodec.parse(ring), child, entry);
+                  entry.meta(Ownership.META, ring.toByteArray());
+                  entry.split(child);
+                }
+                return null;
+              }));
+    }
+  }
+
+  private void await(CompletableFuture<Boolean> change) {
+    boolean done;
+    try {
+      done = change.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new HalcyonException(new Failure.Ambiguous("interrupted while the log was written"));
+    } catch (ExecutionException | TimeoutException e) {
+      throw new HalcyonException(new Failure.Ambiguous("no answer from the log in time"));
+    }
+    if (!done) {
+      throw new HalcyonException(replica.notLeader());
+    }
+  }
+}

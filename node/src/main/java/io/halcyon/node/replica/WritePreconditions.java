@@ -1,0 +1,105 @@
+package io.halcyon.node.replica;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.id.RequestId;
+import io.halcyon.core.wire.PairReader;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// The checks that a single write must pass before it is evaluated, in plain mode or by the
+/// participant: deadline, lease (C4), ownership (R1) and the age of its request id. Immutable.
+final class WritePreconditions {
+  private final Replica replica;
+  private final ReplicaContext context;
+  private final Duration retryWindow;
+
+  WritePreconditions(Replica replica, ReplicaContext context, Duration retryWindow) {
+    this.replica = replica;
+    this.context = context;
+    this.retryWindow = retryWindow;
+  }
+
+  /// Returns why a queued write must not be evaluated in `term`, or null.
+  @Nullable Failure checkQueued(PendingWrite write, long term) {
+    if (write.isExpired(context.nowNanos())) {
+      return new Failure.DeadlineExceeded("the write waited past its deadline in the queue");
+    }
+    if (write.command() instanceof Command.Drop drop
+        && drop.readUntil() > 0
+        && drop.readUntil() >= replica.store().gcHorizon()) {
+      return new Failure.OutOfRange("what is to be removed may still be read");
+    }
+    return write.isAllowedIn(term) ? null : replica.notLeader();
+  }
+
+  /// Returns why this replica must not serve a command, or null.
+  ///
+  /// @param forgottenBeforeMillis see {@link
+  ///   io.halcyon.raftstorage.engine.ShardStore#forgottenBeforeMillis}
+  @Nullable Failure checkCommand(Command command, long forgottenBeforeMillis) {
+    if (command instanceof Command.Records records) {
+      return replica.tokenOwnership().checkRecords(records);
+    }
+    if (!command.isClientRequest()) {
+      return null;
+    }
+    Failure unleased = checkLease();
+    if (unleased != null) {
+      return unleased;
+    }
+    for (byte[] key : command.keys()) {
+      Failure refused = replica.ownership().check(key);
+      if (refused != null) {
+        return refused;
+      }
+    }
+    if (command instanceof Command.Load load && !load.visible()) {
+      Failure refused = checkCommand(load.pairs());
+      if (refused != null) {
+        return refused;
+      }
+    }
+    return checkRequestAge(command.id(), forgottenBeforeMillis);
+  }
+
+  private @Nullable Failure checkCommand(byte[] pairs) {
+    Ownership ownership = replica.ownership();
+    PairReader reader = new PairReader(pairs);
+    Failure refused = null;
+    while (refused == null && reader.next()) {
+      refused = ownership.check(pairs, reader.keyOffset(), reader.keyLength());
+    }
+    return refused;
+  }
+
+  @Nullable Failure checkLease() {
+    if (context.lease().valid() || replica.isSystem()) {
+      return null;
+    }
+    return replica.leader() == null ? replica.notLeader() : context.lease().refusal();
+  }
+
+  private @Nullable Failure checkRequestAge(RequestId id, long forgottenBeforeMillis) {
+    long now = context.clock().physical().millis();
+    long oldest = Math.max(now - retryWindow.toMillis(), forgottenBeforeMillis);
+    if (id.createdMillis() < oldest) {
+      return retryWindowPassed();
+    }
+    if (id.createdMillis() > now + retryWindow.toMillis()
+        && id.createdMillis() > context.clock().physical().wallMillis() + retryWindow.toMillis()) {
+      // Its outcome would be retained until that future date.
+      return new Failure.Invalid(
+          "the request id is dated further ahead than the retry window of "
+              + retryWindow
+              + "; check the client's clock");
+    }
+    return null;
+  }
+
+  Failure retryWindowPassed() {
+    return new Failure.RetryWindowPassed(
+        "the request id is older than the retry window of "
+            + retryWindow
+            + " or than an erasure; read the keys to see whether it took effect, and check the client's clock");
+  }
+}

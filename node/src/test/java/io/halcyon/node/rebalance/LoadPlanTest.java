@@ -1,0 +1,83 @@
+package io.halcyon.node.rebalance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.core.id.ShardId;
+import io.halcyon.core.ring.Ring;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class LoadPlanTest {
+  private static final ShardId BUSY = new ShardId(1);
+  private static final Ring RING =
+      Ring.initial(new TreeMap<>(Map.of(BUSY, 16, new ShardId(2), 16, new ShardId(3), 16)));
+
+  private final Map<Long, Double> rates = new HashMap<>();
+
+  /// Gives each virtual node of a shard this rate.
+  private void load(int shard, double rate) {
+    IntStream.range(0, RING.size())
+        .filter(i -> RING.shard(i).value() == shard)
+        .forEach(i -> rates.put(RING.token(i), rate));
+  }
+
+  private static double rate(Ring ring, int shard, Map<Long, Double> rates) {
+    return IntStream.range(0, ring.size())
+        .filter(i -> ring.shard(i).value() == shard)
+        .mapToDouble(i -> rates.getOrDefault(ring.token(i), 0.0))
+        .sum();
+  }
+
+  @Test
+  void theIdlestShardTakesFromTheBusiestUntilOneOfThemIsAtTheMean() {
+    load(1, 300);
+    load(2, 100);
+    load(3, 50);
+    Ring better = LoadPlan.better(RING, rates).orElseThrow();
+    double mean = 16 * 450 / 3.0;
+    assertThat(rate(better, 1, rates)).isBetween(mean, 16 * 300.0 - 1);
+    assertThat(rate(better, 3, rates)).isBetween(mean - 300, mean);
+    assertThat(rate(better, 2, rates)).isEqualTo(16 * 100);
+  }
+
+  @Test
+  void afterSomeChangesNothingMovesAnyMore() {
+    load(1, 300);
+    Ring ring = RING;
+    int changes = 0;
+    for (var next = LoadPlan.better(ring, rates);
+        next.isPresent();
+        next = LoadPlan.better(ring, rates)) {
+      ring = next.get();
+      changes++;
+    }
+    assertThat(changes).isBetween(1, 3);
+    assertThat(rate(ring, 1, rates)).isLessThan(16 * 300 / 2.0);
+  }
+
+  @Test
+  void slightlyUnevenLoadStaysWhereItIs() {
+    load(1, 140);
+    load(2, 100);
+    load(3, 100);
+    assertThat(LoadPlan.better(RING, rates)).isEmpty();
+  }
+
+  @Test
+  void nothingMovesWhileThereIsLittleToDo() {
+    load(1, 50);
+    assertThat(LoadPlan.better(RING, rates)).isEmpty();
+  }
+
+  @Test
+  void oneHotVnodeWouldBeAsHotElsewhere() {
+    load(1, 1);
+    load(2, 1);
+    load(3, 1);
+    rates.put(RING.token(RING.entryOf(0)), 10_000.0);
+    assertThat(LoadPlan.better(RING, rates)).isEmpty();
+  }
+}

@@ -1,7 +1,0 @@
-package io.halcyon.raftstorage.ratis.rpc;
-
-/// Implemented by a state machine whose replica may vote but is not always eligible for election.
-public interface Candidacy {
-  /// Returns whether the replica may request votes. Must not block.
-  boolean mayStand();
-}

@@ -1,0 +1,94 @@
+package io.halcyon.router.feed;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.proto.v1.WatchResponse;
+import io.halcyon.router.watch.WatchSink;
+import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MemoryReservation;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+
+/// The queue of messages from a watch to its change feed. It is bounded, because the watch checks
+/// {@link #ready} before it sends. Thread-safe.
+final class ChangefeedQueue implements WatchSink {
+  private static final int MESSAGES_MAX = 4;
+  private static final int BYTES_MAX = 1 << 20;
+
+  sealed interface Item {
+    record Message(WatchResponse response) implements Item {}
+
+    record Ended(Failure failure) implements Item {}
+  }
+
+  private final BlockingQueue<Item> items = new LinkedBlockingQueue<>();
+  private final MemoryReservation reservation;
+
+  /// The total size of the large messages that have not been processed yet.
+  @GuardedBy("this")
+  private long bytes;
+
+  @GuardedBy("this")
+  private boolean closed;
+
+  /// @param reservation the reservation for large messages; nothing else may use it until {@link
+  ///   #close}
+  ChangefeedQueue(MemoryReservation reservation) {
+    this.reservation = reservation;
+  }
+
+  @Override
+  public synchronized boolean ready() {
+    return items.size() < MESSAGES_MAX && bytes < BYTES_MAX;
+  }
+
+  @Override
+  public synchronized void send(WatchResponse message) {
+    if (!closed) {
+      count(size(message));
+      items.add(new Item.Message(message));
+    }
+  }
+
+  /// Releases the memory of a message that has been processed.
+  synchronized void release(WatchResponse message) {
+    count(-size(message));
+  }
+
+  @GuardedBy("this")
+  private void count(long more) {
+    bytes += more;
+    if (more > 0) {
+      reservation.forceReserve(more);
+    } else if (more < 0) {
+      reservation.shrinkTo(bytes);
+    }
+  }
+
+  private static long size(WatchResponse message) {
+    return message.getSerializedSize() > MemoryPool.SMALL_BYTES ? message.getSerializedSize() : 0;
+  }
+
+  /// Discards the queued messages and accepts no more.
+  synchronized void close() {
+    closed = true;
+    items.clear();
+    count(-bytes);
+  }
+
+  @Override
+  public void end(Failure failure) {
+    items.add(new Item.Ended(failure));
+  }
+
+  /// Waits for the next item.
+  Item next() {
+    try {
+      return items.take();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new HalcyonException(new Failure.Unavailable("interrupted"), e);
+    }
+  }
+}

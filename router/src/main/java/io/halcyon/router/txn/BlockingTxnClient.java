@@ -1,0 +1,240 @@
+package io.halcyon.router.txn;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.InvariantViolation;
+import io.halcyon.router.activity.LockWaitMeter;
+import io.halcyon.router.activity.OpenSession;
+import io.halcyon.router.activity.Phase;
+import io.halcyon.router.activity.RunningStatement;
+import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.trace.CurrentSpan;
+import io.halcyon.rpc.trace.TraceSpan;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.txn.coordinator.Coordinator;
+import io.halcyon.txn.coordinator.TxnCommand;
+import io.halcyon.txn.coordinator.TxnResult;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A blocking client of a transaction's driver. It submits commands on the driver's strand, and
+/// blocks the calling thread until the result arrives or the command is cancelled. Owned by that
+/// thread; any thread may call {@link #cancel}.
+final class BlockingTxnClient {
+  private static final int COMMIT_GRACE_SECONDS = 5;
+
+  private final TransactionDriver driver;
+  private final Coordinator coordinator;
+  private final Supplier<@Nullable MemoryReservation> reservations;
+  private LongSupplier lockTimeoutMillis = () -> 0;
+  private long syncedTimeoutMillis;
+  private volatile boolean cancelled;
+
+  // The result future and the command in progress. Accessed only on the strand.
+  private @Nullable CompletableFuture<TxnResult> pendingResult;
+  private @Nullable TxnCommand inProgress;
+  private int cancelTicks;
+
+  // The command to submit once an abandoned read has finished. Accessed only on the strand.
+  private @Nullable Runnable deferredSubmit;
+
+  /// @param reservations supplies, on the owning thread, the memory reservation for the next rows
+  ///   read
+  BlockingTxnClient(TransactionDriver driver, Supplier<@Nullable MemoryReservation> reservations) {
+    this.reservations = reservations;
+    this.driver = driver;
+    this.coordinator = driver.coordinator();
+  }
+
+  /// Makes commands fail until {@link #resume}. A commit in progress fails only if it has to wait
+  /// for a lock.
+  void cancel() {
+    cancelled = true;
+    driver.strand().execute(this::stopWaiting);
+  }
+
+  /// A cancelled read is left to finish in the background, so that the transaction can continue
+  /// from a savepoint.
+  private void stopWaiting() {
+    if (!cancelled || inProgress == null || pendingResult == null) {
+      return;
+    }
+    if (coordinator.committing()) {
+      driver.detachCommit(cancellation());
+    } else if (phase(inProgress) == Phase.READ
+        && !(inProgress instanceof TxnCommand.Lock)
+        && deferredSubmit == null) {
+      pendingResult.completeExceptionally(new HalcyonException(cancellation()));
+    } else {
+      var _ = driver.tryAbort(rolledBack());
+    }
+  }
+
+  void lockTimeout(LongSupplier millis) {
+    lockTimeoutMillis = millis;
+  }
+
+  void resume() {
+    cancelled = false;
+  }
+
+  void rollback() {
+    runOnStrand(() -> driver.abandon(rolledBack()));
+  }
+
+  <T> T callOnStrand(Supplier<T> task) {
+    return await(CompletableFuture.supplyAsync(task, driver.strand()::execute));
+  }
+
+  void runOnStrand(Runnable task) {
+    await(CompletableFuture.runAsync(task, driver.strand()::execute));
+  }
+
+  static Failure cancellation() {
+    return new Failure.Unavailable("the statement was cancelled");
+  }
+
+  static Failure rolledBack() {
+    return new Failure.TxnEnded(Failure.EndCause.UNKNOWN, "the transaction is rolled back");
+  }
+
+  /// Buffers a write synchronously if possible. Otherwise returns false, and the caller must use
+  /// [#execute].
+  boolean tryBuffer(TxnCommand.Put put) {
+    return !cancelled && driver.strand().tryRun(() -> driver.tryBuffer(put));
+  }
+
+  TxnResult execute(TxnCommand command) {
+    CompletableFuture<TxnResult> future = new CompletableFuture<>();
+    MemoryReservation reservation = reservations.get();
+    if (command instanceof TxnCommand.Lock || command instanceof TxnCommand.Commit) {
+      syncLockTimeout();
+    }
+    LockWaitMeter waits = new LockWaitMeter();
+    TraceSpan span = CurrentSpan.get();
+    driver
+        .strand()
+        .execute(() -> {
+          driver.setParentSpan(span);
+          submit(command, reservation, waits, future);
+        });
+    return OpenSession.awaitCancellable(
+        () -> RunningStatement.during(phase(command), waits, () -> await(future)),
+        () -> driver.strand().execute(this::onCancelTick));
+  }
+
+  private void syncLockTimeout() {
+    long millis = lockTimeoutMillis.getAsLong();
+    if (millis != syncedTimeoutMillis) {
+      syncedTimeoutMillis = millis;
+      driver.strand().execute(() -> coordinator.setLockTimeout(millis));
+    }
+  }
+
+  /// Called once a second while a cancelled session is still waiting.
+  private void onCancelTick() {
+    if (pendingResult == null || pendingResult.isDone() || cancelTicks++ < cancelGraceSeconds()) {
+      return;
+    }
+    if (!driver.tryAbort(cancellation())) {
+      String why = "the statement was cancelled while its commit had no answer";
+      pendingResult.completeExceptionally(new HalcyonException(new Failure.Ambiguous(why)));
+    }
+  }
+
+  /// Returns how many seconds a cancelled command may still take. An unknown outcome is worse than
+  /// a delay, so a commit gets enough time for a leader change.
+  private int cancelGraceSeconds() {
+    return coordinator.mayStillCommit() ? COMMIT_GRACE_SECONDS : 1;
+  }
+
+  private static Phase phase(TxnCommand command) {
+    return switch (command) {
+      case TxnCommand.Get _, TxnCommand.Scan _, TxnCommand.Ranges _, TxnCommand.Advance _ ->
+          Phase.READ;
+      case TxnCommand.Lock _, TxnCommand.Prefetch _ -> Phase.READ;
+      case TxnCommand.Commit _ -> Phase.WRITE;
+      case TxnCommand.Put _,
+          TxnCommand.AssumeAbsent _,
+          TxnCommand.EndPrefetch _,
+          TxnCommand.Patch _,
+          TxnCommand.NewSnapshot _,
+          TxnCommand.SwapSnapshot _,
+          TxnCommand.Savepoint _,
+          TxnCommand.RollbackTo _,
+          TxnCommand.ReleaseSavepoint _,
+          TxnCommand.Restart _,
+          TxnCommand.Rollback _ ->
+          Phase.ROUTER;
+    };
+  }
+
+  private void submit(
+      TxnCommand command,
+      @Nullable MemoryReservation reservation,
+      LockWaitMeter waits,
+      CompletableFuture<TxnResult> future) {
+    Failure refused = cancelled ? cancellation() : driver.abortReason();
+    if (refused != null) {
+      future.completeExceptionally(new HalcyonException(refused));
+      return;
+    }
+    if (inProgress != null) {
+      deferredSubmit = () -> submit(command, reservation, waits, future);
+      return;
+    }
+    inProgress = command;
+    pendingResult = future;
+    cancelTicks = 0;
+    if (reservation != null) {
+      // Rows that a statement retains beyond its next read are charged to the statement's own
+      // budget.
+      reservation.markUnused();
+    }
+    driver.setReservation(reservation);
+    driver.lockWaits().setMeter(waits);
+    driver.submit(
+        command,
+        new TransactionDriver.ResultCallback() {
+          @Override
+          public void onResult(TxnResult result) {
+            onCommandFinished();
+            future.complete(result);
+          }
+
+          @Override
+          public void onAborted(Failure failure) {
+            onCommandFinished();
+            future.completeExceptionally(new HalcyonException(failure));
+          }
+        });
+  }
+
+  private void onCommandFinished() {
+    inProgress = null;
+    if (deferredSubmit != null) {
+      driver.strand().execute(deferredSubmit);
+      deferredSubmit = null;
+    }
+  }
+
+  static <T> T await(CompletableFuture<T> future) {
+    try {
+      return future.get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new HalcyonException(new Failure.Unavailable("interrupted"));
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof HalcyonException failure) {
+        throw failure;
+      }
+      if (e.getCause() instanceof SqlError error) {
+        throw error;
+      }
+      throw new InvariantViolation("a statement broke: " + e.getCause());
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package io.halcyon.router.txn;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.halcyon.core.failure.InvariantViolation;
+import java.util.ArrayDeque;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A serial executor. If it is idle, a task runs on the calling thread, so an uncontended
+/// transaction never waits for another thread. Otherwise the task is queued for the thread that is
+/// already running tasks. A task submitted by another task runs after it, never nested inside it.
+///
+/// Its users bound the queue: one task for each in-flight response and each admitted request.
+/// Thread-safe; never blocks.
+final class Strand {
+  private static final Logger log = LoggerFactory.getLogger(Strand.class);
+
+  private final Object lock = new Object();
+
+  @GuardedBy("lock")
+  private final ArrayDeque<Runnable> tasks = new ArrayDeque<>(2);
+
+  @GuardedBy("lock")
+  private boolean running;
+
+  private volatile @Nullable Executor workers;
+
+  /// Sets the executor for tasks that would otherwise run on an event loop. The tasks of a large
+  /// transaction are slow or wait for the disk.
+  ///
+  /// @param to starts virtual threads; null to use the calling thread again
+  void offload(@Nullable Executor to) {
+    workers = to;
+  }
+
+  void execute(Runnable task) {
+    synchronized (lock) {
+      if (running) {
+        tasks.add(task);
+        return;
+      }
+      running = true;
+    }
+    drain(task);
+  }
+
+  /// Runs a task on the calling thread if the strand is idle.
+  ///
+  /// @return the task's result; false if it was not run
+  boolean tryRun(BooleanSupplier task) {
+    synchronized (lock) {
+      if (running) {
+        return false;
+      }
+      running = true;
+    }
+    try {
+      return task.getAsBoolean();
+    } finally {
+      drain(next());
+    }
+  }
+
+  private void drain(@Nullable Runnable first) {
+    Runnable next = first;
+    while (next != null) {
+      Executor to = workers;
+      if (to != null && !Thread.currentThread().isVirtual()) {
+        Runnable handedOver = next;
+        to.execute(() -> drain(handedOver));
+        return;
+      }
+      run(next);
+      next = next();
+    }
+  }
+
+  private @Nullable Runnable next() {
+    synchronized (lock) {
+      Runnable next = tasks.poll();
+      running = next != null;
+      return next;
+    }
+  }
+
+  private static void run(Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException | InvariantViolation e) {
+      log.atError().setCause(e).log("step of a transaction failed");
+    }
+  }
+}

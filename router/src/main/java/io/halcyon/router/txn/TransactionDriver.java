@@ -1,0 +1,569 @@
+package io.halcyon.router.txn;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.InvariantViolation;
+import io.halcyon.router.activity.TrafficMeter;
+import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.trace.TraceSpan;
+import io.halcyon.sql.monitor.FanOut;
+import io.halcyon.txn.coordinator.Coordinator;
+import io.halcyon.txn.coordinator.Effect;
+import io.halcyon.txn.coordinator.Input;
+import io.halcyon.txn.coordinator.TxnCommand;
+import io.halcyon.txn.coordinator.TxnResult;
+import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.participant.Response;
+import io.halcyon.txn.record.Span;
+import io.halcyon.txn.spill.SpillConfig;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Drives one transaction's coordinator, from its begin until its last intent is resolved, even
+/// after the client has left.
+///
+/// | a request ends with | the coordinator's input |
+/// |---|---|
+/// | a response | `Answered` |
+/// | no leader, no response, overload, a leader without its lease | `Undelivered`: it retries |
+/// | `NotOwner` | `Undelivered`: it retries at the key's new owner, and repeats partly completed reads |
+/// | a permanent failure (`Invalid`, `OutOfRange`, ...), or no memory for its rows for a minute | the command in progress is abandoned; for other requests `Undelivered`, a second later |
+///
+/// Abandoning a command rolls the transaction back. A commit that has requested a decision is
+/// abandoned only while it waits for a lock.
+///
+/// Owned by its strand: every method except {@link #strand} is called on it.
+final class TransactionDriver {
+  private static final Logger log = LoggerFactory.getLogger(TransactionDriver.class);
+
+  /// With more writes and locks than this, a step is too long for an event loop.
+  private static final int LOOP_KEYS_MAX = 4_096;
+
+  /// The callback for a command's result. Called once, on the strand.
+  interface ResultCallback {
+    void onResult(TxnResult result);
+
+    /// The transaction was rolled back from outside its coordinator.
+    void onAborted(Failure failure);
+  }
+
+  /// A callback that ignores the result.
+  static final ResultCallback IGNORE_RESULT =
+      new ResultCallback() {
+        @Override
+        public void onResult(TxnResult result) {}
+
+        @Override
+        public void onAborted(Failure failure) {}
+      };
+
+  private final Transactions transactions;
+  private final Strand strand;
+  private final RingRouting routing;
+  private final Coordinator coordinator;
+  private final TransactionMetadata metadata;
+  private final TransactionTimer timer;
+  private final LatchHolder latchHolder;
+  private final LockWaitTracker lockWaits = new LockWaitTracker();
+  private final long startMillis;
+  private long lastCommandMillis;
+  private long bufferedBytes;
+  private @Nullable SpillFiles files;
+  private boolean offloaded;
+  private @Nullable ResultCallback pendingCallback;
+  // Why the transaction was ended from outside.
+  private @Nullable Failure abortReason;
+  // Why the client no longer waits for the commit in progress.
+  private @Nullable Failure detachReason;
+  // Why the owner will submit no more commands.
+  private @Nullable Failure abandonReason;
+  private boolean finished;
+  private volatile boolean nameless;
+  private @Nullable TrafficMeter meter;
+  private @Nullable FanOut fanOut;
+  private @Nullable MemoryReservation reservation;
+  private TraceSpan span = TraceSpan.NONE;
+  private boolean ownsSpan;
+
+  TransactionDriver(
+      Transactions transactions,
+      Strand strand,
+      RingRouting routing,
+      Coordinator coordinator,
+      TransactionMetadata metadata) {
+    this.transactions = transactions;
+    this.strand = strand;
+    this.routing = routing;
+    this.coordinator = coordinator;
+    this.metadata = metadata;
+    this.timer = new TransactionTimer(transactions.events(), transactions.conflicts());
+    this.latchHolder = new LatchHolder(transactions, strand, coordinator);
+    this.startMillis = transactions.millis();
+    this.lastCommandMillis = startMillis;
+  }
+
+  Strand strand() {
+    return strand;
+  }
+
+  Coordinator coordinator() {
+    return coordinator;
+  }
+
+  TransactionMetadata metadata() {
+    return metadata;
+  }
+
+  LockWaitTracker lockWaits() {
+    return lockWaits;
+  }
+
+  long ageMillis() {
+    return transactions.millis() - startMillis;
+  }
+
+  long idleMillis() {
+    return transactions.millis() - lastCommandMillis;
+  }
+
+  boolean isBusy() {
+    return pendingCallback != null;
+  }
+
+  /// Returns why the transaction was ended from outside; null if it was not.
+  @Nullable Failure abortReason() {
+    return abortReason;
+  }
+
+  /// Submits a command. No other command may be in progress. The callback may run before this
+  /// method returns.
+  void submit(TxnCommand command, ResultCallback callback) {
+    if (pendingCallback != null) {
+      throw new IllegalStateException("a statement is in progress");
+    }
+    pendingCallback = callback;
+    lastCommandMillis = transactions.millis();
+    if (command instanceof TxnCommand.Restart) {
+      transactions.free(bufferedBytes);
+      bufferedBytes = 0;
+      latchHolder.acquireThen(() -> perform(command));
+      return;
+    }
+    if (nameless && coordinator.becomesWriterWith(command) && !coordinator.hasEnded()) {
+      transactions.renameIfOld(this);
+    }
+    Input.Preempted conflicting =
+        command instanceof TxnCommand.Commit ? latchHolder.findConflicting() : null;
+    if (conflicting != null) {
+      stepCoordinator(conflicting);
+    }
+    perform(command);
+  }
+
+  /// The fast path for the writes of a large transaction: see [Coordinator#tryBuffer].
+  boolean tryBuffer(TxnCommand.Put put) {
+    if (!offloaded || finished || pendingCallback != null || abortReason != null) {
+      return false;
+    }
+    lastCommandMillis = transactions.millis();
+    return coordinator.tryBuffer(put, lastCommandMillis);
+  }
+
+  private void perform(TxnCommand command) {
+    if (!offloaded && coordinator.writes() + coordinator.locks() > LOOP_KEYS_MAX) {
+      offload();
+    }
+    routing.beginCommand();
+    timer.onCommand(command);
+    stepCoordinator(new Input.CommandReceived(command));
+  }
+
+  /// Declares that no client knows the request id, so that the id can be replaced and the lifetime
+  /// can start later. Callable from any thread, before the first command.
+  void markRequestIdInternal() {
+    nameless = true;
+  }
+
+  /// See {@link RingRouting#ofSql}.
+  void ofSql() {
+    routing.ofSql();
+  }
+
+  /// Sets the session's counter of shard requests. Callable from any thread, before the first
+  /// command.
+  void setFanOut(@Nullable FanOut counter) {
+    fanOut = counter;
+  }
+
+  /// Sets the meter that counts later read and lock requests.
+  void meter(TrafficMeter by) {
+    meter = by;
+  }
+
+  /// Sets the memory reservation for later large responses; null for none.
+  void setReservation(@Nullable MemoryReservation by) {
+    reservation = by;
+  }
+
+  /// Sets the parent span of later requests.
+  void setParentSpan(TraceSpan parent) {
+    span = parent;
+  }
+
+  /// Like {@link #setParentSpan}, for a span that ends with the transaction.
+  void setOwnedSpan(TraceSpan own) {
+    span = own;
+    ownsSpan = true;
+  }
+
+  /// Declares that all possible keys in a span have one token.
+  void colocated(Span span, long token) {
+    routing.colocated(span, token);
+  }
+
+  /// Reserves write buffer memory for a write that is about to be submitted.
+  ///
+  /// @return null on success, otherwise the failure
+  @Nullable Failure reserve(long bytes) {
+    Failure full = transactions.reserve(bytes);
+    if (full == null) {
+      bufferedBytes += bytes;
+    }
+    return full;
+  }
+
+  private void offload() {
+    LargeTransactions large = transactions.large();
+    if (large != null && !finished) {
+      offloaded = true;
+      strand.offload(large.workers());
+    }
+  }
+
+  /// Returns the transaction's temporary files; null if it has finished, or the router has no spill
+  /// space. Later tasks of the strand run on threads that may wait for the disk.
+  @Nullable SpillFiles files() {
+    LargeTransactions large = transactions.large();
+    if (files == null && large != null && large.space().isEnabled() && !finished) {
+      files = new SpillFiles(large.space());
+      offload();
+    }
+    return files;
+  }
+
+  /// Moves the buffered writes to the [#files], and releases their memory.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError if the disk fails or is full; the writes then stay
+  ///   buffered
+  void spill() {
+    SpillFiles store = files;
+    if (store == null || finished || coordinator.hasEnded()) {
+      return;
+    }
+    // A spill occupies the strand, and a slow disk must not stop the heartbeats.
+    long needed = coordinator.spill(() -> store.create(this::tick), SpillConfig.DEFAULT);
+    if (!finished) {
+      transactions.free(bufferedBytes - needed);
+      bufferedBytes = needed;
+    }
+  }
+
+  /// Rolls the transaction back, and fails the command in progress with `why`. A transaction that
+  /// may have committed is only [detached][#detachCommit] from its client. One that has already
+  /// ended continues its cleanup.
+  ///
+  /// @return whether this call rolled it back
+  boolean tryAbort(Failure why) {
+    if (finished || coordinator.hasEnded()) {
+      return false;
+    }
+    if (coordinator.mayStillCommit()) {
+      detachCommit(why);
+      return false;
+    }
+    abortReason = why;
+    if (pendingCallback == null) {
+      pendingCallback = IGNORE_RESULT;
+    }
+    stepCoordinator(new Input.CommandReceived(new TxnCommand.Rollback()));
+    return true;
+  }
+
+  /// Ends the transaction for an owner that will not use it again. A commit that may have happened
+  /// continues. If that commit is refused, the transaction is rolled back, because no owner would
+  /// restart it.
+  void abandon(Failure why) {
+    abandonReason = why;
+    var _ = tryAbort(why);
+  }
+
+  /// Lets the commit in progress continue unless it has to wait for a lock. In that case the
+  /// transaction is rolled back, and the commit fails with `why`.
+  void detachCommit(Failure why) {
+    if (!finished && coordinator.committing()) {
+      detachReason = why;
+      stepCoordinator(new Input.ClientAbandoned());
+    }
+  }
+
+  void tick() {
+    if (!finished) {
+      stepCoordinator(new Input.Tick());
+      latchHolder.tick();
+      if (!coordinator.hasEnded()) {
+        transactions
+            .protectedTimestamps()
+            .protectSnapshot(coordinator.oldestSnapshot(), () -> TransactionViews.describe(this));
+        // A transaction whose request id is internal gets a new one when it first locks, commits or
+        // writes much.
+        if (coordinator.isWriter()
+            || !(nameless || coordinator.isPastLifetime() || metadata.readOnly())) {
+          transactions.protect(this);
+        }
+      }
+    }
+  }
+
+  private void stepCoordinator(Input input) {
+    TxnResult result = null;
+    routing.beginStep();
+    try {
+      for (Effect effect : coordinator.step(input, transactions.millis())) {
+        switch (effect) {
+          case Effect.Send send -> send(send);
+          case Effect.ReturnResult returned -> result = returned.result();
+        }
+      }
+    } catch (InvariantViolation | RuntimeException broken) {
+      onInternalError(broken);
+      return;
+    }
+    if (result != null) {
+      if (result instanceof TxnResult.MustRestart || coordinator.hasEnded()) {
+        latchHolder.release();
+      }
+      deliverResult(result);
+    }
+    if (coordinator.isFinished()) {
+      timer.onFinished(nanos());
+      finish();
+    } else if (abandonReason != null && !coordinator.mayStillCommit()) {
+      var _ = tryAbort(abandonReason);
+    }
+  }
+
+  private void send(Effect.Send send) {
+    if (fanOut != null && MeteredCalls.isOfStatement(send.request())) {
+      fanOut.sent(send.shard().value());
+    }
+    long sent = nanos();
+    timer.onRequest(send.request(), sent);
+    lockWaits.onRequest(send.request(), sent);
+    Consumer<Response> observed = transactions.observer(metadata.session()).sent(send.request());
+    TxnShardClient.Reply reply =
+        new TxnShardClient.Reply() {
+          private long waitedMillis;
+
+          @Override
+          public void onLockWait(long millis) {
+            waitedMillis = millis;
+          }
+
+          @Override
+          public TraceSpan span() {
+            return send.request() instanceof Request.Heartbeat
+                    || send.request() instanceof Request.Touch
+                ? TraceSpan.NONE
+                : span;
+          }
+
+          @Override
+          public void onResponse(Response response) {
+            strand.execute(() -> {
+              if (!finished) {
+                observed.accept(response);
+                long now = nanos();
+                timer.onResponse(send.request(), response, now);
+                if (coordinator.isPending(send.call())) {
+                  lockWaits.onResponse(send.request(), response, waitedMillis, sent, now);
+                }
+                stepCoordinator(new Input.ResponseReceived(send.call(), response));
+              }
+            });
+          }
+
+          @Override
+          public void onFailure(Failure failure) {
+            strand.execute(() -> onCallFailed(send, sent, failure));
+          }
+        };
+    transactions
+        .calls()
+        .send(
+            send.shard(),
+            routing.epoch(send.request()),
+            send.request(),
+            meter == null ? reply : MeteredCalls.counted(send, reply, meter),
+            reservation,
+            metadata.staleMillis());
+  }
+
+  private void onCallFailed(Effect.Send send, long sent, Failure failure) {
+    if (finished) {
+      return;
+    }
+    lockWaits.onFailure(send.request(), sent);
+    if (failure instanceof Failure.NotOwner) {
+      if ((send.request() instanceof Request.Release || send.request() instanceof Request.Unlock)
+          && !transactions.view().current().ringShards().contains(send.shard().value())) {
+        // The shard no longer exists, and neither do its locks.
+        stepCoordinator(new Input.ResponseReceived(send.call(), new Response.Done()));
+        return;
+      }
+      // An abandoned call must not change the map that later calls use.
+      if (coordinator.isPending(send.call())) {
+        routing.onNotOwner(send.request());
+      }
+    }
+    boolean givenUp =
+        isPermanent(failure) || (isMemoryTimeout(failure) && coordinator.isPending(send.call()));
+    if (givenUp && belongsToCommand(send.request()) && tryAbort(failure)) {
+      return;
+    }
+    if (isPermanent(failure)) {
+      log.atWarn()
+          .addKeyValue("txn", coordinator.id())
+          .addKeyValue("request", send.request().getClass().getSimpleName())
+          .addKeyValue("problem", failure.message())
+          .log("a shard refuses a request of a transaction");
+      transactions.runAfterRejection(this, () -> undelivered(send));
+    } else {
+      undelivered(send);
+    }
+  }
+
+  private void undelivered(Effect.Send send) {
+    if (!finished) {
+      stepCoordinator(new Input.RequestFailed(send.call()));
+      transactions.scheduleRetryTick(this);
+    }
+  }
+
+  /// Returns whether a call timed out waiting for memory, as opposed to being abandoned by its
+  /// command.
+  private boolean isMemoryTimeout(Failure failure) {
+    return failure instanceof Failure.Overloaded full
+        && full.answerBytes() > 0
+        && reservation != null
+        && !reservation.isClosed();
+  }
+
+  private static boolean isPermanent(Failure failure) {
+    return switch (failure) {
+      case Failure.NotOwner _,
+          Failure.NotLeader _,
+          Failure.Unavailable _,
+          Failure.Blocked _,
+          Failure.Overloaded _,
+          Failure.DeadlineExceeded _,
+          Failure.Ambiguous _,
+          Failure.ClockSkew _,
+          Failure.Corrupted _,
+          Failure.Internal _ ->
+          false;
+      case Failure.RetryWindowPassed _,
+          Failure.Invalid _,
+          Failure.Denied _,
+          Failure.Unsupported _,
+          Failure.WrongValue _,
+          Failure.OutOfRange _,
+          Failure.OfTransaction _ ->
+          true;
+    };
+  }
+
+  /// Returns whether a request belongs to the command in progress, rather than to background work.
+  private boolean belongsToCommand(Request request) {
+    return switch (request) {
+      case Request.Read _, Request.Lock _, Request.Prepare _, Request.Refresh _, Request.Push _ ->
+          isBusy();
+      case Request.CommitOnePhase _,
+          Request.Apply _,
+          Request.NextValues _,
+          Request.Commit _,
+          Request.Abort _,
+          Request.Heartbeat _,
+          Request.Touch _,
+          Request.Resolve _,
+          Request.Forget _,
+          Request.Release _,
+          Request.Unlock _,
+          Request.Status _ ->
+          false;
+    };
+  }
+
+  private void deliverResult(TxnResult result) {
+    ResultCallback callback = pendingCallback;
+    pendingCallback = null;
+    long now = nanos();
+    timer.onResult(result, now);
+    lockWaits.statementEnded(now);
+    if (result instanceof TxnResult.RolledBack && abortReason == null) {
+      abortReason = detachReason;
+    }
+    detachReason = null;
+    Failure why = abortReason;
+    if (callback == null) {
+      return;
+    }
+    if (result instanceof TxnResult.RolledBack && why != null) {
+      callback.onAborted(why);
+    } else {
+      callback.onResult(result);
+    }
+  }
+
+  /// Handles a bug here or on a shard. Transactions that encounter the remaining intents and locks
+  /// clean them up.
+  private void onInternalError(Throwable cause) {
+    log.atError().addKeyValue("txn", coordinator.id()).setCause(cause).log("transaction broken");
+    boolean mayCommit = coordinator.committing();
+    var txn = coordinator.ref();
+    ResultCallback callback = pendingCallback;
+    pendingCallback = null;
+    Failure why = new Failure.Internal("the transaction failed: " + cause.getMessage());
+    abortReason = why;
+    latchHolder.release();
+    finish();
+    if (callback == null) {
+      return;
+    }
+    if (mayCommit && txn != null) {
+      callback.onResult(new TxnResult.Ambiguous(txn));
+    } else {
+      callback.onAborted(why);
+    }
+  }
+
+  private void finish() {
+    if (!finished) {
+      finished = true;
+      if (ownsSpan) {
+        span.end();
+      }
+      if (files != null) {
+        files.close();
+      }
+      if (offloaded) {
+        strand.offload(null);
+      }
+      transactions.onTransactionFinished(this, bufferedBytes);
+    }
+  }
+
+  private long nanos() {
+    return transactions.nanos();
+  }
+}

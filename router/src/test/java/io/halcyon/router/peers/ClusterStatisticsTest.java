@@ -1,0 +1,93 @@
+package io.halcyon.router.peers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.proto.internal.v1.RouterAnswer;
+import io.halcyon.proto.internal.v1.RouterQuestion;
+import io.halcyon.rpc.version.ClusterVersions;
+import io.halcyon.sql.monitor.LocalStatistics;
+import io.halcyon.sql.monitor.StatisticsReport;
+import io.halcyon.sql.monitor.StatisticsSource;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Since when the sums over two routers are complete.
+class ClusterStatisticsTest {
+  private long now = 1_000;
+  private int level = ClusterVersions.PLACEMENT;
+  private boolean reachable = true;
+  private List<String> silent = List.of();
+  private int questions;
+  private final PhysicalClock clock =
+      new PhysicalClock() {
+        @Override
+        public long millis() {
+          return now;
+        }
+
+        @Override
+        public long monotonicNanos() {
+          return 0;
+        }
+      };
+  private final ClusterStatistics near =
+      new ClusterStatistics(
+          new LocalStatistics(clock), (question, _) -> askFar(question), 1, () -> level);
+  private final ClusterStatistics far =
+      new ClusterStatistics(
+          new LocalStatistics(clock), (question, _) -> answer(near, question), 2, () -> level);
+
+  private PeerRouters.Responses askFar(RouterQuestion question) {
+    questions++;
+    return reachable ? answer(far, question) : new PeerRouters.Responses(List.of(), silent);
+  }
+
+  private static PeerRouters.Responses answer(ClusterStatistics router, RouterQuestion question) {
+    return new PeerRouters.Responses(
+        List.of(
+            RouterAnswer.newBuilder()
+                .setStatistics(router.serve(question.getStatistics()))
+                .build()),
+        List.of());
+  }
+
+  private StatisticsReport reportAt(long millis) {
+    now = millis;
+    return near.report(StatisticsSource.Scope.OBJECTS, 0);
+  }
+
+  @Test
+  void aRouterThatLeavesBeforeAnyReportRestartsThePeriod() {
+    far.ping();
+    reachable = false;
+
+    assertThat(reportAt(2_000).completeSinceMillis()).isEqualTo(2_000);
+    assertThat(reportAt(3_000).completeSinceMillis()).isEqualTo(2_000);
+  }
+
+  @Test
+  void aSilentRouterIsNamedAndLosesNothingIfItReturns() {
+    near.ping();
+    reachable = false;
+    silent = List.of("router far");
+    assertThat(reportAt(2_000).missing()).isEqualTo(silent);
+    assertThat(reportAt(3_000).completeSinceMillis()).isEqualTo(3_000);
+    assertThat(near.resetObject(1, 0)).isEqualTo(silent);
+
+    reachable = true;
+    assertThat(reportAt(4_000).completeSinceMillis()).isEqualTo(1_000);
+  }
+
+  @Test
+  void noRouterIsAskedBeforeTheUpgradeIsFinalized() {
+    level = ClusterVersions.PLACEMENT - 1;
+    near.ping();
+    assertThat(reportAt(2_000).missing())
+        .containsExactly("other routers (the upgrade is not finalized)");
+    assertThat(questions).isZero();
+
+    level = ClusterVersions.PLACEMENT;
+    assertThat(reportAt(3_000).completeSinceMillis()).isEqualTo(2_000);
+  }
+}

@@ -1,0 +1,89 @@
+package io.halcyon.router.txn;
+
+import static io.halcyon.router.fake.VirtualSession.commit;
+import static io.halcyon.router.fake.VirtualSession.failure;
+import static io.halcyon.router.fake.VirtualSession.get;
+import static io.halcyon.router.fake.VirtualSession.lock;
+import static io.halcyon.router.fake.VirtualSession.put;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.core.config.ConfigLoader;
+import io.halcyon.proto.v1.TxnLockKeys;
+import io.halcyon.router.fake.TxnHarness;
+import io.halcyon.router.fake.VirtualSession;
+import io.halcyon.rpc.version.ClusterVersions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Transactions that hold locks for long, with the default settings and in virtual time.
+class LongTransactionsTest {
+  // The fake shards have a short heartbeat timeout.
+  private static final TransactionsConfig CONFIG =
+      ConfigLoader.of("t", TransactionsConfig.DEFAULT)
+          .file("test", "t: {heartbeat: 500ms}")
+          .load()
+          .value();
+
+  private final TxnHarness harness = new TxnHarness(1);
+  private final String key = "key";
+
+  private TxnHarness.VirtualRouter router(int level) {
+    harness.cluster.level(level);
+    return harness.router(CONFIG);
+  }
+
+  private VirtualSession hold(TxnHarness.VirtualRouter router, int minutes) {
+    VirtualSession session = router.session();
+    session.begin();
+    session.say(lock(TxnLockKeys.Wait.WAIT, key));
+    for (int i = 0; i < 2 * minutes; i++) {
+      harness.loop.pass(30_000);
+      session.say(get(key));
+      // In place of the cluster's state.
+      router
+          .transactions
+          .protectedTimestamps()
+          .oldestRequest()
+          .ifPresent(
+              harness.shards.shard(harness.shards.shardOf(key)).participant()::protectRequestsFrom);
+    }
+    assertThat(harness.shards.lockHolders()).isOne();
+    return session;
+  }
+
+  @Test
+  void aLockHolderCommitsAfter59MinutesAndItsRequestIsProtected() {
+    var router = router(ClusterVersions.FAULT_ISOLATION);
+    long begun = harness.loop.millis();
+    VirtualSession session = hold(router, 59);
+
+    assertThat(router.transactions.protectedTimestamps().oldestRequest().orElseThrow())
+        .isBetween(begun, begun + 100);
+    assertThat(router.transactions.protectedTimestamps().oldestSeconds())
+        .isGreaterThanOrEqualTo(59 * 60);
+    session.say(put(key, "1"));
+    assertThat(session.say(commit()).hasCommitted()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"12, 60", "11, 5"})
+  void atTheLimitTheLocksGoAndTheErrorNamesTheSetting(int level, int minutes) {
+    VirtualSession session = hold(router(level), minutes - 1);
+    harness.loop.pass(30_000);
+    assertThat(session.say(get(key)).hasRows()).isTrue();
+    harness.loop.pass(31_000);
+
+    assertThat(harness.shards.lockHolders()).isZero();
+    assertThat(failure(session.say(commit())).message()).contains("router.transactions.lifetime");
+  }
+
+  @Test
+  void aDeadRoutersLocksGoWithinSeconds() {
+    var router = router(ClusterVersions.FAULT_ISOLATION);
+    hold(router, 15);
+    router.kill();
+    harness.loop.pass(2_000);
+    assertThat(harness.shards.lockHolders()).isZero();
+  }
+}

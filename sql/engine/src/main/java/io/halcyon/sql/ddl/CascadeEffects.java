@@ -1,0 +1,72 @@
+package io.halcyon.sql.ddl;
+
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DescriptorDiff;
+import io.halcyon.sql.privilege.PrivilegeChecker;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/// Records the cascading effects on other objects when a statement drops or alters an object. These
+/// effects need privileges only on the original object. Otherwise any user could block an owner's
+/// DDL by creating a dependent object.
+///
+/// Descriptor diffs are recorded, not objects, so the statement's other changes to the same objects
+/// still undergo privilege checks. An instance serves one statement.
+final class CascadeEffects {
+  private final DdlExecutor ddl;
+  private final Map<Integer, DescriptorDiff> exemptDiffs = new HashMap<>();
+  private boolean cascading;
+
+  CascadeEffects(DdlExecutor ddl) {
+    this.ddl = ddl;
+  }
+
+  /// Drops an object or one of its indexes. The user must own the object or its schema.
+  void runDrop(int object, int schemaId, Runnable drop) {
+    run(user -> user.requireOwner(user.owns(schemaId) ? schemaId : object), drop);
+  }
+
+  /// Alters an object that the user must own. The change to that object itself is not exempt from
+  /// privilege checks.
+  void runAlter(int object, Runnable change) {
+    run(user -> user.requireOwner(object), change);
+    if (!cascading) {
+      exemptDiffs.remove(object);
+    }
+  }
+
+  /// Runs a change and records its catalog diffs as exempt from privilege checks.
+  ///
+  /// @param check throws if the user lacks privileges; skipped if this change is itself a cascading
+  ///   effect
+  void run(Consumer<PrivilegeChecker> check, Runnable change) {
+    if (cascading) {
+      change.run();
+      return;
+    }
+    check.accept(ddl.privilegeChecker());
+    CatalogSnapshot before = ddl.snapshot();
+    cascading = true;
+    try {
+      change.run();
+    } finally {
+      cascading = false;
+    }
+    for (DescriptorDiff each : DescriptorDiff.between(before, ddl.snapshot())) {
+      exemptDiffs.merge(each.latest().id(), each, CascadeEffects::merge);
+    }
+  }
+
+  private static DescriptorDiff merge(DescriptorDiff first, DescriptorDiff next) {
+    return Objects.equals(first.newDescriptor(), next.oldDescriptor())
+        ? new DescriptorDiff(first.oldDescriptor(), next.newDescriptor())
+        : next;
+  }
+
+  /// Returns whether the recorded effects are the statement's only change to a pre-existing object.
+  boolean covers(DescriptorDiff diff) {
+    return diff.oldDescriptor() != null && diff.equals(exemptDiffs.get(diff.latest().id()));
+  }
+}

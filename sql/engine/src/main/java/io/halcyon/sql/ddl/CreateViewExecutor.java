@@ -1,0 +1,199 @@
+package io.halcyon.sql.ddl;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.AlterAction;
+import io.halcyon.sql.ast.Option;
+import io.halcyon.sql.ast.Persistence;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.ast.TableStatement.CheckOption;
+import io.halcyon.sql.ast.TypeName;
+import io.halcyon.sql.bind.QueryBinder;
+import io.halcyon.sql.bind.UpdatableViews;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.role.DmlPrivilegeChecker;
+import io.halcyon.sql.text.scalar.BooleanText;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Executes `CREATE VIEW` and changes view options.
+record CreateViewExecutor(DdlExecutor ddl) {
+  String create(TableStatement.CreateView create) {
+    Query query = create.recursive() ? recursion(create) : create.query();
+    if (create.query().changesRows()) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "views must not contain data-modifying statements in WITH");
+    }
+
+    DmlPrivilegeChecker dmlChecker =
+        new DmlPrivilegeChecker(ddl.view(), ddl.session()).withoutPolicies();
+    ResolvedLiterals literals = new ResolvedLiterals();
+    List<OutputColumn> columns =
+        QueryBinder.bind(query, dmlChecker, ddl.session(), literals::add).columns();
+    List<String> names = DdlExecutor.columnNames(columns, create.columns());
+    for (int i = 0; i < names.size(); i++) {
+      CreateTableExecutor.requireNoPseudoType(columns.get(i).type(), names.get(i));
+    }
+    String text = ViewQuery.text(query, literals, dmlChecker, ddl);
+    SchemaDescriptor place = place(create, dmlChecker.readsTemporary());
+    ViewDescriptor replaced = replaced(create, place);
+    boolean checks = create.checkOption() != CheckOption.NONE;
+    if (checks && Lists.any(create.options(), each -> each.name().equals(ViewDescriptor.CHECK))) {
+      throw new SqlError(
+          SqlState.INVALID_PARAMETER_VALUE, "parameter \"check_option\" specified more than once");
+    }
+    ViewDescriptor created =
+        new ViewDescriptor(
+            replaced == null ? ddl.newId() : replaced.id(),
+            place.id(),
+            create.name().last(),
+            names,
+            columns.stream().map(column -> column.type().declaredOid()).toList(),
+            columns.stream().map(OutputColumn::modifier).toList(),
+            text,
+            dmlChecker.relations(),
+            dmlChecker.names(),
+            Map.of(),
+            checks ? create.checkOption() : null,
+            replaced == null ? null : replaced.comment(),
+            replaced == null ? List.of() : replaced.triggers(),
+            new StoredCollations(ddl).ofView(names, columns));
+    if (replaced != null) {
+      new DependencyValidator(ddl).requireReplaceable(replaced, names, columns, created.uses());
+    }
+    put(with(created, create.options(), false));
+    return "CREATE VIEW";
+  }
+
+  private SchemaDescriptor place(TableStatement.CreateView create, boolean readsTemporary) {
+    if (readsTemporary && create.persistence() != Persistence.TEMPORARY) {
+      ddl.notice("view \"%s\" will be a temporary view".formatted(create.name().last()));
+    }
+    try {
+      return ddl.schemaFor(
+          create.name(), readsTemporary ? Persistence.TEMPORARY : create.persistence());
+    } catch (SqlError e) {
+      throw e.withoutPosition();
+    }
+  }
+
+  /// Returns the view that the new one replaces, or null if the name is unused.
+  private @Nullable ViewDescriptor replaced(
+      TableStatement.CreateView create, SchemaDescriptor place) {
+    String name = create.name().last();
+    Relation there = create.orReplace() ? ddl.snapshot().relation(place.id(), name) : null;
+    if (there instanceof ViewDescriptor view) {
+      return view;
+    }
+    if (there != null) {
+      throw new SqlError(SqlState.WRONG_OBJECT_TYPE, "\"%s\" is not a view".formatted(name));
+    }
+    if (ddl.snapshot().isNameTaken(place.id(), name)) {
+      throw DdlExecutor.duplicateRelation(name);
+    }
+    return null;
+  }
+
+  /// Returns `WITH RECURSIVE name (columns) AS (query) SELECT columns FROM name`.
+  private static Query recursion(TableStatement.CreateView create) {
+    String name = create.name().last();
+    Query all =
+        (Query)
+            Parser.parse(
+                    "SELECT %s FROM %s"
+                        .formatted(
+                            String.join(", ", Lists.map(create.columns(), QuotedName::of)),
+                            QuotedName.of(name)))
+                .getFirst();
+    var itself =
+        new Query.CommonTable(
+            create.at(), name, create.columns(), null, create.query(), null, null);
+    return new Query(
+        create.at(),
+        new Query.With(create.at(), true, List.of(itself)),
+        all.body(),
+        List.of(),
+        null,
+        List.of());
+  }
+
+  /// Executes `ALTER VIEW … SET (…)` and `RESET (…)`.
+  void alter(ViewDescriptor view, AlterAction.Options action) {
+    put(with(view, action.options(), action.reset()));
+  }
+
+  private void put(ViewDescriptor view) {
+    ddl.transaction().edit().put(view);
+    String unfit =
+        view.check() == null
+            ? null
+            : UpdatableViews.unfitForChecks(
+                ddl.snapshot().described(view), ddl.view(), ddl.session());
+    if (unfit != null) {
+      throw new SqlError(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "WITH CHECK OPTION is supported only on automatically updatable views")
+          .withHint(unfit);
+    }
+  }
+
+  private static ViewDescriptor with(ViewDescriptor view, List<Option> given, boolean reset) {
+    Map<String, Boolean> options = new HashMap<>(view.options());
+    CheckOption check = view.check();
+    if (reset) {
+      StorageParameter.requireNoValues(given);
+    } else {
+      StorageParameter.require(
+          Lists.filter(given, option -> !option.name().equals(ViewDescriptor.CHECK)),
+          List.of(
+              StorageParameter.bool(ViewDescriptor.BARRIER),
+              StorageParameter.bool(ViewDescriptor.INVOKER)));
+    }
+    for (Option option : given) {
+      String name = option.name();
+      if (name.equals(ViewDescriptor.CHECK)) {
+        check = reset ? null : check(text(option));
+      } else if (reset) {
+        options.remove(name);
+      } else {
+        options.put(name, BooleanText.read(text(option)));
+      }
+    }
+    return view.with(options, check);
+  }
+
+  private static CheckOption check(String text) {
+    return switch (text.toLowerCase(Locale.ROOT)) {
+      case "local" -> CheckOption.LOCAL;
+      case "cascaded" -> CheckOption.CASCADED;
+      default ->
+          throw new SqlError(
+                  SqlState.INVALID_PARAMETER_VALUE,
+                  "invalid value for enum option \"check_option\": " + text)
+              .withDetail("Valid values are \"local\" and \"cascaded\".");
+    };
+  }
+
+  static String text(Option option) {
+    return switch (option.value()) {
+      case null -> "true";
+      case Option.Word(String word) -> word;
+      case Option.Reserved(String word) -> word;
+      case Option.Text(String written) -> written;
+      case Option.Numeral(String digits) -> digits;
+      case Option.TypeValue(TypeName word) -> word.name().last();
+      default -> "";
+    };
+  }
+}

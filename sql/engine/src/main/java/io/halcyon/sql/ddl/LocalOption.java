@@ -1,0 +1,84 @@
+package io.halcyon.sql.ddl;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.Constraint;
+import io.halcyon.sql.ast.Option;
+import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// The index parameter `local`, which stores each entry on its row's shard. Stateless.
+final class LocalOption {
+  private LocalOption() {}
+
+  static boolean is(Option option) {
+    return option.namespace() == null && option.name().equals("local");
+  }
+
+  /// Returns whether a statement requests a local index.
+  ///
+  /// @throws SqlError 22023 for an invalid value; 0A000 if the index is unique
+  static boolean of(TableStatement.CreateIndex create) {
+    Option option = enabled(create.parameters());
+    if (option != null && create.unique()) {
+      throw refusal("a unique index", option);
+    }
+    return option != null;
+  }
+
+  /// @throws SqlError 0A000 if the index of a constraint is declared local
+  static void refuseForConstraint(Constraint.IndexParameters parameters) {
+    Option option = enabled(parameters);
+    if (option != null) {
+      throw refusal("the index of a constraint", option);
+    }
+  }
+
+  private static SqlError refusal(String what, Option option) {
+    return new SqlError(
+            SqlState.FEATURE_NOT_SUPPORTED, what + " cannot be declared local", option.at())
+        .withDetail("Conflicting rows could be on different shards.")
+        .withHint(
+            "Remove the parameter. A unique index that contains the shard key is local without it.");
+  }
+
+  private static @Nullable Option enabled(Constraint.IndexParameters parameters) {
+    List<Option> given = Lists.filter(parameters.options(), LocalOption::is);
+    if (given.size() > 1) {
+      throw new SqlError(
+          SqlState.INVALID_PARAMETER_VALUE,
+          "parameter \"local\" specified more than once",
+          given.get(1).at());
+    }
+    return !given.isEmpty() && isTrue(given.getFirst()) ? given.getFirst() : null;
+  }
+
+  /// Returns the value of any index parameter as it was written.
+  static String text(Option option) {
+    return switch (option.value()) {
+      case null -> "true";
+      case Option.Word(String word) -> word;
+      case Option.Reserved(String word) -> word;
+      case Option.Text(String quoted) -> quoted;
+      case Option.Numeral(String number) -> number;
+      case Option.TypeValue(var type) -> type.name().last();
+      default -> "";
+    };
+  }
+
+  private static boolean isTrue(Option option) {
+    String text = text(option);
+    return switch (text.toLowerCase(Locale.ROOT)) {
+      case "true", "t", "on", "yes", "y", "1" -> true;
+      case "false", "f", "off", "no", "n", "0" -> false;
+      default ->
+          throw new SqlError(
+              SqlState.INVALID_PARAMETER_VALUE,
+              "invalid value for boolean option \"local\": " + text,
+              option.at());
+    };
+  }
+}

@@ -1,0 +1,70 @@
+package io.halcyon.sql.ddl;
+
+import io.halcyon.sql.ast.ObjectKind;
+import io.halcyon.sql.ast.ObjectRef;
+import io.halcyon.sql.ast.ObjectStatement;
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.ast.RoleSpec;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.role.Owners;
+import java.util.Locale;
+
+/// Executes `ALTER … OWNER TO`.
+final class OwnerChanger {
+  private final DdlExecutor ddl;
+
+  OwnerChanger(DdlExecutor ddl) {
+    this.ddl = ddl;
+  }
+
+  String alter(ObjectStatement.SetOwner set) {
+    ObjectKind kind = set.object().kind();
+    if (kind == ObjectKind.DATABASE) {
+      return new DatabaseDdlExecutor(ddl).changeOwner(set);
+    }
+    switch (set.object()) {
+      case ObjectRef.Named(_, ObjectKind named, QualifiedName name)
+          when named == ObjectKind.SCHEMA -> {
+        SchemaDescriptor found = ddl.snapshot().schema(name.last());
+        if (found == null) {
+          throw Renamer.noSchema(name.last());
+        }
+        changeOwner(found, set.owner());
+      }
+      case ObjectRef.Named(_, ObjectKind named, QualifiedName name)
+          when named == ObjectKind.TABLE
+              || named == ObjectKind.VIEW
+              || named == ObjectKind.MATERIALIZED_VIEW
+              || named == ObjectKind.SEQUENCE ->
+          changeOwner(name, set.owner());
+      case ObjectRef of when FunctionEditor.edits(kind) ->
+          changeOwner(new FunctionEditor(ddl).find(of), set.owner());
+      case ObjectRef of when kind == ObjectKind.COLLATION ->
+          changeOwner(new CollationDdlExecutor(ddl).find(of), set.owner());
+      case ObjectRef of when kind == ObjectKind.TABLESPACE ->
+          changeOwner(new TablespaceDdlExecutor(ddl).owned(of), set.owner());
+      case ObjectRef of when TypeEditor.edits(kind) ->
+          changeOwner(new TypeEditor(ddl).find(of), set.owner());
+      default ->
+          throw SqlError.unsupported(
+              "OWNER TO of a " + kind.words().toLowerCase(Locale.ROOT), set.at());
+    }
+    return "ALTER " + kind.words();
+  }
+
+  /// Transfers a table, view or sequence to a role.
+  void changeOwner(QualifiedName name, RoleSpec owner) {
+    Relation found = ddl.view().find(name.parts());
+    if (found == null) {
+      throw DdlExecutor.undefinedRelation(name);
+    }
+    changeOwner((Descriptor) found, owner);
+  }
+
+  private void changeOwner(Descriptor object, RoleSpec owner) {
+    Owners.changeOwner(ddl.transaction(), ddl.session(), object, owner);
+  }
+}

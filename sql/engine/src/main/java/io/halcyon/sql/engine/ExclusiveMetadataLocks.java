@@ -1,0 +1,65 @@
+package io.halcyon.sql.engine;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The exclusive metadata locks of one transaction, which keep other transactions off its tables
+/// (docs/adr/0048). Owned by the session's thread.
+final class ExclusiveMetadataLocks implements AutoCloseable {
+  private final DistributedSqlEngine engine;
+  private final BooleanSupplier locking;
+  private @Nullable SchemaChangeBarrier barrier;
+
+  /// Set if the locks were taken to escalate a retry: the time by which the transaction should be
+  /// done.
+  private volatile @Nullable Long retryDeadlineNanos;
+
+  /// @param locking whether the transaction is waiting for row locks; called by any thread
+  ExclusiveMetadataLocks(DistributedSqlEngine engine, BooleanSupplier locking) {
+    this.engine = engine;
+    this.locking = locking;
+  }
+
+  SchemaChangeBarrier barrier() {
+    if (barrier == null) {
+      barrier = engine.newSchemaChangeBarrier(this::mayBeDeadlocked);
+    }
+    return barrier;
+  }
+
+  /// Returns whether any lock may be held, including those of a statement that has since failed.
+  boolean mayBeHeld() {
+    return barrier != null;
+  }
+
+  boolean holds(List<Integer> tables) {
+    return barrier != null && barrier.holds(tables);
+  }
+
+  /// Holds the locks until the commit, unless the transaction takes much longer than expected.
+  void holdForRetry(Duration expected) {
+    retryDeadlineNanos = engine.clock().monotonicNanos() + expected.toNanos();
+  }
+
+  boolean isHeldForRetry() {
+    return retryDeadlineNanos != null;
+  }
+
+  /// Returns whether the transaction may be waiting for one that waits for these locks. Any thread
+  /// may call it.
+  private boolean mayBeDeadlocked() {
+    Long until = retryDeadlineNanos;
+    return until == null ? locking.getAsBoolean() : engine.clock().monotonicNanos() - until > 0;
+  }
+
+  @Override
+  public void close() {
+    SchemaChangeBarrier made = barrier;
+    barrier = null;
+    if (made != null) {
+      made.close();
+    }
+  }
+}

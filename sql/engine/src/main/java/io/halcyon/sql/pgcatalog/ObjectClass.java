@@ -1,0 +1,60 @@
+package io.halcyon.sql.pgcatalog;
+
+import io.halcyon.sql.error.SqlError;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/// The kinds of object that `classid` columns refer to, each with the catalog columns that identify
+/// an object. A column name is empty if the catalog has no such column.
+enum ObjectClass {
+  RELATION("pg_class", "relname", "relnamespace", ""),
+  TYPE("pg_type", "typname", "typnamespace", ""),
+  FUNCTION("pg_proc", "proname", "pronamespace", ""),
+  COLLATION("pg_collation", "collname", "collnamespace", ""),
+  CONSTRAINT("pg_constraint", "conname", "connamespace", "conrelid"),
+  DEFAULT_VALUE("pg_attrdef", "adnum", "", "adrelid"),
+  RULE("pg_rewrite", "rulename", "", "ev_class"),
+  TRIGGER("pg_trigger", "tgname", "", "tgrelid"),
+  POLICY("pg_policy", "polname", "", "polrelid"),
+  DEFAULT_ACL("pg_default_acl", "defaclobjtype", "defaclnamespace", "defaclrole"),
+  SCHEMA("pg_namespace", "nspname", "", ""),
+  EXTENSION("pg_extension", "extname", "", ""),
+  LANGUAGE("pg_language", "lanname", "", ""),
+  ACCESS_METHOD("pg_am", "amname", "", ""),
+  TABLESPACE("pg_tablespace", "spcname", "", ""),
+  DATABASE("pg_database", "datname", "", ""),
+  ROLE("pg_authid", "rolname", "", "");
+
+  final String table;
+  final String nameColumn;
+  final String schemaColumn;
+  final String parentColumn;
+
+  ObjectClass(String table, String nameColumn, String schemaColumn, String parentColumn) {
+    this.table = table;
+    this.nameColumn = nameColumn;
+    this.schemaColumn = schemaColumn;
+    this.parentColumn = parentColumn;
+  }
+
+  /// @throws SqlError 0A000 if no object class has that OID
+  static ObjectClass of(long oid) {
+    return Stream.of(values())
+        .filter(each -> each.oid() == oid)
+        .findAny()
+        .orElseThrow(() -> SqlError.unsupported("object class " + oid));
+  }
+
+  /// Returns the OID of its catalog.
+  long oid() {
+    return SystemTables.named(table).relation().id();
+  }
+
+  String noun() {
+    return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  }
+
+  ObjectAddress at(long id) {
+    return new ObjectAddress(this, id, 0);
+  }
+}

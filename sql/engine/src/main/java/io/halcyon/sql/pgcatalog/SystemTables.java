@@ -1,0 +1,234 @@
+package io.halcyon.sql.pgcatalog;
+
+import io.halcyon.sql.access.AccessPath;
+import io.halcyon.sql.access.JoinAccess;
+import io.halcyon.sql.access.RowLocker;
+import io.halcyon.sql.access.Tables;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.bound.TopN;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionServices.SequencePosition;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.evaluate.Conjunction;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.evaluate.GroupStates;
+import io.halcyon.sql.statistics.TableProfile;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import io.halcyon.sql.value.Vector;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.DoublePredicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Reads system tables, and delegates all other tables to storage. An instance serves one
+/// statement.
+public final class SystemTables implements Tables {
+  private static final List<SystemTable> ALL =
+      Stream.of(
+              PgRelations.tables(),
+              PgConstraints.tables(),
+              PgDependencies.tables(),
+              PgTypes.tables(),
+              PgOperatorClasses.tables(),
+              PgSharedDependencies.tables(),
+              PgTextSearch.tables(),
+              PgSettings.tables(),
+              PgInitialPrivileges.tables(),
+              PgEncodings.tables(),
+              PgFunctions.tables(),
+              PgServer.tables(),
+              PgViews.tables(),
+              PgDefaultAcl.tables(),
+              PgExtensions.tables(),
+              PgTriggers.tables(),
+              PgPartitions.tables(),
+              PgPolicies.tables(),
+              PgSession.tables(),
+              PgStatistics.tables(),
+              PgStatTables.tables(),
+              PgStatDatabases.tables(),
+              PgStatStatements.tables(),
+              IndexAdvice.tables(),
+              PgEmpty.tables(),
+              PgLocks.tables(),
+              JobRows.tables(),
+              ActivityRows.tables(),
+              InformationSchema.tables(),
+              InformationTablePrivileges.tables(),
+              InformationColumns.tables(),
+              InformationTypeUsage.tables(),
+              InformationDependencies.tables(),
+              InformationObjectPrivileges.tables(),
+              InformationConstraints.tables())
+          .flatMap(List::stream)
+          .toList();
+  private static final Map<Long, SystemTable> BY_ID = new HashMap<>();
+  private static final Map<String, Map<String, RelationDescriptor>> BY_NAME = new HashMap<>();
+
+  static {
+    for (SystemTable table : ALL) {
+      RelationDescriptor relation = table.relation();
+      BY_ID.put(relation.id(), table);
+      BY_NAME
+          .computeIfAbsent(relation.schema(), _ -> new HashMap<>())
+          .put(relation.name(), relation);
+    }
+  }
+
+  private final Tables stored;
+  private final Supplier<CatalogSnapshot> catalog;
+  // Caches the rows of each table read, because a join may open a table repeatedly.
+  private final Map<Long, Batch> read = new HashMap<>();
+
+  /// @param stored reads all other tables
+  public SystemTables(Tables stored, Supplier<CatalogSnapshot> catalog) {
+    this.stored = stored;
+    this.catalog = catalog;
+  }
+
+  static List<SystemTable> all() {
+    return ALL;
+  }
+
+  /// @param name a name in `pg_catalog` if it begins with `pg_`, otherwise in `information_schema`
+  static SystemTable named(String name) {
+    String schema = name.startsWith("pg_") ? "pg_catalog" : "information_schema";
+    RelationDescriptor relation =
+        Objects.requireNonNull(BY_NAME.getOrDefault(schema, Map.of()).get(name), name);
+    return Objects.requireNonNull(BY_ID.get(relation.id()));
+  }
+
+  /// Returns a system table by its OID; null if there is none.
+  public static @Nullable RelationDescriptor find(long oid) {
+    SystemTable table = BY_ID.get(oid);
+    return table == null ? null : table.relation();
+  }
+
+  /// Returns all system tables, by schema and name.
+  public static Map<String, Map<String, RelationDescriptor>> byName() {
+    return BY_NAME;
+  }
+
+  @Override
+  public TableProfile profile(RelationDescriptor relation) {
+    return stored.profile(relation);
+  }
+
+  @Override
+  public List<AccessPath> paths(TableAccess access) {
+    if (!access.relation().kind().computed()) {
+      return stored.paths(access);
+    }
+    return List.of(
+        new AccessPath(
+            "Seq Scan", 0, false, 100.0 / (1 + access.conditions().size()), 100, List.of()));
+  }
+
+  @Override
+  public boolean readsFreely() {
+    return stored.readsFreely();
+  }
+
+  @Override
+  public @Nullable AccessPath nearestPath(TableAccess access, TopN topN) {
+    return stored.nearestPath(access, topN);
+  }
+
+  @Override
+  public boolean joinsAtShards() {
+    return stored.joinsAtShards();
+  }
+
+  @Override
+  public @Nullable BatchSource openJoined(JoinAccess access, EvaluationContext context) {
+    return stored.openJoined(access, context);
+  }
+
+  @Override
+  public List<BoundExpression> bounding(TableAccess access, AccessPath path) {
+    return access.relation().kind().computed() ? List.of() : stored.bounding(access, path);
+  }
+
+  @Override
+  public BatchSource openWhile(
+      TableAccess access, AccessPath path, DoublePredicate goesOn, EvaluationContext context) {
+    return access.relation().kind().computed()
+        ? open(access, path, context)
+        : stored.openWhile(access, path, goesOn, context);
+  }
+
+  @Override
+  public BatchSource openGrouped(
+      TableAccess access, AccessPath path, GroupStates groups, EvaluationContext context) {
+    return access.relation().kind().computed()
+        ? open(access, path, context)
+        : stored.openGrouped(access, path, groups, context);
+  }
+
+  @Override
+  public BatchSource openRanked(
+      TableAccess access, AccessPath path, TopN topN, EvaluationContext context) {
+    return access.relation().kind().computed()
+        ? open(access, path, context)
+        : stored.openRanked(access, path, topN, context);
+  }
+
+  @Override
+  public boolean takes(TableAccess.RowLock lock) {
+    return stored.takes(lock);
+  }
+
+  @Override
+  public boolean locksOnRead(TableAccess access) {
+    return stored.locksOnRead(access);
+  }
+
+  @Override
+  public RowLocker locker(TableAccess access, EvaluationContext context) {
+    return stored.locker(access, context);
+  }
+
+  @Override
+  public BatchSource open(TableAccess access, AccessPath path, EvaluationContext context) {
+    RelationDescriptor relation = access.relation();
+    if (!relation.kind().computed()) {
+      return stored.open(access, path, context);
+    }
+    List<OutputColumn> columns = relation.outputs();
+    Batch rows =
+        read.computeIfAbsent(relation.id(), id -> Batches.of(rows(id, context.session()), columns));
+    if (rows.size() > 0) {
+      rows = Conjunction.folded(access.conditions(), columns.size(), context).filter(rows, context);
+    }
+    List<Vector> wanted = new ArrayList<>();
+    for (int column : access.columns()) {
+      wanted.add(rows.columns().get(column));
+    }
+    return BatchSource.of(new Batch(rows.size(), wanted));
+  }
+
+  private List<@Nullable Object[]> rows(long id, SessionContext session) {
+    SystemTable table = BY_ID.get(id);
+    if (table != null) {
+      return table.rows(catalog.get(), session);
+    }
+    SequencePosition position = session.services().sequencePosition(id);
+    return List.<@Nullable Object[]>of(new Object[] {position.last(), 0L, position.called()});
+  }
+
+  /// Returns the catalog view in which stored SQL is resolved. It is the same for every reader.
+  public static CatalogView viewForStoredSql(CatalogSnapshot catalog) {
+    return new CatalogView(catalog, SessionContext.FOR_TEXTS.searchPath(), byName());
+  }
+}

@@ -1,0 +1,64 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.text.scalar.Calendar;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import org.jspecify.annotations.Nullable;
+
+/// Evaluates `AS OF SYSTEM TIME`, whose argument is a timestamp or an interval relative to now,
+/// such as `'-10s'`. Stateless.
+final class AsOfSystemTime {
+  private AsOfSystemTime() {}
+
+  /// Returns the time as a packed HLC timestamp.
+  static long timestamp(SqlSession session, Expression time) {
+    long micros = micros(session, time);
+    long millis = Math.floorDiv(micros, 1_000L) + Calendar.EPOCH_SECONDS * 1_000;
+    if (millis <= 0 || millis >= HlcTimestamp.millisOf(HlcTimestamp.MAX_PACKED)) {
+      throw new SqlError(
+          SqlState.INVALID_PARAMETER_VALUE, "the read timestamp must be in the past", time.at());
+    }
+    long within = Math.floorMod(micros, 1_000L);
+    return within == 0 ? HlcTimestamp.packMillis(millis) : HlcTimestamp.packMillis(millis + 1) - 1;
+  }
+
+  /// Returns the time in microseconds since 2000-01-01 UTC.
+  private static long micros(SqlSession session, Expression time) {
+    InternalQuery.ScalarResult given =
+        InternalQuery.run(session, "SELECT (" + Printer.print(time) + ")");
+    SqlType type = given.type();
+    @Nullable Object value = given.value();
+    if (type == null || value == null) {
+      throw new SqlError(
+          SqlState.INVALID_PARAMETER_VALUE, "AS OF SYSTEM TIME must not be null", time.at());
+    }
+    String text = TextFormats.write(type, value, session.context()).strip();
+    boolean fromNow = type.equals(Types.INTERVAL) || text.startsWith("-");
+    String sql = fromNow ? "SELECT now() + '%s'::interval" : "SELECT '%s'::timestamptz";
+    Object moment = InternalQuery.run(session, sql.formatted(text.replace("'", "''"))).value();
+    if (moment instanceof Long micros) {
+      return micros;
+    }
+    throw new SqlError(
+        SqlState.INVALID_PARAMETER_VALUE, "AS OF SYSTEM TIME: \"%s\"".formatted(text), time.at());
+  }
+
+  /// Sets the transaction's read timestamp if the statement has `AS OF SYSTEM TIME`.
+  static void applyTo(SqlSession session, Prepared prepared) {
+    Expression time = prepared.asOf();
+    if (time != null && session.state() == SqlSession.State.IMPLICIT) {
+      session.changeMode(session.defaultMode().asOf(timestamp(session, time)));
+    } else if (time != null) {
+      throw SqlError.unsupported("AS OF SYSTEM TIME within a transaction", time.at())
+          .withHint(
+              "Use BEGIN AS OF SYSTEM TIME to set the read timestamp of a whole transaction.");
+    }
+  }
+}

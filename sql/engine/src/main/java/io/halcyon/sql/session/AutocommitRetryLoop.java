@@ -1,0 +1,151 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.ast.RoutineStatement;
+import io.halcyon.sql.context.Client;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.session.PlpgsqlSqlExecutor.TypedValue;
+import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.value.Batch;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Runs statements to completion. Retries an autocommit statement after a serialization failure or
+/// deadlock, provided that nothing has been sent to the client. Owned by the session's thread.
+final class AutocommitRetryLoop {
+  private static final int RETRIES = 10;
+
+  /// Deadlocks are retried too: shards are prepared in parallel, so statements that would queue in
+  /// PostgreSQL can deadlock here.
+  private static final Set<String> RETRYABLE =
+      Set.of(SqlState.SERIALIZATION_FAILURE, SqlState.DEADLOCK_DETECTED);
+
+  private final SqlSession session;
+  private final Timeouts timeouts;
+
+  AutocommitRetryLoop(SqlSession session, Timeouts timeouts) {
+    this.session = session;
+    this.timeouts = timeouts;
+  }
+
+  /// A prepared statement with its parameter values.
+  ///
+  /// @param described whether the client has received the result's description and relies on it
+  record Invocation(Prepared prepared, @Nullable Object[] parameters, boolean described) {}
+
+  /// Runs a statement.
+  ///
+  /// @param retryable whether it is an autocommit statement, which may be retried
+  /// @param last whether the implicit transaction ends with it
+  void execute(Supplier<Invocation> statement, Client client, boolean retryable, boolean last) {
+    session.engine().markAdvisoryLocks();
+    for (int attempt = 0; ; attempt++) {
+      RetryableResultBuffer rows = new RetryableResultBuffer(client, retryable);
+      try {
+        session.beginImplicit();
+        if (retryable) {
+          session.engine().markAutocommit();
+        }
+        Invocation invocation = statement.get();
+        // The arguments of EXECUTE and the time of AS OF are evaluated by statements of the same
+        // transaction.
+        if (retryable && last && invocation.prepared().asOf() == null) {
+          session.engine().commitAfterNextStatement();
+        }
+        runAttempt(invocation, client, rows, last);
+        return;
+      } catch (SqlError e) {
+        prepareRetryOrThrow(e, retryable && !rows.isStreaming(), attempt, client);
+      }
+    }
+  }
+
+  /// Runs a `DO` or a `CALL`. It is retried only if it has not ended a transaction itself.
+  ///
+  /// @param parameters the parameters of a `CALL`
+  void executeRoutine(
+      RoutineStatement statement,
+      List<TypedValue> parameters,
+      Client client,
+      boolean retryable,
+      boolean last) {
+    session.engine().markAdvisoryLocks();
+    for (int attempt = 0; ; attempt++) {
+      PlpgsqlEnvironment environment = PlpgsqlEnvironment.of(session, client);
+      try {
+        session.beginImplicit();
+        PlpgsqlSqlExecutor.Result result =
+            session.engine().runAsUnit(() -> run(statement, parameters, environment));
+        if (last) {
+          session.commitImplicit();
+        }
+        session.sendNotices(client);
+        Batch row = result.first();
+        if (row != null) {
+          client.columns(result.columns());
+          client.rows(result.columns(), row);
+        }
+        client.done(statement instanceof RoutineStatement.Do ? "DO" : "CALL");
+        return;
+      } catch (SqlError e) {
+        prepareRetryOrThrow(e, retryable && !environment.hasEndedTransaction(), attempt, client);
+      }
+    }
+  }
+
+  private static PlpgsqlSqlExecutor.Result run(
+      RoutineStatement statement, List<TypedValue> parameters, PlpgsqlEnvironment environment) {
+    if (statement instanceof RoutineStatement.Do block) {
+      PlpgsqlInterpreter.run(block, environment);
+      return PlpgsqlSqlExecutor.Result.NONE;
+    }
+    return ProcedureCall.of(
+            (RoutineStatement.CallProcedure) statement, environment, parameters, null)
+        .run();
+  }
+
+  private void prepareRetryOrThrow(SqlError e, boolean retryable, int attempt, Client client) {
+    if (!retryable
+        || attempt == RETRIES
+        || !RETRYABLE.contains(e.sqlState())
+        || !session.engine().revertAdvisoryLocks()) {
+      session.sendNotices(client);
+      throw e;
+    }
+    session.statistics().retried(e);
+    session.prepareRetry();
+    timeouts.backOff(attempt);
+  }
+
+  private void runAttempt(
+      Invocation statement, Client client, RetryableResultBuffer buffer, boolean last) {
+    if (!statement.prepared().onlyReads()) {
+      client.mayWrite();
+    }
+    try (Rows rows = session.open(statement)) {
+      long count = 0;
+      if (statement.prepared().returnsRows()) {
+        Batch batch = rows.next();
+        buffer.columns(rows.columns());
+        while (batch != null) {
+          buffer.add(batch);
+          count += batch.size();
+          batch = rows.next();
+        }
+      }
+      if (last) {
+        session.commitImplicit();
+        Batch committed = rows.afterCommit();
+        if (committed != null) {
+          buffer.add(committed);
+        }
+      }
+      session.sendNotices(client);
+      buffer.flush();
+      client.done(session.statistics().completed(rows.tag(count)));
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.context.Client;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.plpgsql.Step;
+import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.storage.TransactionMode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The environment in which the body of a `DO`, procedure or function runs, shared with the
+/// procedures that it calls. Decides where notices go, and whether the body may end the transaction
+/// (docs/internals/sql-execution.md#functions). Owned by the session's thread.
+final class PlpgsqlEnvironment {
+  private final SqlSession session;
+  private final @Nullable Client client;
+  private final BiConsumer<String, SqlError> notices;
+  private final List<Rows> loops = new ArrayList<>();
+  // The number of enclosing scopes that forbid transaction control, and the number that hold a
+  // savepoint.
+  private int atomic;
+  private int guarded;
+  private boolean ended;
+
+  private PlpgsqlEnvironment(
+      SqlSession session,
+      @Nullable Client client,
+      BiConsumer<String, SqlError> notices,
+      boolean mayEnd) {
+    this.session = session;
+    this.client = client;
+    this.notices = notices;
+    this.atomic = mayEnd ? 0 : 1;
+  }
+
+  /// Returns the environment of a client's top-level statement, which is about to begin. Notices go
+  /// to the client immediately.
+  static PlpgsqlEnvironment of(SqlSession session, Client client) {
+    return new PlpgsqlEnvironment(
+        session,
+        client,
+        (level, notice) -> session.settings().notice(client, level, notice),
+        session.state() == SqlSession.State.IDLE);
+  }
+
+  /// Returns the environment of a function, whose notices are added to those of the calling
+  /// statement.
+  static PlpgsqlEnvironment of(SqlSession session, Notices notices) {
+    return new PlpgsqlEnvironment(session, null, notices::add, false);
+  }
+
+  SqlSession session() {
+    return session;
+  }
+
+  /// Returns the client that gets the notices after each statement; null if the enclosing statement
+  /// sends them.
+  @Nullable Client client() {
+    return client;
+  }
+
+  void notice(String level, SqlError notice) {
+    notices.accept(level, notice);
+  }
+
+  /// Runs work that must not end the transaction.
+  <R extends @Nullable Object> R atomically(Supplier<R> work) {
+    atomic++;
+    try {
+      return work.get();
+    } finally {
+      atomic--;
+    }
+  }
+
+  /// Runs work inside a subtransaction, which the caller rolls back to a savepoint on failure.
+  <R extends @Nullable Object> R inSubtransaction(Supplier<R> work) {
+    guarded++;
+    try {
+      return work.get();
+    } finally {
+      guarded--;
+    }
+  }
+
+  /// Registers the rows of a loop, so that they survive the end of the transaction. Running the
+  /// result unregisters them.
+  Runnable registerLoop(Rows rows) {
+    loops.add(rows);
+    return () -> loops.remove(rows);
+  }
+
+  /// Ends the transaction, and begins another.
+  ///
+  /// @throws SqlError 2D000 if transaction control is not allowed here
+  void endTransaction(Step.End end) {
+    if (atomic > 0) {
+      throw new SqlError(
+              SqlState.INVALID_TRANSACTION_TERMINATION, "invalid transaction termination")
+          .withHint(
+              "Transaction control is allowed only in DO blocks and procedures, outside "
+                  + "explicit transactions, functions, and procedures with SET or SECURITY DEFINER.");
+    }
+    if (guarded > 0) {
+      throw new SqlError(
+          SqlState.INVALID_TRANSACTION_TERMINATION,
+          "cannot %s while a subtransaction is active"
+              .formatted(end.commit() ? "commit" : "roll back"));
+    }
+    loops.forEach(session.engine()::detach);
+    TransactionMode was = session.mode();
+    if (end.commit()) {
+      session.commit();
+    } else {
+      session.rollback();
+    }
+    ended = true;
+    session.beginNext(end.chain() ? was : session.defaultMode());
+  }
+
+  /// Returns whether the body has ended a transaction, so that it cannot be retried.
+  boolean hasEndedTransaction() {
+    return ended;
+  }
+}

@@ -1,0 +1,94 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.ast.RoutineStatement;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.context.Client;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.monitor.StatementText;
+import io.halcyon.sql.parser.Script;
+import io.halcyon.sql.parser.Scripts;
+import io.halcyon.sql.statement.EngineSession;
+import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.type.SqlType;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A statement that is executed repeatedly with different parameters. It is parsed once, and
+/// prepared again only when the catalog has changed. Unlike a client's named prepared statement, it
+/// may then have different columns. Owned by the session's thread.
+public final class ReusableStatement {
+  private final Statement statement;
+  private final StatementText text;
+  private final List<SqlType> declared;
+  private @Nullable Prepared prepared;
+
+  private ReusableStatement(Statement statement, StatementText text, List<SqlType> declared) {
+    this.statement = statement;
+    this.text = text;
+    this.declared = declared;
+  }
+
+  /// Parses the text of one statement, which must be a `CALL` or a statement that the engine runs
+  /// rather than the session.
+  ///
+  /// @param declared the types of the first parameters; `unknown` for those to infer
+  /// @throws SqlError if the text is anything else
+  public static ReusableStatement of(String sql, List<SqlType> declared) {
+    Script script = Scripts.parse(sql);
+    if (script.parts().size() != 1) {
+      throw new SqlError(
+          SqlState.SYNTAX_ERROR, "a text with parameters must have exactly one statement");
+    }
+    Statement statement = script.statements().getFirst();
+    if (UtilityStatements.isUtility(statement)
+        && !(statement instanceof RoutineStatement.CallProcedure)) {
+      throw new SqlError(
+          SqlState.UNDEFINED_PARAMETER, "a statement of this kind takes no parameters");
+    }
+    return new ReusableStatement(
+        statement, StatementText.of(sql, script.parts().getFirst()), List.copyOf(declared));
+  }
+
+  /// Runs the statement as a complete message. When this returns or throws, no implicit transaction
+  /// is in progress.
+  ///
+  /// @param parameters returns the parameter values, in the physical representation of the given
+  ///   types
+  public void run(
+      SqlSession session, Function<List<SqlType>, @Nullable Object[]> parameters, Client client) {
+    session.statistics().begin(statement, text).run(() -> execute(session, parameters, client));
+  }
+
+  private void execute(
+      SqlSession session, Function<List<SqlType>, @Nullable Object[]> parameters, Client client) {
+    if (!UtilityStatements.isUtility(statement)) {
+      session.runAsMessage(
+          () -> {
+            Prepared now = prepared(session.engine(), session.context());
+            return new AutocommitRetryLoop.Invocation(
+                now, parameters.apply(now.parameters()), false);
+          },
+          client);
+      return;
+    }
+    try {
+      List<SqlType> types = session.utilityStatements().parameters(statement, declared);
+      session.utilityStatements().run(statement, types, parameters.apply(types), client, true);
+    } catch (SqlError e) {
+      session.onStatementFailed();
+      throw e;
+    }
+  }
+
+  private Prepared prepared(EngineSession engine, SessionContext context) {
+    Prepared known = prepared;
+    if (known == null || !engine.isCurrent(known, context)) {
+      known = engine.prepare(statement, declared, context);
+      prepared = known;
+    }
+    return known;
+  }
+}

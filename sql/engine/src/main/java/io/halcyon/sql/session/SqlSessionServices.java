@@ -1,0 +1,234 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.Routine;
+import io.halcyon.sql.context.AuditAndQuotaHook;
+import io.halcyon.sql.context.ClusterLocks;
+import io.halcyon.sql.context.SecurityContext;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.Sessions;
+import io.halcyon.sql.context.TriggerContext;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.pgcatalog.DeparsingServices;
+import io.halcyon.sql.settings.SettingValues;
+import io.halcyon.sql.settings.Settings;
+import io.halcyon.sql.statement.EngineSession;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The services that the SQL session, as opposed to the engine, provides to the functions of one
+/// statement. Owned by the session's thread.
+final class SqlSessionServices implements DeparsingServices {
+  private final SqlSession session;
+  private final EngineSession engine;
+  private final Settings settings;
+  private final Identity identity;
+  private final SecurityContext securityContext;
+  private final Sessions sessions;
+  private final Notices notices;
+  private final @Nullable Variables variables;
+  private @Nullable Map<Integer, SortedSet<Integer>> blockers;
+  private @Nullable ClusterLocks locks;
+
+  // The security context in which the statement's functions run.
+  private SecurityContext calling;
+
+  SqlSessionServices(
+      SqlSession session, Sessions sessions, Notices notices, @Nullable Variables variables) {
+    this.variables = variables;
+    this.session = session;
+    this.notices = notices;
+    this.sessions = sessions;
+    this.engine = session.engine();
+    this.settings = session.settings();
+    this.identity = session.identity();
+    this.securityContext = settings.parsed().securityContext();
+    this.calling = securityContext;
+  }
+
+  @Override
+  public BoundQuery.@Nullable TransitionTable transitionTable(String name) {
+    return variables == null ? null : variables.table(name);
+  }
+
+  @Override
+  public @Nullable FunctionDescriptor runningFunction() {
+    return session.runningFunction;
+  }
+
+  @Override
+  public @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
+    return variables == null ? null : variables.value(name, required, at);
+  }
+
+  @Override
+  public boolean variablesHideColumns() {
+    return variables != null && variables.hideColumns();
+  }
+
+  @Override
+  public @Nullable Object run(
+      Routine routine, @Nullable Object[] arguments, @Nullable TriggerContext triggerContext) {
+    Supplier<@Nullable Object> body =
+        () ->
+            FunctionRunner.run(
+                PlpgsqlEnvironment.of(session, notices), routine, arguments, triggerContext);
+    String role = triggerContext == null ? null : triggerContext.role();
+    SecurityContext wanted = role == null ? calling : definer(role);
+    // A cursor's statement may resume inside a later statement that has other privileges.
+    return wanted.equals(settings.parsed().securityContext())
+        ? this.<@Nullable Object>followingRole(body)
+        : settings.<@Nullable Object>runAs(wanted, body);
+  }
+
+  @Override
+  public @Nullable CatalogView lastCatalogView() {
+    return engine.names().lastCatalogView();
+  }
+
+  @Override
+  public List<NamedCursor> cursors() {
+    return session.cursors().list();
+  }
+
+  @Override
+  public List<NamedStatement> preparedStatements() {
+    return session.named().list();
+  }
+
+  @Override
+  public @Nullable String roleName(long oid, SessionContext context) {
+    return engine.names().roleName(oid, context);
+  }
+
+  @Override
+  public @Nullable String setting(String name) {
+    return settings.find(name);
+  }
+
+  @Override
+  public @Nullable String relationName(long oid) {
+    return engine.names().relationName(oid);
+  }
+
+  @Override
+  public @Nullable String typeName(long oid, int modifier) {
+    return engine.names().typeName(oid, modifier);
+  }
+
+  @Override
+  public @Nullable String schemaName(long oid) {
+    return engine.names().schemaName(oid);
+  }
+
+  @Override
+  public String set(String name, @Nullable String value, boolean local) {
+    return followingRole(() -> change(name, value, local));
+  }
+
+  /// Runs work that may set the role. The statement's later function calls use the new role;
+  /// otherwise they would keep privileges that the statement has given up.
+  private <R extends @Nullable Object> R followingRole(Supplier<R> work) {
+    boolean own = calling.equals(settings.parsed().securityContext());
+    R result = work.get();
+    if (own) {
+      calling = settings.parsed().securityContext();
+    }
+    return result;
+  }
+
+  private String change(String name, @Nullable String value, boolean local) {
+    if (local) {
+      settings.setLocal(name, value == null ? settings.initial(name) : value);
+    } else if (value == null) {
+      settings.reset(name);
+    } else {
+      settings.set(name, value);
+    }
+    return SettingValues.formatForShow(name, settings.get(name));
+  }
+
+  @Override
+  public boolean reloadSettings() {
+    List<String> missing = settings.system().awaitRouters();
+    missing.forEach(server ->
+        notice(new SqlError(SqlState.WARNING, server + " has not confirmed the settings")));
+    return missing.isEmpty();
+  }
+
+  @Override
+  public List<Setting> settings() {
+    return settings.list();
+  }
+
+  @Override
+  public SecurityContext securityContext() {
+    return securityContext;
+  }
+
+  @Override
+  public boolean authenticated() {
+    return identity.authenticated();
+  }
+
+  @Override
+  public AuditAndQuotaHook auditHook() {
+    return identity.auditHook();
+  }
+
+  @Override
+  public void notice(SqlError notice) {
+    notices.add(notice);
+  }
+
+  @Override
+  public Sessions sessions() {
+    return sessions;
+  }
+
+  @Override
+  public List<Integer> blockers(int processId) {
+    if (blockers == null) {
+      blockers = sessions.blockers();
+    }
+    return List.copyOf(blockers.getOrDefault(processId, Collections.emptySortedSet()));
+  }
+
+  @Override
+  public ClusterLocks clusterLocks() {
+    if (locks == null) {
+      locks = sessions.locks();
+    }
+    return locks;
+  }
+
+  @Override
+  public int processId() {
+    return identity.processId();
+  }
+
+  @Override
+  public <R> R runAs(String role, SessionContext own, Function<SessionContext, R> work) {
+    return settings.runAs(definer(role), () -> work.apply(session.context(null)));
+  }
+
+  @Override
+  public <R> R confinedTo(String role, SessionContext own, Function<SessionContext, R> work) {
+    return settings.runAs(
+        definer(role), () -> settings.runAndRestore(() -> work.apply(session.context(null))));
+  }
+
+  private SecurityContext definer(String role) {
+    return new SecurityContext(role, identity.user(), SecurityContext.Reason.DEFINER);
+  }
+}

@@ -1,0 +1,113 @@
+package io.halcyon.simulation;
+
+import io.halcyon.core.failure.InvariantViolation;
+import io.halcyon.core.id.Incarnation;
+import io.halcyon.core.id.NodeId;
+import io.halcyon.txn.floor.Floor;
+import io.halcyon.txn.floor.Grantors;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/// Checks the steps of the floor's proof. A broken step shows in far more runs than the stale read
+/// that it permits.
+final class FloorOracle {
+  private final SimulatedCluster cluster;
+  // The greatest timestamp shown under each set of members.
+  private final Map<Set<Incarnation>, Long> shownByMembers = new HashMap<>();
+  private Grantors committed = Grantors.NONE;
+  private long floorMax;
+
+  FloorOracle(SimulatedCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  /// A node has computed a quorum floor, and could show anything up to it.
+  void computed(long floor) {
+    if (floor <= floorMax) {
+      return;
+    }
+    floorMax = floor;
+    if (!committed.needsMemberFloor() && floor > committed.minHlc()) {
+      check(
+          majority(
+              committed.current(),
+              id -> {
+                NodeProcess node = cluster.machine(id).running();
+                return node == null || node.hlc().peek() >= floor;
+              }),
+          "floor above the clocks of most grantors",
+          floor);
+    }
+  }
+
+  /// The system shard has committed a configuration.
+  void committed(Grantors grantors) {
+    if (grantors.epoch() > committed.epoch()) {
+      committed = grantors;
+    }
+  }
+
+  /// Checks a node that may assign timestamps now.
+  void serving(NodeProcess node) {
+    check(node.hlc().peek() >= floorMax, "serves below a floor", node.id());
+    Grantors own = node.lease().grantors();
+    check(
+        own.epoch() >= committed.epoch() - (committed.joint() ? 2 : 1),
+        "serves under replaced grantors",
+        node.id());
+    check(
+        node.hlc().peek() >= own.minHlc(), "serves below the clock of former grantors", node.id());
+    Predicate<NodeId> lists =
+        id -> {
+          NodeProcess grantor = cluster.machine(id).running();
+          return grantor == null || !grantor.lease().omits(node.id());
+        };
+    check(
+        majority(own.current(), lists) && majority(own.next(), lists),
+        "serves although most grantors omit it",
+        node.id());
+  }
+
+  /// A version was shown after a member floor with these members had passed it.
+  void shown(Set<Incarnation> members, long timestamp) {
+    shownByMembers.merge(members, timestamp, Math::max);
+  }
+
+  /// Checks that the introductions alone have told a newcomer what was shown without it, if a
+  /// member that knew has replied in the last round.
+  void introduced(Incarnation newcomer, Set<Incarnation> lastRound, long repliedMax) {
+    shownByMembers.forEach((members, shown) ->
+        check(
+            repliedMax >= shown
+                || members.contains(newcomer)
+                || Collections.disjoint(members, lastRound),
+            "introductions missed a shown version",
+            newcomer));
+  }
+
+  /// Checks that a member floor includes a live incarnation of which its node has been told.
+  void learned(Floor floor, Incarnation member) {
+    check(
+        floor.has(member) || cluster.oracle().gone(member),
+        "a registered node is not in the floor",
+        member);
+  }
+
+  private static boolean majority(List<NodeId> nodes, Predicate<NodeId> test) {
+    int count = 0;
+    for (NodeId node : nodes) {
+      count += test.test(node) ? 1 : 0;
+    }
+    return nodes.isEmpty() || count > nodes.size() / 2;
+  }
+
+  private static void check(boolean holds, String broken, Object where) {
+    if (!holds) {
+      throw new InvariantViolation(broken + ": " + where);
+    }
+  }
+}

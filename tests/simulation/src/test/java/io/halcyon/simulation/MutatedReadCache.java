@@ -1,0 +1,61 @@
+package io.halcyon.simulation;
+
+import io.halcyon.txn.cache.ReadCache;
+import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Owner;
+import io.halcyon.txn.record.Span;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Wraps the production timestamp cache, and applies its mutations.
+final class MutatedReadCache implements ReadCache {
+  private static final int REMEMBERED = 4;
+
+  private final TxnSimulationContext context;
+  private final ReadCache cache;
+  private final Supplier<@Nullable Request> evaluating;
+  private int noted;
+
+  MutatedReadCache(
+      TxnSimulationContext context, ReadCache cache, Supplier<@Nullable Request> evaluating) {
+    this.context = context;
+    this.cache = cache;
+    this.evaluating = evaluating;
+  }
+
+  @Override
+  public void recordRead(Key key, long readAt, @Nullable Owner reader) {
+    if (!forgets()) {
+      cache.recordRead(key, readAt, reader);
+    }
+  }
+
+  @Override
+  public void recordRead(Span span, long readAt, @Nullable Owner reader) {
+    boolean range = !span.isPoint();
+    boolean lost =
+        context.hasMutation(TxnMutation.READS_NOT_NOTED)
+            || (range && context.hasMutation(TxnMutation.RANGES_NOT_NOTED))
+            || (context.hasMutation(TxnMutation.JOINED_ROWS_NOT_NOTED)
+                && evaluating.get() instanceof Request.Read read
+                && read.join() != null
+                && !read.spans().contains(span));
+    if (!lost && !forgets()) {
+      cache.recordRead(span, readAt, reader);
+    }
+  }
+
+  private boolean forgets() {
+    noted++;
+    return context.hasMutation(TxnMutation.CACHE_FORGETS) && noted % REMEMBERED == 0;
+  }
+
+  @Override
+  public long latest(Key key, Owner writer, long atLeast) {
+    boolean decides = evaluating.get() instanceof Request.Commit;
+    return decides && context.hasMutation(TxnMutation.DECISION_IGNORES_PUSHES)
+        ? atLeast
+        : cache.latest(key, writer, atLeast);
+  }
+}

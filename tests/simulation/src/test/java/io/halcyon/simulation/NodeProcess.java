@@ -1,0 +1,306 @@
+package io.halcyon.simulation;
+
+import io.halcyon.core.hlc.ClockConfig;
+import io.halcyon.core.hlc.HlcBound;
+import io.halcyon.core.hlc.HlcClock;
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.id.Incarnation;
+import io.halcyon.core.id.NodeId;
+import io.halcyon.core.id.ShardId;
+import io.halcyon.txn.floor.Floor;
+import io.halcyon.txn.floor.Grantors;
+import io.halcyon.txn.liveness.LeaseHolder;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A node's process: its hybrid clock, its membership and its replicas. Dies in a crash.
+final class NodeProcess {
+  /// How far beyond physical time the clock's durable bound is moved, once it must be.
+  private static final long HLC_BOUND_LEAD_MILLIS = 100;
+
+  /// How long an answer may be held back by the floor.
+  private static final long HELD_BACK_MAX_NANOS = 3_000 * Scheduler.MILLI;
+
+  private final SimulatedCluster cluster;
+  private final Machine machine;
+  private final SimulatedProcess process = new SimulatedProcess();
+  private final HlcClock hlc;
+  private final LeaseHolder liveness = new LeaseHolder();
+  private final SimulatedLeases lease;
+  private final SimulatedAggregation aggregation;
+  private final Membership membership;
+  private final Map<ShardId, DataReplica> replicas = new TreeMap<>();
+  private final Map<ShardId, TxnReplica> txnReplicas = new TreeMap<>();
+  private @Nullable SystemReplica system;
+
+  NodeProcess(SimulatedCluster cluster, Machine machine) {
+    this.cluster = cluster;
+    this.machine = machine;
+    Settings settings = cluster.settings();
+    ClockConfig config =
+        new ClockConfig(
+            Duration.ofMillis(settings.clockOffsetMillis()),
+            Duration.ofMillis(settings.boundLeadMillis()));
+    this.hlc = new HlcClock(machine.clock(), config, new DiskBound());
+    this.lease = new SimulatedLeases(cluster, this);
+    this.aggregation = new SimulatedAggregation(cluster, this);
+    this.membership = new Membership(cluster, this);
+  }
+
+  void start() {
+    for (RaftMember raft : machine.rafts().values()) {
+      if (raft.shard().equals(ShardId.SYSTEM)) {
+        SystemReplica replica = new SystemReplica(cluster, this, raft);
+        system = replica;
+        raft.start(process, replica);
+      } else {
+        startData(raft);
+      }
+    }
+    membership.start();
+    if (cluster.hasMutation(ProtocolMutation.START_BEFORE_REGISTRATION)) {
+      lease.start(cluster.firstGrantors());
+    }
+  }
+
+  void startData(RaftMember raft) {
+    TxnSimulationContext context = cluster.transactions();
+    if (context == null) {
+      DataReplica replica = new DataReplica(cluster, this, raft);
+      replicas.put(raft.shard(), replica);
+      raft.start(process, replica);
+    } else {
+      TxnReplica replica = new TxnReplica(cluster, context, this, raft);
+      txnReplicas.put(raft.shard(), replica);
+      raft.start(process, replica);
+    }
+  }
+
+  /// Returns whether operations may begin here now.
+  boolean serving() {
+    Grantors grantors = lease.grantors();
+    if (cluster.hasMutation(ProtocolMutation.SERVE_WITHOUT_TIMESTAMP_LEASE)) {
+      return member();
+    }
+    return (!grantors.needsMemberFloor() || member()) && (!grantors.enabled() || lease.valid());
+  }
+
+  /// Returns whether the node is active and holds its liveness lease.
+  boolean member() {
+    return membership.active() && liveness.valid(machine.clock().monotonicNanos());
+  }
+
+  /// Rule C2 and C3 at an answer: waits for the floor, then checks the lease, then answers.
+  ///
+  /// @param shown the timestamp of the version that the answer depends on
+  /// @param session the lease's session when the operation began
+  void show(long shown, long session, Runnable answer) {
+    long since = cluster.scheduler().now();
+    later(() -> awaitFloor(shown, session, since, answer));
+  }
+
+  private void awaitFloor(long shown, long session, long sinceNanos, Runnable answer) {
+    Floor floor = membership.floor();
+    if (hlc.peek() < shown) {
+      hlc.merge(shown);
+    }
+    Grantors grantors = lease.grantors();
+    boolean byMembers =
+        !grantors.needsMemberFloor()
+            || (floor != null && floor.passed(shown, hlc.peek()))
+            || cluster.hasMutation(ProtocolMutation.FORGET_FLOOR)
+            || (grantors.enabled()
+                && cluster.hasMutation(ProtocolMutation.UPGRADE_DROPS_MEMBER_FLOOR));
+    boolean byQuorum =
+        !grantors.enabled()
+            || lease.floor().passed(shown, hlc.peek())
+            || cluster.hasMutation(ProtocolMutation.QUORUM_FLOOR_NOT_AWAITED);
+    if (byMembers && byQuorum) {
+      Set<Incarnation> members =
+          floor != null && grantors.needsMemberFloor() ? floor.members() : Set.of();
+      later(() -> checkLease(shown, session, members, answer));
+    } else if (cluster.scheduler().now() - sinceNanos < HELD_BACK_MAX_NANOS) {
+      ping(shown);
+      if (cluster.floorMode() != FloorMode.MEMBERS && cluster.scheduler().chance(0.2)) {
+        lagging(shown).forEach(this::askThroughRelay);
+      }
+      soon(() -> awaitFloor(shown, session, sinceNanos, answer));
+    }
+  }
+
+  private void checkLease(long shown, long session, Set<Incarnation> members, Runnable answer) {
+    if (session == SimulatedLeases.NO_SESSION
+        || liveness.holds(session, machine.clock().monotonicNanos())
+        || cluster.hasMutation(ProtocolMutation.LEASE_NOT_RECHECKED)) {
+      cluster.oracle().shown(this, shown);
+      cluster.floorOracle().shown(members, shown);
+      answer.run();
+    }
+  }
+
+  /// Tells those that have not been heard of at `timestamp` the own clock, and asks for theirs.
+  void ping(long timestamp) {
+    if (!aggregation.delegate(timestamp)) {
+      askClocks(lagging(timestamp));
+    }
+  }
+
+  void askClocks(Set<NodeId> nodes) {
+    for (NodeId member : nodes) {
+      send(cluster.machine(member), other -> other.send(machine, _ -> {}));
+    }
+  }
+
+  private Set<NodeId> lagging(long timestamp) {
+    Set<NodeId> lagging = lease.floor().lagging(timestamp, hlc.peek());
+    Floor floor = membership.floor();
+    if (floor != null && lease.grantors().needsMemberFloor()) {
+      floor.lagging(timestamp).forEach(member -> lagging.add(member.node()));
+    }
+    return lagging;
+  }
+
+  /// Asks for a node's clock through a third node, as `node.floor.ClockRelay` does.
+  private void askThroughRelay(NodeId member) {
+    Machine via =
+        cluster.machine(
+            new NodeId(1 + cluster.scheduler().random().nextInt(cluster.machines().size())));
+    send(
+        via,
+        relay -> {
+          if (cluster.hasMutation(ProtocolMutation.RELAY_OF_OWN_CLOCK)) {
+            relay.passOn(machine, member, relay.hlc.tick());
+            return;
+          }
+          relay.send(
+              cluster.machine(member),
+              asked -> {
+                long reading = asked.hlc.tick();
+                asked.send(via, back -> back.passOn(machine, member, reading));
+              });
+        });
+  }
+
+  private void passOn(Machine to, NodeId member, long reading) {
+    send(
+        to,
+        asker -> {
+          asker.lease.floor().recordClock(member, reading);
+          Floor floor = asker.membership.floor();
+          if (floor != null) {
+            floor.recordNodeClock(member, reading);
+          }
+        });
+  }
+
+  /// Sends a message that carries the own clock; the receiver merges it before anything else and
+  /// drops the message if it is too far ahead.
+  void send(Machine to, Consumer<NodeProcess> message) {
+    long sent = hlc.tick();
+    SimulatedLeases.Report report = lease.report();
+    Incarnation self = membership.self();
+    cluster
+        .network()
+        .send(
+            machine.id(),
+            to,
+            receiver -> {
+              if (receiver.hlc.merge(sent)) {
+                receiver.membership.heard(self, sent);
+                receiver.lease.heard(id(), sent, report);
+                receiver.aggregation.floorChanged();
+                message.accept(receiver);
+              }
+            });
+  }
+
+  /// Runs the next step of something after a pause, mostly a short one.
+  void later(Runnable step) {
+    cluster.scheduler().after(cluster.pause(), process, step);
+  }
+
+  /// Runs a step that waits for something once more.
+  void soon(Runnable step) {
+    cluster.scheduler().after(cluster.scheduler().between(2, 12), process, step);
+  }
+
+  /// Runs an action again and again.
+  void every(long millis, Runnable action) {
+    cluster
+        .scheduler()
+        .after(
+            cluster.scheduler().between(millis / 2, millis + millis / 2),
+            process,
+            () -> {
+              action.run();
+              every(millis, action);
+            });
+  }
+
+  NodeId id() {
+    return machine.id();
+  }
+
+  Machine machine() {
+    return machine;
+  }
+
+  SimulatedProcess process() {
+    return process;
+  }
+
+  HlcClock hlc() {
+    return hlc;
+  }
+
+  LeaseHolder liveness() {
+    return liveness;
+  }
+
+  SimulatedAggregation aggregation() {
+    return aggregation;
+  }
+
+  SimulatedLeases lease() {
+    return lease;
+  }
+
+  Membership membership() {
+    return membership;
+  }
+
+  @Nullable SystemReplica system() {
+    return system;
+  }
+
+  @Nullable DataReplica replica(ShardId shard) {
+    return replicas.get(shard);
+  }
+
+  @Nullable TxnReplica txnReplica(ShardId shard) {
+    return txnReplicas.get(shard);
+  }
+
+  /// Keeps the clock's bound on the machine's disk.
+  ///
+  /// The bound runs ahead of *physical* time: ahead of the clock itself it would be ratcheted up by
+  /// every restart.
+  private final class DiskBound implements HlcBound {
+    @Override
+    public long current() {
+      return cluster.hasMutation(ProtocolMutation.CLOCK_FORGETS_BOUND) ? 0 : machine.durableHlc();
+    }
+
+    @Override
+    public void ensureAbove(long packed) {
+      if (packed > machine.durableHlc()) {
+        long ahead = HlcTimestamp.packMillis(machine.clock().millis() + HLC_BOUND_LEAD_MILLIS);
+        machine.persistHlc(Math.max(packed, ahead));
+      }
+    }
+  }
+}

@@ -1,0 +1,385 @@
+package io.halcyon.simulation;
+
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.txn.coordinator.Coordinator;
+import io.halcyon.txn.coordinator.Isolation;
+import io.halcyon.txn.coordinator.TxnCommand;
+import io.halcyon.txn.coordinator.TxnResult;
+import io.halcyon.txn.lock.LockMode;
+import io.halcyon.txn.participant.PushResult;
+import io.halcyon.txn.participant.Request.Check;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Row;
+import io.halcyon.txn.record.Span;
+import io.halcyon.txn.record.Value;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The session of a program at its router. It issues the commands in order, restarts when
+/// necessary, and reports the result to the client.
+final class TxnDriver {
+  /// The rows that a command of an attempt read, for the oracle.
+  ///
+  /// @param readAt the snapshot of the command
+  record Seen(TxnCommand command, long readAt, List<Row> rows) {}
+
+  private static final long LEEWAY = HlcTimestamp.packMillis(10);
+
+  private final TxnSimulationContext context;
+  private final TxnProgram program;
+  private final Coordinator coordinator;
+  private final TxnRouting routing;
+  private final long bornNanos;
+  private final List<Seen> seen = new ArrayList<>();
+  private final Map<Key, Value> written = new HashMap<>();
+  private Map<Key, Value> atSavepoint = Map.of();
+  private final Set<Key> deleted = new HashSet<>();
+  private final List<PushResult> learned = new ArrayList<>();
+  private final Set<Key> prepared = new LinkedHashSet<>();
+  private List<Key> presumed = List.of();
+  private TxnCommand.@Nullable Patch patch;
+  private final List<TxnLocks.Granted> locks = new ArrayList<>();
+  private int locksAtSavepoint;
+  private int seenAtSavepoint;
+  private long commitNanos;
+  private int next;
+  private int attempts;
+  private boolean committing;
+  private boolean inProgress;
+  private long notAfter = Long.MAX_VALUE;
+  private @Nullable Check reliedOn;
+  private @Nullable TxnResult end;
+
+  TxnDriver(
+      TxnSimulationContext context,
+      TxnProgram program,
+      Coordinator coordinator,
+      TxnRouting routing,
+      long bornNanos) {
+    this.bornNanos = bornNanos;
+    this.context = context;
+    this.program = program;
+    this.coordinator = coordinator;
+    this.routing = routing;
+  }
+
+  TxnProgram program() {
+    return program;
+  }
+
+  TxnRouting routing() {
+    return routing;
+  }
+
+  Coordinator coordinator() {
+    return coordinator;
+  }
+
+  long bornNanos() {
+    return bornNanos;
+  }
+
+  List<Seen> seen() {
+    return seen;
+  }
+
+  /// Returns the locks that this attempt holds and its commit verifies.
+  List<TxnLocks.Granted> locks() {
+    return locks;
+  }
+
+  /// Returns the time of the last commit command.
+  long commitNanos() {
+    return commitNanos;
+  }
+
+  boolean committing() {
+    return committing;
+  }
+
+  /// Returns the key whose new value is the commit's response, or null if the commit supplies its
+  /// own response.
+  @Nullable Key answeredKey() {
+    return context.holding() && patch != null ? patch.key() : null;
+  }
+
+  Isolation isolation() {
+    return program.isolation();
+  }
+
+  /// Returns the maximum commit timestamp of the last commit command.
+  long notAfter() {
+    return notAfter;
+  }
+
+  /// Returns the check that the last commit command relied on without having read its key.
+  @Nullable Check reliedOn() {
+    return reliedOn;
+  }
+
+  /// Returns the keys that this attempt has presumed to be absent.
+  List<Key> presumed() {
+    return presumed;
+  }
+
+  /// Returns this attempt's patch, if any.
+  TxnCommand.@Nullable Patch patch() {
+    return patch;
+  }
+
+  /// Returns the keys that this attempt writes or deletes.
+  Set<Key> touched() {
+    Set<Key> touched = new LinkedHashSet<>(deleted);
+    touched.addAll(written.keySet());
+    return touched;
+  }
+
+  /// Records push results, for a mutation.
+  void learn(List<PushResult> verdicts) {
+    learned.addAll(verdicts);
+  }
+
+  List<PushResult> learned() {
+    return learned;
+  }
+
+  /// Records prepared keys, for a mutation.
+  void prepared(List<Key> keys) {
+    prepared.addAll(keys);
+  }
+
+  Set<Key> prepared() {
+    return prepared;
+  }
+
+  /// Returns the final result, or null while the transaction is running.
+  @Nullable TxnResult end() {
+    return end;
+  }
+
+  /// Records that a command was issued.
+  void commandIssued() {
+    inProgress = true;
+  }
+
+  /// Returns whether a command is in progress.
+  boolean inProgress() {
+    return inProgress;
+  }
+
+  /// Consumes the result of the previous command, if any. Returns the next command, or null at the
+  /// end.
+  @Nullable TxnCommand next(@Nullable TxnResult result) {
+    inProgress = false;
+    switch (result) {
+      case null -> {}
+      case TxnResult.Rows rows -> saw(rows.readAt(), rows.rows());
+      case TxnResult.Locked locked -> locked(locked);
+      case TxnResult.Done _, TxnResult.Refused _ -> {}
+      case TxnResult.MustRestart _
+          when (!presumed.isEmpty() || patch != null)
+              && coordinator.id().coordinator() % 2 == 0 -> {
+        // Roll back as SQL does, which does not retry a request id.
+        presumed = List.of();
+        patch = null;
+        return new TxnCommand.Rollback();
+      }
+      case TxnResult.MustRestart _ -> {
+        presumed = List.of();
+        patch = null;
+        attempts++;
+        next = 0;
+        committing = false;
+        seen.clear();
+        locks.clear();
+        written.clear();
+        deleted.clear();
+        prepared.clear();
+        return new TxnCommand.Restart();
+      }
+      case TxnResult.Committed _,
+          TxnResult.Failed _,
+          TxnResult.Ambiguous _,
+          TxnResult.RolledBack _ -> {
+        end = result;
+        return null;
+      }
+    }
+    return command();
+  }
+
+  private void locked(TxnResult.Locked locked) {
+    if (!context.locking()
+        || !(program.steps().get(next - 1) instanceof TxnProgram.Step.Say(TxnCommand.Lock lock))) {
+      saw(locked.readAt(), locked.rows());
+      return;
+    }
+    for (Row row : locked.rows()) {
+      boolean held = row.version().exists() || !lock.existingOnly();
+      if (held) {
+        locks.add(new TxnLocks.Granted(row, lock.mode(), context.nowNanos()));
+      }
+      if (lock.mode() != LockMode.KEY_SHARED) {
+        seen.add(
+            new Seen(held ? lock : new TxnCommand.Get(lock.keys()), locked.readAt(), List.of(row)));
+      }
+    }
+  }
+
+  /// Releases the locks taken since the savepoint. Their rows count as plain reads from now on.
+  private void unlock() {
+    locks.subList(locksAtSavepoint, locks.size()).clear();
+    seen.subList(seenAtSavepoint, seen.size())
+        .replaceAll(each ->
+            each.command() instanceof TxnCommand.Lock lock
+                ? new Seen(new TxnCommand.Get(lock.keys()), each.readAt(), each.rows())
+                : each);
+  }
+
+  private void saw(long readAt, List<Row> rows) {
+    if (program.steps().get(next - 1) instanceof TxnProgram.Step.Say say) {
+      // The oracle does not check reads of the transaction's own writes.
+      List<Row> others =
+          rows.stream()
+              .filter(row -> !written.containsKey(row.key()) && !deleted.contains(row.key()))
+              .toList();
+      seen.add(new Seen(say.command(), readAt, others));
+    }
+  }
+
+  private TxnCommand command() {
+    while (next < program.steps().size()) {
+      int step = next;
+      next++;
+      switch (program.steps().get(step)) {
+        case TxnProgram.Step.Say say -> {
+          track(say.command());
+          return say.command();
+        }
+        case TxnProgram.Step.Write write -> {
+          Value value = program.value(coordinator.id(), step);
+          written.put(write.key(), value);
+          deleted.remove(write.key());
+          return new TxnCommand.Put(write.key(), value);
+        }
+        case TxnProgram.Step.Update(Key key) -> {
+          Value value = program.keyKeepingValue(coordinator.id(), step);
+          written.put(key, value);
+          return new TxnCommand.Put(key, value, false, true);
+        }
+        case TxnProgram.Step.Presume presume -> {
+          if (attempts == 0) {
+            presumed = presume.keys();
+            return new TxnCommand.AssumeAbsent(presumed);
+          }
+        }
+        case TxnProgram.Step.Patch(Key key) -> {
+          if (attempts == 0) {
+            Value value = program.value(coordinator.id(), step);
+            written.put(key, value);
+            patch = new TxnCommand.Patch(key, value);
+            return patch;
+          }
+        }
+        case TxnProgram.Step.Apply _ ->
+            throw new IllegalStateException("a single operation needs no coordinator");
+        case TxnProgram.Step.OnlyIfEven _ -> {
+          if (rowsThatExist() % 2 != 0) {
+            next = program.steps().size();
+          }
+        }
+      }
+    }
+    committing = true;
+    commitNanos = context.nowNanos();
+    boolean remember = !context.hasMutation(TxnMutation.FORGET_REFUSED_REQUEST);
+    long snapshot = seen.stream().mapToLong(Seen::readAt).max().orElse(0);
+    int hash = program.request().hashCode();
+    // In a quarter of the programs, the first attempt must commit shortly after its snapshot. Some
+    // others rely on a key that is known to be unchanged for as long.
+    boolean bound = attempts == 0 && snapshot > 0 && hash % 4 == 0;
+    notAfter = bound ? snapshot + LEEWAY : Long.MAX_VALUE;
+    Key key = TxnSimulationContext.KEYS.get((hash >>> 3) % TxnSimulationContext.KEYS.size());
+    boolean relies = snapshot > 0 && (hash & 7) == 1 && !touched().contains(key);
+    reliedOn = relies ? new Check(Span.point(key), snapshot + LEEWAY) : null;
+    return new TxnCommand.Commit(
+        report(), remember, notAfter, reliedOn == null ? List.of() : List.of(reliedOn));
+  }
+
+  private void track(TxnCommand command) {
+    switch (command) {
+      case TxnCommand.Put put -> {
+        written.remove(put.key());
+        deleted.add(put.key());
+      }
+      case TxnCommand.Savepoint _ -> {
+        atSavepoint = Map.copyOf(written);
+        locksAtSavepoint = locks.size();
+        seenAtSavepoint = seen.size();
+      }
+      case TxnCommand.RollbackTo back -> {
+        if (back.unlocks()) {
+          unlock();
+        }
+        written.clear();
+        written.putAll(atSavepoint);
+      }
+      case TxnCommand.Get _,
+          TxnCommand.Scan _,
+          TxnCommand.Ranges _,
+          TxnCommand.Lock _,
+          TxnCommand.AssumeAbsent _,
+          TxnCommand.Prefetch _,
+          TxnCommand.EndPrefetch _,
+          TxnCommand.Patch _,
+          TxnCommand.NewSnapshot _,
+          TxnCommand.SwapSnapshot _,
+          TxnCommand.Advance _,
+          TxnCommand.ReleaseSavepoint _,
+          TxnCommand.Commit _,
+          TxnCommand.Rollback _,
+          TxnCommand.Restart _ -> {}
+    }
+  }
+
+  private long rowsThatExist() {
+    return seen.stream()
+        .flatMap(each -> each.rows().stream())
+        .filter(row -> row.version().exists())
+        .count();
+  }
+
+  /// Returns the client's response, which lists all rows read. It is the same from any router.
+  private Value report() {
+    StringBuilder text = new StringBuilder();
+    for (Seen each : seen) {
+      for (Row row : each.rows()) {
+        Value value = row.version().value();
+        text.append(row.key())
+            .append('=')
+            .append(value == null ? "-" : new String(value.bytes(), StandardCharsets.UTF_8))
+            .append(' ');
+      }
+    }
+    return new Value(text.toString().getBytes(StandardCharsets.UTF_8), 0);
+  }
+
+  @Override
+  public String toString() {
+    return program
+        + " at step "
+        + next
+        + (committing ? ", committing" : "")
+        + " as "
+        + coordinator.id()
+        + " restarts "
+        + coordinator.restarts();
+  }
+}

@@ -1,0 +1,85 @@
+package io.halcyon.simulation;
+
+import io.halcyon.txn.participant.ClosedReader;
+import io.halcyon.txn.participant.Participant;
+import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.participant.Response;
+import io.halcyon.txn.record.Change;
+import io.halcyon.txn.record.Span;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Closes timestamps while a replica leads, and reads at them whether it leads or not, with the
+/// {@link ClosedReader} that production runs. The oracle refuses a read that misses a commit, and
+/// any later commit below it.
+final class TxnFollowerReads {
+  private static final long INTERVAL_MILLIS = 40;
+
+  private final TxnSimulationContext context;
+  private final NodeProcess node;
+  private final TxnReplica replica;
+  private long closed;
+
+  TxnFollowerReads(TxnSimulationContext context, NodeProcess node, TxnReplica replica) {
+    this.context = context;
+    this.node = node;
+    this.replica = replica;
+    if (context.followerReads()) {
+      node.every(INTERVAL_MILLIS, this::awaitFloor);
+      node.every(INTERVAL_MILLIS, this::read);
+    }
+  }
+
+  void applied(long timestamp) {
+    closed = Math.max(closed, timestamp);
+  }
+
+  private void awaitFloor() {
+    if (replica.leads()) {
+      long wanted = node.hlc().tick();
+      node.show(wanted, node.lease().session(), () -> close(wanted));
+    }
+  }
+
+  private void close(long wanted) {
+    Participant participant = replica.closing(wanted);
+    if (participant != null) {
+      long timestamp = participant.maxClosableTimestamp(wanted);
+      if (!context.hasMutation(TxnMutation.CLOSED_WITHOUT_PROMISE)) {
+        participant.closeTimestamp(timestamp);
+      }
+      replica.propose(new LogEntry.Effect.Closed(timestamp), _ -> {});
+    }
+  }
+
+  private void read() {
+    TxnState state =
+        context.hasMutation(TxnMutation.FOLLOWER_IGNORES_INTENTS)
+            ? withoutIntents(replica.state())
+            : replica.state();
+    long known = context.hasMutation(TxnMutation.FOLLOWER_READS_UNCLOSED) ? Long.MAX_VALUE : closed;
+    List<Span> spans = new ArrayList<>(List.of(TxnSimulationContext.ALL));
+    TxnSimulationContext.KEYS.stream()
+        .filter(state.owned()::contains)
+        .map(Span::point)
+        .forEach(spans::add);
+    for (long readAt : new long[] {closed, node.hlc().peek()}) {
+      for (Span span : spans) {
+        var read =
+            new Request.Read(
+                null, readAt, List.of(span), TxnSimulationContext.KEYS.size(), false, List.of());
+        Response.Rows rows = ClosedReader.read(state, known, read);
+        if (rows != null) {
+          context.oracle().readClosed(state.owned(), read, rows);
+        }
+      }
+    }
+  }
+
+  private TxnState withoutIntents(TxnState state) {
+    TxnState copy = new TxnState(context, state.owned());
+    copy.take(state.part(state.owned()));
+    state.owned().forEach(key -> copy.apply(new Change.RemoveIntent(key)));
+    return copy;
+  }
+}

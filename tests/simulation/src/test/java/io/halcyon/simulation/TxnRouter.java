@@ -1,0 +1,386 @@
+package io.halcyon.simulation;
+
+import io.halcyon.core.id.NodeId;
+import io.halcyon.core.id.ShardId;
+import io.halcyon.txn.coordinator.Coordinator;
+import io.halcyon.txn.coordinator.Effect;
+import io.halcyon.txn.coordinator.Input;
+import io.halcyon.txn.coordinator.TxnCommand;
+import io.halcyon.txn.coordinator.TxnResult;
+import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.participant.Response;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.TxnId;
+import io.halcyon.txn.record.TxnRef;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A simulated router that drives production coordinators. A crash loses all of them.
+final class TxnRouter {
+  /// The probability that a router uses a stale leader.
+  private static final double STALE_ROUTE = 0.25;
+
+  private final SimulatedCluster cluster;
+  private final TxnSimulationContext context;
+  private final int number;
+  private SimulatedProcess process = new SimulatedProcess();
+  private final Map<Long, TxnDriver> drivers = new LinkedHashMap<>();
+  private final Map<Long, Consumer<TxnResult>> clients = new HashMap<>();
+  private final Map<ShardId, NodeId> leader = new HashMap<>();
+  private final Map<ShardId, NodeId> leaderBefore = new HashMap<>();
+  private long created;
+  private long hlcSeen;
+  private double crashChance;
+  private TxnRing.@Nullable Version known;
+
+  TxnRouter(SimulatedCluster cluster, TxnSimulationContext context, int number) {
+    this.cluster = cluster;
+    this.context = context;
+    this.number = number;
+  }
+
+  SimulatedProcess process() {
+    return process;
+  }
+
+  void start() {
+    tick();
+  }
+
+  /// Sets the probability that the router crashes before sending a message.
+  void fragile(double chance) {
+    crashChance = chance;
+  }
+
+  void crash() {
+    cluster.trace(new NodeId(1), "router " + number + " crashes");
+    context.count(TxnCoveragePoint.ROUTER_CRASHED);
+    process.kill();
+    process = new SimulatedProcess();
+    drivers.clear();
+    clients.clear();
+    hlcSeen = 0;
+    tick();
+  }
+
+  void pause(long nanos) {
+    process.pauseUntil(cluster.scheduler().now() + nanos);
+  }
+
+  /// Runs a client's program.
+  void run(TxnProgram program, Consumer<TxnResult> client) {
+    if (context.oneRoundReads()) {
+      new TxnSnapshotQuery(this, cluster.oracle().shownMax())
+          .run(TxnIndexReads.lookup(cluster.scheduler().random()));
+    }
+    created++;
+    long id = created;
+    long name = cluster.scheduler().random().nextLong(1L << 40);
+    Key single = program.single();
+    if (single != null) {
+      new TxnSingle(this, program, single, name, client).start();
+      return;
+    }
+    TxnRouting routing = new TxnRouting(context, this::ring, context.writesWithDecision());
+    Coordinator coordinator =
+        new Coordinator(
+            context.coordinators(),
+            routing,
+            new Coordinator.Start(
+                program.request(), name, program.anchor(), program.isolation(), 0),
+            millis());
+    TxnDriver driver =
+        new TxnDriver(context, program, coordinator, routing, cluster.scheduler().now());
+    drivers.put(id, driver);
+    clients.put(id, client);
+    issue(id, driver, driver.next(null));
+  }
+
+  TxnSimulationContext context() {
+    return context;
+  }
+
+  /// Returns this router's view of the ring, which is sometimes stale.
+  private TxnRing.Version ring() {
+    if (!context.moving()) {
+      return context.ring().current();
+    }
+    if (known == null || cluster.scheduler().chance(0.7)) {
+      known = context.ring().current();
+    }
+    return known;
+  }
+
+  private long millis() {
+    return cluster.scheduler().now() / Scheduler.MILLI;
+  }
+
+  private void tick() {
+    cluster
+        .scheduler()
+        .after(
+            cluster.scheduler().between(4, 10),
+            process,
+            () -> {
+              for (Map.Entry<Long, TxnDriver> entry : List.copyOf(drivers.entrySet())) {
+                input(entry.getKey(), entry.getValue(), new Input.Tick());
+                giveUpAtTimes(entry.getKey(), entry.getValue());
+              }
+              drivers.values().removeIf(each -> each.coordinator().isFinished());
+              tick();
+            });
+  }
+
+  /// Randomly abandons a transaction, as a router does when its client disconnects.
+  private void giveUpAtTimes(long id, TxnDriver driver) {
+    if (driver.equals(drivers.get(id)) && driver.inProgress() && context.givesUp(0.1)) {
+      boolean deserts = driver.coordinator().mayStillCommit() || cluster.scheduler().chance(0.5);
+      input(
+          id,
+          driver,
+          deserts
+              ? new Input.ClientAbandoned()
+              : new Input.CommandReceived(new TxnCommand.Rollback()));
+    }
+  }
+
+  private void issue(long id, TxnDriver driver, @Nullable TxnCommand command) {
+    if (command != null) {
+      driver.routing().statement();
+      driver.commandIssued();
+      if (context.spilling() && cluster.scheduler().chance(0.6)) {
+        var _ = driver.coordinator().spill(new TxnSpill(), TxnSpill.CONFIG);
+      }
+      input(id, driver, new Input.CommandReceived(command));
+    }
+  }
+
+  private void input(long id, TxnDriver driver, Input input) {
+    SimulatedProcess alive = process;
+    if (input instanceof Input.ResponseReceived(long call, Response.NotDecided _)
+        && driver.coordinator().isPending(call)) {
+      context.oracle().undecided(driver.coordinator().id());
+    }
+    driver.routing().step();
+    for (Effect effect : driver.coordinator().step(input, millis())) {
+      if (process != alive) {
+        return;
+      }
+      switch (effect) {
+        case Effect.Send send -> send(id, driver, send);
+        case Effect.ReturnResult returned -> onResult(id, driver, returned.result());
+      }
+    }
+  }
+
+  private void count(@Nullable TxnCoveragePoint coveragePoint) {
+    if (coveragePoint != null) {
+      context.count(coveragePoint);
+    }
+  }
+
+  private void onResult(long id, TxnDriver driver, TxnResult result) {
+    count(TxnCoveragePoint.of(result));
+    TxnCommand next = driver.next(result);
+    if (next != null) {
+      later(() -> issue(id, driver, next));
+      return;
+    }
+    boolean outlived =
+        result instanceof TxnResult.Failed failed && failed.reason() == TxnResult.Reason.TIMEOUT;
+    TxnOracle.check(
+        !outlived || !context.calmBefore(driver.bornNanos()),
+        "a transaction outlived its limit although nothing was broken",
+        driver);
+    context.oracle().concluded(driver, result);
+    Consumer<TxnResult> client = clients.remove(id);
+    if (client != null) {
+      client.accept(result);
+    }
+  }
+
+  private void later(Runnable step) {
+    cluster.scheduler().after(cluster.pause(), process, step);
+  }
+
+  private void send(long id, TxnDriver driver, Effect.Send send) {
+    if (cluster.scheduler().chance(crashChance)) {
+      crash();
+      return;
+    }
+    TxnMutants mutants = new TxnMutants(context, driver);
+    Request request = mutants.rewritten(TxnHeldRows.rewritten(context, driver, send.request()));
+    if (context.holding() && request instanceof Request.Refresh refresh) {
+      context.oracle().validates(driver, refresh);
+    }
+    Response made = mutants.answeredWithoutAsking(request);
+    if (made != null) {
+      later(() -> input(id, driver, new Input.ResponseReceived(send.call(), made)));
+      return;
+    }
+    mutants
+        .sentBefore(request)
+        .forEach((shard, early) ->
+            deliver(shard, early, context.ring().current().ownedEpoch(shard), _ -> {}));
+    if (context.split() != null
+        && cluster.faultsActive()
+        && maySeparate(request)
+        && cluster.scheduler().chance(0.6)) {
+      if (cluster.scheduler().chance(0.5)) {
+        deliver(send.shard(), request, driver.routing().epoch(request, send.shard()), _ -> {});
+      }
+      afterRingChange(
+          context.ring().current().epoch(),
+          () -> input(id, driver, new Input.RequestFailed(send.call())));
+      return;
+    }
+    boolean ends = request instanceof Request.Commit || request instanceof Request.Resolve;
+    long delay = ends ? context.commitDelay() : 0;
+    if (delay == 0) {
+      call(id, driver, send, request, mutants);
+    } else {
+      cluster.scheduler().after(delay, process, () -> call(id, driver, send, request, mutants));
+    }
+  }
+
+  /// Returns whether a request is a decision with writes that a ring change can separate from it.
+  /// Runs with splits often lose these requests or their responses.
+  private static boolean maySeparate(Request request) {
+    return (request instanceof Request.CommitOnePhase whole && whole.writes().size() > 1)
+        || (request instanceof Request.Commit commit && !commit.writes().isEmpty());
+  }
+
+  private void afterRingChange(long epoch, Runnable step) {
+    soon(() -> {
+      if (cluster.faultsActive() && context.ring().current().epoch() == epoch) {
+        afterRingChange(epoch, step);
+      } else {
+        step.run();
+      }
+    });
+  }
+
+  private void call(
+      long id, TxnDriver driver, Effect.Send send, Request request, TxnMutants mutants) {
+    boolean[] answered = {false};
+    deliver(
+        send.shard(),
+        request,
+        driver.routing().epoch(request, send.shard()),
+        response -> {
+          if (!answered[0]) {
+            answered[0] = true;
+            count(response == null ? null : TxnCoveragePoint.of(request, response));
+            if (response == null) {
+              driver.routing().refused(request);
+            }
+            input(
+                id,
+                driver,
+                response == null
+                    ? new Input.RequestFailed(send.call())
+                    : new Input.ResponseReceived(send.call(), mutants.rewritten(response)));
+          }
+        });
+    cluster
+        .scheduler()
+        .after(
+            cluster.scheduler().between(60, 200),
+            process,
+            () -> {
+              if (!answered[0]) {
+                answered[0] = true;
+                input(id, driver, new Input.RequestFailed(send.call()));
+              }
+            });
+  }
+
+  /// Sends a request. `reply` gets the response, or null on a refusal or timeout.
+  void call(ShardId shard, Request request, Consumer<@Nullable Response> reply) {
+    boolean[] answered = {false};
+    Consumer<@Nullable Response> once =
+        response -> {
+          if (!answered[0]) {
+            answered[0] = true;
+            reply.accept(response);
+          }
+        };
+    deliver(shard, request, context.ring().current().ownedEpoch(shard), once);
+    cluster
+        .scheduler()
+        .after(cluster.scheduler().between(60, 200), process, () -> once.accept(null));
+  }
+
+  /// Runs a step after a short delay.
+  void soon(Runnable step) {
+    cluster.scheduler().after(cluster.scheduler().between(3, 15), process, step);
+  }
+
+  /// Queries the outcome of a request.
+  void status(TxnProgram program, Consumer<@Nullable Response> client) {
+    TxnRef txn = new TxnRef(new TxnId(program.request(), 0, 0), program.anchor());
+    ShardId shard = context.shardOf(program.anchor());
+    deliver(shard, new Request.Status(txn), context.ring().current().ownedEpoch(shard), client);
+  }
+
+  /// Sends a request to a node that leads the shard or believes that it does, or to a random voter.
+  private void deliver(
+      ShardId shard, Request request, long epoch, Consumer<@Nullable Response> reply) {
+    long carried = Math.max(hlcSeen, request.latest());
+    SimulatedProcess sender = process;
+    cluster
+        .network()
+        .send(
+            cluster.machine(choose(shard)),
+            node -> {
+              if (!node.hlc().merge(carried)) {
+                return;
+              }
+              TxnReplica replica = node.txnReplica(shard);
+              if (replica == null) {
+                return;
+              }
+              replica.handle(
+                  request,
+                  epoch,
+                  response -> {
+                    long sent = node.hlc().tick();
+                    cluster
+                        .network()
+                        .send(
+                            sender,
+                            () -> {
+                              hlcSeen = Math.max(hlcSeen, sent);
+                              reply.accept(response);
+                            });
+                  });
+            });
+  }
+
+  /// Returns the leader or, like a router with a stale route, the previous leader.
+  private NodeId choose(ShardId shard) {
+    List<NodeId> voters = cluster.voters(shard);
+    List<NodeId> leaders =
+        voters.stream().filter(voter -> cluster.believesToLead(voter, shard)).toList();
+    NodeId known = leader.get(shard);
+    if (!leaders.isEmpty() && (known == null || !leaders.contains(known))) {
+      leader.put(shard, leaders.getFirst());
+      leaderBefore.put(shard, known == null ? leaders.getFirst() : known);
+    }
+    NodeId before = leaderBefore.get(shard);
+    if (before != null && cluster.scheduler().chance(STALE_ROUTE)) {
+      return before;
+    }
+    List<NodeId> from = leaders.isEmpty() || cluster.scheduler().chance(0.1) ? voters : leaders;
+    return from.get(cluster.scheduler().random().nextInt(from.size()));
+  }
+
+  @Override
+  public String toString() {
+    return "router " + number + " " + drivers.values();
+  }
+}

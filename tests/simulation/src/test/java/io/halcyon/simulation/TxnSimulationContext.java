@@ -1,0 +1,317 @@
+package io.halcyon.simulation;
+
+import io.halcyon.core.id.ShardId;
+import io.halcyon.txn.coordinator.CoordinatorConfig;
+import io.halcyon.txn.participant.ParticipantConfig;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Span;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The state that a transaction simulation adds to the cluster: keys, routers, an oracle, and the
+/// enabled features and mutations.
+final class TxnSimulationContext {
+  static final List<Key> KEYS =
+      List.of("k0", "k1", "k2", "k3", "k4", "k5").stream().map(Key::of).toList();
+  static final Span ALL = new Span(Key.of("k"), Key.of("l"));
+
+  private static final long CALM_MILLIS = 1_000;
+
+  private final SimulatedCluster cluster;
+  private final Set<TxnMutation> mutations;
+  private final TxnOracle oracle;
+  // Whether requests pass the deduplication horizon within the run.
+  private final boolean forgets;
+  private final double delayChance;
+  private boolean moving;
+  private boolean abandoning;
+  private boolean erasing;
+  private boolean spilling;
+  private boolean oneRoundReads;
+  private boolean followerReads;
+  private boolean inserting;
+  private boolean sequence;
+  private boolean holding;
+  private boolean slowDisks;
+  private boolean locking;
+  private boolean handingOver;
+  private final TxnLockChain lockChain = new TxnLockChain();
+  private long participantsMade;
+  private boolean calm;
+  private long calmNanos;
+  private final Map<TxnCoveragePoint, Integer> coverage = new EnumMap<>(TxnCoveragePoint.class);
+  private final List<TxnRouter> routers = new ArrayList<>();
+  private final TxnRing ring = new TxnRing(KEYS);
+  private TxnRing.Version first = ring.current();
+  private @Nullable TxnSplit split;
+
+  TxnSimulationContext(SimulatedCluster cluster, Set<TxnMutation> mutations) {
+    this.cluster = cluster;
+    this.mutations = Set.copyOf(mutations);
+    this.oracle = new TxnOracle(cluster);
+    Scheduler scheduler = cluster.scheduler();
+    this.forgets = scheduler.chance(0.3);
+    this.delayChance = scheduler.chance(0.4) ? 0 : scheduler.random().nextDouble() * 0.5;
+  }
+
+  /// Returns whether a router sends the anchor shard's writes with the decision, instead of before
+  /// it as for nodes of the first release.
+  boolean writesWithDecision() {
+    return cluster.scheduler().chance(0.7);
+  }
+
+  long nowNanos() {
+    return cluster.scheduler().now();
+  }
+
+  boolean hasMutation(TxnMutation mutation) {
+    return mutations.contains(mutation);
+  }
+
+  /// Uses short timeouts, so that rare paths are taken often.
+  ParticipantConfig participants() {
+    boolean neverTimesOut = hasMutation(TxnMutation.WAIT_FOR_THE_DEAD);
+    return neverTimesOut
+        ? new ParticipantConfig(1_000_000, 15, 150, 10, 1_000_001, 1_000)
+        : new ParticipantConfig(300, 15, 150, 10, forgets ? 2_000 : 60_000, 1_000);
+  }
+
+  CoordinatorConfig coordinators() {
+    long lifetime = givesUp(0.3) ? cluster.scheduler().random().nextLong(10, 200) : lifetime();
+    // A delayed push is evaluated again at a tick, where the mutation cannot tell it from a read.
+    long pushDelayMillis = hasMutation(TxnMutation.PUSH_WITHOUT_BOUND) ? 0 : 4;
+    // With two shards, first attempts must lock immediately, so that both ways of locking are
+    // exercised. Sessions that give up use so many chunks that some are still unsent at that point.
+    return new CoordinatorConfig(
+        1_000,
+        1 << 20,
+        100,
+        50,
+        60,
+        pushDelayMillis,
+        0,
+        800,
+        lifetime,
+        lifetime,
+        8,
+        abandoning ? 1 : 3,
+        1_000,
+        12,
+        1,
+        abandoning ? 1 : 100);
+  }
+
+  private long lifetime() {
+    return forgets ? 1_200 : 3_000;
+  }
+
+  /// Makes sessions give up at random moments, and shortens transaction lifetimes.
+  void abandonAtRandom() {
+    abandoning = true;
+  }
+
+  /// Enables erasures: see {@link TxnErasure}.
+  void erase() {
+    erasing = true;
+  }
+
+  boolean erasing() {
+    return erasing;
+  }
+
+  /// Makes routers spill writes between any two commands.
+  void spill() {
+    spilling = true;
+  }
+
+  boolean spilling() {
+    return spilling;
+  }
+
+  /// Makes reads provisional, and many of them index joins: see {@link TxnIndexReads}.
+  void readInOneRound() {
+    oneRoundReads = true;
+  }
+
+  /// Makes leaders close timestamps: see {@link TxnFollowerReads}.
+  void readAtFollowers() {
+    followerReads = true;
+  }
+
+  boolean followerReads() {
+    return followerReads;
+  }
+
+  boolean oneRoundReads() {
+    return oneRoundReads;
+  }
+
+  /// Makes shards read asynchronously and in pages: see {@link TxnDisk}.
+  void slowDownDisks() {
+    slowDisks = true;
+  }
+
+  boolean slowDisks() {
+    return slowDisks;
+  }
+
+  /// Enables inserts and deletions of keys, many of them blind writes.
+  void insert() {
+    inserting = true;
+  }
+
+  boolean inserting() {
+    return inserting;
+  }
+
+  /// Makes transactions cache and prefetch rows, and patches return their results.
+  void holdRows() {
+    holding = true;
+    locking = true;
+    inserting = true;
+  }
+
+  boolean holding() {
+    return holding;
+  }
+
+  /// Makes clients take values from a sequence instead of running transactions.
+  void serveSequence() {
+    sequence = true;
+  }
+
+  boolean servesSequence() {
+    return sequence;
+  }
+
+  /// Enables all lock modes, and makes most transactions take locks.
+  void lock() {
+    locking = true;
+  }
+
+  boolean locking() {
+    return locking;
+  }
+
+  /// Enables planned leader changes with lock handover.
+  void handOver() {
+    handingOver = true;
+  }
+
+  boolean handingOver() {
+    return handingOver;
+  }
+
+  boolean plansLeaderChange() {
+    return !calm && cluster.scheduler().chance(0.03);
+  }
+
+  TxnLockChain lockChain() {
+    return lockChain;
+  }
+
+  /// Returns a seed for grant numbers that is far from all earlier seeds, and not ordered with
+  /// them.
+  long nextGrantSeed() {
+    participantsMade++;
+    return Long.reverse(participantsMade);
+  }
+
+  /// Returns whether a session gives up now.
+  boolean givesUp(double chance) {
+    return abandoning && !calm && cluster.scheduler().chance(chance);
+  }
+
+  /// Returns a router's delay before it sends a commit or resolve request. During this time other
+  /// transactions run into its intents.
+  long commitDelay() {
+    Scheduler scheduler = cluster.scheduler();
+    return !calm && scheduler.chance(delayChance) ? scheduler.between(5, 400) : 0;
+  }
+
+  void calm() {
+    calm = true;
+    calmNanos = cluster.scheduler().now();
+  }
+
+  /// Records that a mover timed out, possibly leaving keys that no shard serves. This counts as a
+  /// fault.
+  void stalled() {
+    calmNanos = cluster.scheduler().now();
+  }
+
+  /// Returns whether the faults ended long before `bornNanos`. A transaction that starts then must
+  /// not fail.
+  boolean calmBefore(long bornNanos) {
+    return calm && bornNanos - calmNanos > CALM_MILLIS * Scheduler.MILLI;
+  }
+
+  /// Counts a coverage point that the run has reached.
+  void count(TxnCoveragePoint coveragePoint) {
+    coverage.merge(coveragePoint, 1, Integer::sum);
+  }
+
+  Map<TxnCoveragePoint, Integer> coverage() {
+    return Map.copyOf(coverage);
+  }
+
+  TxnOracle oracle() {
+    return oracle;
+  }
+
+  List<TxnRouter> routers() {
+    return routers;
+  }
+
+  /// Starts routers.
+  void route(int count) {
+    for (int i = 0; i < count; i++) {
+      routers.add(new TxnRouter(cluster, this, i));
+    }
+    routers.forEach(TxnRouter::start);
+  }
+
+  /// Starts with one shard, which splits before any key moves.
+  void beginUnsplit() {
+    cluster.withoutSecondShard();
+    split = new TxnSplit(cluster, this, ring.unsplit());
+    first = ring.current();
+    split.start();
+  }
+
+  /// Returns null in a run without a split.
+  @Nullable TxnSplit split() {
+    return split;
+  }
+
+  boolean splitUnfinished() {
+    return split != null && !split.finished();
+  }
+
+  /// Lets keys move between the shards.
+  void move() {
+    moving = true;
+  }
+
+  boolean moving() {
+    return moving;
+  }
+
+  TxnRing ring() {
+    return ring;
+  }
+
+  /// Returns the initial ring.
+  TxnRing.Version first() {
+    return first;
+  }
+
+  /// Returns the shard that currently owns a key.
+  ShardId shardOf(Key key) {
+    return ring.current().shardOf(key);
+  }
+}

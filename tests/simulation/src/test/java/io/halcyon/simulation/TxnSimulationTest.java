@@ -1,0 +1,244 @@
+package io.halcyon.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.core.testing.Seeds;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/// `-Dhalcyon.simulation.seeds=N` runs N generated seeds besides the listed ones;
+/// `-Dhalcyon.seed=S` runs seed S alone and prints its trace if it fails.
+class TxnSimulationTest {
+  private static final int FIXED = 200;
+  private static final int GENERATED = 50;
+  private static final int MOVING = 60;
+  private static final int IMPATIENT = 30;
+
+  /// Seeds that once found something: a heartbeat answered by a shard that is not the anchor, one
+  /// that overtook a decision in flight, routers that shared locks, victims that kept theirs, keys
+  /// that were skipped first and locked then without being noted, queues that gave what a victim
+  /// let go of to the next young one, a commit whose answer was lost, which met its own write on
+  /// the shard that had taken the key over, or laid an intent on it, and a cycle of waiting through
+  /// attempts that had ended. Then a range that was read in parts under two rings. The last two:
+  /// the simulation's own shell forgot entries that had landed while a change of rules was refused.
+  private static final long[] REGRESSIONS = {
+    19,
+    47,
+    371,
+    700,
+    732,
+    43136,
+    47603,
+    8028470826290679389L,
+    4237040133977265713L,
+    -8164827562836112539L,
+    1695087514382307103L,
+    116415,
+    122350
+  };
+
+  @Test
+  void transactionsAreStrictlySerializableAndHappenOnceUnderFaults() {
+    int commits = 0;
+    Map<TxnCoveragePoint, Integer> coverage = new EnumMap<>(TxnCoveragePoint.class);
+    for (long seed : seeds(FIXED, GENERATED)) {
+      TxnSimulation.Result result = TxnSimulation.run(seed);
+      assertThat(result.violation())
+          .as(() -> "seed " + seed + " (replay with -Dhalcyon.seed=" + seed + ")\n" + tail(seed))
+          .isEmpty();
+      commits += result.commits();
+      result
+          .coverage()
+          .forEach((coveragePoint, count) -> coverage.merge(coveragePoint, count, Integer::sum));
+    }
+    assertThat(commits).as("transactions committed").isPositive();
+    if (Seeds.configured().replay().isEmpty()) {
+      assertThat(coverage)
+          .as("every turn was taken")
+          .containsOnlyKeys(
+              Arrays.stream(TxnCoveragePoint.values())
+                  .filter(coveragePoint ->
+                      !coveragePoint.ofMovement() && coveragePoint != TxnCoveragePoint.LOCK_LOST)
+                  .toArray(TxnCoveragePoint[]::new));
+    }
+  }
+
+  @Test
+  void theyAreSoWhileKeysMoveBetweenTheShards() {
+    EnumSet<TxnMutation> none = EnumSet.noneOf(TxnMutation.class);
+    int moved = 0;
+    int undone = 0;
+    for (long seed : seeds(MOVING, GENERATED / 5)) {
+      TxnSimulation.Result result = TxnSimulation.run(seed, none, true, false);
+      assertThat(result.violation())
+          .as(() -> "seed " + seed + " (replay with -Dhalcyon.seed=" + seed + ")\n" + moving(seed))
+          .isEmpty();
+      moved += result.coverage().getOrDefault(TxnCoveragePoint.MOVED, 0);
+      undone += result.coverage().getOrDefault(TxnCoveragePoint.MOVE_UNDONE, 0);
+    }
+    if (Seeds.configured().replay().isEmpty()) {
+      assertThat(moved).as("movements").isPositive();
+      assertThat(undone).as("movements given up").isPositive();
+    }
+  }
+
+  @Test
+  void whoGivesUpAtAnyMomentIsToldTheTruthAndLeavesNothing() {
+    for (long seed : seeds(IMPATIENT, GENERATED / 5)) {
+      assertThat(TxnSimulation.runAbandoning(seed, Set.of(), false).violation())
+          .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runAbandoning(seed, Set.of(), true)))
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void spilledWritesCommitAtomicallyInBatches() {
+    for (long seed : seeds(IMPATIENT, GENERATED / 5)) {
+      assertThat(TxnSimulation.runSpilling(seed, Set.of(), false).violation())
+          .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runSpilling(seed, Set.of(), true)))
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void keysThatWereNotReadAreAtTheCommitAsTheyWerePresumed() {
+    for (long seed : seeds(IMPATIENT, GENERATED / 5)) {
+      assertThat(TxnSimulation.runInserting(seed, Set.of(), false).violation())
+          .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runInserting(seed, Set.of(), true)))
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void heldAndPrefetchedRowsChangeNoResult() {
+    for (long seed : seeds(IMPATIENT / 2, GENERATED / 10)) {
+      assertThat(TxnSimulation.runHolding(seed, Set.of(), false).violation())
+          .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runHolding(seed, Set.of(), true)))
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void aSequenceNeverRepeatsAValueAndIncreasesInRealTime() {
+    for (long seed : seeds(IMPATIENT / 3, GENERATED / 10)) {
+      assertThat(TxnSimulation.runSequence(seed, Set.of(), false).violation())
+          .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runSequence(seed, Set.of(), true)))
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void locksOfAllModesHoldUntilTheCommitOrItFails() {
+    int lost = 0;
+    for (long seed : seeds(IMPATIENT, GENERATED / 5)) {
+      TxnSimulation.Result result = TxnSimulation.runLocking(seed, Set.of(), false);
+      assertThat(result.violation())
+          .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runLocking(seed, Set.of(), true)))
+          .isEmpty();
+      lost += result.coverage().getOrDefault(TxnCoveragePoint.LOCK_LOST, 0);
+    }
+    if (Seeds.configured().replay().isEmpty()) {
+      assertThat(lost).as("commits that found a lock lost").isPositive();
+    }
+  }
+
+  @Test
+  void aDeposedLeaderDoesNotServeWithoutTheLocksThatItsSuccessorTook() {
+    assertThat(TxnSimulation.runHandingOver(5_300_849, Set.of(), false).violation()).isEmpty();
+  }
+
+  @Test
+  void aHandoverNeitherRevivesNorDropsALock() {
+    for (long seed : seeds(IMPATIENT / 3, GENERATED / 10)) {
+      assertThat(TxnSimulation.runHandingOver(seed, Set.of(), false).violation())
+          .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runHandingOver(seed, Set.of(), true)))
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void erasuresLoseNoCommit() {
+    for (long seed : seeds(IMPATIENT / 3, GENERATED / 10)) {
+      assertThat(TxnSimulation.runErasing(seed, Set.of(), false).violation())
+          .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runErasing(seed, Set.of(), true)))
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void transactionsGoOnAcrossASplit() {
+    for (long seed : seeds(IMPATIENT / 3, GENERATED / 10)) {
+      assertThat(TxnSimulation.runSplitting(seed, Set.of(), false).violation())
+          .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runSplitting(seed, Set.of(), true)))
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void provisionalReadsAndIndexJoinsShowOneSnapshot() {
+    for (long seed : seeds(IMPATIENT, GENERATED / 5)) {
+      assertThat(TxnSimulation.runReadingInOneRound(seed, Set.of(), false).violation())
+          .as(() ->
+              "seed " + seed + "\n" + end(TxnSimulation.runReadingInOneRound(seed, Set.of(), true)))
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void asynchronousReadsAndPagingChangeNoResult() {
+    for (long seed : seeds(IMPATIENT, GENERATED / 5)) {
+      assertThat(TxnSimulation.runWithSlowDisks(seed, Set.of(), false).violation())
+          .as(() ->
+              "seed " + seed + "\n" + end(TxnSimulation.runWithSlowDisks(seed, Set.of(), true)))
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void followersReadWhatWasCommittedAtClosedTimestamps() {
+    for (long seed : seeds(IMPATIENT / 5, GENERATED / 20)) {
+      assertThat(TxnSimulation.runReadingAtFollowers(seed, Set.of(), false).violation())
+          .as(() ->
+              "seed "
+                  + seed
+                  + "\n"
+                  + end(TxnSimulation.runReadingAtFollowers(seed, Set.of(), true)))
+          .isEmpty();
+    }
+  }
+
+  private static String end(TxnSimulation.Result result) {
+    return result.trace().substring(Math.max(0, result.trace().length() - 8_000));
+  }
+
+  private static String moving(long seed) {
+    return end(TxnSimulation.run(seed, Set.of(), true, true));
+  }
+
+  @Test
+  void theSameSeedGivesTheSameTraceByteForByte() {
+    EnumSet<TxnMutation> none = EnumSet.noneOf(TxnMutation.class);
+    for (long seed = 1; seed <= 5; seed++) {
+      String trace = TxnSimulation.run(seed, none, true).trace();
+      assertThat(trace).isNotEmpty().isEqualTo(TxnSimulation.run(seed, none, true).trace());
+    }
+    assertThat(TxnSimulation.run(1, none, true).trace())
+        .isNotEqualTo(TxnSimulation.run(2, none, true).trace());
+  }
+
+  private static long[] seeds(int fixed, int generated) {
+    LongStream known = LongStream.concat(LongStream.of(REGRESSIONS), LongStream.range(1, fixed));
+    return Seeds.configured()
+        .many(known, Integer.getInteger("halcyon.simulation.seeds", generated))
+        .toArray();
+  }
+
+  private static String tail(long seed) {
+    return end(TxnSimulation.run(seed, Set.of(), true));
+  }
+}

@@ -1,0 +1,148 @@
+package io.halcyon.simulation;
+
+import io.halcyon.core.id.NodeId;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Splits the first shard: the driver, whose requests are lost, late and doubled, and what each
+/// node does between the split entry and its replica of the child.
+final class TxnSplit {
+  private final SimulatedCluster cluster;
+  private final TxnSimulationContext context;
+  private final TxnRing.Version ring;
+  private final SimulatedProcess driver = new SimulatedProcess();
+  private final double crashes;
+  private final double snapshots;
+  private final Set<NodeId> applied = new HashSet<>();
+  private @Nullable LogEntry first;
+  private boolean finished;
+
+  /// @param ring after the split
+  TxnSplit(SimulatedCluster cluster, TxnSimulationContext context, TxnRing.Version ring) {
+    this.cluster = cluster;
+    this.context = context;
+    this.ring = ring;
+    this.crashes = cluster.scheduler().chance(0.6) ? 0 : 0.7;
+    this.snapshots = cluster.scheduler().chance(0.6) ? 0 : 0.9;
+  }
+
+  void start() {
+    cluster.scheduler().after(cluster.scheduler().between(400, 2_000), driver, this::round);
+  }
+
+  boolean finished() {
+    return finished;
+  }
+
+  /// Keeps nothing between rounds, so each may be another driver's.
+  private void round() {
+    if (finished) {
+      return;
+    }
+    context.stalled();
+    for (NodeId voter : cluster.voters(SimulatedCluster.FIRST)) {
+      cluster.network().send(cluster.machine(voter), published() ? this::confirm : this::commit);
+    }
+    cluster.scheduler().after(cluster.scheduler().between(5, 60), driver, this::round);
+  }
+
+  private boolean published() {
+    return context.ring().current().epoch() >= ring.epoch();
+  }
+
+  private void commit(NodeProcess node) {
+    TxnReplica parent = Objects.requireNonNull(node.txnReplica(SimulatedCluster.FIRST));
+    if (parent.ownership().epoch() < ring.epoch()) {
+      parent.handover().split(ring);
+    } else if (parent.leads()) {
+      cluster
+          .network()
+          .send(
+              driver,
+              () -> {
+                if (!published()) {
+                  context.ring().publish(ring);
+                }
+              });
+    }
+  }
+
+  private void confirm(NodeProcess node) {
+    TxnReplica child = node.txnReplica(SimulatedCluster.SECOND);
+    if (child != null && child.leads()) {
+      TxnOracle.check(
+          child.ownership().epoch() >= ring.epoch(),
+          "R3: the child's leader lacks the parent's data",
+          node.id());
+      cluster.network().send(driver, () -> finished = true);
+    }
+  }
+
+  /// A replica of the parent has applied the split entry, perhaps again after a restart.
+  void applied(NodeProcess node, TxnReplica parent) {
+    Machine machine = node.machine();
+    if (machine.rafts().containsKey(SimulatedCluster.SECOND)) {
+      return;
+    }
+    boolean again = !applied.add(node.id());
+    if (!again && cluster.faultsActive() && cluster.scheduler().chance(crashes)) {
+      cluster.scheduler().after(0, node.process(), machine::crash);
+      cluster.scheduler().after(cluster.scheduler().between(1, 200), driver, machine::start);
+      return;
+    }
+    // Only a replica that has written its checkpoint can have a later snapshot to give.
+    boolean bySnapshot = first != null && cluster.scheduler().chance(snapshots);
+    if (bySnapshot || (again && context.hasMutation(TxnMutation.SPLIT_NOT_REDONE))) {
+      open(node, null);
+    } else if (context.hasMutation(TxnMutation.SPLIT_CHECKPOINT_LATE)) {
+      node.soon(() -> open(node, checkpoint(parent)));
+    } else {
+      open(node, checkpoint(parent));
+    }
+  }
+
+  private LogEntry checkpoint(TxnReplica parent) {
+    long bound =
+        context.hasMutation(TxnMutation.SPLIT_WITHOUT_BOUND)
+            ? 0
+            : parent.ownership().sourceState().bound();
+    var state =
+        new LogEntry.Effect.Checkpoint(
+            ring,
+            parent.state().part(new TreeSet<>(TxnSimulationContext.KEYS)),
+            parent.state().mark(),
+            parent.handover().pages());
+    var entry =
+        new LogEntry(
+            parent.appliedTerm(), new LogEntry.Payload(parent.appliedTerm(), bound, state));
+    TxnOracle.check(
+        first == null || first.equals(entry),
+        "R2: the child's replicas begin with different states",
+        entry);
+    first = entry;
+    return entry;
+  }
+
+  private void open(NodeProcess node, @Nullable LogEntry checkpoint) {
+    var member =
+        new RaftMember(
+            cluster, SimulatedCluster.SECOND, node.id(), cluster.voters(SimulatedCluster.SECOND));
+    if (checkpoint != null) {
+      member.seed(checkpoint);
+    } else if (!context.hasMutation(TxnMutation.EMPTY_CHILD_STANDS)) {
+      member.awaitCheckpoint();
+    }
+    node.machine().rafts().put(SimulatedCluster.SECOND, member);
+    node.later(() -> {
+      node.startData(member);
+      if (cluster.believesToLead(node.id(), SimulatedCluster.FIRST)
+          ? cluster.scheduler().chance(0.7)
+          : checkpoint == null) {
+        node.soon(member::campaign);
+      }
+    });
+  }
+}
