@@ -17,7 +17,7 @@ import io.halcyon.cli.kv.Clients;
 import io.halcyon.cli.kv.KvCommand;
 import io.halcyon.cli.kv.KvContext;
 import io.halcyon.cli.kv.TxnGroupCommand;
-import io.halcyon.cli.output.Failures;
+import io.halcyon.cli.output.CommandConventions;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.cli.recovery.RecoverCommand;
 import io.halcyon.cli.server.ConfigCommand;
@@ -26,19 +26,12 @@ import io.halcyon.cli.server.RouterCommand;
 import io.halcyon.cli.shell.ShellCommand;
 import io.halcyon.cli.sql.SqlCommand;
 import io.halcyon.cli.verify.VerifyCommand;
-import io.halcyon.core.config.ConfigException;
-import io.halcyon.core.config.DurationText;
-import io.halcyon.core.failure.HalcyonException;
-import java.io.UncheckedIOException;
-import java.nio.charset.CharacterCodingException;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -74,7 +67,7 @@ public final class HalcyonCommand implements Runnable {
     }
     CommandLine root = new CommandLine(new HalcyonCommand());
     commands.forEach((name, command) -> root.addSubcommand(name, command.get()));
-    return settings(root, terminal);
+    return CommandConventions.apply(root, terminal);
   }
 
   private static Map<String, Supplier<Object>> commands(Terminal terminal) {
@@ -106,94 +99,6 @@ public final class HalcyonCommand implements Runnable {
     CommandLine kv = new CommandLine(new KvCommand());
     KvCommand.commands(new KvContext(terminal, Clients.connecting())).forEach(kv::addSubcommand);
     return kv.addSubcommand(new ShellCommand(terminal));
-  }
-
-  /// Applies what all commands have in common: how types are read, where output goes, what failures
-  /// look like.
-  public static CommandLine settings(CommandLine root, Terminal terminal) {
-    addHelp(root);
-    terminal.printHelpOf(root);
-    return root.registerConverter(Duration.class, DurationText::parse)
-        .setCaseInsensitiveEnumValuesAllowed(true)
-        // An argument such as @ann is text, not the name of a file of arguments.
-        .setExpandAtFiles(false)
-        .setUsageHelpWidth(100)
-        .setExecutionStrategy(parsed -> execute(parsed, terminal))
-        .setParameterExceptionHandler((wrong, _) -> explain(wrong, terminal))
-        .setExecutionExceptionHandler(failures(terminal));
-  }
-
-  /// Runs a command, which has not worked if its output was lost.
-  private static int execute(CommandLine.ParseResult parsed, Terminal terminal) {
-    int code = new CommandLine.RunLast().execute(parsed);
-    try {
-      terminal.deliver();
-    } catch (UncheckedIOException e) {
-      throw new CommandLine.ExecutionException(parsed.commandSpec().commandLine(), "no output", e);
-    }
-    return code;
-  }
-
-  /// Says what is wrong with a command line, and shows help only where it is short.
-  private static int explain(ParameterException wrong, Terminal terminal) {
-    CommandLine command = wrong.getCommandLine();
-    terminal.report("error: " + wrong.getMessage());
-    boolean group =
-        !command.getSubcommands().isEmpty()
-            && command.getCommandSpec().options().stream()
-                .allMatch(option -> option.usageHelp() || option.versionHelp());
-    if (!CommandLine.UnmatchedArgumentException.printSuggestions(wrong, command.getErr())) {
-      if (group) {
-        terminal.err().println();
-        command.usage(command.getErr());
-      } else {
-        terminal
-            .err()
-            .println("See: " + command.getCommandSpec().qualifiedName().strip() + " --help");
-      }
-    }
-    return CommandLine.ExitCode.USAGE;
-  }
-
-  private static void addHelp(CommandLine line) {
-    if (!line.getCommandSpec().mixinStandardHelpOptions()) {
-      line.getCommandSpec().mixinStandardHelpOptions(true);
-    }
-    line.getSubcommands().values().forEach(HalcyonCommand::addHelp);
-  }
-
-  private static IExecutionExceptionHandler failures(Terminal terminal) {
-    return (exception, _, _) -> {
-      terminal.flush();
-      switch (exception) {
-        case HalcyonException failed -> {
-          terminal.report("error: " + failed.failure().message());
-          String hint = Failures.hint(failed.failure());
-          if (!hint.isEmpty()) {
-            terminal.err().println(hint);
-          }
-        }
-        case ConfigException wrong -> {
-          terminal.err().println("error: " + wrong.getMessage());
-          return CommandLine.ExitCode.USAGE;
-        }
-        case Exception coding
-            when coding instanceof CharacterCodingException
-                || coding.getCause() instanceof CharacterCodingException ->
-            terminal
-                .err()
-                .println("error: the input is not UTF-8: convert it, for instance with iconv");
-        case Exception other -> {
-          String message = other.getMessage();
-          terminal.report(
-              "error: " + (message == null || message.isBlank() ? other.toString() : message));
-          if (Boolean.getBoolean("halcyon.stacktrace")) {
-            other.printStackTrace(terminal.err());
-          }
-        }
-      }
-      return CommandLine.ExitCode.SOFTWARE;
-    };
   }
 
   @Override

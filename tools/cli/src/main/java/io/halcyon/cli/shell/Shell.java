@@ -1,6 +1,5 @@
 package io.halcyon.cli.shell;
 
-import io.halcyon.cli.HalcyonCommand;
 import io.halcyon.cli.admin.AdminCommand;
 import io.halcyon.cli.connection.ConnectionOptions;
 import io.halcyon.cli.input.Arguments;
@@ -9,6 +8,7 @@ import io.halcyon.cli.kv.Clients;
 import io.halcyon.cli.kv.KvCommand;
 import io.halcyon.cli.kv.KvContext;
 import io.halcyon.cli.output.Bytes;
+import io.halcyon.cli.output.CommandConventions;
 import io.halcyon.cli.output.OutputFormat;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Terminal;
@@ -94,7 +94,7 @@ public final class Shell {
         .forEach(root::addSubcommand);
     root.addSubcommand(AdminCommand.cluster(terminal));
     root.getSubcommands().values().forEach(Shell::shortenExamples);
-    this.commands = HalcyonCommand.settings(root, terminal);
+    this.commands = CommandConventions.apply(root, terminal);
     commands.setDefaultValueProvider(ConnectionOptions.defaults(routers));
   }
 
