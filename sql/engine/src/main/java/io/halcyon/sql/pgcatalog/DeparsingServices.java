@@ -7,8 +7,9 @@ import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.settings.SettingValues;
 import org.jspecify.annotations.Nullable;
 
-/// Session services that format setting values and the objects of the session's {@linkplain #
-/// catalog view}. They serve SQL functions whose code cannot depend on this package.
+/// Session services that format setting values and the objects of the session's {@linkplain
+/// #lastCatalogView catalog view}. They serve SQL functions whose code cannot depend on this
+/// package.
 public interface DeparsingServices extends SessionServices {
   @Override
   default @Nullable RoutineText routineText(long oid) {
