@@ -33,7 +33,7 @@ import io.halcyon.rpc.HostPort;
 import io.halcyon.rpc.clock.ClockWatch;
 import io.halcyon.rpc.http.HttpEndpoints;
 import io.halcyon.rpc.http.HttpPage;
-import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MessageMemoryPool;
 import io.halcyon.rpc.monitor.MetricSampler;
 import io.halcyon.rpc.monitor.ProcessResources;
 import io.halcyon.rpc.tls.Tls;
@@ -170,7 +170,7 @@ public final class Node implements AutoCloseable {
         new GrpcCheckpoints(
             peers, view, new CheckpointThrottle(config.placement(), physical), physical);
     this.storage = StorageEnvironment.open(config.storage());
-    MemoryPool changes = MemoryPool.ofHeap(physical, pools.timer());
+    MessageMemoryPool changes = MessageMemoryPool.ofHeap(physical, pools.timer());
     this.watches = new Watches(pools.background(), changes, physical);
     ProcessResources process = new ProcessResources(config.data());
     // A node whose certificate has expired never learns the cluster's time.
@@ -197,7 +197,7 @@ public final class Node implements AutoCloseable {
                 sampler,
                 tracing,
                 clock::tick,
-                MemoryPool.ofHeap(physical, pools.timer()),
+                MessageMemoryPool.ofHeap(physical, pools.timer()),
                 changes),
             () -> {
               ActiveNode node = current;

@@ -72,7 +72,7 @@ import io.halcyon.rpc.HlcExchange;
 import io.halcyon.rpc.HostPort;
 import io.halcyon.rpc.RpcServerConfig;
 import io.halcyon.rpc.http.HttpEndpoints;
-import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MessageMemoryPool;
 import io.halcyon.rpc.monitor.MetricSampler;
 import io.halcyon.rpc.monitor.ProcessResources;
 import io.halcyon.rpc.tls.Tls;
@@ -192,7 +192,7 @@ public final class Router implements AutoCloseable {
     NodeConnections connections =
         new NodeConnections(view, config.connectionsPerNode(), FrameConfig.DEFAULT, loops, hlc);
     closers.push(connections::close);
-    MemoryPool pool = MemoryPool.ofHeap(clock, loops.next());
+    MessageMemoryPool pool = MessageMemoryPool.ofHeap(clock, loops.next());
     RouterGauges.register(metrics, pool);
     Dispatcher dispatcher =
         new Dispatcher(view, connections, pool, loops.next(), clock, config.retry(), metrics);
@@ -334,7 +334,7 @@ public final class Router implements AutoCloseable {
             tracing,
             access,
             pool,
-            MemoryPool.ofTransport(clock, loops.next())));
+            MessageMemoryPool.ofTransport(clock, loops.next())));
     cluster.servePeerRequests(name(), localHandler);
     LeaseExpiry expiry = new LeaseExpiry(dispatcher, blocking, clock);
     expiry.start();

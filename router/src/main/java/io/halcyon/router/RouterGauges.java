@@ -9,7 +9,7 @@ import io.halcyon.router.metrics.RouterMetrics;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.txn.Transactions;
 import io.halcyon.router.watch.Watches;
-import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MessageMemoryPool;
 import io.halcyon.rpc.state.Placements;
 import io.halcyon.sql.memory.ProcessMemory;
 
@@ -62,7 +62,7 @@ final class RouterGauges {
         transactions::bufferedBytes);
   }
 
-  static void register(RouterMetrics metrics, MemoryPool pool) {
+  static void register(RouterMetrics metrics, MessageMemoryPool pool) {
     metrics.gauge(
         "halcyon.router.room.bytes", "Bytes of large messages and pages in flight", pool::bytes);
     metrics.gauge(

@@ -19,7 +19,7 @@ import io.halcyon.rpc.PipelineService;
 import io.halcyon.rpc.Responder;
 import io.halcyon.rpc.RpcServer;
 import io.halcyon.rpc.RpcServerConfig;
-import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MessageMemoryPool;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -57,7 +57,7 @@ final class FakeRouter implements AutoCloseable {
     FrameServer frameServer =
         new FrameServer(
             FrameServerConfig.DEFAULT,
-            MemoryPool.ofHeap(SystemClock.INSTANCE, loops.next()),
+            MessageMemoryPool.ofHeap(SystemClock.INSTANCE, loops.next()),
             loops);
     RpcServer.Builder builder =
         RpcServer.builder(

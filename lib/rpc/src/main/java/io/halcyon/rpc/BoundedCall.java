@@ -10,8 +10,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.halcyon.core.failure.Failure;
-import io.halcyon.rpc.memory.MemoryPool;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageMemoryPool;
+import io.halcyon.rpc.memory.MessageReservation;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
@@ -38,8 +38,8 @@ final class BoundedCall {
   private static final long AHEAD_BYTES_MAX = 1 << 20;
 
   private final Executor loop;
-  private final MemoryReservation outgoing;
-  private final MemoryReservation incoming;
+  private final MessageReservation outgoing;
+  private final MessageReservation incoming;
   private volatile Context.@Nullable CancellableContext context;
   private long arrivingBytes;
   private long reservedBytes;
@@ -55,7 +55,7 @@ final class BoundedCall {
   @GuardedBy("this")
   private long unsentBytes;
 
-  BoundedCall(Executor loop, MemoryReservation outgoing, MemoryReservation incoming) {
+  BoundedCall(Executor loop, MessageReservation outgoing, MessageReservation incoming) {
     this.loop = loop;
     this.outgoing = outgoing;
     this.incoming = incoming;
@@ -94,7 +94,7 @@ final class BoundedCall {
 
   /// Reserves memory for the partial message if it needs any; returns whether that succeeded.
   private boolean tryReserve() {
-    if (arrivingBytes <= MemoryPool.SMALL_BYTES) {
+    if (arrivingBytes <= MessageMemoryPool.SMALL_BYTES) {
       return true;
     }
     if (arrivingBytes > reservedBytes) {
@@ -192,9 +192,9 @@ final class BoundedCall {
         }
         long before = unsentBytes;
         unsentBytes += size(message);
-        if (unsentBytes > MemoryPool.SMALL_BYTES) {
+        if (unsentBytes > MessageMemoryPool.SMALL_BYTES) {
           outgoing.forceReserve(
-              before > MemoryPool.SMALL_BYTES ? unsentBytes - before : unsentBytes);
+              before > MessageMemoryPool.SMALL_BYTES ? unsentBytes - before : unsentBytes);
           outgoing.markStalled(BoundedCall.this::evict);
         }
       }

@@ -6,7 +6,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
-import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MessageMemoryPool;
 import java.util.function.Predicate;
 
 /// Wraps the calls of selected methods in {@link BoundedCall}s. Thread-safe.
@@ -15,13 +15,16 @@ final class BoundedCalls extends ServerStreamTracer.Factory implements ServerInt
   private static final ServerStreamTracer UNTRACED = new ServerStreamTracer() {};
 
   private final EventLoops loops;
-  private final MemoryPool outgoing;
-  private final MemoryPool incoming;
+  private final MessageMemoryPool outgoing;
+  private final MessageMemoryPool incoming;
   private final Predicate<String> methods;
 
   /// @param methods selects methods by their full names
   BoundedCalls(
-      EventLoops loops, MemoryPool outgoing, MemoryPool incoming, Predicate<String> methods) {
+      EventLoops loops,
+      MessageMemoryPool outgoing,
+      MessageMemoryPool incoming,
+      Predicate<String> methods) {
     this.loops = loops;
     this.outgoing = outgoing;
     this.incoming = incoming;

@@ -7,7 +7,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.halcyon.core.failure.Failure;
-import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MessageMemoryPool;
 import io.netty.channel.EventLoop;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,13 +19,13 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Its services must be served by a {@link RpcServer} on the same event loops. Thread-safe.
 public final class FrameServer {
   private final FrameServerConfig config;
-  private final MemoryPool pool;
+  private final MessageMemoryPool pool;
   private final EventLoops loops;
   private final Set<ServerPipeline> streams = ConcurrentHashMap.newKeySet();
   private volatile boolean draining;
 
   /// @param pool the memory pool for large responses
-  public FrameServer(FrameServerConfig config, MemoryPool pool, EventLoops loops) {
+  public FrameServer(FrameServerConfig config, MessageMemoryPool pool, EventLoops loops) {
     this.pool = pool;
     this.config = config;
     this.loops = loops;

@@ -7,7 +7,7 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
-import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MessageMemoryPool;
 import io.halcyon.rpc.tls.Tls;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -132,7 +132,8 @@ public final class RpcServer implements AutoCloseable {
     /// @param outgoing the pool for buffered outgoing messages
     /// @param incoming the pool for partially received messages
     /// @param methods selects methods by their full names
-    public Builder bounded(MemoryPool outgoing, MemoryPool incoming, Predicate<String> methods) {
+    public Builder bounded(
+        MessageMemoryPool outgoing, MessageMemoryPool incoming, Predicate<String> methods) {
       bounded = new BoundedCalls(loops, outgoing, incoming, methods);
       return this;
     }

@@ -1,7 +1,7 @@
 package io.halcyon.rpc;
 
 import io.halcyon.core.failure.Failure;
-import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MessageMemoryPool;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +61,7 @@ final class ServerOperation implements Responder {
 
   @Override
   public boolean reserve(long bytes) {
-    if (bytes <= MemoryPool.SMALL_BYTES || stream.reserve(this, bytes)) {
+    if (bytes <= MessageMemoryPool.SMALL_BYTES || stream.reserve(this, bytes)) {
       return true;
     }
     fail(Failure.Overloaded.noRoom(bytes));

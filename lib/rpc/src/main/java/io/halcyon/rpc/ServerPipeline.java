@@ -9,8 +9,8 @@ import io.halcyon.core.wire.FrameWriter;
 import io.halcyon.core.wire.MalformedFrameException;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
-import io.halcyon.rpc.memory.MemoryPool;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageMemoryPool;
+import io.halcyon.rpc.memory.MessageReservation;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.Queue;
@@ -56,7 +56,7 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
   private final AtomicBoolean flushScheduled = new AtomicBoolean();
   private final AtomicLong smallBytes = new AtomicLong();
   private final long smallBytesMax;
-  private final MemoryReservation reservation;
+  private final MessageReservation reservation;
 
   private final AtomicInteger answeredOps = new AtomicInteger();
   private ResponseBatch batch = new ResponseBatch();
@@ -71,7 +71,7 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
 
   ServerPipeline(
       FrameServerConfig config,
-      MemoryPool pool,
+      MessageMemoryPool pool,
       EventLoop loop,
       ServerCall<byte[], byte[]> call,
       FrameHandler handler,
@@ -211,12 +211,12 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
           new Failure.Internal("answer of " + body.length + " bytes does not fit in a frame"));
     } else if (!operation.writes
         && !operation.failed()
-        && body.length <= MemoryPool.SMALL_BYTES
+        && body.length <= MessageMemoryPool.SMALL_BYTES
         && smallBytes.get() + body.length > smallBytesMax) {
       operation.replace(overloaded("too many bytes of answers wait for this stream's reader"));
     }
     int bytes = operation.body().length;
-    boolean large = bytes > MemoryPool.SMALL_BYTES;
+    boolean large = bytes > MessageMemoryPool.SMALL_BYTES;
     setReserved(operation, large ? bytes : 0);
     smallBytes.addAndGet(large ? 0 : bytes);
     answeredOps.incrementAndGet();
@@ -291,7 +291,7 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
       byte[] body = operation.body();
       writer.reply(operation.id, operation.failed(), body, 0, body.length);
       setReserved(operation, 0);
-      smallBytes.addAndGet(body.length > MemoryPool.SMALL_BYTES ? 0 : -body.length);
+      smallBytes.addAndGet(body.length > MessageMemoryPool.SMALL_BYTES ? 0 : -body.length);
       answeredOps.decrementAndGet();
       openOps--;
       if (operation.admitted) {

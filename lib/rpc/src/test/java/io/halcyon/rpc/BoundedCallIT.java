@@ -19,8 +19,8 @@ import io.halcyon.proto.v1.KeyValue;
 import io.halcyon.proto.v1.KvGrpc;
 import io.halcyon.proto.v1.PutRequest;
 import io.halcyon.proto.v1.PutResponse;
-import io.halcyon.rpc.memory.MemoryPool;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageMemoryPool;
+import io.halcyon.rpc.memory.MessageReservation;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -40,8 +40,8 @@ class BoundedCallIT {
 
   private final FakeClock clock = new FakeClock();
   private final EventLoops loops = EventLoops.start(1);
-  private final MemoryPool outgoing = new MemoryPool(ROOM_BYTES, clock, loops.next());
-  private final MemoryPool incoming = new MemoryPool(ROOM_BYTES, clock, loops.next());
+  private final MessageMemoryPool outgoing = new MessageMemoryPool(ROOM_BYTES, clock, loops.next());
+  private final MessageMemoryPool incoming = new MessageMemoryPool(ROOM_BYTES, clock, loops.next());
   private final CountDownLatch answered = new CountDownLatch(1);
   private final AtomicInteger puts = new AtomicInteger();
   private RpcServer server;
@@ -132,7 +132,7 @@ class BoundedCallIT {
   void aMessageWithoutRoomIsRefusedAndHasNoEffect() {
     var kv = KvGrpc.newBlockingStub(channel);
     PutRequest put = PutRequest.newBuilder().setValue(LARGE).build();
-    try (MemoryReservation others = incoming.newReservation()) {
+    try (MessageReservation others = incoming.newReservation()) {
       others.forceReserve(ROOM_BYTES);
 
       assertThatThrownBy(() -> kv.put(put))

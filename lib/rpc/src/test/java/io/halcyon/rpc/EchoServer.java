@@ -3,7 +3,7 @@ package io.halcyon.rpc;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.proto.v1.KvGrpc;
-import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MessageMemoryPool;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -41,7 +41,8 @@ final class EchoServer implements AutoCloseable {
       BiConsumer<OpRequest, Responder> behaviour)
       throws IOException {
     FrameServer frameServer =
-        new FrameServer(config, MemoryPool.ofHeap(SystemClock.INSTANCE, loops.next()), loops);
+        new FrameServer(
+            config, MessageMemoryPool.ofHeap(SystemClock.INSTANCE, loops.next()), loops);
     this.server =
         RpcServer.builder(
                 new RpcServerConfig(

@@ -18,7 +18,7 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.proto.v1.GetRequest;
 import io.halcyon.proto.v1.GetResponse;
 import io.halcyon.proto.v1.KvGrpc;
-import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MessageMemoryPool;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -39,7 +39,7 @@ class RpcServerIT {
     FrameServer frames =
         new FrameServer(
             FrameServerConfig.DEFAULT,
-            MemoryPool.ofHeap(SystemClock.INSTANCE, loops.next()),
+            MessageMemoryPool.ofHeap(SystemClock.INSTANCE, loops.next()),
             loops);
     server =
         RpcServer.builder(

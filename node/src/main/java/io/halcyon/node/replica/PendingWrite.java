@@ -1,7 +1,7 @@
 package io.halcyon.node.replica;
 
 import io.halcyon.core.failure.Failure;
-import io.halcyon.core.id.RequestFingerprint;
+import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.rpc.trace.TraceSpan;
 import java.util.ArrayList;
 import java.util.Arrays;

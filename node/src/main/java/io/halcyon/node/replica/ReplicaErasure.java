@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
-import io.halcyon.core.id.StoredResponse;
+import io.halcyon.core.idempotency.StoredResponse;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.proto.internal.v1.EraseRecordsRequest;
 import io.halcyon.proto.internal.v1.EraseRecordsResponse;

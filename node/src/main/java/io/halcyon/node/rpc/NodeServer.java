@@ -12,7 +12,7 @@ import io.halcyon.rpc.FrameServerConfig;
 import io.halcyon.rpc.PipelineService;
 import io.halcyon.rpc.RpcServer;
 import io.halcyon.rpc.RpcServerConfig;
-import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MessageMemoryPool;
 import io.halcyon.rpc.monitor.MetricSampler;
 import io.halcyon.rpc.trace.Tracing;
 import java.io.IOException;
@@ -71,7 +71,7 @@ public final class NodeServer implements AutoCloseable {
             .frames(frames)
             .bounded(
                 services.watchPool(),
-                MemoryPool.ofTransport(clock.physical(), loops.next()),
+                MessageMemoryPool.ofTransport(clock.physical(), loops.next()),
                 ShardsGrpc.getWatchShardMethod().getFullMethodName()::equals)
             .start();
     return new NodeServer(server, streams);
@@ -91,8 +91,8 @@ public final class NodeServer implements AutoCloseable {
       MetricSampler sampler,
       Tracing tracing,
       LongSupplier clockReading,
-      MemoryPool responsePool,
-      MemoryPool watchPool) {}
+      MessageMemoryPool responsePool,
+      MessageMemoryPool watchPool) {}
 
   public int port() {
     return server.port();

@@ -2,7 +2,7 @@ package io.halcyon.node.watch;
 
 import io.halcyon.raftstorage.engine.Change;
 import io.halcyon.raftstorage.engine.ChangePage;
-import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MessageMemoryPool;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -47,7 +47,7 @@ final class LiveChanges {
     int size = LiveChange.size(live.change);
     if (queue.size() >= COUNT_MAX
         || bytes > BYTES_MAX
-        || (bytes + size > MemoryPool.SMALL_BYTES && live.total.isExceeded())) {
+        || (bytes + size > MessageMemoryPool.SMALL_BYTES && live.total.isExceeded())) {
       forgetUpTo(timestamp);
     } else if (timestamp > from) {
       queue.add(live);

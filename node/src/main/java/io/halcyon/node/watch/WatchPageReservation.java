@@ -2,18 +2,18 @@ package io.halcyon.node.watch;
 
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.raftstorage.engine.ChangePage;
-import io.halcyon.rpc.memory.MemoryPool;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageMemoryPool;
+import io.halcyon.rpc.memory.MessageReservation;
 import org.jspecify.annotations.Nullable;
 
 /// The memory reservation for the page that one watch is sending. Watches with large pages queue
 /// for the pool. Owned by the watch's send loop; any thread may call {@link #close}.
 final class WatchPageReservation {
-  private final MemoryReservation reservation;
+  private final MessageReservation reservation;
   private final PhysicalClock clock;
   private volatile boolean waiting;
 
-  WatchPageReservation(MemoryPool pool, PhysicalClock clock) {
+  WatchPageReservation(MessageMemoryPool pool, PhysicalClock clock) {
     this.reservation = pool.newReservation();
     this.clock = clock;
   }
@@ -27,7 +27,7 @@ final class WatchPageReservation {
       return false;
     }
     reservation.markUnused();
-    if (bytes <= MemoryPool.SMALL_BYTES || reservation.tryReserve(bytes)) {
+    if (bytes <= MessageMemoryPool.SMALL_BYTES || reservation.tryReserve(bytes)) {
       return true;
     }
     Runnable again =
@@ -38,7 +38,7 @@ final class WatchPageReservation {
     waiting = true;
     reservation.shrinkTo(0);
     reservation.reserveAsync(
-        bytes, clock.monotonicNanos() + MemoryPool.DEFAULT_TIMEOUT.toNanos(), again, again);
+        bytes, clock.monotonicNanos() + MessageMemoryPool.DEFAULT_TIMEOUT.toNanos(), again, again);
     return false;
   }
 
@@ -46,7 +46,7 @@ final class WatchPageReservation {
   void adjustTo(@Nullable ChangePage page) {
     long bytes = page == null ? 0 : page.changes().stream().mapToLong(LiveChange::size).sum();
     reservation.markUnused();
-    if (bytes > MemoryPool.SMALL_BYTES) {
+    if (bytes > MessageMemoryPool.SMALL_BYTES) {
       reservation.forceReserve(bytes);
     }
     reservation.release(0);

@@ -9,7 +9,7 @@ import io.halcyon.node.replica.ReplicaContext;
 import io.halcyon.raftstorage.entry.EffectKind;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.Ingestion;
-import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MessageMemoryPool;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -29,14 +29,14 @@ public final class Watches {
   private static final long FAST_POLL_MILLIS = 20;
 
   private final Executor background;
-  private final MemoryPool pool;
+  private final MessageMemoryPool pool;
   private final PhysicalClock clock;
   private final LiveChange.Total live;
   private final Map<ShardId, List<ShardWatch>> byShard = new ConcurrentHashMap<>();
 
   /// @param pool the memory pool for pages that are being sent; buffered changes may use half its
   ///   size in addition
-  public Watches(Executor background, MemoryPool pool, PhysicalClock clock) {
+  public Watches(Executor background, MessageMemoryPool pool, PhysicalClock clock) {
     this.background = background;
     this.pool = pool;
     this.clock = clock;

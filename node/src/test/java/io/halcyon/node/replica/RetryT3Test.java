@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
-import io.halcyon.core.id.RequestFingerprint;
 import io.halcyon.core.id.RequestId;
+import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.core.testing.FakeClock;
 import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.node.testing.TestShard;
 import io.halcyon.node.testing.Transactions;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
@@ -32,7 +32,7 @@ class LargeChangesTest extends WatchFixture {
       List<Received> watchers = Stream.generate(() -> watch(shard, 0)).limit(3).toList();
       drive(shard);
       List<String> written;
-      try (MemoryReservation others = pool.newReservation()) {
+      try (MessageReservation others = pool.newReservation()) {
         others.forceReserve(pool.bytesMax());
         // More than the node keeps: the first ones come from the store.
         written = write(shard, 10);

@@ -6,7 +6,7 @@ import io.halcyon.node.testing.Answer;
 import io.halcyon.node.testing.Requests;
 import io.halcyon.node.testing.TestNode;
 import io.halcyon.node.testing.TestShard;
-import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MessageMemoryPool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ abstract class WatchFixture {
 
   final ArrayDeque<Runnable> background = new ArrayDeque<>();
   final VirtualLoop timer = new VirtualLoop();
-  final MemoryPool pool = new MemoryPool(8 << 20, timer, timer);
+  final MessageMemoryPool pool = new MessageMemoryPool(8 << 20, timer, timer);
   final Watches watches = new Watches(background::add, pool, timer);
 
   TestShard start(int nodes) throws IOException {

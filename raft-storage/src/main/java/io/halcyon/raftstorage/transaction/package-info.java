@@ -35,7 +35,7 @@
 /// outcome of a single operation in plain mode (ADR-0012), which is `at (8) | response`, because a
 /// timestamp's high bit is zero. Such an outcome is read as that of coordinator 0. In both forms
 /// the response may begin with a request fingerprint: see {@link
-/// io.halcyon.core.id.StoredResponse}.
+/// io.halcyon.core.idempotency.StoredResponse}.
 ///
 /// **Retention.** Versions are dropped below the GC horizon. Intents and the records of committed
 /// attempts (`txns`) stay until they are removed, whatever their age. All other records stay until

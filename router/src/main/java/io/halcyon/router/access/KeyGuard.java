@@ -2,7 +2,7 @@ package io.halcyon.router.access;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.id.RequestFingerprint;
+import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.sql.privilege.KeyAccess;
 import io.halcyon.sql.privilege.KeyPrivileges;
 import java.util.ArrayList;

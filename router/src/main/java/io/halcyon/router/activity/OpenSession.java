@@ -3,7 +3,7 @@ package io.halcyon.router.activity;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.proto.internal.v1.SessionInfo;
 import io.halcyon.rpc.HostPort;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.trace.CurrentSpan;
 import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.sql.ast.Statement;
@@ -167,7 +167,7 @@ public final class OpenSession implements AutoCloseable {
 
   /// Returns the memory reservation of the calling thread's request; null if the thread has no
   /// session.
-  public static @Nullable MemoryReservation reservationOfThread() {
+  public static @Nullable MessageReservation reservationOfThread() {
     OpenSession open = OF_THREAD.get();
     return open == null ? null : open.memory.reservation();
   }

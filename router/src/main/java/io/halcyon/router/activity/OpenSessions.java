@@ -1,7 +1,7 @@
 package io.halcyon.router.activity;
 
 import io.halcyon.core.hlc.PhysicalClock;
-import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MessageMemoryPool;
 import io.halcyon.rpc.trace.Tracing;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 public final class OpenSessions {
   final PhysicalClock clock;
   final Timeouts timeouts;
-  final MemoryPool pool;
+  final MessageMemoryPool pool;
   final StatementLog statements;
   final Tracing tracing;
   final Supplier<String> router;
@@ -25,7 +25,7 @@ public final class OpenSessions {
   public OpenSessions(
       PhysicalClock clock,
       Timeouts timeouts,
-      MemoryPool pool,
+      MessageMemoryPool pool,
       StatementLog statements,
       Tracing tracing,
       Supplier<String> router) {
@@ -48,7 +48,7 @@ public final class OpenSessions {
   }
 
   /// Returns the memory pool for large messages.
-  public MemoryPool pool() {
+  public MessageMemoryPool pool() {
     return pool;
   }
 

@@ -1,8 +1,8 @@
 package io.halcyon.router.activity;
 
 import io.halcyon.core.hlc.PhysicalClock;
-import io.halcyon.rpc.memory.MemoryPool;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageMemoryPool;
+import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
@@ -26,23 +26,23 @@ public final class RequestMemory {
   /// Parsing a text this short needs little memory.
   private static final int SHORT_CHARS = 400;
 
-  private final MemoryPool pool;
+  private final MessageMemoryPool pool;
   private final PhysicalClock clock;
-  private volatile MemoryReservation reservation;
+  private volatile MessageReservation reservation;
 
-  RequestMemory(MemoryPool pool, PhysicalClock clock) {
+  RequestMemory(MessageMemoryPool pool, PhysicalClock clock) {
     this.pool = pool;
     this.clock = clock;
     this.reservation = pool.newReservation();
   }
 
   /// Returns the reservation of the current request.
-  public MemoryReservation reservation() {
+  public MessageReservation reservation() {
     return reservation;
   }
 
   /// Starts a request that already has a reservation.
-  public void adopt(MemoryReservation held) {
+  public void adopt(MessageReservation held) {
     if (reservation.isAwaited()) {
       held.markAwaited();
     }
@@ -86,7 +86,7 @@ public final class RequestMemory {
   }
 
   private void await(long bytes) {
-    if (bytes <= MemoryPool.SMALL_BYTES) {
+    if (bytes <= MessageMemoryPool.SMALL_BYTES) {
       return;
     }
     reservation.markUnused();
@@ -96,7 +96,7 @@ public final class RequestMemory {
     CompletableFuture<Optional<SqlError>> refusal = new CompletableFuture<>();
     reservation.reserveAsync(
         bytes,
-        clock.monotonicNanos() + MemoryPool.DEFAULT_TIMEOUT.toNanos(),
+        clock.monotonicNanos() + MessageMemoryPool.DEFAULT_TIMEOUT.toNanos(),
         () -> refusal.complete(Optional.empty()),
         () -> refusal.complete(Optional.of(outOfMemory())));
     Optional<SqlError> refused =

@@ -20,7 +20,7 @@ import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.dispatch.BlockingShardClient;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.shardmap.ShardMap;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.storage.KeyLoad;
 import java.time.Duration;
@@ -183,7 +183,7 @@ public final class BulkAccess {
       Range range,
       byte[] fragment,
       TrafficMeter meter,
-      Supplier<@Nullable MemoryReservation> reservations,
+      Supplier<@Nullable MessageReservation> reservations,
       Consumer<List<byte[]>> pusher) {
     ShardMap map = calls.map();
     byte[] part = range.part();

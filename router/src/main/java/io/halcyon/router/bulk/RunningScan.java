@@ -21,8 +21,8 @@ import io.halcyon.router.activity.RunningStatement;
 import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.dispatch.BlockingShardClient;
 import io.halcyon.router.shardmap.ShardMap;
-import io.halcyon.rpc.memory.MemoryPool;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageMemoryPool;
+import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.fragment.PageCounts;
@@ -67,7 +67,7 @@ public final class RunningScan implements ShardScan {
   private final BlockingQueue<ShardResponse> responses = new LinkedBlockingQueue<>();
   private final Semaphore prefetchPermits;
   private final Consumer<List<byte[]>> pusher;
-  private final Supplier<@Nullable MemoryReservation> reservations;
+  private final Supplier<@Nullable MessageReservation> reservations;
   private final Deque<Part> unrequested = new ArrayDeque<>();
   private final List<Part> parts = new ArrayList<>();
   private int open;
@@ -111,7 +111,7 @@ public final class RunningScan implements ShardScan {
       byte[] fragment,
       TrafficMeter meter,
       Semaphore prefetchPermits,
-      Supplier<@Nullable MemoryReservation> reservations,
+      Supplier<@Nullable MessageReservation> reservations,
       Consumer<List<byte[]>> pusher) {
     this.pusher = pusher;
     this.reservations = reservations;
@@ -132,7 +132,7 @@ public final class RunningScan implements ShardScan {
   }
 
   private void prefetch() {
-    MemoryReservation reservation = reservations.get();
+    MessageReservation reservation = reservations.get();
     // A prefetched page cannot wait for memory once it has arrived.
     while (!unrequested.isEmpty()
         && (reservation == null || !reservation.isPoolUnderPressure())
@@ -142,7 +142,7 @@ public final class RunningScan implements ShardScan {
     }
   }
 
-  private void requestPage(Part part, @Nullable MemoryReservation reservation) {
+  private void requestPage(Part part, @Nullable MessageReservation reservation) {
     ShardFragmentRequest.Builder request =
         ShardFragmentRequest.newBuilder()
             .setStart(part.start)
@@ -211,7 +211,7 @@ public final class RunningScan implements ShardScan {
   /// Returns the next page from any shard. At least one page must be outstanding.
   private Page page() {
     while (true) {
-      MemoryReservation reservation = reservations.get();
+      MessageReservation reservation = reservations.get();
       if (open == 0) {
         if (reservation != null) {
           reservation.markUnused();
@@ -241,7 +241,7 @@ public final class RunningScan implements ShardScan {
 
   /// Returns null if the part must be requested again.
   private @Nullable Page evaluated(
-      ShardResponse answered, @Nullable MemoryReservation reservation) {
+      ShardResponse answered, @Nullable MessageReservation reservation) {
     Part part = answered.part;
     if (answered.failure instanceof HalcyonException e) {
       throw e;
@@ -266,7 +266,7 @@ public final class RunningScan implements ShardScan {
     part.pause = PAUSE_MIN;
     int bytes = page.getOutput().size();
     meter.recordBytes(bytes);
-    if (reservation != null && bytes > MemoryPool.SMALL_BYTES) {
+    if (reservation != null && bytes > MessageMemoryPool.SMALL_BYTES) {
       reservation.markUnused();
       reservation.forceReserve(bytes);
     }

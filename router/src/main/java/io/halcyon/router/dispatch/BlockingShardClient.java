@@ -9,7 +9,7 @@ import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.internal.v1.ShardMultiGetRequest;
 import io.halcyon.router.shardmap.ShardMap;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.trace.CurrentSpan;
 import java.time.Duration;
 import java.util.List;
@@ -71,7 +71,7 @@ public final class BlockingShardClient {
 
   /// Sends a read whose response is charged to a memory reservation.
   public CompletableFuture<CallResult> send(
-      OpKind kind, Call call, int shard, long epoch, @Nullable MemoryReservation reservation) {
+      OpKind kind, Call call, int shard, long epoch, @Nullable MessageReservation reservation) {
     byte[] body = call.toByteArray();
     CompletableFuture<CallResult> answered = new CompletableFuture<>();
     Completion whenDone =
@@ -96,7 +96,7 @@ public final class BlockingShardClient {
           }
 
           @Override
-          public @Nullable MemoryReservation reservation() {
+          public @Nullable MessageReservation reservation() {
             return reservation;
           }
         };

@@ -1,7 +1,7 @@
 package io.halcyon.router.dispatch;
 
 import io.halcyon.core.failure.Failure;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.trace.TraceSpan;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,7 @@ public interface Completion {
 
   /// Returns the memory reservation for a large response, which only a read may have; null if the
   /// operation must not wait for memory.
-  default @Nullable MemoryReservation reservation() {
+  default @Nullable MessageReservation reservation() {
     return null;
   }
 
@@ -56,7 +56,7 @@ public interface Completion {
       }
 
       @Override
-      public @Nullable MemoryReservation reservation() {
+      public @Nullable MessageReservation reservation() {
         return whole.reservation();
       }
     };

@@ -8,8 +8,8 @@ import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.router.shardmap.ShardRoute;
 import io.halcyon.rpc.FrameConnection;
-import io.halcyon.rpc.memory.MemoryPool;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageMemoryPool;
+import io.halcyon.rpc.memory.MessageReservation;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,7 +48,7 @@ public final class Dispatcher {
 
   private final ClusterView view;
   private final NodeLinks links;
-  private final MemoryPool pool;
+  private final MessageMemoryPool pool;
   private final ScheduledExecutorService timers;
   private final PhysicalClock clock;
   private final RetryConfig config;
@@ -62,7 +62,7 @@ public final class Dispatcher {
   public Dispatcher(
       ClusterView view,
       NodeLinks links,
-      MemoryPool pool,
+      MessageMemoryPool pool,
       ScheduledExecutorService timers,
       PhysicalClock clock,
       RetryConfig config,
@@ -321,7 +321,7 @@ public final class Dispatcher {
   /// Tries to reserve memory for a response. On failure the operation waits for the memory and is
   /// then retried.
   boolean tryReserveResponse(Operation operation, int bytes) {
-    MemoryReservation reservation = operation.completion.reservation();
+    MessageReservation reservation = operation.completion.reservation();
     int missingBytes = bytes - operation.reservedBytes;
     if (reservation == null || missingBytes <= 0) {
       return true;
@@ -335,7 +335,7 @@ public final class Dispatcher {
     reservation.reserveAsync(
         missingBytes,
         operation.extendDeadlineForMemory
-            ? since + MemoryPool.DEFAULT_TIMEOUT.toNanos()
+            ? since + MessageMemoryPool.DEFAULT_TIMEOUT.toNanos()
             : operation.deadlineNanos,
         () -> {
           operation.deadlineNanos +=
@@ -349,7 +349,7 @@ public final class Dispatcher {
   /// Returns the failure if a transaction should not start a write of this size now, otherwise
   /// null. Its commit would still be queued in a write window after the client has given up.
   public @Nullable Failure checkWriteBacklog(int bytes) {
-    if (bytes <= MemoryPool.SMALL_BYTES) {
+    if (bytes <= MessageMemoryPool.SMALL_BYTES) {
       return null;
     }
     Duration most = config.attemptTimeout();
@@ -359,7 +359,7 @@ public final class Dispatcher {
   }
 
   /// Returns this router's memory pool for large messages.
-  public MemoryPool pool() {
+  public MessageMemoryPool pool() {
     return pool;
   }
 

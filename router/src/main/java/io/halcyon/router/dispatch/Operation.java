@@ -1,13 +1,13 @@
 package io.halcyon.router.dispatch;
 
 import io.halcyon.core.failure.Failure;
-import io.halcyon.core.id.RequestFingerprint;
+import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.router.shardmap.ShardRoute;
 import io.halcyon.rpc.FrameConnection;
-import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MessageMemoryPool;
 import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.rpc.version.ClusterVersions;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +74,7 @@ public final class Operation implements FrameConnection.ReplyHandler {
     this.completion = completion;
     this.span = completion.span();
     this.name = kind.name();
-    this.large = kind.writes() && length > MemoryPool.SMALL_BYTES;
+    this.large = kind.writes() && length > MessageMemoryPool.SMALL_BYTES;
   }
 
   /// Lets the first attempt go to the nearest replica, for reads that may be stale.
@@ -139,7 +139,7 @@ public final class Operation implements FrameConnection.ReplyHandler {
     if (targetRoute != null && !wasSentToAnyReplica()) {
       targetRoute.confirmLeader(targetNode);
     }
-    if (response.length <= MemoryPool.SMALL_BYTES
+    if (response.length <= MessageMemoryPool.SMALL_BYTES
         || owner().tryReserveResponse(this, response.length)) {
       completion.ok(response);
     }

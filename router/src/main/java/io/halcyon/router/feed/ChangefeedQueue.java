@@ -5,8 +5,8 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.watch.WatchSink;
-import io.halcyon.rpc.memory.MemoryPool;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageMemoryPool;
+import io.halcyon.rpc.memory.MessageReservation;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
@@ -23,7 +23,7 @@ final class ChangefeedQueue implements WatchSink {
   }
 
   private final BlockingQueue<Item> items = new LinkedBlockingQueue<>();
-  private final MemoryReservation reservation;
+  private final MessageReservation reservation;
 
   /// The total size of the large messages that have not been processed yet.
   @GuardedBy("this")
@@ -34,7 +34,7 @@ final class ChangefeedQueue implements WatchSink {
 
   /// @param reservation the reservation for large messages; nothing else may use it until {@link
   ///   #close}
-  ChangefeedQueue(MemoryReservation reservation) {
+  ChangefeedQueue(MessageReservation reservation) {
     this.reservation = reservation;
   }
 
@@ -67,7 +67,9 @@ final class ChangefeedQueue implements WatchSink {
   }
 
   private static long size(WatchResponse message) {
-    return message.getSerializedSize() > MemoryPool.SMALL_BYTES ? message.getSerializedSize() : 0;
+    return message.getSerializedSize() > MessageMemoryPool.SMALL_BYTES
+        ? message.getSerializedSize()
+        : 0;
   }
 
   /// Discards the queued messages and accepts no more.

@@ -2,7 +2,7 @@ package io.halcyon.router.feed;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.proto.v1.FollowResponse;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.sql.context.Client.ClientGone;
 
 /// The response stream to the client of one change feed. Used by the feed's thread.
@@ -12,7 +12,7 @@ public interface ChangefeedSink {
   /// @param reservation the memory that the feed holds meanwhile
   /// @throws ClientGone if the client has disconnected, or has stalled while other requests need
   ///   that memory
-  void send(FollowResponse response, MemoryReservation reservation);
+  void send(FollowResponse response, MessageReservation reservation);
 
   /// Completes the call: there is nothing left to follow.
   void complete();

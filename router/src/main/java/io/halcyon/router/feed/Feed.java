@@ -14,7 +14,7 @@ import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.watch.Cursor;
 import io.halcyon.router.watch.Watch;
 import io.halcyon.router.watch.WatchTarget;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.sql.context.Client.ClientGone;
 import io.halcyon.sql.engine.ChangefeedSchema;
 import io.halcyon.sql.error.SqlError;
@@ -61,7 +61,7 @@ final class Feed {
   private final ChangefeedEventBuilder eventBuilder;
   private final long openedAt;
   // Reserves memory for the page or the messages that have not been sent yet.
-  private final MemoryReservation reservation;
+  private final MessageReservation reservation;
   private final List<FeedEvent> pendingEvents = new ArrayList<>();
   private int pendingBytes;
   private Position position;

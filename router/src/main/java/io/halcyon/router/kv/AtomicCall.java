@@ -2,7 +2,7 @@ package io.halcyon.router.kv;
 
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
-import io.halcyon.core.id.RequestFingerprint;
+import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.router.dispatch.Completion;
 import io.halcyon.router.dispatch.Dispatcher;

@@ -1,7 +1,7 @@
 package io.halcyon.router.kv;
 
 import com.google.protobuf.ByteString;
-import io.halcyon.core.id.RequestFingerprint;
+import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.v1.BatchRequest;
 import io.halcyon.proto.v1.Compare;

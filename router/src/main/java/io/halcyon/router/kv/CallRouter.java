@@ -3,7 +3,7 @@ package io.halcyon.router.kv;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.halcyon.core.failure.Failure;
-import io.halcyon.core.id.RequestFingerprint;
+import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;

@@ -2,8 +2,8 @@ package io.halcyon.router.kv;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.hlc.PhysicalClock;
-import io.halcyon.core.id.RequestFingerprint;
 import io.halcyon.core.id.RequestId;
+import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
@@ -12,7 +12,7 @@ import io.halcyon.router.dispatch.Completion;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.Operation;
 import io.halcyon.router.history.ProtectedTimestamps;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.trace.TraceSpan;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -142,7 +142,7 @@ public final class KvRequestHandler {
     final long deadlineNanos;
     final int size;
     private final Completion completion;
-    private final @Nullable MemoryReservation reservation;
+    private final @Nullable MessageReservation reservation;
     private KvOperation operation;
 
     AdmittedOperation(OpRequest request, Completion completion) {
@@ -188,7 +188,7 @@ public final class KvRequestHandler {
     }
 
     @Override
-    public @Nullable MemoryReservation reservation() {
+    public @Nullable MessageReservation reservation() {
       return reservation;
     }
 

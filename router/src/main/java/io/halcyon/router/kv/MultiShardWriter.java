@@ -1,6 +1,6 @@
 package io.halcyon.router.kv;
 
-import io.halcyon.core.id.RequestFingerprint;
+import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.proto.v1.BatchRequest;
 import io.halcyon.proto.v1.ConditionalRequest;
 import io.halcyon.router.dispatch.Completion;

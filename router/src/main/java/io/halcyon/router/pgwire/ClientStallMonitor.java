@@ -1,7 +1,7 @@
 package io.halcyon.router.pgwire;
 
 import io.halcyon.router.activity.OpenSession;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageReservation;
 import java.io.FilterInputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -32,17 +32,17 @@ final class ClientStallMonitor {
     }
   }
 
-  private @Nullable MemoryReservation markStalled() {
+  private @Nullable MessageReservation markStalled() {
     OpenSession open = session;
     if (open == null) {
       return null;
     }
-    MemoryReservation reservation = open.memory().reservation();
+    MessageReservation reservation = open.memory().reservation();
     reservation.markStalled(open::evict);
     return reservation;
   }
 
-  private static void markProgress(@Nullable MemoryReservation reservation) {
+  private static void markProgress(@Nullable MessageReservation reservation) {
     if (reservation != null) {
       reservation.markProgress();
     }
@@ -52,7 +52,7 @@ final class ClientStallMonitor {
     return new FilterInputStream(socket) {
       @Override
       public int read(byte[] into, int offset, int length) throws IOException {
-        MemoryReservation reservation = markStalled();
+        MessageReservation reservation = markStalled();
         int count = in.read(into, offset, length);
         markProgress(reservation);
         return count;
@@ -72,7 +72,7 @@ final class ClientStallMonitor {
       @Override
       public void write(byte[] bytes, int offset, int length) throws IOException {
         for (int done = 0; done < length; done += PIECE_BYTES) {
-          MemoryReservation reservation = markStalled();
+          MessageReservation reservation = markStalled();
           out.write(bytes, offset + done, Math.min(PIECE_BYTES, length - done));
           markProgress(reservation);
         }

@@ -3,7 +3,7 @@ package io.halcyon.router.rpc;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.rpc.Failures;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.sql.context.Client.ClientGone;
 import java.io.EOFException;
 import java.util.concurrent.locks.Condition;
@@ -46,7 +46,7 @@ final class BlockingResponseStream<A> {
   /// @param reservation the memory that the sender holds meanwhile, if any; the call is abandoned
   ///   if the client stalls while other requests need that memory
   /// @throws ClientGone if the call has been cancelled or abandoned
-  void send(A response, @Nullable MemoryReservation reservation) {
+  void send(A response, @Nullable MessageReservation reservation) {
     lock.lock();
     try {
       while (!gone && !call.isReady()) {

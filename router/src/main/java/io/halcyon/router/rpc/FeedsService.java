@@ -15,7 +15,7 @@ import io.halcyon.router.admin.ClusterAdmin;
 import io.halcyon.router.feed.ChangefeedSink;
 import io.halcyon.router.feed.Feeds;
 import io.halcyon.rpc.Failures;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageReservation;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 
@@ -90,7 +90,7 @@ final class FeedsService extends FeedsGrpc.FeedsImplBase {
   private record CallSink(BlockingResponseStream<FollowResponse> responses)
       implements ChangefeedSink {
     @Override
-    public void send(FollowResponse response, MemoryReservation reservation) {
+    public void send(FollowResponse response, MessageReservation reservation) {
       responses.send(response, reservation);
     }
 

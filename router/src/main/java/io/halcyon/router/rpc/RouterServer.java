@@ -28,7 +28,7 @@ import io.halcyon.rpc.HlcExchange;
 import io.halcyon.rpc.PipelineService;
 import io.halcyon.rpc.RpcServer;
 import io.halcyon.rpc.RpcServerConfig;
-import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MessageMemoryPool;
 import io.halcyon.rpc.trace.Tracing;
 import java.io.IOException;
 import java.time.Duration;
@@ -63,8 +63,8 @@ public final class RouterServer implements AutoCloseable {
       HlcExchange hlc,
       Tracing tracing,
       Access access,
-      MemoryPool pool,
-      MemoryPool incoming) {}
+      MessageMemoryPool pool,
+      MessageMemoryPool incoming) {}
 
   private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(30);
 

@@ -4,8 +4,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.proto.v1.SqlExecute;
 import io.halcyon.proto.v1.SqlRequest;
 import io.halcyon.router.activity.RequestMemory;
-import io.halcyon.rpc.memory.MemoryPool;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageMemoryPool;
+import io.halcyon.rpc.memory.MessageReservation;
 import java.util.IdentityHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// dropped, and fails when it reaches the head of the queue. Thread-safe.
 final class LargeRequests {
   /// @param reservation null if the statement was dropped
-  private record Large(int bytes, @Nullable MemoryReservation reservation) {}
+  private record Large(int bytes, @Nullable MessageReservation reservation) {}
 
-  private final MemoryPool pool;
+  private final MessageMemoryPool pool;
 
   @GuardedBy("this")
   private final IdentityHashMap<SqlRequest, Large> queued = new IdentityHashMap<>(0);
@@ -24,17 +24,17 @@ final class LargeRequests {
   @GuardedBy("this")
   private boolean closed;
 
-  LargeRequests(MemoryPool pool) {
+  LargeRequests(MessageMemoryPool pool) {
     this.pool = pool;
   }
 
   /// Returns the request to queue: the original, or an empty placeholder if it was dropped.
   synchronized SqlRequest admit(SqlRequest request) {
     int bytes = request.hasExecute() || request.hasDescribe() ? request.getSerializedSize() : 0;
-    if (bytes <= MemoryPool.SMALL_BYTES || closed) {
+    if (bytes <= MessageMemoryPool.SMALL_BYTES || closed) {
       return request;
     }
-    MemoryReservation reservation = pool.newReservation();
+    MessageReservation reservation = pool.newReservation();
     if (reservation.tryReserveUnqueued(bytes)) {
       queued.put(request, new Large(bytes, reservation));
       return request;

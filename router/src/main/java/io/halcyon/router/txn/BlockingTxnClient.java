@@ -7,7 +7,7 @@ import io.halcyon.router.activity.LockWaitMeter;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.Phase;
 import io.halcyon.router.activity.RunningStatement;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.trace.CurrentSpan;
 import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.sql.error.SqlError;
@@ -28,7 +28,7 @@ final class BlockingTxnClient {
 
   private final TransactionDriver driver;
   private final Coordinator coordinator;
-  private final Supplier<@Nullable MemoryReservation> reservations;
+  private final Supplier<@Nullable MessageReservation> reservations;
   private LongSupplier lockTimeoutMillis = () -> 0;
   private long syncedTimeoutMillis;
   private volatile boolean cancelled;
@@ -43,7 +43,7 @@ final class BlockingTxnClient {
 
   /// @param reservations supplies, on the owning thread, the memory reservation for the next rows
   ///   read
-  BlockingTxnClient(TransactionDriver driver, Supplier<@Nullable MemoryReservation> reservations) {
+  BlockingTxnClient(TransactionDriver driver, Supplier<@Nullable MessageReservation> reservations) {
     this.reservations = reservations;
     this.driver = driver;
     this.coordinator = driver.coordinator();
@@ -109,7 +109,7 @@ final class BlockingTxnClient {
 
   TxnResult execute(TxnCommand command) {
     CompletableFuture<TxnResult> future = new CompletableFuture<>();
-    MemoryReservation reservation = reservations.get();
+    MessageReservation reservation = reservations.get();
     if (command instanceof TxnCommand.Lock || command instanceof TxnCommand.Commit) {
       syncLockTimeout();
     }
@@ -174,7 +174,7 @@ final class BlockingTxnClient {
 
   private void submit(
       TxnCommand command,
-      @Nullable MemoryReservation reservation,
+      @Nullable MessageReservation reservation,
       LockWaitMeter waits,
       CompletableFuture<TxnResult> future) {
     Failure refused = cancelled ? cancellation() : driver.abortReason();

@@ -10,7 +10,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.router.bulk.RunningScan;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
@@ -63,7 +63,7 @@ final class DistributedTransaction implements StorageTransaction {
   private final BulkAccess bulk;
   private final TransactionDriver driver;
   private final BlockingTxnClient txnClient;
-  private final Supplier<@Nullable MemoryReservation> reservations;
+  private final Supplier<@Nullable MessageReservation> reservations;
   private final Coordinator coordinator;
   private final TransactionsConfig config;
   private final long spillBytes;
@@ -82,7 +82,7 @@ final class DistributedTransaction implements StorageTransaction {
       Transactions transactions,
       TransactionDriver driver,
       BulkAccess bulk,
-      Supplier<@Nullable MemoryReservation> reservations) {
+      Supplier<@Nullable MessageReservation> reservations) {
     this.reservations = reservations;
     this.clock = transactions.clock();
     this.bulk = bulk;
@@ -366,7 +366,7 @@ final class DistributedTransaction implements StorageTransaction {
     }
     TxnResult.Locked locked = expect(result, TxnResult.Locked.class);
     readTimestamp = locked.readAt() == 0 ? readTimestamp : locked.readAt();
-    MemoryReservation reservation = reservations.get();
+    MessageReservation reservation = reservations.get();
     if (reservation != null) {
       reservation.markAwaited();
     }

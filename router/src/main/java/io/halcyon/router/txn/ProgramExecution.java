@@ -4,12 +4,12 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.id.RequestFingerprint;
-import io.halcyon.core.id.StoredResponse;
+import io.halcyon.core.idempotency.RequestFingerprint;
+import io.halcyon.core.idempotency.StoredResponse;
 import io.halcyon.proto.v1.OneShotResponse;
 import io.halcyon.proto.v1.OneShotStep;
 import io.halcyon.router.dispatch.LoopTimer;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.CoordinatorConfig;
 import io.halcyon.txn.coordinator.Isolation;
@@ -56,7 +56,7 @@ final class ProgramExecution {
   }
 
   /// Releases the memory of the rows read once the reply is delivered.
-  private record ReleasingReply(ProgramExecutor.Reply reply, MemoryReservation reservation)
+  private record ReleasingReply(ProgramExecutor.Reply reply, MessageReservation reservation)
       implements ProgramExecutor.Reply {
     @Override
     public void onResponse(OneShotResponse response) {
@@ -73,7 +73,7 @@ final class ProgramExecution {
   }
 
   private final Transactions transactions;
-  private final MemoryReservation reservation;
+  private final MessageReservation reservation;
   private final Program program;
   private final ProgramExecutor.Reply reply;
   private final Strand strand = new Strand();

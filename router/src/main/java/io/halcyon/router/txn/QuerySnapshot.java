@@ -7,7 +7,7 @@ import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.Phase;
 import io.halcyon.router.activity.RunningStatement;
 import io.halcyon.router.bulk.BulkAccess;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.trace.CurrentSpan;
 import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.rpc.version.ClusterVersions;
@@ -140,7 +140,7 @@ final class QuerySnapshot implements ReadOnlySnapshot {
   }
 
   private List<@Nullable Response> exchange(List<Effect.Send> sends) {
-    MemoryReservation reservation = OpenSession.reservationOfThread();
+    MessageReservation reservation = OpenSession.reservationOfThread();
     if (reservation != null) {
       // Rows that a statement retains beyond its next read are charged to the statement's own
       // budget.

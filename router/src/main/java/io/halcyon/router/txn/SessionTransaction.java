@@ -3,8 +3,8 @@ package io.halcyon.router.txn;
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.id.RequestFingerprint;
-import io.halcyon.core.id.StoredResponse;
+import io.halcyon.core.idempotency.RequestFingerprint;
+import io.halcyon.core.idempotency.StoredResponse;
 import io.halcyon.proto.v1.Fence;
 import io.halcyon.proto.v1.TxnBegin;
 import io.halcyon.proto.v1.TxnBegun;
@@ -14,7 +14,7 @@ import io.halcyon.proto.v1.TxnRequest;
 import io.halcyon.proto.v1.TxnResponse;
 import io.halcyon.proto.v1.TxnRolledBack;
 import io.halcyon.proto.v1.TxnScan;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.Isolation;
 import io.halcyon.txn.coordinator.TxnCommand;
@@ -331,7 +331,7 @@ final class SessionTransaction {
       TxnCommand command,
       Consumer<TxnResponse.Builder> reply,
       Function<TxnResult, TxnResponse.Builder> success) {
-    MemoryReservation reservation = transactions.dispatcher().pool().newReservation();
+    MessageReservation reservation = transactions.dispatcher().pool().newReservation();
     driver.setReservation(reservation);
     driver.submit(
         command,

@@ -2,9 +2,9 @@ package io.halcyon.router.txn;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.id.RequestFingerprint;
 import io.halcyon.core.id.RequestId;
-import io.halcyon.core.id.StoredResponse;
+import io.halcyon.core.idempotency.RequestFingerprint;
+import io.halcyon.core.idempotency.StoredResponse;
 import io.halcyon.proto.internal.v1.TxnLocks;
 import io.halcyon.proto.v1.AbortTransactionResponse;
 import io.halcyon.proto.v1.GetTransactionResponse;

@@ -3,7 +3,7 @@ package io.halcyon.router.txn;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.router.activity.TrafficMeter;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.sql.monitor.FanOut;
 import io.halcyon.txn.coordinator.Coordinator;
@@ -82,7 +82,7 @@ final class TransactionDriver {
   private volatile boolean nameless;
   private @Nullable TrafficMeter meter;
   private @Nullable FanOut fanOut;
-  private @Nullable MemoryReservation reservation;
+  private @Nullable MessageReservation reservation;
   private TraceSpan span = TraceSpan.NONE;
   private boolean ownsSpan;
 
@@ -202,7 +202,7 @@ final class TransactionDriver {
   }
 
   /// Sets the memory reservation for later large responses; null for none.
-  void setReservation(@Nullable MemoryReservation by) {
+  void setReservation(@Nullable MessageReservation by) {
     reservation = by;
   }
 

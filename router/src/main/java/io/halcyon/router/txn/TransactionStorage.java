@@ -9,7 +9,7 @@ import io.halcyon.router.activity.RunningStatement;
 import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.router.watch.ChangedKeys;
 import io.halcyon.router.watch.Watches;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.storage.ClusterPlacement;
 import io.halcyon.sql.storage.KeyLoad;
@@ -110,7 +110,7 @@ public final class TransactionStorage implements Storage {
   private StorageTransaction begin(
       TransactionMode mode,
       CoordinatorConfig settings,
-      Supplier<@Nullable MemoryReservation> reservations) {
+      Supplier<@Nullable MessageReservation> reservations) {
     Long asOf = mode.readAt();
     return begin(
         mode,
@@ -148,7 +148,7 @@ public final class TransactionStorage implements Storage {
 
   /// Begins a read at a timestamp for a client, whose large responses wait for memory in
   /// `reservation`.
-  public StorageTransaction beginAt(long timestamp, MemoryReservation reservation) {
+  public StorageTransaction beginAt(long timestamp, MessageReservation reservation) {
     return begin(TransactionMode.READ_ONLY_SNAPSHOT, timestamp, () -> reservation);
   }
 
@@ -186,7 +186,7 @@ public final class TransactionStorage implements Storage {
   }
 
   private StorageTransaction begin(
-      TransactionMode mode, long readAt, Supplier<@Nullable MemoryReservation> reservations) {
+      TransactionMode mode, long readAt, Supplier<@Nullable MessageReservation> reservations) {
     return begin(mode, readAt, transactions.config().coordinator(0, 0, 0), reservations);
   }
 
@@ -194,7 +194,7 @@ public final class TransactionStorage implements Storage {
       TransactionMode mode,
       long readAt,
       CoordinatorConfig settings,
-      Supplier<@Nullable MemoryReservation> reservations) {
+      Supplier<@Nullable MessageReservation> reservations) {
     awaitRouting();
     Isolation isolation = isolation(mode, readAt != 0);
     Coordinator.Start start =
@@ -218,7 +218,7 @@ public final class TransactionStorage implements Storage {
 
   /// The router's internal reads, such as those of the catalog, never wait for memory, because the
   /// requests that hold memory may be waiting for them.
-  private static @Nullable MemoryReservation noReservation() {
+  private static @Nullable MessageReservation noReservation() {
     return null;
   }
 

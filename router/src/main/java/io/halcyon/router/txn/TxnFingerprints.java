@@ -1,7 +1,7 @@
 package io.halcyon.router.txn;
 
-import io.halcyon.core.id.RequestFingerprint;
-import io.halcyon.core.id.StoredResponse;
+import io.halcyon.core.idempotency.RequestFingerprint;
+import io.halcyon.core.idempotency.StoredResponse;
 import io.halcyon.proto.v1.OneShotRequest;
 import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.record.Key;

@@ -8,7 +8,7 @@ import io.halcyon.core.wire.OpKind;
 import io.halcyon.router.dispatch.Completion;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.Operation;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
@@ -57,7 +57,7 @@ final class TxnShardClient {
       long epoch,
       Request request,
       Reply reply,
-      @Nullable MemoryReservation reservation,
+      @Nullable MessageReservation reservation,
       int staleMillis) {
     byte[] body;
     try {
@@ -86,7 +86,7 @@ final class TxnShardClient {
     dispatcher.sendToShard(reads ? operation.bypassWriteWindow() : operation, shard.value(), epoch);
   }
 
-  private record Decoding(ShardId shard, Reply reply, @Nullable MemoryReservation reservation)
+  private record Decoding(ShardId shard, Reply reply, @Nullable MessageReservation reservation)
       implements Completion {
     @Override
     public void ok(byte[] body) {

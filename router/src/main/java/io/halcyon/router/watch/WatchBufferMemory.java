@@ -1,7 +1,7 @@
 package io.halcyon.router.watch;
 
-import io.halcyon.rpc.memory.MemoryPool;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageMemoryPool;
+import io.halcyon.rpc.memory.MessageReservation;
 import java.time.Duration;
 
 /// The memory reservation for one watch's event buffer. Watches of large changes share the pool in
@@ -17,21 +17,21 @@ final class WatchBufferMemory {
   /// fallen behind.
   private static final int RESTART_FACTOR = 4;
 
-  private final MemoryReservation reservation;
+  private final MessageReservation reservation;
   private final long bufferBytesMax;
   private long reservedBytes;
   private long sinceNanos;
   private long droppedBytes;
   private boolean waiting;
 
-  WatchBufferMemory(MemoryPool pool, long bufferBytesMax) {
+  WatchBufferMemory(MessageMemoryPool pool, long bufferBytesMax) {
     this.reservation = pool.newReservation();
     this.bufferBytesMax = bufferBytesMax;
   }
 
   /// Tries to grow the reservation to the buffer's size.
   boolean tryReserve(long bytes, long nowNanos) {
-    if (bytes <= Math.max(reservedBytes, MemoryPool.SMALL_BYTES)) {
+    if (bytes <= Math.max(reservedBytes, MessageMemoryPool.SMALL_BYTES)) {
       return true;
     }
     if (!reservation.tryReserve(bytes - reservedBytes)) {
@@ -46,7 +46,7 @@ final class WatchBufferMemory {
   /// slice has not ended.
   void shrink(long bytes, boolean busy, long nowNanos) {
     if (reservedBytes > bytes && (!busy || nowNanos - sinceNanos > TIME_SLICE.toNanos())) {
-      reservedBytes = bytes > MemoryPool.SMALL_BYTES ? bytes : 0;
+      reservedBytes = bytes > MessageMemoryPool.SMALL_BYTES ? bytes : 0;
       reservation.shrinkTo(reservedBytes);
     }
   }
@@ -76,7 +76,7 @@ final class WatchBufferMemory {
     if (!waiting) {
       waiting = true;
       reservation.reserveAsync(
-          restartBytes(), nowNanos + MemoryPool.DEFAULT_TIMEOUT.toNanos(), granted, refused);
+          restartBytes(), nowNanos + MessageMemoryPool.DEFAULT_TIMEOUT.toNanos(), granted, refused);
     }
   }
 

@@ -5,7 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.router.dispatch.Backoff;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.RetryConfig;
-import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MessageMemoryPool;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -72,7 +72,7 @@ public final class Watches implements AutoCloseable {
   }
 
   /// Returns the memory pool for large messages.
-  public MemoryPool pool() {
+  public MessageMemoryPool pool() {
     return dispatcher.pool();
   }
 

@@ -9,7 +9,7 @@ import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.router.fake.FakeLinks.Fault;
 import io.halcyon.router.fake.Harness;
 import io.halcyon.router.fake.Outcome;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageReservation;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -57,7 +57,7 @@ class DispatcherTest {
     harness.put("large", large).body();
     harness.put("small", "1").body();
     Outcome waiting;
-    try (MemoryReservation others = harness.pool.newReservation()) {
+    try (MessageReservation others = harness.pool.newReservation()) {
       others.forceReserve(harness.pool.bytesMax());
 
       waiting = harness.get("large");

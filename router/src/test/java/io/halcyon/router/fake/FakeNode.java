@@ -31,7 +31,7 @@ import io.halcyon.rpc.PipelineService;
 import io.halcyon.rpc.Responder;
 import io.halcyon.rpc.RpcServer;
 import io.halcyon.rpc.RpcServerConfig;
-import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MessageMemoryPool;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -71,7 +71,7 @@ public final class FakeNode implements AutoCloseable {
     FrameServer frames =
         new FrameServer(
             FrameServerConfig.DEFAULT,
-            MemoryPool.ofHeap(SystemClock.INSTANCE, loops.next()),
+            MessageMemoryPool.ofHeap(SystemClock.INSTANCE, loops.next()),
             loops);
     server =
         RpcServer.builder(config, loops)

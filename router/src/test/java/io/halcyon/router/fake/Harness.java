@@ -24,7 +24,7 @@ import io.halcyon.router.txn.ProgramExecutor;
 import io.halcyon.router.txn.TransactionEvents;
 import io.halcyon.router.txn.Transactions;
 import io.halcyon.router.txn.TransactionsConfig;
-import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MessageMemoryPool;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.Executors;
@@ -40,7 +40,7 @@ public final class Harness implements AutoCloseable {
   public final ScheduledExecutorService loop =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("test-loop").factory());
-  public final MemoryPool pool = new MemoryPool(1 << 20, SystemClock.INSTANCE, loop);
+  public final MessageMemoryPool pool = new MessageMemoryPool(1 << 20, SystemClock.INSTANCE, loop);
   public final FakeCluster cluster;
   public final FakeLinks links;
   public final ClusterView view = new ClusterView();

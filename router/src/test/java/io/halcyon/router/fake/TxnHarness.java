@@ -26,7 +26,7 @@ import io.halcyon.router.txn.TransactionEvents;
 import io.halcyon.router.txn.Transactions;
 import io.halcyon.router.txn.TransactionsConfig;
 import io.halcyon.rpc.FrameConnection;
-import io.halcyon.rpc.memory.MemoryPool;
+import io.halcyon.rpc.memory.MessageMemoryPool;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,7 +87,7 @@ public final class TxnHarness {
           new Dispatcher(
               view,
               links(),
-              new MemoryPool(1 << 30, loop, loop),
+              new MessageMemoryPool(1 << 30, loop, loop),
               loop,
               loop,
               Harness.RETRY,

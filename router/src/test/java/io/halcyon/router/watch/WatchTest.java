@@ -12,7 +12,7 @@ import io.halcyon.proto.v1.WatchRequest;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.fake.FakeShardStreams;
 import io.halcyon.router.fake.Harness;
-import io.halcyon.rpc.memory.MemoryReservation;
+import io.halcyon.rpc.memory.MessageReservation;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -148,7 +148,7 @@ class WatchTest {
     long start = harness.cluster.now();
     Watches watches = watches(WatchConfig.DEFAULT);
     List<Sink> sinks = Stream.generate(Sink::new).limit(10).toList();
-    try (MemoryReservation others = harness.pool.newReservation()) {
+    try (MessageReservation others = harness.pool.newReservation()) {
       others.forceReserve(harness.pool.bytesMax());
       sinks.forEach(sink -> open(watches, everything(start), sink));
       harness.put("first", "x".repeat(50_000)).body();

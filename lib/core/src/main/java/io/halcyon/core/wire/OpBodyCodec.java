@@ -1,7 +1,7 @@
 package io.halcyon.core.wire;
 
-import io.halcyon.core.id.RequestFingerprint;
 import io.halcyon.core.id.RequestId;
+import io.halcyon.core.idempotency.RequestFingerprint;
 import java.nio.ByteBuffer;
 
 /// Encodes the bodies of operations and responses, in the layouts that {@link OpKind} describes.

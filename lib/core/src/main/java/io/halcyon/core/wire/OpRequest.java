@@ -1,7 +1,7 @@
 package io.halcyon.core.wire;
 
-import io.halcyon.core.id.RequestFingerprint;
 import io.halcyon.core.id.RequestId;
+import io.halcyon.core.idempotency.RequestFingerprint;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;

@@ -3,8 +3,8 @@ package io.halcyon.core.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.core.id.RequestFingerprint;
 import io.halcyon.core.id.RequestId;
+import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.core.testing.SeededTest;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package io.halcyon.core.id;
+package io.halcyon.core.idempotency;
 
 import io.halcyon.core.failure.Failure;
 import java.nio.ByteBuffer;

@@ -1,4 +1,4 @@
-package io.halcyon.core.id;
+package io.halcyon.core.idempotency;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

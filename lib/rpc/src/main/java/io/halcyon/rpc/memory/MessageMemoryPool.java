@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A memory pool for large messages. Each request or stream that uses it holds a {@link
-/// MemoryReservation}.
+/// MessageReservation}.
 ///
 /// | requester | is granted more memory |
 /// |---|---|
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /// holders hold less than a quarter.
 ///
 /// Thread-safe; never blocks. Callbacks run on the timer, outside the lock.
-public final class MemoryPool {
+public final class MessageMemoryPool {
   /// Messages up to this size need no reservation, because the limits on sessions and operations
   /// bound their total.
   public static final int SMALL_BYTES = 16 << 10;
@@ -39,7 +39,7 @@ public final class MemoryPool {
   /// The wait timeout for requests that have no client deadline.
   public static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(1);
 
-  private static final Logger log = LoggerFactory.getLogger(MemoryPool.class);
+  private static final Logger log = LoggerFactory.getLogger(MessageMemoryPool.class);
   private static final Duration STALL_MAX = Duration.ofSeconds(5);
   private static final Duration SWEEP = Duration.ofMillis(250);
 
@@ -51,22 +51,22 @@ public final class MemoryPool {
   private final ScheduledExecutorService timer;
 
   @GuardedBy("this")
-  private final Set<MemoryReservation> holders = new HashSet<>();
+  private final Set<MessageReservation> holders = new HashSet<>();
 
   @GuardedBy("this")
-  private final Set<MemoryReservation> growing = new LinkedHashSet<>();
+  private final Set<MessageReservation> growing = new LinkedHashSet<>();
 
   @GuardedBy("this")
-  private final Set<MemoryReservation> small = new LinkedHashSet<>();
+  private final Set<MessageReservation> small = new LinkedHashSet<>();
 
   @GuardedBy("this")
-  private final Set<MemoryReservation> large = new LinkedHashSet<>();
+  private final Set<MessageReservation> large = new LinkedHashSet<>();
 
   @GuardedBy("this")
   private long bytes;
 
   @GuardedBy("this")
-  private @Nullable MemoryReservation overdrawing;
+  private @Nullable MessageReservation overdrawing;
 
   @GuardedBy("this")
   private boolean sweeping;
@@ -75,25 +75,25 @@ public final class MemoryPool {
   private long evictions;
 
   /// @param timer runs the callbacks, which do not block
-  public MemoryPool(long bytesMax, PhysicalClock clock, ScheduledExecutorService timer) {
+  public MessageMemoryPool(long bytesMax, PhysicalClock clock, ScheduledExecutorService timer) {
     this.bytesMax = bytesMax;
     this.clock = clock;
     this.timer = timer;
   }
 
   /// Returns a pool of an eighth of the heap. Processing a message takes several times its size.
-  public static MemoryPool ofHeap(PhysicalClock clock, ScheduledExecutorService timer) {
-    return new MemoryPool(Runtime.getRuntime().maxMemory() / 8, clock, timer);
+  public static MessageMemoryPool ofHeap(PhysicalClock clock, ScheduledExecutorService timer) {
+    return new MessageMemoryPool(Runtime.getRuntime().maxMemory() / 8, clock, timer);
   }
 
   /// Returns a pool of a quarter of the transport's off-heap memory.
-  public static MemoryPool ofTransport(PhysicalClock clock, ScheduledExecutorService timer) {
-    return new MemoryPool(PlatformDependent.maxDirectMemory() / 4, clock, timer);
+  public static MessageMemoryPool ofTransport(PhysicalClock clock, ScheduledExecutorService timer) {
+    return new MessageMemoryPool(PlatformDependent.maxDirectMemory() / 4, clock, timer);
   }
 
   /// Returns an empty reservation. It takes no lock until it reserves memory.
-  public MemoryReservation newReservation() {
-    return new MemoryReservation(this);
+  public MessageReservation newReservation() {
+    return new MessageReservation(this);
   }
 
   public long bytesMax() {
@@ -124,7 +124,7 @@ public final class MemoryPool {
     return clock.monotonicNanos();
   }
 
-  synchronized boolean tryReserve(MemoryReservation reservation, long count) {
+  synchronized boolean tryReserve(MessageReservation reservation, long count) {
     long shortfall = reservation.shortfall(count);
     boolean behindOthers =
         !queue(reservation, shortfall).isEmpty() && !reservation.equals(overdrawing);
@@ -137,7 +137,7 @@ public final class MemoryPool {
     return true;
   }
 
-  synchronized boolean tryReserveUnqueued(MemoryReservation reservation, long count) {
+  synchronized boolean tryReserveUnqueued(MessageReservation reservation, long count) {
     if (bytes > 0 && bytes + reservation.shortfall(count) > bytesMax) {
       scheduleSweep();
       return false;
@@ -146,7 +146,7 @@ public final class MemoryPool {
     return true;
   }
 
-  synchronized void use(MemoryReservation reservation, long count) {
+  synchronized void use(MessageReservation reservation, long count) {
     long shortfall = reservation.shortfall(count);
     reservation.used += count;
     if (shortfall > 0) {
@@ -159,7 +159,7 @@ public final class MemoryPool {
     }
   }
 
-  synchronized void await(MemoryReservation reservation, MemoryReservation.Wait wait) {
+  synchronized void await(MessageReservation reservation, MessageReservation.Wait wait) {
     if (reservation.isClosed()) {
       schedule(wait.refused(), Duration.ZERO);
       return;
@@ -170,7 +170,7 @@ public final class MemoryPool {
     }
     if (reservation.equals(overdrawing) && growing.contains(reservation)) {
       // The other reservations wait for this one, so it goes first.
-      List<MemoryReservation> behind = List.copyOf(growing);
+      List<MessageReservation> behind = List.copyOf(growing);
       growing.clear();
       growing.add(reservation);
       growing.addAll(behind);
@@ -181,7 +181,7 @@ public final class MemoryPool {
   }
 
   /// Caps the bytes that a reservation uses and holds.
-  synchronized void shrink(MemoryReservation reservation, long usedMax, long heldMax) {
+  synchronized void shrink(MessageReservation reservation, long usedMax, long heldMax) {
     reservation.used = Math.min(reservation.used, usedMax);
     if (reservation.held <= heldMax) {
       return;
@@ -197,14 +197,14 @@ public final class MemoryPool {
     grant();
   }
 
-  synchronized void close(MemoryReservation reservation) {
+  synchronized void close(MessageReservation reservation) {
     refuse(reservation);
     shrink(reservation, 0, 0);
     grant();
   }
 
   @GuardedBy("this")
-  private Set<MemoryReservation> queue(MemoryReservation reservation, long shortfall) {
+  private Set<MessageReservation> queue(MessageReservation reservation, long shortfall) {
     if (reservation.held > 0 || reservation.isAwaited()) {
       return growing;
     }
@@ -214,7 +214,7 @@ public final class MemoryPool {
   /// Returns whether a reservation at the head of its queue may grow. If necessary, makes it the
   /// one that may exceed the limit.
   @GuardedBy("this")
-  private boolean admits(MemoryReservation reservation, long shortfall) {
+  private boolean admits(MessageReservation reservation, long shortfall) {
     boolean fits = bytes + shortfall <= bytesMax;
     boolean isNew =
         reservation.held == 0 && !reservation.isAwaited() && !growing.contains(reservation);
@@ -238,10 +238,10 @@ public final class MemoryPool {
   }
 
   @GuardedBy("this")
-  private void grant(Set<MemoryReservation> queue) {
+  private void grant(Set<MessageReservation> queue) {
     while (!queue.isEmpty()) {
-      MemoryReservation first = queue.iterator().next();
-      long count = first.waits.stream().mapToLong(MemoryReservation.Wait::bytes).sum();
+      MessageReservation first = queue.iterator().next();
+      long count = first.waits.stream().mapToLong(MessageReservation.Wait::bytes).sum();
       long shortfall = first.shortfall(count);
       if (shortfall > 0 && !admits(first, shortfall)) {
         return;
@@ -254,7 +254,7 @@ public final class MemoryPool {
   }
 
   @GuardedBy("this")
-  private void refuse(MemoryReservation reservation) {
+  private void refuse(MessageReservation reservation) {
     if (!reservation.waits.isEmpty()) {
       var ignored =
           growing.remove(reservation) || small.remove(reservation) || large.remove(reservation);
@@ -274,7 +274,7 @@ public final class MemoryPool {
   private synchronized void sweep() {
     sweeping = false;
     long now = nowNanos();
-    for (Set<MemoryReservation> queue : List.of(growing, small, large)) {
+    for (Set<MessageReservation> queue : List.of(growing, small, large)) {
       queue.stream()
           .filter(reservation -> now - reservation.waits.get(0).untilNanos() >= 0)
           .toList()
@@ -289,13 +289,13 @@ public final class MemoryPool {
 
   @GuardedBy("this")
   private void evictStalled(long now) {
-    List<MemoryReservation> stalled =
+    List<MessageReservation> stalled =
         holders.stream()
             .filter(reservation -> reservation.stalledNanos(now) >= STALL_MAX.toNanos())
             .sorted(Comparator.comparingLong(reservation -> -reservation.held))
             .toList();
     long held = stalled.stream().mapToLong(reservation -> reservation.held).sum();
-    for (MemoryReservation reservation : stalled) {
+    for (MessageReservation reservation : stalled) {
       if (held >= bytesMax / 4 || reservation.equals(overdrawing)) {
         evictions++;
         schedule(reservation::evict, Duration.ZERO);

@@ -3,16 +3,16 @@ package io.halcyon.rpc.memory;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The memory that one request or stream has reserved in a {@link MemoryPool}. It *uses* some of
-/// the bytes that it holds, and can use the rest without waiting. A closed reservation holds
-/// nothing. Its waits are refused, and its other requests succeed without reserving memory.
+/// The memory that one request or stream has reserved in a {@link MessageMemoryPool}. It *uses*
+/// some of the bytes that it holds, and can use the rest without waiting. A closed reservation
+/// holds nothing. Its waits are refused, and its other requests succeed without reserving memory.
 /// Thread-safe; never blocks.
-public final class MemoryReservation implements AutoCloseable {
+public final class MessageReservation implements AutoCloseable {
   record Wait(long bytes, long untilNanos, Runnable granted, Runnable refused) {}
 
   private record Stall(long sinceNanos, Runnable evict) {}
 
-  private final MemoryPool pool;
+  private final MessageMemoryPool pool;
 
   // Guarded by the pool.
   long held;
@@ -27,7 +27,7 @@ public final class MemoryReservation implements AutoCloseable {
   private volatile boolean awaited;
   private volatile @Nullable Stall stall;
 
-  MemoryReservation(MemoryPool pool) {
+  MessageReservation(MessageMemoryPool pool) {
     this.pool = pool;
   }
 
@@ -48,9 +48,10 @@ public final class MemoryReservation implements AutoCloseable {
     pool.await(this, new Wait(bytes, untilNanos, granted, refused));
   }
 
-  /// Like {@link #reserveAsync}, with a timeout of {@link MemoryPool#DEFAULT_TIMEOUT}.
+  /// Like {@link #reserveAsync}, with a timeout of {@link MessageMemoryPool#DEFAULT_TIMEOUT}.
   public void reserveAsyncWithDefaultTimeout(long bytes, Runnable granted, Runnable refused) {
-    reserveAsync(bytes, pool.nowNanos() + MemoryPool.DEFAULT_TIMEOUT.toNanos(), granted, refused);
+    reserveAsync(
+        bytes, pool.nowNanos() + MessageMemoryPool.DEFAULT_TIMEOUT.toNanos(), granted, refused);
   }
 
   /// Reserves more bytes if they fit or the pool is empty, bypassing the queues. It is for callers

@@ -1,4 +1,4 @@
-package io.halcyon.core.id;
+package io.halcyon.core.idempotency;
 
 import com.dynatrace.hash4j.hashing.Hasher64;
 import com.dynatrace.hash4j.hashing.Hashing;

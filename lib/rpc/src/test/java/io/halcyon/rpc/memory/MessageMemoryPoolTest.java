@@ -13,20 +13,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-class MemoryPoolTest {
+class MessageMemoryPoolTest {
   private static final long BYTES = 100_000;
 
   private final VirtualLoop loop = new VirtualLoop();
-  private final MemoryPool pool = new MemoryPool(BYTES, loop, loop);
+  private final MessageMemoryPool pool = new MessageMemoryPool(BYTES, loop, loop);
   private final List<String> heard = new ArrayList<>();
 
-  private MemoryReservation holding(long bytes) {
-    MemoryReservation reservation = pool.newReservation();
+  private MessageReservation holding(long bytes) {
+    MessageReservation reservation = pool.newReservation();
     reservation.forceReserve(bytes);
     return reservation;
   }
 
-  private MemoryReservation waiting(MemoryReservation reservation, String name, long bytes) {
+  private MessageReservation waiting(MessageReservation reservation, String name, long bytes) {
     assertThat(reservation.tryReserve(bytes)).isFalse();
     reservation.reserveAsync(
         bytes, minuteFromNow(), () -> heard.add(name), () -> heard.add(name + " refused"));
@@ -39,8 +39,8 @@ class MemoryPoolTest {
 
   @Test
   void newcomersGetTheirTurnInTheOrderOfComing() {
-    MemoryReservation first = holding(50_000);
-    final MemoryReservation second = waiting(pool.newReservation(), "second", 60_000);
+    MessageReservation first = holding(50_000);
+    final MessageReservation second = waiting(pool.newReservation(), "second", 60_000);
     waiting(pool.newReservation(), "third", 1_000);
 
     first.close();
@@ -63,8 +63,8 @@ class MemoryPoolTest {
 
   @Test
   void ofHoldersWhoAllWantMoreOneAtATimeGoesOn() {
-    MemoryReservation one = holding(40_000);
-    MemoryReservation other = holding(40_000);
+    MessageReservation one = holding(40_000);
+    MessageReservation other = holding(40_000);
 
     assertThat(one.tryReserve(500_000)).isTrue();
     waiting(other, "other", 500_000);
@@ -81,7 +81,7 @@ class MemoryPoolTest {
   void oneWhomHoldersWaitForPassesTheNewcomers() {
     holding(60_000);
     waiting(pool.newReservation(), "newcomer", 5_000);
-    MemoryReservation locker = pool.newReservation();
+    MessageReservation locker = pool.newReservation();
 
     locker.markAwaited();
 
@@ -90,7 +90,7 @@ class MemoryPoolTest {
 
   @Test
   void whoStallsAndIsGivenEverMoreIsEvicted() {
-    MemoryReservation deaf = holding(1);
+    MessageReservation deaf = holding(1);
     deaf.markStalled(() -> heard.add("evicted"));
     loop.pass(10_000);
 
@@ -102,7 +102,7 @@ class MemoryPoolTest {
 
   @Test
   void whatIsHeldIsUsedAgainWithoutWaiting() {
-    MemoryReservation reader = holding(10_000);
+    MessageReservation reader = holding(10_000);
     assertThat(holding(10_000).tryReserve(BYTES)).isTrue();
 
     assertThat(reader.tryReserve(1)).isFalse();
@@ -112,9 +112,9 @@ class MemoryPoolTest {
 
   @Test
   void aWaitEndsWithItsTimeOrItsShareAndLeavesNothingHeld() {
-    final MemoryReservation holder = holding(BYTES);
+    final MessageReservation holder = holding(BYTES);
     waiting(pool.newReservation(), "patient", 5_000);
-    MemoryReservation closed = waiting(pool.newReservation(), "closed", 5_000);
+    MessageReservation closed = waiting(pool.newReservation(), "closed", 5_000);
 
     closed.close();
     closed.forceReserve(7);
@@ -137,12 +137,12 @@ class MemoryPoolTest {
   @Test
   void theStalledAreEvictedOnlyWhenOthersLackRoomAndTheLargestFirst() {
     holding(20_000).markStalled(() -> heard.add("small evicted"));
-    MemoryReservation large = holding(40_000);
+    MessageReservation large = holding(40_000);
     large.markStalled(() -> {
       heard.add("large evicted");
       large.close();
     });
-    MemoryReservation moving = holding(25_000);
+    MessageReservation moving = holding(25_000);
     moving.markStalled(() -> heard.add("moving evicted"));
     loop.pass(3_600_000);
     assertThat(heard).isEmpty();
@@ -179,7 +179,7 @@ class MemoryPoolTest {
     private static final int STEP_BYTES_MAX = 20_000;
 
     private final RandomGenerator random;
-    private final MemoryReservation reservation = pool.newReservation();
+    private final MessageReservation reservation = pool.newReservation();
     private int steps;
 
     Request(RandomGenerator random) {
