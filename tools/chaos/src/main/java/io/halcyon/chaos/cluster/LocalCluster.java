@@ -108,7 +108,7 @@ public final class LocalCluster implements ClusterDriver {
             "--node.membership.join=" + contacts,
             "--node.membership.bootstrap-nodes=" + (id.number() <= founders ? founders : 0),
             "--node.membership.shards=" + spec.shards(),
-            "--node.membership.replication=" + REPLICATION));
+            "--node.membership.replication=" + (spec.nodes() < REPLICATION ? 1 : REPLICATION)));
     if (spec.disks().isPresent()) {
       arguments.addAll(HUNGRY);
     }

@@ -32,12 +32,10 @@ public record LocalSpec(
   /// The name that the documents give the project's image.
   public static final String IMAGE = "halcyon";
 
-  private static final int REPLICATION = 3;
-
   public LocalSpec {
-    if (nodes < REPLICATION || routers < 1 || shards < 1) {
+    if (nodes < 1 || routers < 1 || shards < 1) {
       throw new IllegalArgumentException(
-          "a cluster needs 3 nodes, a router and a shard at least: "
+          "a cluster needs a node, a router and a shard at least: "
               + nodes
               + ", "
               + routers

@@ -369,6 +369,12 @@ public final class ChaosCommand implements Callable<Integer> {
   }
 
   private LocalCluster cluster(Backend chosen, Path directory, List<NemesisKind> kinds) {
+    int allNodes = nodes + growth.addedNodes(nodes).size();
+    if (allNodes < 3 || routers < 1 || shards < 1) {
+      throw wrong(
+          "a cluster needs 3 nodes, a router and a shard at least: %d, %d, %d"
+              .formatted(allNodes, routers, shards));
+    }
     try {
       List<String> nodeFlags =
           new ArrayList<>(logEntries == null ? List.of() : LocalSpec.shortLogs(logEntries));
@@ -376,7 +382,7 @@ public final class ChaosCommand implements Callable<Integer> {
       return new LocalCluster(
           new LocalSpec(
               chosen,
-              nodes + growth.addedNodes(nodes).size(),
+              allNodes,
               routers,
               shards,
               directory,
