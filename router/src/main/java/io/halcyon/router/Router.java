@@ -55,9 +55,9 @@ import io.halcyon.router.sql.SqlConfig;
 import io.halcyon.router.sql.SqlServices;
 import io.halcyon.router.sql.SqlSessions;
 import io.halcyon.router.sql.WarmUp;
-import io.halcyon.router.txn.BlockingTransactions;
 import io.halcyon.router.txn.IntentResolver;
 import io.halcyon.router.txn.KvPrograms;
+import io.halcyon.router.txn.KvTransactions;
 import io.halcyon.router.txn.LargeTransactions;
 import io.halcyon.router.txn.ProgramExecutor;
 import io.halcyon.router.txn.RequestObserver;
@@ -310,7 +310,7 @@ public final class Router implements AutoCloseable {
     metrics.gauge("halcyon.router.feeds", "Open change feeds", feeds::count);
     metrics.gauge("halcyon.router.sql.sessions", "Open sessions of SQL over gRPC", sql::count);
     RouterGauges.register(metrics, engine.memory());
-    BlockingTransactions blocking = new BlockingTransactions(transactions);
+    KvTransactions blocking = new KvTransactions(transactions);
     serve(
         loops,
         new RouterServer.Services(

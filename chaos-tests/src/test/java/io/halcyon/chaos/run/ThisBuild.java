@@ -2,7 +2,7 @@ package io.halcyon.chaos.run;
 
 import com.github.dockerjava.api.exception.NotFoundException;
 import io.halcyon.chaos.cluster.Backend;
-import io.halcyon.chaos.cluster.Launch;
+import io.halcyon.chaos.cluster.JvmLaunch;
 import io.halcyon.chaos.cluster.LocalCluster;
 import io.halcyon.chaos.cluster.LocalSpec;
 import java.io.IOException;
@@ -33,7 +33,7 @@ public final class ThisBuild {
   private static @Nullable String image;
 
   /// Null before its first use.
-  private static @Nullable Launch launch;
+  private static @Nullable JvmLaunch launch;
 
   private ThisBuild() {}
 
@@ -43,7 +43,7 @@ public final class ThisBuild {
 
   /// Returns how servers are started: as the launcher does it, with their classes parsed
   /// beforehand, which halves the time of some eighty starts.
-  static synchronized Launch launch() {
+  static synchronized JvmLaunch launch() {
     if (launch == null) {
       try {
         launch = withArchive(built());
@@ -55,19 +55,19 @@ public final class ThisBuild {
   }
 
   /// The JVM archives classes of jars only.
-  private static Launch built() throws IOException {
-    Launch built =
-        Launch.of(
+  private static JvmLaunch built() throws IOException {
+    JvmLaunch built =
+        JvmLaunch.of(
             path("halcyon.chaos.classes", "../tools/cli/target/classes"),
             path("halcyon.chaos.classpath-file", "../tools/cli/target/runtime.classpath"));
     List<String> jars = new ArrayList<>();
     for (String entry : built.classPath().split(":")) {
       jars.add(Files.isDirectory(Path.of(entry)) ? jar(Path.of(entry)).toString() : entry);
     }
-    return new Launch(built.java(), built.jvmFlags(), String.join(":", jars));
+    return new JvmLaunch(built.java(), built.jvmFlags(), String.join(":", jars));
   }
 
-  private static Launch withArchive(Launch plain) {
+  private static JvmLaunch withArchive(JvmLaunch plain) {
     Path archive = FILES.resolve("halcyon.jsa");
     // Without input the demonstration starts a node and a router, and ends.
     plain.with(List.of("-XX:ArchiveClassesAtExit=" + archive)).run("", "demo", "--free-ports");

@@ -19,11 +19,11 @@ import io.halcyon.proto.v1.PutRequest;
 import io.halcyon.proto.v1.PutResponse;
 import io.halcyon.proto.v1.Write;
 import io.halcyon.router.kv.UserKeys;
-import io.halcyon.router.txn.BlockingTransaction;
-import io.halcyon.router.txn.BlockingTransactions;
-import io.halcyon.router.txn.BlockingTransactions.IdentifiedRequest;
-import io.halcyon.router.txn.BlockingTransactions.Outcome;
-import io.halcyon.router.txn.BlockingTransactions.Requester;
+import io.halcyon.router.txn.KvTransaction;
+import io.halcyon.router.txn.KvTransactions;
+import io.halcyon.router.txn.KvTransactions.IdentifiedRequest;
+import io.halcyon.router.txn.KvTransactions.Outcome;
+import io.halcyon.router.txn.KvTransactions.Requester;
 import io.halcyon.router.txn.LeaseStatements;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.privilege.KeyAccess;
@@ -51,9 +51,9 @@ public final class KeyOperations implements LeaseStatements {
   private static final int PREVIOUS_BYTES_MAX = 3 << 20;
   private static final int PAIR_BYTES = 32;
 
-  private final BlockingTransactions transactions;
+  private final KvTransactions transactions;
 
-  public KeyOperations(BlockingTransactions transactions) {
+  public KeyOperations(KvTransactions transactions) {
     this.transactions = transactions;
   }
 
@@ -89,8 +89,8 @@ public final class KeyOperations implements LeaseStatements {
 
   /// Returns the privileges that a program needs.
   public static List<KeyAccess> uses(OneShotRequest request) {
-    var _ = BlockingTransactions.anchor(request);
-    List<KeyAccess> uses = new ArrayList<>(BlockingTransactions.uses(request));
+    var _ = KvTransactions.anchor(request);
+    List<KeyAccess> uses = new ArrayList<>(KvTransactions.uses(request));
     if (request.hasFence()) {
       uses.addAll(Locks.uses(KeyRight.READ, request.getFence().getName()));
     }
@@ -113,7 +113,7 @@ public final class KeyOperations implements LeaseStatements {
   }
 
   @Override
-  public void fence(BlockingTransaction txn, Fence fence) {
+  public void fence(KvTransaction txn, Fence fence) {
     var _ = new LockTable(txn).check(fence);
   }
 
@@ -123,7 +123,7 @@ public final class KeyOperations implements LeaseStatements {
   }
 
   @Override
-  public void attach(BlockingTransaction txn, long lease, long role, Key key) {
+  public void attach(KvTransaction txn, long lease, long role, Key key) {
     new LeaseTable(txn).attach(lease, role, List.of(key));
   }
 
@@ -136,7 +136,7 @@ public final class KeyOperations implements LeaseStatements {
     Outcome outcome =
         transactions.runOnce(
             named,
-            BlockingTransactions.anchor(program),
+            KvTransactions.anchor(program),
             txn -> {
               if (program.hasFence()) {
                 fence(txn, program.getFence());
@@ -148,7 +148,7 @@ public final class KeyOperations implements LeaseStatements {
               }
               return response;
             });
-    return BlockingTransactions.committed(
+    return KvTransactions.committed(
         Records.parse(OneShotResponse.parser(), outcome.answer()), outcome.timestamp());
   }
 
@@ -224,8 +224,7 @@ public final class KeyOperations implements LeaseStatements {
     return response.build();
   }
 
-  private DeleteRangeResponse delete(
-      BlockingTransaction txn, DeleteRangeRequest request, Span range) {
+  private DeleteRangeResponse delete(KvTransaction txn, DeleteRangeRequest request, Span range) {
     if (request.hasFence()) {
       fence(txn, request.getFence());
     }
@@ -275,7 +274,7 @@ public final class KeyOperations implements LeaseStatements {
   }
 
   /// The write has committed, so a failure from here on must not claim that it had no effect.
-  private <R> R before(long committedAt, Function<BlockingTransaction, R> read) {
+  private <R> R before(long committedAt, Function<KvTransaction, R> read) {
     try {
       return transactions.read(committedAt - 1, 0, read);
     } catch (HalcyonException e) {

@@ -11,8 +11,8 @@ import io.halcyon.proto.v1.KeyValue;
 import io.halcyon.router.dispatch.BlockingShardClient;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.shardmap.ShardMap;
-import io.halcyon.router.txn.BlockingTransaction;
-import io.halcyon.router.txn.BlockingTransactions;
+import io.halcyon.router.txn.KvTransaction;
+import io.halcyon.router.txn.KvTransactions;
 import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.record.Key;
 import java.time.Duration;
@@ -37,14 +37,13 @@ public final class LeaseExpiry implements AutoCloseable {
 
   private final Dispatcher dispatcher;
   private final BlockingShardClient calls;
-  private final BlockingTransactions transactions;
+  private final KvTransactions transactions;
   private final PhysicalClock clock;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Set<Long> inProgress = ConcurrentHashMap.newKeySet();
   private final Semaphore permits = new Semaphore(CONCURRENT_MAX);
 
-  public LeaseExpiry(
-      Dispatcher dispatcher, BlockingTransactions transactions, PhysicalClock clock) {
+  public LeaseExpiry(Dispatcher dispatcher, KvTransactions transactions, PhysicalClock clock) {
     this.dispatcher = dispatcher;
     this.calls = new BlockingShardClient(dispatcher, TIMEOUT);
     this.transactions = transactions;
@@ -121,7 +120,7 @@ public final class LeaseExpiry implements AutoCloseable {
 
   /// Returns whether the lease is gone. A lease that was renewed is queued again for its new
   /// deadline.
-  private static boolean expire(BlockingTransaction txn, long id) {
+  private static boolean expire(KvTransaction txn, long id) {
     LeaseTable leases = new LeaseTable(txn);
     StoredLease lease = leases.lock(id);
     if (lease == null) {

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.internal.v1.StoredLease;
-import io.halcyon.router.txn.BlockingTransaction;
+import io.halcyon.router.txn.KvTransaction;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Value;
@@ -29,9 +29,9 @@ final class LeaseTable {
   /// Reading a key's timestamp also returns its value, which may be a megabyte.
   private static final int KEYS_PER_READ = 32;
 
-  private final BlockingTransaction txn;
+  private final KvTransaction txn;
 
-  LeaseTable(BlockingTransaction txn) {
+  LeaseTable(KvTransaction txn) {
     this.txn = txn;
   }
 

@@ -11,10 +11,10 @@ import io.halcyon.proto.v1.RevokeLeaseRequest;
 import io.halcyon.proto.v1.RevokeLeaseResponse;
 import io.halcyon.proto.v1.TimeToLiveRequest;
 import io.halcyon.router.kv.UserKeys;
-import io.halcyon.router.txn.BlockingTransactions;
-import io.halcyon.router.txn.BlockingTransactions.IdentifiedRequest;
-import io.halcyon.router.txn.BlockingTransactions.Outcome;
-import io.halcyon.router.txn.BlockingTransactions.Requester;
+import io.halcyon.router.txn.KvTransactions;
+import io.halcyon.router.txn.KvTransactions.IdentifiedRequest;
+import io.halcyon.router.txn.KvTransactions.Outcome;
+import io.halcyon.router.txn.KvTransactions.Requester;
 import io.halcyon.rpc.version.ClusterVersions;
 import java.time.Duration;
 
@@ -23,9 +23,9 @@ public final class Leases {
   private static final Duration TTL_MIN = Duration.ofSeconds(1);
   private static final Duration TTL_MAX = Duration.ofDays(365);
 
-  private final BlockingTransactions transactions;
+  private final KvTransactions transactions;
 
-  public Leases(BlockingTransactions transactions) {
+  public Leases(KvTransactions transactions) {
     this.transactions = transactions;
   }
 

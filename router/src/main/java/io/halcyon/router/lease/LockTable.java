@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.halcyon.proto.internal.v1.StoredLease;
 import io.halcyon.proto.internal.v1.StoredLock;
 import io.halcyon.proto.v1.Fence;
-import io.halcyon.router.txn.BlockingTransaction;
+import io.halcyon.router.txn.KvTransaction;
 import io.halcyon.txn.record.Value;
 import org.jspecify.annotations.Nullable;
 
@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 final class LockTable {
   private static final int CLAIMS_MAX = 900;
 
-  private final BlockingTransaction txn;
+  private final KvTransaction txn;
 
-  LockTable(BlockingTransaction txn) {
+  LockTable(KvTransaction txn) {
     this.txn = txn;
   }
 

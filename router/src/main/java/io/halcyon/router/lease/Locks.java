@@ -14,10 +14,10 @@ import io.halcyon.proto.v1.ProclaimResponse;
 import io.halcyon.proto.v1.ReleaseRequest;
 import io.halcyon.proto.v1.ReleaseResponse;
 import io.halcyon.router.kv.UserKeys;
-import io.halcyon.router.txn.BlockingTransaction;
-import io.halcyon.router.txn.BlockingTransactions;
-import io.halcyon.router.txn.BlockingTransactions.Outcome;
-import io.halcyon.router.txn.BlockingTransactions.Requester;
+import io.halcyon.router.txn.KvTransaction;
+import io.halcyon.router.txn.KvTransactions;
+import io.halcyon.router.txn.KvTransactions.Outcome;
+import io.halcyon.router.txn.KvTransactions.Requester;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.privilege.KeyAccess;
@@ -44,11 +44,11 @@ public final class Locks {
 
   private record Seen(StoredLock lock, long timestamp) {}
 
-  private final BlockingTransactions transactions;
+  private final KvTransactions transactions;
   private final Watches watches;
   private final PhysicalClock clock;
 
-  public Locks(BlockingTransactions transactions, Watches watches, PhysicalClock clock) {
+  public Locks(KvTransactions transactions, Watches watches, PhysicalClock clock) {
     this.transactions = transactions;
     this.watches = watches;
     this.clock = clock;
@@ -80,7 +80,7 @@ public final class Locks {
     return joined.getAcquired() || request.getOnlyIfFree() ? joined : await(request, wanted);
   }
 
-  private static AcquireResponse join(BlockingTransaction txn, AcquireRequest request, long role) {
+  private static AcquireResponse join(KvTransaction txn, AcquireRequest request, long role) {
     long id = request.getLease();
     LeaseTable leases = new LeaseTable(txn);
     LockTable locks = new LockTable(txn);
@@ -134,7 +134,7 @@ public final class Locks {
     return Records.parse(ReleaseResponse.parser(), outcome.answer());
   }
 
-  private static boolean leave(BlockingTransaction txn, ReleaseRequest request, long role) {
+  private static boolean leave(KvTransaction txn, ReleaseRequest request, long role) {
     long id = request.getLease();
     LeaseTable leases = new LeaseTable(txn);
     LockTable locks = new LockTable(txn);

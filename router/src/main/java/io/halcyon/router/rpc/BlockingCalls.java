@@ -7,8 +7,8 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.KeyGuard;
-import io.halcyon.router.txn.BlockingTransactions;
-import io.halcyon.router.txn.BlockingTransactions.Requester;
+import io.halcyon.router.txn.KvTransactions;
+import io.halcyon.router.txn.KvTransactions.Requester;
 import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.trace.CurrentSpan;
 import io.halcyon.rpc.trace.TraceSpan;
@@ -25,10 +25,10 @@ final class BlockingCalls {
   private static final Logger log = LoggerFactory.getLogger(BlockingCalls.class);
   private static final int REQUEST_BYTES = 64;
 
-  private final BlockingTransactions transactions;
+  private final KvTransactions transactions;
   private final Access access;
 
-  BlockingCalls(BlockingTransactions transactions, Access access) {
+  BlockingCalls(KvTransactions transactions, Access access) {
     this.transactions = transactions;
     this.access = access;
   }

@@ -15,7 +15,7 @@ import io.halcyon.router.lease.Leases;
 import io.halcyon.router.lease.Locks;
 import io.halcyon.router.peers.ClusterTransactions;
 import io.halcyon.router.sql.SqlSessions;
-import io.halcyon.router.txn.BlockingTransactions;
+import io.halcyon.router.txn.KvTransactions;
 import io.halcyon.router.txn.ProgramExecutor;
 import io.halcyon.router.txn.TransactionAdmin;
 import io.halcyon.router.txn.Transactions;
@@ -47,7 +47,7 @@ public final class RouterServer implements AutoCloseable {
       KvRequestHandler kvHandler,
       Transactions transactions,
       ProgramExecutor programExecutor,
-      BlockingTransactions blocking,
+      KvTransactions blocking,
       Locks locks,
       TransactionAdmin transactionAdmin,
       ClusterTransactions clusterTransactions,

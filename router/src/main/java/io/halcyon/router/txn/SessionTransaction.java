@@ -178,12 +178,12 @@ final class SessionTransaction {
 
   /// Serves a request that needs several commands, on its own thread. Its failure ends the
   /// transaction, which must not commit without it.
-  private void blocking(Consumer<BlockingTransaction> work, Consumer<TxnResponse.Builder> reply) {
+  private void blocking(Consumer<KvTransaction> work, Consumer<TxnResponse.Builder> reply) {
     if (driver.metadata().readOnly() || driver.metadata().isolation() != Isolation.SERIALIZABLE) {
       throw invalid("fences and leases need a serializable transaction that may write");
     }
-    BlockingTransaction txn =
-        new BlockingTransaction(
+    KvTransaction txn =
+        new KvTransaction(
             driver, new BlockingTxnClient(driver, () -> null), transactions.clock(), false);
     Thread.ofVirtual()
         .name("halcyon-kv")
@@ -194,13 +194,12 @@ final class SessionTransaction {
   }
 
   /// Returns a supplier of the response, which must be called on the strand.
-  private Supplier<TxnResponse.Builder> perform(
-      Consumer<BlockingTransaction> work, BlockingTransaction txn) {
+  private Supplier<TxnResponse.Builder> perform(Consumer<KvTransaction> work, KvTransaction txn) {
     try {
       work.accept(txn);
       txn.flush();
       return TxnResponses::done;
-    } catch (BlockingTransaction.Interrupted e) {
+    } catch (KvTransaction.Interrupted e) {
       return () -> response(e.result, _ -> TxnResponses.done());
     } catch (HalcyonException e) {
       return () -> {

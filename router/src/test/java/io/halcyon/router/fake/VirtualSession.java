@@ -16,7 +16,7 @@ import io.halcyon.proto.v1.TxnRestart;
 import io.halcyon.proto.v1.TxnRollback;
 import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.lease.KeyOperations;
-import io.halcyon.router.txn.BlockingTransactions;
+import io.halcyon.router.txn.KvTransactions;
 import io.halcyon.router.txn.SessionSink;
 import io.halcyon.router.txn.TransactionSession;
 import io.halcyon.router.txn.Transactions;
@@ -46,7 +46,7 @@ public final class VirtualSession implements SessionSink {
             virtual,
             "client:1",
             KeyGuard.OPEN,
-            new KeyOperations(new BlockingTransactions(transactions)));
+            new KeyOperations(new KvTransactions(transactions)));
     return virtual;
   }
 

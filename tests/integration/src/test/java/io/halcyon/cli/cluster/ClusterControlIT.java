@@ -28,12 +28,12 @@ class ClusterControlIT {
 
   @Test
   void aClusterWithInvalidSettingsIsNotRecorded() throws Exception {
-    LocalCluster cluster = cluster(false, FreePorts.take(), "r1");
+    ClusterManifest cluster = cluster(false, FreePorts.take(), "r1");
     try (ClusterControl control = open(cluster)) {
       assertThatThrownBy(() -> control.found(cluster))
           .hasMessageContainingAll("r1 cannot start", "https-port needs router.tls");
     }
-    assertThat(LocalCluster.load(directory)).isEmpty();
+    assertThat(ClusterManifest.load(directory)).isEmpty();
   }
 
   @Test
@@ -43,7 +43,7 @@ class ClusterControlIT {
     while (FreePorts.take() != port + 1) {
       port = FreePorts.take();
     }
-    LocalCluster cluster = cluster(true, port, "r1", "r2");
+    ClusterManifest cluster = cluster(true, port, "r1", "r2");
     try (ClusterControl control = open(cluster)) {
       control.found(cluster);
       try {
@@ -64,7 +64,8 @@ class ClusterControlIT {
     }
   }
 
-  private LocalCluster cluster(boolean tls, int consolePort, String... routers) throws IOException {
+  private ClusterManifest cluster(boolean tls, int consolePort, String... routers)
+      throws IOException {
     Path config =
         Files.writeString(
             directory.resolve("h.yaml"), "router: {console: {https-port: " + consolePort + "}}");
@@ -73,10 +74,10 @@ class ClusterControlIT {
             .map(name ->
                 new Member(name, FreePorts.take(), FreePorts.take(), FreePorts.take(), 0, 0))
             .toList();
-    return new LocalCluster(1, 1, config.toString(), tls, members);
+    return new ClusterManifest(1, 1, config.toString(), tls, members);
   }
 
-  private ClusterControl open(LocalCluster cluster) throws IOException {
+  private ClusterControl open(ClusterManifest cluster) throws IOException {
     OutputStream nowhere = OutputStream.nullOutputStream();
     return ClusterControl.open(
         directory, Terminal.of(InputStream.nullInputStream(), nowhere, nowhere, false), cluster);

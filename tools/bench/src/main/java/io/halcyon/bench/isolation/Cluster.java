@@ -1,9 +1,9 @@
 package io.halcyon.bench.isolation;
 
 import io.halcyon.chaos.cluster.Backend;
-import io.halcyon.chaos.cluster.Launcher;
 import io.halcyon.chaos.cluster.LocalCluster;
 import io.halcyon.chaos.cluster.LocalSpec;
+import io.halcyon.chaos.cluster.ScriptLaunch;
 import io.halcyon.chaos.cluster.ServerId;
 import io.halcyon.chaos.cluster.Topology;
 import io.halcyon.chaos.cluster.rpc.AdminClient;
@@ -43,8 +43,8 @@ public final class Cluster implements AutoCloseable {
   }
 
   public Cluster(int nodes, Profile profile, Path script, Path directory) {
-    Launcher launcher =
-        new Launcher(
+    ScriptLaunch launcher =
+        new ScriptLaunch(
             script,
             List.of(),
             server -> {

@@ -4,7 +4,7 @@ import io.halcyon.chaos.agent.Machine;
 import java.util.List;
 
 /// How the process of a server is started.
-public sealed interface ServerLaunch extends Commands permits Launch, Launcher {
+public sealed interface ServerLaunch extends Commands permits JvmLaunch, ScriptLaunch {
   /// Returns the launch of one server.
   ///
   /// @param machine controls that server's fault-injection agent

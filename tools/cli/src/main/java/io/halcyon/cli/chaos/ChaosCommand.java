@@ -4,7 +4,7 @@ import io.halcyon.chaos.agent.InjectedDefect;
 import io.halcyon.chaos.cluster.Backend;
 import io.halcyon.chaos.cluster.Commands;
 import io.halcyon.chaos.cluster.FileSystem;
-import io.halcyon.chaos.cluster.Launch;
+import io.halcyon.chaos.cluster.JvmLaunch;
 import io.halcyon.chaos.cluster.LocalCluster;
 import io.halcyon.chaos.cluster.LocalSpec;
 import io.halcyon.chaos.cluster.ServerId;
@@ -386,7 +386,7 @@ public final class ChaosCommand implements Callable<Integer> {
               routers,
               shards,
               directory,
-              Launch.ofThisProcess(),
+              JvmLaunch.ofThisProcess(),
               image,
               nodeFlags,
               LocalSpec.flags(ServerId.Kind.ROUTER, settings),

@@ -31,10 +31,10 @@ final class ClusterControl implements AutoCloseable {
   private final Path directory;
   private final Terminal terminal;
   private final FileChannel lockFile;
-  private volatile LocalCluster cluster;
+  private volatile ClusterManifest cluster;
 
   private ClusterControl(
-      Path directory, Terminal terminal, FileChannel lock, LocalCluster cluster) {
+      Path directory, Terminal terminal, FileChannel lock, ClusterManifest cluster) {
     this.directory = directory;
     this.terminal = terminal;
     this.lockFile = lock;
@@ -44,7 +44,7 @@ final class ClusterControl implements AutoCloseable {
   /// Takes a directory's cluster, or founds one.
   ///
   /// @throws CommandFailure if another command is at work there
-  static ClusterControl open(Path place, Terminal terminal, LocalCluster founded)
+  static ClusterControl open(Path place, Terminal terminal, ClusterManifest founded)
       throws IOException {
     Path directory = Files.createDirectories(place).toAbsolutePath().normalize();
     FileChannel lockFile =
@@ -55,7 +55,7 @@ final class ClusterControl implements AutoCloseable {
       lockFile.close();
       throw new CommandFailure("another `halcyon cluster` command is running in " + directory);
     }
-    LocalCluster cluster = LocalCluster.load(directory).orElse(founded);
+    ClusterManifest cluster = ClusterManifest.load(directory).orElse(founded);
     return new ClusterControl(directory, terminal, lockFile, cluster);
   }
 
@@ -63,7 +63,7 @@ final class ClusterControl implements AutoCloseable {
   ///
   /// @throws CommandFailure if there is none
   static ClusterControl existing(Path place, Terminal terminal) throws IOException {
-    if (!StrictFiles.isDirectory(place) || LocalCluster.load(place).isEmpty()) {
+    if (!StrictFiles.isDirectory(place) || ClusterManifest.load(place).isEmpty()) {
       throw new CommandFailure(
           "no cluster in "
               + place
@@ -71,10 +71,10 @@ final class ClusterControl implements AutoCloseable {
               + place
               + "`");
     }
-    return open(place, terminal, new LocalCluster(1, 1, "", false, List.of()));
+    return open(place, terminal, new ClusterManifest(1, 1, "", false, List.of()));
   }
 
-  LocalCluster cluster() {
+  ClusterManifest cluster() {
     return cluster;
   }
 
@@ -87,11 +87,11 @@ final class ClusterControl implements AutoCloseable {
   /// Records a new cluster, unless its members would refuse their settings.
   ///
   /// @throws CommandFailure if they would
-  synchronized void found(LocalCluster founded) throws IOException, InterruptedException {
+  synchronized void found(ClusterManifest founded) throws IOException, InterruptedException {
     cluster = founded;
     checkSettings(founded.members());
     if (founded.tls()) {
-      LocalCertificates.in(LocalCluster.certificates(directory));
+      LocalCertificates.in(ClusterManifest.certificates(directory));
     }
     Files.writeString(directory.resolve(NEVER_READY_FILE), "");
     founded.save(directory);

@@ -15,7 +15,7 @@ public record Member(
 
   /// Returns `host:port` of the gRPC server.
   String address() {
-    return LocalCluster.HOST + ":" + port;
+    return ClusterManifest.HOST + ":" + port;
   }
 
   Member running(long newPid, long newStart) {

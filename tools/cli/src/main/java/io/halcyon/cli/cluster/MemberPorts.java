@@ -16,7 +16,7 @@ final class MemberPorts {
 
   private final Set<Integer> used = new HashSet<>();
 
-  MemberPorts(LocalCluster cluster) {
+  MemberPorts(ClusterManifest cluster) {
     for (Member member : cluster.members()) {
       used.add(member.port());
       used.add(member.peerPort());

@@ -63,7 +63,7 @@ final class MemberProcess {
   /// Starts a member in the background; it outlives this process.
   ///
   /// @return the member with its process recorded
-  static Member start(Member member, LocalCluster cluster, Path directory) throws IOException {
+  static Member start(Member member, ClusterManifest cluster, Path directory) throws IOException {
     List<String> arguments = new ArrayList<>(arguments(member, cluster, directory));
     arguments.addAll(consoleFlags(member, cluster));
     Process process =
@@ -76,7 +76,7 @@ final class MemberProcess {
 
   /// Returns why a member would refuse its settings; empty if it accepts them. A JVM like the
   /// member's decides, because some defaults follow its heap.
-  static Optional<String> settingsProblem(Member member, LocalCluster cluster, Path directory)
+  static Optional<String> settingsProblem(Member member, ClusterManifest cluster, Path directory)
       throws IOException, InterruptedException {
     List<String> arguments = new ArrayList<>(arguments(member, cluster, directory));
     arguments.addFirst("config");
@@ -90,7 +90,7 @@ final class MemberProcess {
     }
   }
 
-  private static ProcessBuilder halcyon(List<String> arguments, LocalCluster cluster) {
+  private static ProcessBuilder halcyon(List<String> arguments, ClusterManifest cluster) {
     List<String> command = new ArrayList<>();
     if (Files.isExecutable(SETSID)) {
       // In its own session, the process survives the closing of the terminal.
@@ -122,12 +122,12 @@ final class MemberProcess {
     return builder;
   }
 
-  private static List<String> arguments(Member member, LocalCluster cluster, Path directory) {
+  private static List<String> arguments(Member member, ClusterManifest cluster, Path directory) {
     List<String> arguments =
         new ArrayList<>(
             member.isNode() ? nodeFlags(member, cluster, directory) : routerFlags(member, cluster));
     if (cluster.tls()) {
-      arguments.addAll(tlsFlags(member, LocalCluster.certificates(directory).toAbsolutePath()));
+      arguments.addAll(tlsFlags(member, ClusterManifest.certificates(directory).toAbsolutePath()));
     }
     if (!cluster.config().isEmpty()) {
       arguments.add("--config=" + cluster.config());
@@ -136,7 +136,8 @@ final class MemberProcess {
   }
 
   /// The routers share their settings but cannot share a port, so each takes the next one.
-  private static List<String> consoleFlags(Member member, LocalCluster cluster) throws IOException {
+  private static List<String> consoleFlags(Member member, ClusterManifest cluster)
+      throws IOException {
     int position = cluster.routers().stream().map(Member::name).toList().indexOf(member.name());
     if (position < 1) {
       return List.of();
@@ -151,26 +152,26 @@ final class MemberProcess {
     return first == 0 ? List.of() : List.of("--" + CONSOLE_PORT + "=" + (first + position));
   }
 
-  private static List<String> nodeFlags(Member node, LocalCluster cluster, Path directory) {
+  private static List<String> nodeFlags(Member node, ClusterManifest cluster, Path directory) {
     boolean first = Integer.parseInt(node.name().substring(1)) <= cluster.firstNodes();
     int replication = cluster.firstNodes() >= 3 ? 3 : 1;
     return List.of(
         "node",
         "--node.data=" + directory.resolve(node.name()),
         "--node.rpc-listen=" + node.address(),
-        "--node.peer-listen=" + LocalCluster.HOST + ":" + node.peerPort(),
-        "--node.http-listen=" + LocalCluster.HOST + ":" + node.httpPort(),
+        "--node.peer-listen=" + ClusterManifest.HOST + ":" + node.peerPort(),
+        "--node.http-listen=" + ClusterManifest.HOST + ":" + node.httpPort(),
         "--node.membership.join=" + String.join(",", cluster.contacts()),
         "--node.membership.bootstrap-nodes=" + (first ? cluster.firstNodes() : 0),
         "--node.membership.shards=" + cluster.shards(),
         "--node.membership.replication=" + replication);
   }
 
-  private static List<String> routerFlags(Member router, LocalCluster cluster) {
+  private static List<String> routerFlags(Member router, ClusterManifest cluster) {
     return List.of(
         "router",
         "--router.contacts=" + String.join(",", cluster.contacts()),
-        "--router.listen.host=" + LocalCluster.HOST,
+        "--router.listen.host=" + ClusterManifest.HOST,
         "--router.listen.grpc-port=" + router.port(),
         "--router.listen.http-port=" + router.httpPort(),
         "--router.listen.postgres-port=" + router.peerPort());
@@ -242,7 +243,7 @@ final class MemberProcess {
     try {
       var connection =
           (HttpURLConnection)
-              URI.create("http://" + LocalCluster.HOST + ":" + member.httpPort() + "/readyz")
+              URI.create("http://" + ClusterManifest.HOST + ":" + member.httpPort() + "/readyz")
                   .toURL()
                   .openConnection();
       connection.setConnectTimeout(HTTP_MILLIS_MAX);

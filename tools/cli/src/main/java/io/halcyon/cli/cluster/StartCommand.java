@@ -84,8 +84,8 @@ final class StartCommand implements Callable<Integer> {
     check(shards >= 0 && shards <= SHARDS_MAX, "--shards must be 0 to " + SHARDS_MAX);
     Path settings = config;
     check(settings == null || Files.isReadable(settings), "no such file: " + settings);
-    LocalCluster founded =
-        new LocalCluster(
+    ClusterManifest founded =
+        new ClusterManifest(
             shards,
             nodes,
             settings == null ? "" : settings.toAbsolutePath().toString(),
@@ -102,9 +102,9 @@ final class StartCommand implements Callable<Integer> {
     }
   }
 
-  private LocalCluster withMembers(LocalCluster empty) {
+  private ClusterManifest withMembers(ClusterManifest empty) {
     MemberPorts ports = new MemberPorts(empty);
-    LocalCluster cluster = empty;
+    ClusterManifest cluster = empty;
     for (int i = 1; i <= nodes; i++) {
       cluster = cluster.with(ports.node(i));
     }
@@ -115,7 +115,7 @@ final class StartCommand implements Callable<Integer> {
   }
 
   private void start(ClusterControl control) throws IOException, InterruptedException {
-    LocalCluster cluster = control.cluster();
+    ClusterManifest cluster = control.cluster();
     terminal
         .out()
         .printf(
@@ -130,7 +130,7 @@ final class StartCommand implements Callable<Integer> {
       terminal.out().println("  export HALCYON_ROUTER=" + addresses);
     }
     if (cluster.tls()) {
-      TlsExports.of(LocalCluster.certificates(data.directory)).forEach(terminal.out()::println);
+      TlsExports.of(ClusterManifest.certificates(data.directory)).forEach(terminal.out()::println);
     }
   }
 

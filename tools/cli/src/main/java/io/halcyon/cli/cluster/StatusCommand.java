@@ -36,7 +36,7 @@ final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Path directory = data.directory.toAbsolutePath().normalize();
-    Optional<LocalCluster> cluster = LocalCluster.load(directory);
+    Optional<ClusterManifest> cluster = ClusterManifest.load(directory);
     if (cluster.isEmpty()) {
       throw new CommandFailure("no cluster in " + directory);
     }
@@ -58,8 +58,9 @@ final class StatusCommand implements Callable<Integer> {
                   process.flatMap(MemberProcess::memory).map(ByteCount::show).orElse(null))
               .with("address", member.address())
               .with(
-                  "postgres", member.isNode() ? null : LocalCluster.HOST + ":" + member.peerPort())
-              .with("http", LocalCluster.HOST + ":" + member.httpPort())
+                  "postgres",
+                  member.isNode() ? null : ClusterManifest.HOST + ":" + member.peerPort())
+              .with("http", ClusterManifest.HOST + ":" + member.httpPort())
               .with("log", MemberProcess.log(member, directory)));
     }
     printer.end();

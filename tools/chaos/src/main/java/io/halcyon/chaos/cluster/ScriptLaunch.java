@@ -11,18 +11,18 @@ import java.util.function.Function;
 ///
 /// @param jvmFlags for every process; the script splits them at spaces
 /// @param serverFlags further JVM flags for each server
-public record Launcher(
+public record ScriptLaunch(
     Path script, List<String> jvmFlags, Function<ServerId, List<String>> serverFlags)
     implements ServerLaunch {
-  public Launcher {
+  public ScriptLaunch {
     jvmFlags = List.copyOf(jvmFlags);
   }
 
   @Override
-  public Launcher forServer(ServerId server, Machine machine) {
+  public ScriptLaunch forServer(ServerId server, Machine machine) {
     List<String> flags = new ArrayList<>(jvmFlags);
     flags.addAll(serverFlags.apply(server));
-    return new Launcher(script, flags, _ -> List.of());
+    return new ScriptLaunch(script, flags, _ -> List.of());
   }
 
   @Override

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs requests that the router implements itself as serializable transactions, and retries them
 /// after serialization failures. Thread-safe. Blocks; call it from virtual threads.
-public final class BlockingTransactions {
+public final class KvTransactions {
   private static final byte DONE = 0;
   private static final byte INVALID = 1;
   private static final byte WRONG_VALUE = 2;
@@ -51,7 +51,7 @@ public final class BlockingTransactions {
 
   private final Transactions transactions;
 
-  public BlockingTransactions(Transactions transactions) {
+  public KvTransactions(Transactions transactions) {
     this.transactions = transactions;
   }
 
@@ -100,7 +100,7 @@ public final class BlockingTransactions {
     return TxnKeyAccesses.of(program.getStepsList());
   }
 
-  /// Returns the response of a program that [BlockingTransaction#run] has run, with its timestamps.
+  /// Returns the response of a program that [KvTransaction#run] has run, with its timestamps.
   public static OneShotResponse committed(OneShotResponse response, long timestamp) {
     return switch (StoredProgramOutcome.outcome(StoredProgramOutcome.of(response), timestamp)) {
       case StoredProgramOutcome.Outcome.Responded responded -> responded.response();
@@ -112,7 +112,7 @@ public final class BlockingTransactions {
   /// Reads in one snapshot.
   ///
   /// @param timestamp of the snapshot; 0 for now
-  public <R> R read(long timestamp, long millis, Function<BlockingTransaction, R> body) {
+  public <R> R read(long timestamp, long millis, Function<KvTransaction, R> body) {
     return runWithRetries(
         start(transactions.nextRequestId(), null, Isolation.SNAPSHOT, timestamp),
         millis,
@@ -121,7 +121,7 @@ public final class BlockingTransactions {
   }
 
   /// Runs an idempotent transaction, whose outcome is not stored.
-  public <R> R update(long millis, Function<BlockingTransaction, R> body) {
+  public <R> R update(long millis, Function<KvTransaction, R> body) {
     return runWithRetries(
         start(transactions.nextRequestId(), null, Isolation.SERIALIZABLE, 0),
         millis,
@@ -138,7 +138,7 @@ public final class BlockingTransactions {
   ///
   /// @param anchor must be the same for each retry of the request
   public Outcome runOnce(
-      IdentifiedRequest request, Key anchor, Function<BlockingTransaction, MessageLite> body) {
+      IdentifiedRequest request, Key anchor, Function<KvTransaction, MessageLite> body) {
     TxnResult.Committed committed =
         runWithRetries(
             start(request.id(), anchor, Isolation.SERIALIZABLE, 0),
@@ -165,8 +165,7 @@ public final class BlockingTransactions {
     };
   }
 
-  private static Value answer(
-      BlockingTransaction txn, Function<BlockingTransaction, MessageLite> body) {
+  private static Value answer(KvTransaction txn, Function<KvTransaction, MessageLite> body) {
     try {
       return tagged(DONE, TxnCommands.answer(body.apply(txn).toByteString()).bytes());
     } catch (HalcyonException e) {
@@ -194,7 +193,7 @@ public final class BlockingTransactions {
   private <R> R runWithRetries(
       Coordinator.Start start,
       long millis,
-      Function<BlockingTransaction, R> attempt,
+      Function<KvTransaction, R> attempt,
       @Nullable Function<TxnResult.Committed, R> superseded) {
     awaitRouting();
     CoordinatorConfig settings =
@@ -206,14 +205,13 @@ public final class BlockingTransactions {
     BlockingTxnClient txnClient = new BlockingTxnClient(driver, () -> null);
     try {
       for (int restarts = 0; ; restarts++) {
-        BlockingTransaction txn =
-            new BlockingTransaction(driver, txnClient, transactions.clock(), true);
+        KvTransaction txn = new KvTransaction(driver, txnClient, transactions.clock(), true);
         try {
           if (restarts > 0) {
             var _ = txn.execute(new TxnCommand.Restart());
           }
           return attempt.apply(txn);
-        } catch (BlockingTransaction.Interrupted e) {
+        } catch (KvTransaction.Interrupted e) {
           if (e.result instanceof TxnResult.Committed committed) {
             return Objects.requireNonNull(superseded).apply(committed);
           }

@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
 /// How a JVM with the `halcyon` command is started.
 ///
 /// @param classPath of the command
-public record Launch(Path java, List<String> jvmFlags, String classPath) implements ServerLaunch {
+public record JvmLaunch(Path java, List<String> jvmFlags, String classPath)
+    implements ServerLaunch {
   private static final String MAIN = "io.halcyon.cli.Main";
 
   /// Lean on a small machine that also runs the tests; the compiler of the first tier only, because
@@ -30,7 +31,7 @@ public record Launch(Path java, List<String> jvmFlags, String classPath) impleme
           "-XX:MaxDirectMemorySize=128m",
           "-XX:+ExitOnOutOfMemoryError");
 
-  public Launch {
+  public JvmLaunch {
     jvmFlags = List.copyOf(jvmFlags);
   }
 
@@ -38,9 +39,9 @@ public record Launch(Path java, List<String> jvmFlags, String classPath) impleme
   ///
   /// @param classes directory or jar of the command
   /// @param classPathFile holds the class path of what the command depends on
-  public static Launch of(Path classes, Path classPathFile) {
+  public static JvmLaunch of(Path classes, Path classPathFile) {
     try {
-      return new Launch(
+      return new JvmLaunch(
           Path.of(System.getProperty("java.home"), "bin", "java"),
           JVM_FLAGS,
           classes.toAbsolutePath().normalize() + ":" + Files.readString(classPathFile).strip());
@@ -50,13 +51,13 @@ public record Launch(Path java, List<String> jvmFlags, String classPath) impleme
   }
 
   /// Launches what this process was launched from.
-  public static Launch ofThisProcess() {
+  public static JvmLaunch ofThisProcess() {
     List<String> flags = new ArrayList<>(JVM_FLAGS);
     // Classes that were parsed before halve the time until a server serves.
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(Launch::isOfArchive)
+        .filter(JvmLaunch::isOfArchive)
         .forEach(flags::add);
-    return new Launch(
+    return new JvmLaunch(
         Path.of(System.getProperty("java.home"), "bin", "java"),
         flags,
         System.getProperty("java.class.path"));
@@ -67,7 +68,7 @@ public record Launch(Path java, List<String> jvmFlags, String classPath) impleme
   }
 
   @Override
-  public Launch forServer(ServerId server, Machine machine) {
+  public JvmLaunch forServer(ServerId server, Machine machine) {
     return with(machine.jvmFlags());
   }
 
@@ -80,10 +81,10 @@ public record Launch(Path java, List<String> jvmFlags, String classPath) impleme
   }
 
   /// Returns the same with more flags for the JVM.
-  public Launch with(List<String> moreFlags) {
+  public JvmLaunch with(List<String> moreFlags) {
     List<String> flags = new ArrayList<>(jvmFlags);
     flags.addAll(moreFlags);
-    return new Launch(java, flags, classPath);
+    return new JvmLaunch(java, flags, classPath);
   }
 
   @Override

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// One attempt of a transaction over stored keys that the router runs for a request. Unlike an SQL
 /// transaction, it exposes the timestamps of versions. Methods block, and throw [HalcyonException].
 /// Owned by one thread.
-public final class BlockingTransaction {
+public final class KvTransaction {
   private static final int WRITE_BYTES = 64;
   private static final int PAGE_ROWS = 1_000;
 
@@ -50,7 +50,7 @@ public final class BlockingTransaction {
 
   /// @param locks false in a client's session, where a lock would choose the anchor: then [#lock]
   ///   only reads
-  BlockingTransaction(
+  KvTransaction(
       TransactionDriver driver, BlockingTxnClient txnClient, PhysicalClock clock, boolean locks) {
     this.locks = locks;
     this.driver = driver;

@@ -16,22 +16,22 @@ import java.util.Optional;
 /// @param config settings file of all processes; empty for none
 /// @param firstNodes with how many nodes it was founded
 /// @param tls whether connections are protected, by the certificates in the same directory
-public record LocalCluster(
+public record ClusterManifest(
     int shards, int firstNodes, String config, boolean tls, List<Member> members) {
   static final String HOST = "127.0.0.1";
   private static final String FILE = "cluster.json";
   private static final ObjectMapper JSON =
       new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
-  public LocalCluster {
+  public ClusterManifest {
     members = List.copyOf(members);
   }
 
   /// Returns the cluster of a directory, if there is one.
-  static Optional<LocalCluster> load(Path directory) throws IOException {
+  static Optional<ClusterManifest> load(Path directory) throws IOException {
     Path file = directory.resolve(FILE);
     return StrictFiles.exists(file)
-        ? Optional.of(JSON.readValue(file.toFile(), LocalCluster.class))
+        ? Optional.of(JSON.readValue(file.toFile(), ClusterManifest.class))
         : Optional.empty();
   }
 
@@ -53,7 +53,7 @@ public record LocalCluster(
   }
 
   /// Returns the cluster with a member added, or replaced by name.
-  LocalCluster with(Member member) {
+  ClusterManifest with(Member member) {
     List<Member> changed = new ArrayList<>(members);
     int index = -1;
     for (int i = 0; i < changed.size(); i++) {
@@ -66,7 +66,7 @@ public record LocalCluster(
     } else {
       changed.set(index, member);
     }
-    return new LocalCluster(shards, firstNodes, config, tls, changed);
+    return new ClusterManifest(shards, firstNodes, config, tls, changed);
   }
 
   /// Returns where the certificates of a directory's cluster lie.
