@@ -38,14 +38,15 @@ final class BlindWritePolicy {
     this.storage = storage;
   }
 
-  /// Enables blind writes for the first attempt of an autocommit statement, if it qualifies.
-  void enableIfEligible(PreparedStatement statement, EngineTransaction transaction) {
+  /// Chooses how the first attempt of an autocommit statement writes. An eligible statement counts
+  /// towards the end of a backoff.
+  WriteStrategy choose(PreparedStatement statement) {
     if (!(statement.bound() instanceof OfDml(BoundDml dml, var modifyingCtes))
         || !modifyingCtes.isEmpty()
         || dml instanceof BoundDml.Merge
         || dml.target().isView()
         || Lists.any(statement.uses(), use -> use.privilege() == Privilege.EXECUTE)) {
-      return;
+      return WriteStrategy.READ_FIRST;
     }
     TableDescriptor table = statement.catalog().table((int) dml.target().relation().id());
     if (!table.triggers().isEmpty()
@@ -53,13 +54,15 @@ final class BlindWritePolicy {
         || (dml instanceof BoundDml.Insert insert
             && (insert.conflict() != null
                 || Lists.any(table.indexes(), BlindWritePolicy::hasUniqueExpressionKey)))) {
-      return;
+      return WriteStrategy.READ_FIRST;
     }
     if (backoffRemaining > 0) {
       backoffRemaining--;
-    } else {
-      transaction.tableModifier().blindWrites().allow();
+      return WriteStrategy.READ_FIRST;
     }
+    return WriteStrategy.mayPatch(dml, table)
+        ? WriteStrategy.PATCH_ROW
+        : WriteStrategy.DEFER_UNIQUE_CHECK;
   }
 
   /// An error could not describe an expression key once the statement has released its memory.

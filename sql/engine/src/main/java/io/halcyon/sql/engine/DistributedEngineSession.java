@@ -254,9 +254,10 @@ final class DistributedEngineSession implements EngineSession {
       PreparedStatement statement = bindAndLockTables(cached, transaction, sessionContext);
       SessionContext context = withServices(sessionContext, transaction);
       statement.requireParameters(parameters);
-      if (autocommit && !retryEscalation.isRetry()) {
-        blindWritePolicy.enableIfEligible(statement, transaction);
-      }
+      WriteStrategy strategy =
+          autocommit && !retryEscalation.isRetry()
+              ? blindWritePolicy.choose(statement)
+              : WriteStrategy.READ_FIRST;
       for (int i = 0; i < executions; i++) {
         statement
             .uses()
@@ -267,7 +268,7 @@ final class DistributedEngineSession implements EngineSession {
       MemoryBudget budget = memory();
       StatementDispatcher dispatcher =
           new StatementDispatcher(
-              engine, this, transaction, context, implicit && !nested, autocommit);
+              engine, this, transaction, context, implicit && !nested, autocommit, strategy);
       PreparedStatement all =
           executions == 1 ? statement : BatchedInserts.combined(statement, executions);
       return openStatements.open(

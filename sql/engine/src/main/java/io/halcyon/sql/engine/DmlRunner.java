@@ -18,6 +18,7 @@ import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.table.GeneratedColumns;
+import io.halcyon.sql.table.PatchResult;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.TableModifier;
 import io.halcyon.sql.table.Triggers;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -55,11 +57,34 @@ final class DmlRunner {
     this.context = context;
   }
 
-  /// Executes an operation of the statement that was last started in {@link
-  /// io.halcyon.sql.table.TableModifier}.
+  /// The result of an operation.
   ///
-  /// @return the command tag
-  String run(BoundDml dml) {
+  /// @param tag the command tag
+  /// @param rowAfterCommit supplies the `RETURNING` row of a patch, which only the commit yields;
+  ///   null if there is none
+  record Result(String tag, Supplier<@Nullable Batch> rowAfterCommit) {}
+
+  /// Executes an operation of the statement that was last started in {@link TableModifier}.
+  Result run(BoundDml dml, WriteStrategy strategy) {
+    return switch (strategy) {
+      case READ_FIRST -> readAndWrite(dml);
+      case PATCH_ROW -> patchRow(dml);
+      case DEFER_UNIQUE_CHECK -> {
+        transaction.tableModifier().blindWrites().deferNextUniqueCheck();
+        yield readAndWrite(dml);
+      }
+    };
+  }
+
+  private Result patchRow(BoundDml dml) {
+    PatchResult result = transaction.tableModifier().patchRow(dml, layout(dml).table());
+    return switch (result) {
+      case PatchResult.Patched(var returningRow) -> new Result(tag(dml, 1), returningRow);
+      case PatchResult.NeedsRead _ -> readAndWrite(dml);
+    };
+  }
+
+  private Result readAndWrite(BoundDml dml) {
     switch (dml) {
       case BoundDml _ when dml.target().isView() -> {
         InsteadOfTriggerRunner triggers = new InsteadOfTriggerRunner(dml, transaction, context);
@@ -72,11 +97,15 @@ final class DmlRunner {
       case BoundDml.Merge merge ->
           count = new MergeRunner(transaction, executor, context, merge).run();
     }
+    return new Result(tag(dml, count), () -> null);
+  }
+
+  private static String tag(BoundDml dml, long rows) {
     return switch (dml) {
-      case BoundDml.Insert _ -> insertTag(count);
-      case BoundDml.Update _ -> "UPDATE " + count;
-      case BoundDml.Delete _ -> "DELETE " + count;
-      case BoundDml.Merge _ -> "MERGE " + count;
+      case BoundDml.Insert _ -> insertTag(rows);
+      case BoundDml.Update _ -> "UPDATE " + rows;
+      case BoundDml.Delete _ -> "DELETE " + rows;
+      case BoundDml.Merge _ -> "MERGE " + rows;
     };
   }
 
@@ -281,13 +310,19 @@ final class DmlRunner {
     return transaction.tableModifier().withVersions(rows, false);
   }
 
-  private void update(BoundDml.Update update) {
-    TableDescriptor table = layout(update).table();
-    if (!update.target().checksViews()
-        && transaction.tableModifier().tryBlindWrite(update, table)) {
-      count = 1;
-      return;
+  /// Returns the table of an `UPDATE` or `DELETE`. A table that a patch could have written counts
+  /// as written here too, so that the strategy does not decide which DDL conflicts with the
+  /// statement.
+  private TableDescriptor targetOf(BoundDml dml) {
+    TableDescriptor table = layout(dml).table();
+    if (WriteStrategy.mayPatch(dml, table)) {
+      transaction.tableModifier().registerWrite(table);
     }
+    return table;
+  }
+
+  private void update(BoundDml.Update update) {
+    TableDescriptor table = targetOf(update);
     int width = table.columns().size();
     int sourceWidth = update.source().columns().size();
     SpillingMap seen = transaction.tableModifier().newKeySet();
@@ -318,11 +353,7 @@ final class DmlRunner {
   }
 
   private void delete(BoundDml.Delete delete) {
-    TableDescriptor table = layout(delete).table();
-    if (transaction.tableModifier().tryBlindWrite(delete, table)) {
-      count = 1;
-      return;
-    }
+    TableDescriptor table = targetOf(delete);
     int width = table.columns().size();
     boolean joined = delete.source().columns().size() > width + 1;
     SpillingMap seen = transaction.tableModifier().newKeySet();

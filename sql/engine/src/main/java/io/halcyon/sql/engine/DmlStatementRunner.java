@@ -54,17 +54,16 @@ final class DmlStatementRunner implements Executor.CteDmlExecutor {
   }
 
   /// Runs a DML statement.
-  Rows run(BoundDml dml) {
+  Rows run(BoundDml dml, WriteStrategy strategy) {
     begin(mustDeferWrites(dml));
     SpooledRows returned = new SpooledRows(dml.returning().columns(), executor);
     DmlRunner runner = new DmlRunner(transaction, executor, context, returned::add);
-    String tag =
-        transaction.catalogCheck().runThenVerify(() -> runToCompletion(() -> runner.run(dml)));
+    DmlRunner.Result result =
+        transaction
+            .catalogCheck()
+            .runThenVerify(() -> runToCompletion(() -> runner.run(dml, strategy)));
     return new Outcome(
-        tag,
-        dml.returning().columns(),
-        returned.read(),
-        transaction.tableModifier().blindWrites()::returningRow);
+        result.tag(), dml.returning().columns(), returned.read(), result.rowAfterCommit());
   }
 
   /// Runs a query with data-modifying CTEs.
@@ -147,7 +146,7 @@ final class DmlStatementRunner implements Executor.CteDmlExecutor {
     if (rows == null) {
       rows = new SpooledRows(cte.dml().returning().columns(), executor);
       DmlRunner runner = new DmlRunner(transaction, executor, context, rows::add);
-      cteWrapper.accept(cte, () -> runner.run(cte.dml()));
+      cteWrapper.accept(cte, () -> runner.run(cte.dml(), WriteStrategy.READ_FIRST));
       cteResults.put(cte, rows);
     }
     return rows.read();

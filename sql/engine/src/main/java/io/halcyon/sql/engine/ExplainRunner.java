@@ -111,7 +111,7 @@ final class ExplainRunner {
             modifyingCtes,
             (changed, execution) -> timed(changed.dml(), execution));
     if (dml != null) {
-      timed(dml, () -> statement.run(dml).close());
+      timed(dml, () -> statement.run(dml, WriteStrategy.READ_FIRST).close());
       return;
     }
     try (BatchSource rows = statement.open(query)) {

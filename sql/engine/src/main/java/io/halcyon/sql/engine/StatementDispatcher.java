@@ -28,13 +28,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param implicit whether the statement is outside an explicit transaction
 /// @param autocommit whether it is an autocommit statement
+/// @param strategy how it writes, if it is a DML statement
 record StatementDispatcher(
     DistributedSqlEngine engine,
     DistributedEngineSession session,
     EngineTransaction transaction,
     SessionContext context,
     boolean implicit,
-    boolean autocommit) {
+    boolean autocommit,
+    WriteStrategy strategy) {
   /// @param sessionContext the context as the SQL session supplied it
   Rows run(
       PreparedStatement statement,
@@ -54,7 +56,8 @@ record StatementDispatcher(
                     transaction,
                     session.withServices(owner, transaction),
                     implicit,
-                    autocommit)
+                    autocommit,
+                    strategy)
                 .start(statement, parameters, budget, owner));
   }
 
@@ -149,7 +152,8 @@ record StatementDispatcher(
       }
       case PreparedStatement.OfDml(var dml, var modifyingCtes) -> {
         WriteAccess.require(transaction, statement.statement());
-        yield new DmlStatementRunner(transaction, executor, evaluation, modifyingCtes).run(dml);
+        yield new DmlStatementRunner(transaction, executor, evaluation, modifyingCtes)
+            .run(dml, strategy);
       }
       case PreparedStatement.OfExplain(var explained, var options) ->
           new ExplainRunner(

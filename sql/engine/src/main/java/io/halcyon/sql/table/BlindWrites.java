@@ -7,7 +7,6 @@ import io.halcyon.sql.encoding.EntryWrites.KeyClaim;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.StorageTransaction;
-import io.halcyon.sql.value.Batch;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -18,11 +17,13 @@ import org.jspecify.annotations.Nullable;
 /// absent, or that a row exists. Only an autocommit statement may write blindly, because its client
 /// receives no result before the commit. Owned by the session's thread.
 public final class BlindWrites {
+  private static final PatchResult PATCHED_WITHOUT_RETURNING = new PatchResult.Patched(() -> null);
+
   private final StorageTransaction transaction;
   private final IntSupplier rowVersion;
-  private boolean allowed;
+  private boolean defersNextCheck;
   private boolean patched;
-  private @Nullable UpdatePushdown returning;
+
   private List<KeyClaim> vacant = List.of();
 
   BlindWrites(StorageTransaction transaction, IntSupplier rowVersion) {
@@ -30,64 +31,76 @@ public final class BlindWrites {
     this.transaction = transaction;
   }
 
-  /// Allows the next write to be blind. The transaction must not have written anything yet.
-  public void allow() {
-    allowed = true;
+  /// Leaves the next uniqueness check to the commit. The transaction must not have written
+  /// anything.
+  public void deferNextUniqueCheck() {
+    defersNextCheck = true;
   }
 
-  void forbid() {
-    allowed = false;
+  /// Undoes {@link #deferNextUniqueCheck}.
+  void cancelDeferral() {
+    defersNextCheck = false;
   }
 
   /// Tries to make the absence of unique keys a commit precondition. Returns false if the caller
   /// has to read the keys.
   boolean tryAssumeAbsent(List<KeyClaim> keys) {
-    boolean accepted = allowed && transaction.assumeAbsent(Lists.map(keys, KeyClaim::key));
+    boolean accepted = defersNextCheck && transaction.assumeAbsent(Lists.map(keys, KeyClaim::key));
     // Later keys could collide with the transaction's own writes.
-    allowed = false;
+    defersNextCheck = false;
     vacant = accepted ? keys : vacant;
     return accepted;
   }
 
-  /// Tries to update or delete a single row without reading it.
-  ///
-  /// @return false if nothing was written
-  boolean tryPatchRow(
+  /// See {@link TableModifier#patchRow}.
+  PatchResult patchRow(
       BoundDml dml, TableLayout layout, CatalogSnapshot catalog, EvaluationContext context) {
-    boolean wasAllowed = allowed;
-    allowed = false;
-    if (!wasAllowed) {
-      return false;
-    }
-    if (dml instanceof BoundDml.Update update) {
-      patched = tryUpdate(update, layout, context);
-    } else if (dml instanceof BoundDml.Delete delete
-        && !delete.returning().given()
-        && BlindWriteTarget.hasNoDependents(layout.table(), catalog)) {
-      byte[] key = BlindWriteTarget.key(layout, delete.source(), context);
-      patched = key != null && transaction.patch(key, null);
-    }
-    return patched;
+    PatchResult result =
+        switch (dml) {
+          case BoundDml.Update update -> update(update, layout, context);
+          case BoundDml.Delete delete -> delete(delete, layout, catalog, context);
+          case BoundDml.Insert _, BoundDml.Merge _ -> PatchResult.NeedsRead.INSTANCE;
+        };
+    patched = result instanceof PatchResult.Patched;
+    return result;
   }
 
-  private boolean tryUpdate(BoundDml.Update update, TableLayout layout, EvaluationContext context) {
+  private PatchResult update(
+      BoundDml.Update update, TableLayout layout, EvaluationContext context) {
     boolean independent =
         layout.independentColumns().containsAll(update.assignments().keySet())
             && update.target().checks().updated().isEmpty();
     byte[] key = independent ? BlindWriteTarget.key(layout, update.source(), context) : null;
     if (key == null) {
-      return false;
+      return PatchResult.NeedsRead.INSTANCE;
     }
     UpdatePushdown pushdown = new UpdatePushdown(layout, key, context);
     byte[] patch = pushdown.patch(update, rowVersion.getAsInt());
-    boolean accepted = patch != null && transaction.patch(key, patch);
-    returning = accepted && update.returning().given() ? pushdown : null;
-    return accepted;
+    if (patch == null) {
+      return PatchResult.NeedsRead.INSTANCE;
+    }
+    boolean accepted = transaction.patch(key, patch);
+    if (!accepted) {
+      return PatchResult.NeedsRead.INSTANCE;
+    }
+    return update.returning().given()
+        ? new PatchResult.Patched(() -> pushdown.returning(transaction.patchResult()))
+        : PATCHED_WITHOUT_RETURNING;
   }
 
-  /// Returns the `RETURNING` row of a committed patch; null if there is none.
-  public @Nullable Batch returningRow() {
-    return returning == null ? null : returning.returning(transaction.patchResult());
+  private PatchResult delete(
+      BoundDml.Delete delete,
+      TableLayout layout,
+      CatalogSnapshot catalog,
+      EvaluationContext context) {
+    boolean independent =
+        !delete.returning().given() && BlindWriteTarget.hasNoDependents(layout.table(), catalog);
+    byte[] key = independent ? BlindWriteTarget.key(layout, delete.source(), context) : null;
+    if (key == null) {
+      return PatchResult.NeedsRead.INSTANCE;
+    }
+    boolean accepted = transaction.patch(key, null);
+    return accepted ? PATCHED_WITHOUT_RETURNING : PatchResult.NeedsRead.INSTANCE;
   }
 
   /// Returns whether the commit has the precondition that a row exists.

@@ -216,7 +216,7 @@ public final class TableModifier {
   ///   throw
   public <R extends @Nullable Object> R runNested(IntConsumer beforeWrite, Supplier<R> statements) {
     // A blind write would report its error only at commit, where the function could not catch it.
-    blindWrites().forbid();
+    blindWrites().cancelDeferral();
     DmlStatementState outer = currentStatement;
     EvaluationContext outerContext = context;
     Runnable restoreBuffer = writes.suspend();
@@ -418,23 +418,27 @@ public final class TableModifier {
     }
   }
 
-  /// Tries to update or delete one row without reading it, as a {@linkplain BlindWrites blind
-  /// write}.
+  /// Updates or deletes one row without reading it, as a {@linkplain BlindWrites blind write}, if a
+  /// patch can express the change. The transaction must not have written anything.
   ///
-  /// @return false if the statement has to read its rows; nothing was written in that case
-  public boolean tryBlindWrite(BoundDml dml, TableDescriptor table) {
-    boolean written =
-        !table.partitioned()
-            && table.partition() == null
-            && blindWrites().tryPatchRow(dml, layouts.apply(table.id()), catalog.get(), context());
-    if (written) {
+  /// @param table neither partitioned nor a partition
+  public PatchResult patchRow(BoundDml dml, TableDescriptor table) {
+    PatchResult result =
+        blindWrites().patchRow(dml, layouts.apply(table.id()), catalog.get(), context());
+    if (result instanceof PatchResult.Patched) {
       modifiedTables.merge(table.id(), 1L, Long::sum);
       tables.counts().lookedUp(table, IndexDescriptor.PRIMARY, 1, 1);
       tables
           .counts()
           .wrote(table, dml instanceof BoundDml.Delete ? Counter.DELETED : Counter.UPDATED, 1);
     }
-    return written;
+    return result;
+  }
+
+  /// Declares that the statement writes to a table, even if it then matches no row. The commit
+  /// fails if the table's definition has changed.
+  public void registerWrite(TableDescriptor table) {
+    var _ = layouts.apply(table.id());
   }
 
   /// Writes the entries of one index for existing rows.
