@@ -2,6 +2,7 @@ package io.halcyon.bench;
 
 import io.halcyon.bench.load.KeyDistribution;
 import io.halcyon.bench.load.TransferPlan;
+import io.halcyon.bench.report.OutputFormat;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 import picocli.CommandLine.ITypeConverter;

@@ -1,6 +1,7 @@
 package io.halcyon.bench;
 
 import io.halcyon.bench.etcd.rpc.EtcdTarget;
+import io.halcyon.bench.halcyon.HalcyonTarget;
 import io.halcyon.bench.load.KeyDistribution;
 import io.halcyon.bench.load.KvTarget;
 import io.halcyon.bench.load.LoadConfig;

@@ -3,6 +3,7 @@ package io.halcyon.bench;
 import io.halcyon.bench.load.LoadReport;
 import io.halcyon.bench.load.LoadResult;
 import io.halcyon.bench.load.ProcessUsage;
+import io.halcyon.bench.report.OutputFormat;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

@@ -5,6 +5,7 @@ import io.halcyon.bench.raw.RatisProbe;
 import io.halcyon.bench.raw.RawReport;
 import io.halcyon.bench.raw.RawResult;
 import io.halcyon.bench.raw.RocksProbe;
+import io.halcyon.bench.report.OutputFormat;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

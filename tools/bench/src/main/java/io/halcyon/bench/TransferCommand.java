@@ -1,5 +1,6 @@
 package io.halcyon.bench;
 
+import io.halcyon.bench.halcyon.HalcyonTransfers;
 import io.halcyon.bench.load.LoadConfig;
 import io.halcyon.bench.load.LoadResult;
 import io.halcyon.bench.load.LoadRun;

@@ -1,5 +1,8 @@
 package io.halcyon.bench.isolation;
 
+import io.halcyon.bench.cluster.Cluster;
+import io.halcyon.bench.cluster.Sql;
+import io.halcyon.bench.cluster.Waits;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;

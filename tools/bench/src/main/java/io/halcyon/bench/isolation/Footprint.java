@@ -1,5 +1,8 @@
 package io.halcyon.bench.isolation;
 
+import io.halcyon.bench.cluster.Cluster;
+import io.halcyon.bench.cluster.GcLog;
+import io.halcyon.bench.cluster.Waits;
 import io.halcyon.chaos.cluster.ServerId;
 import java.io.File;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.halcyon.bench.isolation;
 
+import io.halcyon.bench.cluster.Cluster;
 import io.halcyon.bench.isolation.LargeTable.Dml;
 import io.halcyon.chaos.agent.SlowReads;
 import io.halcyon.chaos.cluster.Backend;

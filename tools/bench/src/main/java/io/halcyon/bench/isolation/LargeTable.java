@@ -1,5 +1,7 @@
 package io.halcyon.bench.isolation;
 
+import io.halcyon.bench.cluster.Sql;
+import io.halcyon.bench.cluster.Waits;
 import java.sql.SQLException;
 import java.util.List;
 

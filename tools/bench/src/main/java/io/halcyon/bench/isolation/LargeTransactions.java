@@ -1,5 +1,7 @@
 package io.halcyon.bench.isolation;
 
+import io.halcyon.bench.cluster.Cluster;
+import io.halcyon.bench.cluster.Sql;
 import io.halcyon.bench.isolation.LargeTable.Dml;
 import io.halcyon.bench.isolation.LargeTable.Timing;
 import java.sql.SQLException;

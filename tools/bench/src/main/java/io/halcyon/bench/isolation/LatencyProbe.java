@@ -1,5 +1,6 @@
 package io.halcyon.bench.isolation;
 
+import io.halcyon.bench.cluster.Waits;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;

@@ -1,5 +1,7 @@
 package io.halcyon.bench.isolation;
 
+import io.halcyon.bench.cluster.Cluster;
+import io.halcyon.bench.cluster.Waits;
 import io.halcyon.chaos.cluster.LocalCluster;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -1,5 +1,8 @@
 package io.halcyon.bench.isolation;
 
+import io.halcyon.bench.cluster.Cluster;
+import io.halcyon.bench.cluster.Sql;
+import io.halcyon.bench.cluster.Waits;
 import io.halcyon.chaos.cluster.ServerId;
 import io.halcyon.chaos.cluster.Topology;
 import java.sql.SQLException;

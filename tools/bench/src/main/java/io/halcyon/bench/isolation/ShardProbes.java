@@ -1,5 +1,7 @@
 package io.halcyon.bench.isolation;
 
+import io.halcyon.bench.cluster.Cluster;
+import io.halcyon.bench.cluster.Sql;
 import io.halcyon.chaos.cluster.Topology;
 import io.halcyon.client.HalcyonClient;
 import java.sql.SQLException;

@@ -1,5 +1,8 @@
 package io.halcyon.bench.isolation;
 
+import io.halcyon.bench.cluster.Cluster;
+import io.halcyon.bench.cluster.Sql;
+import io.halcyon.bench.cluster.Waits;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.KeyRange;
 import io.halcyon.client.Write;

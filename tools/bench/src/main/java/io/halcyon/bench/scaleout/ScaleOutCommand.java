@@ -1,8 +1,8 @@
 package io.halcyon.bench.scaleout;
 
 import com.google.errorprone.annotations.FormatMethod;
-import io.halcyon.bench.HalcyonTarget;
-import io.halcyon.bench.isolation.Cluster;
+import io.halcyon.bench.cluster.Cluster;
+import io.halcyon.bench.halcyon.HalcyonTarget;
 import io.halcyon.bench.load.KeyDistribution;
 import io.halcyon.bench.load.KvTarget;
 import io.halcyon.bench.load.LoadConfig;

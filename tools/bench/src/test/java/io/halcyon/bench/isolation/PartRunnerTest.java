@@ -2,6 +2,7 @@ package io.halcyon.bench.isolation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.bench.cluster.Waits;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.halcyon.bench.isolation;
+package io.halcyon.bench.cluster;
 
 import io.halcyon.chaos.cluster.ServerId;
 import java.io.IOException;
@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 ///
 /// @param longestPauseMillis of the stop-the-world pauses
 /// @param longestStallMillis that a thread waited for a concurrent collector to free memory
-record GcLog(String collector, int pauses, double longestPauseMillis, double longestStallMillis) {
+public record GcLog(
+    String collector, int pauses, double longestPauseMillis, double longestStallMillis) {
   private static final Pattern COLLECTOR = Pattern.compile("] Using (.+)");
   private static final Pattern PAUSE = Pattern.compile(" Pause .* (\\d+[.,]\\d+)ms");
   private static final Pattern STALL =
@@ -22,7 +23,7 @@ record GcLog(String collector, int pauses, double longestPauseMillis, double lon
     return "-Xlog:gc,gc+phases:file=" + file(directory, server) + "::filecount=0";
   }
 
-  static GcLog read(Path directory, ServerId server) throws IOException {
+  public static GcLog read(Path directory, ServerId server) throws IOException {
     return parse(Files.readString(file(directory, server)));
   }
 

@@ -1,4 +1,4 @@
-package io.halcyon.bench.isolation;
+package io.halcyon.bench.cluster;
 
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -10,15 +10,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// One JDBC session in autocommit mode, to Halcyon or PostgreSQL. Not thread-safe.
-final class Sql implements AutoCloseable {
+public final class Sql implements AutoCloseable {
   private final Connection connection;
 
-  Sql(String url) throws SQLException {
+  public Sql(String url) throws SQLException {
     connection = DriverManager.getConnection(url);
   }
 
   /// Returns the number of rows changed; -1 for a query.
-  long execute(String text) throws SQLException {
+  public long execute(String text) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute(text);
       return statement.getLargeUpdateCount();
@@ -26,19 +26,19 @@ final class Sql implements AutoCloseable {
   }
 
   /// Returns how many milliseconds a statement took.
-  double time(String text) throws SQLException {
+  public double time(String text) throws SQLException {
     long start = System.nanoTime();
     execute(text);
     return Waits.secondsSince(start) * 1e3;
   }
 
   /// Runs a DML statement, and fails unless it changed exactly so many rows.
-  void change(String text, long rows) throws SQLException {
+  public void change(String text, long rows) throws SQLException {
     check(text, execute(text), rows);
   }
 
   /// Runs a query, and fails unless its result is exactly these integers; NULL counts as 0.
-  void expect(String query, List<Long> expected, long... parameters) throws SQLException {
+  public void expect(String query, List<Long> expected, long... parameters) throws SQLException {
     List<Long> actual = new ArrayList<>();
     try (PreparedStatement statement = connection.prepareStatement(query)) {
       for (int i = 0; i < parameters.length; i++) {

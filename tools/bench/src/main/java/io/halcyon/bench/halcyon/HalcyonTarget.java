@@ -1,4 +1,4 @@
-package io.halcyon.bench;
+package io.halcyon.bench.halcyon;
 
 import io.halcyon.bench.load.KvTarget;
 import io.halcyon.client.AsyncClient;

@@ -1,4 +1,4 @@
-package io.halcyon.bench.isolation;
+package io.halcyon.bench.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.halcyon.bench;
+package io.halcyon.bench.halcyon;
 
 import io.halcyon.bench.load.TransferPlan;
 import io.halcyon.bench.load.TransferTarget;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// | one-shot | `Execute` of get, get, increment, increment |
 ///
 /// A locking plan locks for update instead of getting. Balances are decimal texts.
-final class HalcyonTransfers implements TransferTarget {
+public final class HalcyonTransfers implements TransferTarget {
   private static final int CHUNK = 1_000;
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration TOTAL_TIMEOUT = Duration.ofMinutes(2);
@@ -44,7 +44,8 @@ final class HalcyonTransfers implements TransferTarget {
 
   /// @param routers `host:port` each; clients are spread over them
   /// @param hashTag keeps all accounts on one shard; empty: they are spread over all
-  HalcyonTransfers(List<String> routers, TransferPlan plan, String hashTag, @Nullable Tls tls) {
+  public HalcyonTransfers(
+      List<String> routers, TransferPlan plan, String hashTag, @Nullable Tls tls) {
     if (plan.mode() == TransferPlan.Mode.ONE_SHOT
         && plan.isolation() != TransferPlan.Isolation.SERIALIZABLE) {
       throw new IllegalArgumentException("Halcyon's one-shot transactions are serializable");

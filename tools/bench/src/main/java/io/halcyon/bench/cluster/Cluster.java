@@ -1,4 +1,4 @@
-package io.halcyon.bench.isolation;
+package io.halcyon.bench.cluster;
 
 import io.halcyon.chaos.cluster.Backend;
 import io.halcyon.chaos.cluster.LocalCluster;
@@ -21,8 +21,9 @@ import java.util.function.Function;
 /// Nodes and a router, each a process. With the usual three, every node has a replica of every
 /// shard.
 public final class Cluster implements AutoCloseable {
-  static final List<ServerId> NODES = List.of(ServerId.node(1), ServerId.node(2), ServerId.node(3));
-  static final ServerId ROUTER = ServerId.router(1);
+  public static final List<ServerId> NODES =
+      List.of(ServerId.node(1), ServerId.node(2), ServerId.node(3));
+  public static final ServerId ROUTER = ServerId.router(1);
 
   /// What distinguishes one cluster from another. Consecutive parts with one profile share a
   /// cluster.
@@ -38,7 +39,7 @@ public final class Cluster implements AutoCloseable {
   private final AdminClient admin;
 
   /// Prepares a cluster; {@link #start} runs it.
-  Cluster(Profile profile, Path script, Path directory) {
+  public Cluster(Profile profile, Path script, Path directory) {
     this(NODES.size(), profile, script, directory);
   }
 
@@ -83,22 +84,22 @@ public final class Cluster implements AutoCloseable {
     return admin;
   }
 
-  HalcyonClient client() {
+  public HalcyonClient client() {
     return HalcyonClient.connect(driver.address(ROUTER));
   }
 
-  Sql sql() throws SQLException {
+  public Sql sql() throws SQLException {
     return sql("halcyon");
   }
 
-  Sql sql(String database) throws SQLException {
+  public Sql sql(String database) throws SQLException {
     return new Sql(
         "jdbc:postgresql://%s/%s?user=halcyon".formatted(driver.postgresAddress(ROUTER), database));
   }
 
   /// Waits until all servers are ready, and gives each data shard to its preferred leader, so that
   /// the cluster has no reason to move a leader during a measurement.
-  void balance() throws InterruptedException {
+  public void balance() throws InterruptedException {
     driver.awaitReady(Waits.PATIENCE);
     for (Topology.Shard shard : admin.topology().dataShards()) {
       moveLeader(shard.id(), shard.replicas().getFirst());
@@ -106,7 +107,7 @@ public final class Cluster implements AutoCloseable {
   }
 
   /// Retries, because a transfer is refused during an election or another transfer.
-  void moveLeader(int shard, ServerId to) throws InterruptedException {
+  public void moveLeader(int shard, ServerId to) throws InterruptedException {
     long deadline = System.nanoTime() + Waits.PATIENCE.toNanos();
     String refusal = "";
     while (!admin.topology().shard(shard).isLedBy(to)) {

@@ -1,4 +1,4 @@
-package io.halcyon.bench.isolation;
+package io.halcyon.bench.cluster;
 
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -6,18 +6,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /// Waiting in real time. Every wait can be interrupted, which is how a part is timed out.
-final class Waits {
-  static final Duration PATIENCE = Duration.ofMinutes(2);
+public final class Waits {
+  public static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Duration POLL = Duration.ofMillis(250);
 
   private Waits() {}
 
-  static void elapse(Duration time) throws InterruptedException {
+  public static void elapse(Duration time) throws InterruptedException {
     new CountDownLatch(1).await(time.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /// Returns whether a condition came to hold within a time.
-  static boolean until(BooleanSupplier condition, Duration limit) throws InterruptedException {
+  public static boolean until(BooleanSupplier condition, Duration limit)
+      throws InterruptedException {
     long deadline = System.nanoTime() + limit.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - deadline >= 0) {
@@ -28,7 +29,7 @@ final class Waits {
     return true;
   }
 
-  static double secondsSince(long startNanos) {
+  public static double secondsSince(long startNanos) {
     return (System.nanoTime() - startNanos) / 1e9;
   }
 }

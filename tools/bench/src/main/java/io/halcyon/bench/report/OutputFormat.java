@@ -1,9 +1,9 @@
-package io.halcyon.bench;
+package io.halcyon.bench.report;
 
 import java.util.Locale;
 
 /// How results are printed.
-enum OutputFormat {
+public enum OutputFormat {
   TABLE,
   JSON;
 
