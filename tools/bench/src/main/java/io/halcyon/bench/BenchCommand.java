@@ -5,7 +5,10 @@ import io.halcyon.bench.scaleout.ScaleOutCommand;
 import io.halcyon.bench.tpcc.TpccCommand;
 import io.halcyon.bench.tpch.TpchCommand;
 import io.halcyon.bench.vector.VectorCommand;
+import io.halcyon.rpc.tls.Tls;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -14,7 +17,7 @@ import picocli.CommandLine.Spec;
 /// The `bench` command; the `halcyon` command mounts it.
 @Command(
     name = "bench",
-    description = "Measure a running cluster, the limits of this machine, or parts of Halcyon.",
+    description = BenchCommand.DESCRIPTION,
     mixinStandardHelpOptions = true,
     subcommands = {
       KvCommand.class,
@@ -29,6 +32,10 @@ import picocli.CommandLine.Spec;
       JmhCommand.class
     })
 public final class BenchCommand implements Runnable {
+  /// A constant, so that `halcyon --help` can show it without loading this class.
+  public static final String DESCRIPTION =
+      "Measure a running cluster, the limits of this machine, or parts of Halcyon.";
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override
@@ -36,12 +43,19 @@ public final class BenchCommand implements Runnable {
     spec.commandLine().usage(spec.commandLine().getOut());
   }
 
-  /// Returns the command, with options of TLS wherever it connects with routers.
-  public static CommandLine line(Supplier<? extends TlsOptionsProvider> options) {
+  /// Returns the command, with TLS options on each subcommand that connects to routers.
+  ///
+  /// @param tlsOptions creates a picocli mixin
+  /// @param open returns the configuration that a parsed mixin describes; null without TLS
+  public static <T> CommandLine line(Supplier<T> tlsOptions, Function<T, @Nullable Tls> open) {
     CommandLine bench = new CommandLine(new BenchCommand());
-    bench.getSubcommands().values().stream()
-        .filter(command -> command.getCommandSpec().findOption("--router") != null)
-        .forEach(command -> command.addMixin("tls", options.get()));
+    for (CommandLine subcommand : bench.getSubcommands().values()) {
+      if (subcommand.getCommandSpec().userObject() instanceof RouterClientCommand client) {
+        T options = tlsOptions.get();
+        subcommand.addMixin("tls", options);
+        client.useTls(() -> open.apply(options));
+      }
+    }
     return bench;
   }
 

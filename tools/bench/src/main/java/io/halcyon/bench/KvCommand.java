@@ -9,6 +9,7 @@ import io.halcyon.bench.load.LoadResult;
 import io.halcyon.bench.load.LoadRun;
 import io.halcyon.bench.load.Preload;
 import io.halcyon.bench.load.Workload;
+import io.halcyon.rpc.tls.Tls;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,7 +40,7 @@ import picocli.CommandLine.TypeConversionException;
       "With --rate, operations start at a fixed rate, and latency counts from when an operation",
       "should have started; --clients then limits how many are in flight."
     })
-final class KvCommand implements Callable<Integer> {
+final class KvCommand implements Callable<Integer>, RouterClientCommand {
   enum Target {
     HALCYON,
     ETCD;
@@ -99,6 +101,13 @@ final class KvCommand implements Callable<Integer> {
   private boolean noLoad;
 
   @Mixin private MeasureOptions measure = new MeasureOptions();
+
+  private Supplier<@Nullable Tls> tls = () -> null;
+
+  @Override
+  public void useTls(Supplier<@Nullable Tls> tls) {
+    this.tls = tls;
+  }
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -162,7 +171,7 @@ final class KvCommand implements Callable<Integer> {
   private KvTarget open() {
     KvTarget target =
         switch (system) {
-          case HALCYON -> new HalcyonTarget(endpoints, connections, TlsOptionsProvider.of(spec));
+          case HALCYON -> new HalcyonTarget(endpoints, connections, tls.get());
           case ETCD -> new EtcdTarget(endpoints, connections);
         };
     String label = measure.label();

@@ -8,6 +8,7 @@ import io.halcyon.bench.load.TransferPlan;
 import io.halcyon.bench.load.TransferTarget;
 import io.halcyon.bench.load.Workload;
 import io.halcyon.bench.postgres.PostgresTransfers;
+import io.halcyon.rpc.tls.Tls;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,7 +44,7 @@ import picocli.CommandLine.Spec;
       "commit. After each number of clients the balances are summed in one snapshot; the run fails",
       "if the sum is wrong."
     })
-final class TransferCommand implements Callable<Integer> {
+final class TransferCommand implements Callable<Integer>, RouterClientCommand {
   private static final long BALANCE = 1_000_000;
 
   enum Target {
@@ -110,6 +112,13 @@ final class TransferCommand implements Callable<Integer> {
   private boolean noLoad;
 
   @Mixin private MeasureOptions measure = new MeasureOptions();
+
+  private Supplier<@Nullable Tls> tls = () -> null;
+
+  @Override
+  public void useTls(Supplier<@Nullable Tls> tls) {
+    this.tls = tls;
+  }
 
   @Override
   public Integer call() throws IOException, InterruptedException, SQLException {
@@ -195,7 +204,7 @@ final class TransferCommand implements Callable<Integer> {
 
   private TransferTarget halcyon(TransferPlan plan) {
     try {
-      return new HalcyonTransfers(endpoints, plan, hashTag, TlsOptionsProvider.of(spec));
+      return new HalcyonTransfers(endpoints, plan, hashTag, tls.get());
     } catch (IllegalArgumentException wrong) {
       throw wrong(String.valueOf(wrong.getMessage()));
     }

@@ -1,6 +1,5 @@
 package io.halcyon.cli.connection;
 
-import io.halcyon.bench.TlsOptionsProvider;
 import io.halcyon.rpc.tls.Login;
 import io.halcyon.rpc.tls.PemFiles;
 import io.halcyon.rpc.tls.Tls;
@@ -17,7 +16,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /// The options that protect the connection with a router.
-public final class TlsOptions implements TlsOptionsProvider {
+public final class TlsOptions {
   @Spec(Spec.Target.MIXEE)
   @SuppressWarnings("NullAway.Init") // set by picocli
   private CommandSpec spec;
@@ -72,7 +71,6 @@ public final class TlsOptions implements TlsOptionsProvider {
   /// Returns the protection; null if none is asked for.
   ///
   /// @throws ParameterException if files cannot be used
-  @Override
   public @Nullable Tls open() {
     if (ca.isEmpty()) {
       if (!cert.isEmpty() || !key.isEmpty()) {

@@ -9,6 +9,7 @@ import java.io.File;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,8 +25,9 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 
-/// The order of Halcyon's jars on a class path does not matter. Maven runs this after packaging,
-/// which is why its name does not end in `Test`.
+/// The order of Halcyon's jars on a class path does not matter, and the benchmarks are not among
+/// the servers' jars. Maven runs this after packaging, which is why its name does not end in
+/// `Test`.
 class PackagedJarsCheck {
   private static final String SUFFIX =
       "-" + Objects.requireNonNull(System.getProperty("halcyon.version")) + ".jar";
@@ -74,6 +76,64 @@ class PackagedJarsCheck {
         }
       }
     }
+  }
+
+  @Test
+  void benchmarksAndTheirLibrariesAreNotOnTheServersClassPath() throws IOException {
+    List<String> benchOnly =
+        List.of(
+            "bench",
+            "checker-qual",
+            "commons-math3",
+            "jmh-core",
+            "jopt-simple",
+            "postgresql",
+            "ratis-grpc",
+            "tpch");
+
+    assertThat(artifacts(classPath()))
+        .contains("node", "router")
+        .doesNotContainAnyElementsOf(benchOnly)
+        .doesNotContain("kafka-clients");
+    assertThat(artifacts(benchJars())).containsExactlyInAnyOrderElementsOf(benchOnly);
+  }
+
+  @Test
+  void helpListsBenchWithoutItsJarsAndBenchRunsWithThem() throws Exception {
+    List<Path> withBench = Stream.concat(classPath().stream(), benchJars().stream()).toList();
+
+    assertThat(halcyon(classPath(), 0, "--help")).containsPattern("bench +Measure");
+    assertThat(halcyon(classPath(), 1, "bench", "kv", "--keys", "1")).contains("lib/bench");
+    assertThat(halcyon(withBench, 0, "bench", "kv", "--help")).contains("--workload", "--tls-ca");
+  }
+
+  /// Runs the command in a new JVM, and returns its output.
+  private static String halcyon(List<Path> jars, int exitCode, String... arguments)
+      throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add("-cp");
+    command.add(String.join(File.pathSeparator, jars.stream().map(Path::toString).toList()));
+    command.add("io.halcyon.cli.Main");
+    command.addAll(List.of(arguments));
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(output).isEqualTo(exitCode);
+    return output;
+  }
+
+  private static List<Path> benchJars() throws IOException {
+    try (Stream<Path> jars = Files.list(Path.of("target", "jars", "bench"))) {
+      return jars.toList();
+    }
+  }
+
+  /// Returns the names of jars without their versions.
+  private static List<String> artifacts(List<Path> jars) {
+    return jars.stream()
+        .map(jar -> jar.getFileName().toString().replaceFirst("-\\d.*", ""))
+        .distinct()
+        .toList();
   }
 
   private static Object run(Path program, ClassLoader halcyon, EmbeddedCluster cluster)
