@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.client.Entry;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.integration.Eventually;
+import io.halcyon.integration.Pages;
 import io.halcyon.node.Node;
 import io.halcyon.node.membership.ClusterView;
 import io.halcyon.proto.v1.ReplicaStatus;

@@ -1,0 +1,143 @@
+package io.halcyon.integration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.client.Entry;
+import io.halcyon.client.HalcyonClient;
+import io.halcyon.client.Scan;
+import io.halcyon.client.SqlClient;
+import io.halcyon.client.SqlRow;
+import io.halcyon.client.TransactionContext;
+import io.halcyon.core.hlc.SystemClock;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+
+/// Somebody who uses a cluster all the while, one round after the other, and knows what each answer
+/// must be: nothing is lost, nothing counts twice, nothing fails.
+public final class Traffic implements AutoCloseable {
+  private static final int KEYS = 12;
+  private static final long EACH = 100;
+
+  private final Duration patience;
+  private final AtomicBoolean over = new AtomicBoolean();
+  private final ExecutorService thread = Executors.newSingleThreadExecutor();
+  private final Future<?> rounds;
+  private final AtomicLong done = new AtomicLong();
+
+  /// @param round is told how many were before it
+  private Traffic(LongConsumer round, Duration patience) {
+    this.patience = patience;
+    this.rounds =
+        thread.submit(() -> {
+          while (!over.get()) {
+            round.accept(done.get());
+            done.incrementAndGet();
+          }
+        });
+  }
+
+  /// Increments counters on all shards, one after the other.
+  public static Traffic counting(HalcyonClient shared, Duration patience) {
+    HalcyonClient client = shared.withTimeout(patience);
+    return new Traffic(
+        round -> {
+          String counter = "counter" + round % KEYS;
+          assertThat(client.increment(counter, 1).value()).as(counter).isEqualTo(round / KEYS + 1);
+        },
+        patience);
+  }
+
+  /// Moves money between accounts on all shards, and counts it all each time.
+  public static Traffic bank(HalcyonClient shared, Duration patience) {
+    HalcyonClient client = shared.withTimeout(patience);
+    client.transact(txn -> {
+      for (int i = 0; i < KEYS; i++) {
+        txn.put(account(i), Long.toString(EACH));
+      }
+      return true;
+    });
+    return new Traffic(
+        round -> {
+          transfer(client, account(round), account(round * 7 + 3));
+          long sum =
+              client.transact(txn ->
+                  txn.scan(Scan.prefix("account")).stream().mapToLong(Traffic::number).sum());
+          assertThat(sum).as("after %d transfers", round).isEqualTo(KEYS * EACH);
+        },
+        patience);
+  }
+
+  private static void transfer(HalcyonClient client, String from, String to) {
+    client.transact(txn -> {
+      if (!from.equals(to)) {
+        txn.put(from, Long.toString(balance(txn, from) - 1));
+        txn.put(to, Long.toString(balance(txn, to) + 1));
+      }
+      return true;
+    });
+  }
+
+  private static String account(long number) {
+    return "account" + number % KEYS;
+  }
+
+  private static long balance(TransactionContext txn, String account) {
+    return number(txn.get(account).orElseThrow());
+  }
+
+  private static long number(Entry entry) {
+    return Long.parseLong(new String(entry.value(), StandardCharsets.UTF_8));
+  }
+
+  /// Inserts rows whose keys come from a sequence, and finds them by an index and by reading all.
+  public static Traffic inserting(HalcyonClient shared, Duration patience) {
+    SqlClient sql = shared.withTimeout(patience).sql();
+    sql.update("CREATE TABLE ledger (id bigserial PRIMARY KEY, branch int, amount int)");
+    sql.update("CREATE INDEX ledger_branch ON ledger (branch)");
+    return new Traffic(
+        round -> {
+          long branch = round % KEYS;
+          assertThat(sql.update("INSERT INTO ledger (branch, amount) VALUES (" + branch + ", 1)"))
+              .isEqualTo(1);
+          SqlRow all = sql.query("SELECT count(*), count(DISTINCT id) FROM ledger").getFirst();
+          assertThat(all.getLong(0)).as("rows").isEqualTo(round + 1);
+          assertThat(all.getLong(1)).as("different ids").isEqualTo(round + 1);
+          SqlRow some =
+              sql.query("SELECT sum(amount) FROM ledger WHERE branch = " + branch).getFirst();
+          assertThat(some.getLong(0)).as("of branch %d", branch).isEqualTo(round / KEYS + 1);
+        },
+        patience);
+  }
+
+  /// Waits until every key has had its turn twice from now on.
+  public void goesOn() throws Exception {
+    long goal = done.get() + 2 * KEYS;
+    long end = SystemClock.INSTANCE.monotonicNanos() + patience.toNanos();
+    while (done.get() < goal && SystemClock.INSTANCE.monotonicNanos() < end) {
+      if (rounds.isDone()) {
+        rounds.get();
+      }
+      new CountDownLatch(1).await(20, TimeUnit.MILLISECONDS);
+    }
+    assertThat(done.get()).isGreaterThanOrEqualTo(goal);
+  }
+
+  @Override
+  public void close() {
+    over.set(true);
+    thread.close();
+    try {
+      rounds.resultNow();
+    } catch (IllegalStateException e) {
+      throw new AssertionError("the traffic ended", rounds.exceptionNow());
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package io.halcyon.integration.cluster;
+
+import io.halcyon.node.NodeConfig;
+import io.halcyon.proto.v1.ReplicaStatus;
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.EmbeddedNode;
+import io.halcyon.testkit.Halcyon;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// A node that comes back elsewhere, as a pod does, while its name leads to where it was.
+@Tag("environment") // a second loopback address, as on Linux
+class MovedNodeIT {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final String ELSEWHERE = "127.0.0.2";
+
+  @Test
+  @Timeout(180)
+  void nodesAndRoutersFollowItWithoutTheirNameServer() throws IOException, InterruptedException {
+    try (EmbeddedCluster cluster = Halcyon.cluster(3).shards(3).tls().start()) {
+      EmbeddedNode first = cluster.node(1);
+      first.stop();
+      first.start(elsewhere(first.config()));
+      cluster.awaitReady(PATIENCE);
+
+      // What it leads is served by nobody else.
+      long moved = first.running().orElseThrow().id().orElseThrow().value();
+      while (cluster.admin().cluster().getReplicasList().stream()
+          .noneMatch(replica -> replica.getShard() > 0 && leadsAt(replica, moved))) {
+        new CountDownLatch(1).await(100, TimeUnit.MILLISECONDS);
+      }
+      for (int i = 0; i < 30; i++) {
+        cluster.client().put("key" + i, "value");
+      }
+    }
+  }
+
+  private static boolean leadsAt(ReplicaStatus replica, long node) {
+    return replica.getNode() == node && replica.getLeaderNode() == node;
+  }
+
+  private static NodeConfig elsewhere(NodeConfig config) {
+    return new NodeConfig(
+        config.data(),
+        config.rpcListen().replace("127.0.0.1", ELSEWHERE),
+        config.peerListen().replace("127.0.0.1", ELSEWHERE),
+        config.httpListen(),
+        "localhost",
+        ELSEWHERE,
+        config.tls(),
+        config.labels(),
+        config.clock(),
+        config.membership(),
+        config.liveness(),
+        config.replica(),
+        config.raft(),
+        config.peer(),
+        config.storage(),
+        config.scrub(),
+        config.placement());
+  }
+}

@@ -1,0 +1,125 @@
+package io.halcyon.integration.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.core.hlc.SystemClock;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.openqa.selenium.By;
+import org.openqa.selenium.OutputType;
+import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.chrome.ChromeDriverService;
+import org.openqa.selenium.chrome.ChromeOptions;
+
+/// The console in headless Chromium.
+final class ConsoleBrowser implements AutoCloseable {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  private final ChromeDriver driver = start();
+
+  void open(String url, String authorization) {
+    driver.executeCdpCommand("Network.enable", Map.of());
+    driver.executeCdpCommand(
+        "Network.setExtraHTTPHeaders", Map.of("headers", Map.of("Authorization", authorization)));
+    driver.get(url);
+  }
+
+  void show(String page) {
+    driver.findElement(By.linkText(page)).click();
+  }
+
+  void click(String selector) {
+    driver.findElement(By.cssSelector(selector)).click();
+  }
+
+  void confirm() {
+    driver.switchTo().alert().accept();
+  }
+
+  int count(String selector) {
+    return driver.findElements(By.cssSelector(selector)).size();
+  }
+
+  String awaitText(String id, String wanted) {
+    return awaitMatch(id, Pattern.quote(wanted));
+  }
+
+  /// Returns the element's text, with runs of white space as one space, once it has a match.
+  String awaitMatch(String id, String regex) {
+    long end = SystemClock.INSTANCE.monotonicNanos() + PATIENCE.toNanos();
+    while (true) {
+      String text = visibleText(id);
+      if (Pattern.compile(regex).matcher(text).find()) {
+        return text;
+      }
+      assertThat(SystemClock.INSTANCE.monotonicNanos())
+          .as(() ->
+              "%s in %s: %s; warnings: %s".formatted(regex, id, text, visibleText("warnings")))
+          .isLessThan(end);
+      LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
+    }
+  }
+
+  String visibleText(String id) {
+    String script =
+        "const e = document.getElementById(arguments[0]); return e.checkVisibility() ? e.innerText : ''";
+    return String.valueOf(driver.executeScript(script, id)).replaceAll("\\s+", " ");
+  }
+
+  /// Leaves a light and a dark screenshot in `target`.
+  void screenshots() throws IOException {
+    for (String scheme : List.of("light", "dark")) {
+      driver.executeCdpCommand(
+          "Emulation.setEmulatedMedia",
+          Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
+      Files.write(
+          Path.of("target", "console-" + scheme + ".png"),
+          driver.getScreenshotAs(OutputType.BYTES));
+    }
+  }
+
+  @Override
+  public void close() {
+    driver.quit();
+  }
+
+  private static ChromeDriver start() {
+    ChromeOptions options =
+        new ChromeOptions()
+            .setBinary(program("chromium"))
+            .addArguments(
+                "--headless",
+                "--disable-gpu",
+                "--disable-quic",
+                "--disable-component-update",
+                "--disable-background-networking",
+                "--window-size=1320,1500",
+                "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1");
+    options.setAcceptInsecureCerts(true);
+    if ("root".equals(System.getProperty("user.name"))) {
+      options.addArguments("--no-sandbox");
+    }
+    return new ChromeDriver(
+        new ChromeDriverService.Builder().usingDriverExecutable(program("chromedriver")).build(),
+        options);
+  }
+
+  private static File program(String name) {
+    Optional<File> found =
+        Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+            .map(directory -> new File(directory, name))
+            .filter(File::canExecute)
+            .findFirst();
+    assertThat(found).as("%s on the PATH; Debian has chromium-driver", name).isPresent();
+    return found.orElseThrow();
+  }
+}

@@ -1,0 +1,331 @@
+package io.halcyon.integration.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.halcyon.client.SqlSession;
+import io.halcyon.integration.Eventually;
+import io.halcyon.integration.PrometheusText;
+import io.halcyon.proto.v1.AddShard;
+import io.halcyon.proto.v1.ChangeRingRequest;
+import io.halcyon.proto.v1.SetRebalanceRequest;
+import io.halcyon.router.ListenConfig;
+import io.halcyon.router.Router;
+import io.halcyon.router.RouterConfig;
+import io.halcyon.router.console.ConsoleConfig;
+import io.halcyon.rpc.FreePorts;
+import io.halcyon.rpc.tls.TlsConfig;
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// The console of a cluster with TLS and users, over HTTP and in headless Chromium, which leaves
+/// screenshots in `target`.
+@Timeout(300)
+class ConsoleIT {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final String ADMIN = basic("halcyon:first");
+  private static final String MARKUP = "<img src=x>&amp;";
+  private static final List<String> PRIVILEGED =
+      List.of(
+          "privileged",
+          "activity",
+          "cluster-activity",
+          "statements",
+          "connections",
+          "tables",
+          "hot-keys",
+          "jobs");
+  private static EmbeddedCluster cluster;
+  private static String guarded;
+
+  @BeforeAll
+  static void start() throws IOException {
+    int port = FreePorts.take();
+    guarded = "https://127.0.0.1:" + port;
+    ConsoleConfig allAreSlow = new ConsoleConfig(port, Duration.ofNanos(1));
+    cluster =
+        Halcyon.cluster(1)
+            .shards(2)
+            .tls()
+            .routerSettings(config -> config.withConsole(allAreSlow))
+            .start();
+    cluster
+        .client()
+        .sql()
+        .update("ALTER USER halcyon PASSWORD 'first'; CREATE USER ann PASSWORD 'second'");
+  }
+
+  @AfterAll
+  static void close() {
+    cluster.close();
+  }
+
+  private static String basic(String login) {
+    return "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static HttpRequest.Builder get(String address, String login) {
+    return HttpRequest.newBuilder(URI.create(address)).header("Authorization", login);
+  }
+
+  private static HttpRequest.Builder post(String address, String login) {
+    return get(address, login).POST(HttpRequest.BodyPublishers.noBody());
+  }
+
+  private static int status(HttpRequest.Builder request) throws Exception {
+    return send(request).statusCode();
+  }
+
+  private static HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
+    KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+    trusted.load(null, null);
+    try (var authority = Files.newInputStream(cluster.directory().resolve("certificates/ca.crt"))) {
+      trusted.setCertificateEntry(
+          "ca", CertificateFactory.getInstance("X.509").generateCertificate(authority));
+    }
+    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+    trust.init(trusted);
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(null, trust.getTrustManagers(), null);
+    try (HttpClient http = HttpClient.newBuilder().sslContext(context).build()) {
+      return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    }
+  }
+
+  @Test
+  void onlySuperusersSeeStatementsAndActAndOnlyOverHttps() throws Exception {
+    String plain = "http://" + cluster.routerHttpAddress();
+    assertThat(status(get(plain + "/cluster.json", "none"))).isEqualTo(200);
+    for (String name : PRIVILEGED) {
+      String path = "/" + name + ".json";
+      assertThat(status(get(plain + path, ADMIN))).as(path).isEqualTo(403);
+      assertThat(status(get(guarded + path, basic("ann:second")))).as(path).isEqualTo(401);
+    }
+    assertThat(status(post(plain + "/rebalance/pause", ADMIN).header("Halcyon-Action", "1")))
+        .isEqualTo(405);
+    for (String other : List.of("none", basic("halcyon:wrong"), basic("ann:second"))) {
+      assertThat(status(get(guarded + "/activity.json", other))).isEqualTo(401);
+      assertThat(status(post(guarded + "/rebalance/pause", other).header("Halcyon-Action", "1")))
+          .isEqualTo(401);
+    }
+    assertThat(status(get(guarded + "/activity.json", ADMIN))).isEqualTo(200);
+    assertThat(status(post(guarded + "/rebalance/pause", ADMIN)))
+        .as("a form of another site")
+        .isEqualTo(405);
+  }
+
+  @Test
+  void publicDocumentsHaveNoNamesKeysOrStatements() throws Exception {
+    cluster.client().put("secret", "secret");
+    cluster
+        .client()
+        .sql()
+        .update("CREATE TABLE secret (id text PRIMARY KEY); INSERT INTO secret VALUES ('secret')");
+
+    for (String path : List.of("/cluster.json", "/history.json", "/metrics")) {
+      var response = send(get("http://" + cluster.routerHttpAddress() + path, "none"));
+      assertThat(response.statusCode()).isEqualTo(200);
+      assertThat(response.body()).doesNotContain("secret");
+    }
+  }
+
+  @Test
+  void metricsCountErrorsAndConnectionsAndWatchDisksAndCertificates() throws Exception {
+    cluster.client().sql().update("CREATE USER single PASSWORD 'first' CONNECTION LIMIT 1");
+    try (Connection connection = connect(cluster.router(), "single");
+        Statement statement = connection.createStatement()) {
+      assertThatThrownBy(() -> connect(cluster.router(), "single"))
+          .hasMessageContaining("too many");
+      assertThatThrownBy(() -> statement.execute("SELECT 1 / 0")).hasMessageContaining("zero");
+      assertThatThrownBy(() -> cluster.client().sql().query("SELECT 1 / 0"))
+          .hasMessageContaining("zero");
+      assertThatThrownBy(() -> statement.execute("DO $$BEGIN RAISE SQLSTATE 'ZZ123'; END$$"))
+          .hasMessageContaining("ZZ123");
+
+      PrometheusText router = PrometheusText.of(cluster.routerHttpAddress());
+      assertThat(router.value("halcyon_router_sql_errors_total{class=\"22\"}")).isEqualTo(2);
+      assertThat(router.value("halcyon_router_sql_errors_total{class=\"other\"}")).isEqualTo(1);
+      assertThat(router.sum("halcyon_router_sql_connections_refused_total")).isEqualTo(1);
+      assertThat(router.value("halcyon_router_sql_connections{protocol=\"postgres\"}"))
+          .isEqualTo(1);
+      assertThat(router.value("halcyon_router_sql_connections_limit{protocol=\"postgres\"}"))
+          .isEqualTo(RouterConfig.DEFAULT.postgres().connectionsMax());
+      for (var process :
+          List.of(router, PrometheusText.of(cluster.node(1).config().httpListen()))) {
+        assertThat(process.sum("halcyon_disk_free_bytes"))
+            .isBetween(1.0, process.sum("halcyon_disk_capacity_bytes"));
+        assertThat(process.sum("halcyon_certificate_expiry_seconds")).isPositive().isFinite();
+      }
+    }
+  }
+
+  @Test
+  @Tag("environment")
+  void anOperatorSeesTheWholeClusterAndUndoesADataMove() throws Exception {
+    try (ConsoleBrowser browser = new ConsoleBrowser()) {
+      browser.open("http://" + cluster.routerHttpAddress() + "/#connections", "none");
+      browser.awaitText("warnings", "for superusers");
+      browser.open(guarded, ADMIN);
+      String address;
+      try (Router second = startSecondRouter()) {
+        address = second.grpcAddress();
+        Eventually.holds("the second router is ready", second::ready);
+        seesALockChain(browser, second);
+        seesStatementsTablesAndJobs(browser);
+        browser.show("Processes");
+        for (String process : List.of("n1 \\S+", cluster.routerAddress(), address)) {
+          browser.awaitMatch("process-list", process + " up \\S+ \\w+ [\\d.]+ of \\d+ [\\d.]+ .iB");
+        }
+        assertThat(browser.count("#cpu-chart path[d^=M][stroke]")).isEqualTo(3);
+      }
+      browser.awaitText("process-list", address + " no answer");
+      assertThat(browser.count("img")).as("elements made of users' text").isZero();
+      undoesADataMove(browser);
+    }
+  }
+
+  private static void seesALockChain(ConsoleBrowser browser, Router second) throws Exception {
+    String lock = "SELECT id AS \"" + MARKUP + "\" FROM accounts WHERE id = 4711 FOR UPDATE";
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor();
+        Connection remote = connect(second, "halcyon");
+        Statement waiter = remote.createStatement();
+        SqlSession holder = cluster.client().sql().open()) {
+      holder.update(
+          "CREATE TABLE accounts (id int PRIMARY KEY); INSERT INTO accounts VALUES (4711)");
+      int pid = holder.query("SELECT pg_backend_pid() AS pid").getFirst().getInt("pid");
+      holder.update("BEGIN");
+      holder.query(lock);
+      assertThatThrownBy(() -> waiter.execute(lock + " NOWAIT")).hasMessageContaining("lock");
+      var waiting = threads.submit(() -> waiter.execute(lock));
+
+      browser.show("Connections");
+      assertThat(
+              browser.awaitMatch(
+                  "lock-chains", pid + " .* idle in transaction .* └ .* blocked by " + pid))
+          .contains(MARKUP + " 127.0.0.1", lock.replace("4711", "?"));
+      browser.awaitText("connection-list", second.grpcAddress());
+      browser.screenshots();
+      browser.show("Statements");
+      browser.awaitText(
+          "running", "lock halcyon " + second.grpcAddress() + " " + lock.replace("4711", "?"));
+      browser.awaitText(
+          "conflicts", "lock not available " + second.grpcAddress() + " accounts(id=4711)");
+      assertThat(browser.awaitText("slow", "PASSWORD ?")).doesNotContain("first", "= 4711");
+      holder.update("ROLLBACK");
+      assertThat(waiting.get()).isTrue();
+    }
+  }
+
+  private static void seesStatementsTablesAndJobs(ConsoleBrowser browser) {
+    assertThat(browser.awaitText("statement-list", "WHERE id = $1 FOR UPDATE halcyon halcyon 2 "))
+        .doesNotContain("first", "pg_stat_statements");
+    for (String sql :
+        List.of(
+            "CREATE DATABASE @",
+            "CREATE TABLE @ (id int PRIMARY KEY, note text)",
+            "INSERT INTO @ SELECT generate_series(1, 6000)",
+            "CREATE INDEX ON @ (note) WHERE note <> 'private'")) {
+      cluster.client().sql().update(sql.replace("@", '"' + MARKUP + '"'));
+    }
+    browser.show("Jobs");
+    assertThat(browser.awaitText("job-list", "succeeded " + MARKUP))
+        .contains("note <> ?")
+        .doesNotContain("private");
+
+    browser.show("Tables");
+    browser.awaitMatch("table-list", MARKUP + " [\\d.]+ \\w*B (\\S+ ){4}6,000 0 0");
+    browser.click("#table-list th:nth-child(7) button");
+    browser.awaitText("table-list", "Deleted public." + MARKUP);
+    browser.click("#table-list th:nth-child(7) button");
+    browser.awaitMatch("table-list", "6,000 0 0 ?$");
+    browser.click("#database option[value^='<']");
+    browser.awaitText("table-list", "no tables");
+    readUntilShown(browser, "hot-keys", "<img>");
+  }
+
+  private static void readUntilShown(ConsoleBrowser browser, String id, String wanted) {
+    Eventually.holds(
+        wanted + " in " + id,
+        () -> {
+          IntStream.range(0, 200).forEach(_ -> cluster.client().get("<img>"));
+          return browser.visibleText(id).contains(wanted);
+        });
+  }
+
+  private static void undoesADataMove(ConsoleBrowser browser) {
+    browser.show("Overview");
+    readUntilShown(browser, "hot", "%");
+    browser.awaitMatch("requests-chart", "operations [\\d.,]+ /s");
+    cluster.admin().rebalance(SetRebalanceRequest.newBuilder().setPaused(true).build(), PATIENCE);
+    var addShard = ChangeRingRequest.newBuilder().setAddShard(AddShard.getDefaultInstance());
+    cluster.admin().changeRing(addShard.build(), PATIENCE);
+    browser.awaitText("events", "s3 is on n1");
+    browser.awaitText("change-title", "Data is moving");
+    browser.click("#undo");
+    browser.confirm();
+    browser.awaitText("events", "s3 has ended");
+    browser.awaitText("change-title", "Rebalancing is paused");
+    browser.click("#pause");
+    browser.awaitText("events", "rebalancing has resumed");
+  }
+
+  private static Router startSecondRouter() throws IOException {
+    Path files = cluster.directory().resolve("certificates");
+    return Router.start(
+        RouterConfig.DEFAULT
+            .withTls(
+                new TlsConfig(
+                    files.resolve("ca.crt"),
+                    files.resolve("router.crt"),
+                    files.resolve("router.key"),
+                    false))
+            .withContacts(List.of(cluster.node(1).config().rpcListen()))
+            .withListen(new ListenConfig("127.0.0.1", 0, 0, 0)));
+  }
+
+  private static Connection connect(Router router, String user) throws SQLException {
+    Properties properties = new Properties();
+    properties.putAll(
+        Map.of(
+            "user",
+            user,
+            "password",
+            "first",
+            "sslmode",
+            "require",
+            "sslResponseTimeout",
+            "60000",
+            "ApplicationName",
+            MARKUP));
+    return DriverManager.getConnection(
+        "jdbc:postgresql://" + router.postgresAddress() + "/halcyon", properties);
+  }
+}

@@ -1,0 +1,81 @@
+package io.halcyon.integration.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/// A session of Halcyon or PostgreSQL whose answers are short texts.
+public final class JdbcSession implements AutoCloseable {
+  private final String url;
+  private final Connection connection;
+
+  public JdbcSession(String url) throws SQLException {
+    this.url = url;
+    this.connection = DriverManager.getConnection(url + "&preferQueryMode=simple");
+  }
+
+  /// Returns what the last statement came to: its rows as `a|b c|d`, the number of rows that it has
+  /// changed, or `!` and its SQLSTATE.
+  public String run(String sql) {
+    try (Statement statement = connection.createStatement()) {
+      String last = "";
+      for (boolean rows = statement.execute(sql);
+          rows || statement.getUpdateCount() >= 0;
+          rows = statement.getMoreResults()) {
+        last = rows ? text(statement.getResultSet()) : Integer.toString(statement.getUpdateCount());
+      }
+      return last;
+    } catch (SQLException e) {
+      return "!" + e.getSQLState();
+    }
+  }
+
+  /// Runs statements that must succeed.
+  public void ok(String sql) {
+    assertThat(run(sql)).as(sql).doesNotStartWith("!");
+  }
+
+  private static String text(ResultSet rows) throws SQLException {
+    List<String> lines = new ArrayList<>();
+    while (rows.next()) {
+      List<String> values = new ArrayList<>();
+      for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
+        values.add(rows.getString(i));
+      }
+      lines.add(String.join("|", values));
+    }
+    return String.join(" ", lines);
+  }
+
+  public CompletableFuture<String> start(String sql) {
+    return CompletableFuture.supplyAsync(() -> run(sql), Thread::startVirtualThread);
+  }
+
+  /// Starts statements, and returns when they wait for a row.
+  public CompletableFuture<String> startWaiting(String sql)
+      throws SQLException, InterruptedException {
+    String pid = run("SELECT pg_backend_pid()");
+    CompletableFuture<String> answer = start(sql);
+    try (JdbcSession observer = new JdbcSession(url)) {
+      while (observer.run("SELECT pg_blocking_pids(" + pid + ")").equals("{}")) {
+        assertThat(answer).as(sql).isNotDone();
+        assertThat(new CountDownLatch(1).await(10, TimeUnit.MILLISECONDS)).isFalse();
+      }
+    }
+    return answer;
+  }
+
+  @Override
+  public void close() throws SQLException {
+    connection.close();
+  }
+}

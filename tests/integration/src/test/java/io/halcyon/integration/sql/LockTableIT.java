@@ -1,0 +1,103 @@
+package io.halcyon.integration.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.halcyon.client.SqlClient;
+import io.halcyon.client.SqlException;
+import io.halcyon.client.SqlSession;
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Who has locked a table and commits has been its only writer meanwhile
+/// (docs/internals/catalog-and-ddl.md#metadata-locks).
+@Timeout(120)
+class LockTableIT {
+  private static final String NEXT = "INSERT INTO t SELECT coalesce(max(n), 0) + 1 FROM t";
+
+  private static EmbeddedCluster cluster;
+  private static SqlClient sql;
+
+  @BeforeAll
+  static void start() throws Exception {
+    cluster = Halcyon.cluster(3).shards(3).readyWithin(Duration.ofMinutes(5)).start();
+    sql = cluster.client().sql();
+    sql.update("CREATE TABLE t (n int); CREATE TABLE other AS SELECT 1 AS a");
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @BeforeEach
+  void empty() {
+    sql.update("DELETE FROM t");
+  }
+
+  private static void failsWith(String state, Runnable statement) {
+    assertThatThrownBy(statement::run)
+        .isInstanceOfSatisfying(SqlException.class, e -> assertThat(e.sqlState()).isEqualTo(state));
+  }
+
+  @Test
+  void writersAndOtherLockersWaitAndThoseOfOtherTablesDoNot() {
+    try (SqlSession locker = sql.open();
+        SqlSession other = sql.open()) {
+      locker.update("BEGIN; LOCK t IN SHARE MODE");
+      other.update("SET lock_timeout = 200");
+
+      failsWith("55P03", () -> other.update(NEXT));
+      failsWith("55P03", () -> other.update("BEGIN; LOCK t"));
+      other.update("ROLLBACK");
+      other.update("RESET lock_timeout; UPDATE other SET a = 2");
+
+      locker.update(NEXT + "; COMMIT");
+      other.update(NEXT);
+    }
+    assertThat(sql.query("SELECT DISTINCT n FROM t")).hasSize(2);
+  }
+
+  @Test
+  void numbersThatAreTakenUnderItAreAllDifferent() throws Exception {
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      List<Future<?>> takers = new ArrayList<>();
+      for (int i = 0; i < 3; i++) {
+        takers.add(
+            threads.submit(() ->
+                sql.update(
+                    "BEGIN ISOLATION LEVEL READ COMMITTED; LOCK t; %s; COMMIT".formatted(NEXT))));
+      }
+      for (Future<?> taker : takers) {
+        taker.get();
+      }
+    }
+    assertThat(sql.query("SELECT DISTINCT n FROM t")).hasSize(3);
+  }
+
+  /// One that holds rows does not wait for long: the other might be waiting for these.
+  @Test
+  void itLosesIfAnotherHasWrittenAllTheSame() {
+    try (SqlSession locker = sql.open();
+        SqlSession other = sql.open()) {
+      other.update("BEGIN ISOLATION LEVEL READ COMMITTED; " + NEXT);
+      locker.update(
+          "BEGIN ISOLATION LEVEL READ COMMITTED; SELECT FROM other FOR UPDATE; LOCK t; " + NEXT);
+      other.update("COMMIT");
+
+      failsWith("40001", () -> locker.update("COMMIT"));
+    }
+    assertThat(sql.query("TABLE t")).hasSize(1);
+  }
+}

@@ -1,0 +1,41 @@
+package io.halcyon.integration.sql;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.slf4j.LoggerFactory;
+
+/// Collects the key-value pairs of what one logger writes.
+public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+  private final Logger logger;
+  private final List<Map<String, Object>> lines = new CopyOnWriteArrayList<>();
+
+  public LogLines(String name) {
+    logger = (Logger) LoggerFactory.getLogger(name);
+    logger.setLevel(Level.INFO);
+    start();
+    logger.addAppender(this);
+  }
+
+  @Override
+  protected void append(ILoggingEvent event) {
+    Map<String, Object> line = new HashMap<>();
+    event.getKeyValuePairs().forEach(pair -> line.put(pair.key, pair.value));
+    lines.add(line);
+  }
+
+  public List<Map<String, Object>> with(String key, Object value) {
+    return lines.stream().filter(line -> value.equals(line.get(key))).toList();
+  }
+
+  @Override
+  public void close() {
+    logger.detachAppender(this);
+    logger.setLevel(null);
+  }
+}

@@ -1,0 +1,258 @@
+package io.halcyon.integration.sql.costs;
+
+import static io.halcyon.integration.sql.Jdbc.failsWith;
+import static io.halcyon.integration.sql.Jdbc.rows;
+import static io.halcyon.integration.sql.Jdbc.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The round trips and proposals of writes on three shards, without contention.
+@Timeout(300)
+class WriteCostsIT {
+  private static final int BATCH = 100;
+
+  private static EmbeddedCluster cluster;
+  private static Costs costs;
+  private Connection sql;
+
+  @BeforeAll
+  static void start() throws Exception {
+    cluster = Halcyon.cluster(3).shards(3).readyWithin(Duration.ofMinutes(5)).start();
+    costs = Costs.of(cluster);
+    try (Connection setup = connect()) {
+      run(
+          setup,
+          """
+          create table counter (id int primary key, n int not null check (n < 1000), tag text unique);
+          create table account (id int primary key, n int, version int);
+          create table author (id int primary key);
+          create table topic (id int primary key);
+          create table post (id int primary key, author int references author, topic int references topic);
+          create table event (id serial primary key);
+          create sequence busy;
+          insert into counter select g, 0, g from generate_series(1, 3) g;
+          insert into account select g, 0, 0 from generate_series(1, 200) g;
+          insert into author values (1);
+          insert into topic values (2)
+          """);
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    costs.close();
+    cluster.close();
+  }
+
+  private static Connection connect() throws SQLException {
+    return DriverManager.getConnection(
+        "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
+  }
+
+  @BeforeEach
+  void open() throws SQLException {
+    sql = connect();
+  }
+
+  @AfterEach
+  void close() throws SQLException {
+    sql.close();
+  }
+
+  /// An expired catalog lease or a new leader adds requests for a while.
+  private static void awaitCost(Costs.Work work, Predicate<Costs.Cost> expected) throws Exception {
+    long deadline = System.nanoTime() + Duration.ofSeconds(40).toNanos();
+    Costs.Cost cost = costs.measure(work);
+    while (!expected.test(cost) && System.nanoTime() < deadline) {
+      cost = costs.measure(work);
+    }
+    assertThat(cost).matches(expected);
+  }
+
+  private void takes(int roundTrips, String isolation, Costs.Work work) throws Exception {
+    awaitCost(
+        () -> {
+          run(sql, "begin isolation level " + isolation);
+          work.run();
+          run(sql, "rollback");
+        },
+        cost -> cost.roundTrips() <= roundTrips);
+  }
+
+  @Test
+  void anIncrementByKeyIsOneRequest() throws Exception {
+    int[] count = {0};
+    try (PreparedStatement update =
+        sql.prepareStatement("update account set n = n + 1 where id = ?")) {
+      update.setInt(1, 200);
+      awaitCost(() -> count[0] += update.executeUpdate(), cost -> cost.requests() == 1);
+    }
+    awaitCost(
+        () ->
+            assertThat(rows(sql, "update account set n = n + 1 where id = 200 returning id, -n"))
+                .containsExactly("200|-" + ++count[0]),
+        cost -> cost.requests() == 1 && cost.proposals() == 1);
+    awaitCost(
+        () -> run(sql, "update counter set n = n - 1 where id = 3"), cost -> cost.requests() == 1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "n + 1000, id, 23514",
+    "n + null, id, 23502",
+    "1 / n, id, 22012",
+    "n + 1, 1 / (n - 1), 22012"
+  })
+  void anUpdateThatFailsAtTheLeaderHasItsUsualError(String value, String returned, String state)
+      throws SQLException {
+    failsWith(
+        state,
+        () ->
+            run(
+                sql,
+                "update counter set n = %s where id = 1 returning %s".formatted(value, returned)));
+    assertThat(rows(sql, "select n from counter where id = 1")).containsExactly("0");
+  }
+
+  @Test
+  void anIncrementWaitsForAShareLockButNotForAKeyShareLock() throws SQLException {
+    String update = "update counter set n = n + 1 where id = 2 returning n";
+    try (Connection holder = connect()) {
+      run(
+          holder,
+          "begin isolation level read committed",
+          "select from counter where id = 2 for key share");
+      assertThat(rows(sql, update)).containsExactly("1");
+      run(holder, "select from counter where id = 2 for share");
+      run(sql, "set lock_timeout = 100");
+      failsWith("55P03", () -> run(sql, update));
+    }
+  }
+
+  @Test
+  void aSerialInsertIsOneProposalAmortised() throws Exception {
+    awaitCost(
+        () -> {
+          for (int i = 0; i < BATCH; i++) {
+            run(sql, "insert into event default values");
+          }
+        },
+        cost -> cost.proposals() <= BATCH + 3 && cost.roundTrips() <= 2 * BATCH + 3);
+  }
+
+  /// A leader change may skip values.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          select setval('busy', 5); nextval('busy') = 6
+          alter sequence busy restart with 7; nextval('busy') = 7
+          select 1; (select last_value from busy) - currval('busy') between 0 and 1024
+          """)
+  void aSequenceThatIsLoggedAheadCanBeSetAndRead(String statement, String holds)
+      throws SQLException {
+    for (int i = 0; i < 30; i++) {
+      run(sql, "select nextval('busy')");
+    }
+    run(sql, statement);
+    assertThat(rows(sql, "select " + holds)).containsExactly("t");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"serializable, 1", "repeatable read, 1", "read committed, 2"})
+  void onlyTheFirstStatementOnALockedRowAsksItsShard(String isolation, int first) throws Exception {
+    takes(
+        first,
+        isolation,
+        () -> {
+          run(
+              sql,
+              "select * from account where id = 101 for update",
+              "select * from account where id = 101",
+              "update account set n = n + 1 where id = 101",
+              "update account set n = n + 1 where id = 101");
+          assertThat(rows(sql, "delete from account where id = 101 returning n"))
+              .containsExactly("2");
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"serializable", "repeatable read"})
+  void aRowIsReadOnceInASnapshot(String isolation) throws Exception {
+    takes(
+        1,
+        isolation,
+        () ->
+            run(
+                sql,
+                "select n from account where id = 102",
+                "select * from account where id = 102"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"serializable", "read committed"})
+  void anInsertChecksItsKeyAndItsParentsTogether(String isolation) throws Exception {
+    takes(
+        2,
+        isolation,
+        () -> run(sql, "insert into post values (1, 1, 2)", "insert into post values (2, 1, 2)"));
+  }
+
+  private int[] batch(String statement) throws SQLException {
+    try (PreparedStatement prepared = sql.prepareStatement(statement)) {
+      for (int id = 1; id <= BATCH; id++) {
+        prepared.setInt(1, id);
+        prepared.addBatch();
+      }
+      return prepared.executeBatch();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"serializable", "repeatable read", "read committed"})
+  void aBatchTakesOneRoundTripAfterItsFirstStatement(String isolation) throws Exception {
+    for (String statement :
+        List.of(
+            "update account set n = n + 1 where id = ?",
+            "update account set version = 1 where id = ? and version = 0",
+            "delete from account where id = ?")) {
+      takes(3, isolation, () -> assertThat(batch(statement)).hasSize(BATCH).containsOnly(1));
+    }
+  }
+
+  @Test
+  void anAutocommitBatchAddsTheTwoPhasesOfItsCommit() throws Exception {
+    awaitCost(
+        () -> assertThat(batch("update account set n = n + 1 where id = ?")).containsOnly(1),
+        cost -> cost.roundTrips() <= 4);
+  }
+
+  @Test
+  void aBatchKeepsNoLockOnARowThatItDoesNotChange() throws SQLException {
+    run(sql, "begin");
+    assertThat(batch("update account set n = 0 where id = ? and version < 0")).containsOnly(0);
+    try (Connection other = connect()) {
+      assertThat(rows(other, "select id from account where id <= 100 for update")).hasSize(BATCH);
+    }
+  }
+}

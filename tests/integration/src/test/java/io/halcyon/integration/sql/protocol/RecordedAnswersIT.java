@@ -1,0 +1,98 @@
+package io.halcyon.integration.sql.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.client.SqlClient;
+import io.halcyon.sql.answer.AnswerCorpus;
+import io.halcyon.sql.answer.AnswerCorpus.Entry;
+import io.halcyon.sql.answer.PostgresSession;
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// The statements whose answers were recorded from PostgreSQL get the same from three nodes, asked
+/// over the wire by the client that recorded them.
+class RecordedAnswersIT {
+  private static final Set<String> DIFFERENCES = AnswerCorpus.differences();
+
+  private static EmbeddedCluster cluster;
+  private List<String> rolesBefore = List.of();
+
+  @BeforeAll
+  static void start() throws IOException {
+    cluster = Halcyon.cluster(3).shards(3).readyWithin(Duration.ofMinutes(5)).start();
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  private static int port() {
+    String address = cluster.routerPostgresAddress();
+    return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+  }
+
+  @BeforeEach
+  void createDatabase() {
+    cluster.client().sql().update("CREATE DATABASE script");
+    rolesBefore = roles();
+  }
+
+  @AfterEach
+  void dropWhatTheScriptLeft() {
+    SqlClient sql = cluster.client().sql();
+    sql.update("DROP DATABASE script WITH (FORCE)");
+    roles().stream()
+        .filter(role -> !rolesBefore.contains(role))
+        .forEach(role -> sql.update("DROP ROLE " + role));
+  }
+
+  private static List<String> roles() {
+    return cluster.client().sql().query("SELECT quote_ident(rolname) FROM pg_roles").stream()
+        .map(row -> String.valueOf(row.getString(0)))
+        .toList();
+  }
+
+  static Stream<String> scripts() {
+    return Stream.of(AnswerCorpus.FAMILIES, AnswerCorpus.GENERATED, AnswerCorpus.SESSIONS)
+        .flatMap(List::stream);
+  }
+
+  @ParameterizedTest
+  @MethodSource("scripts")
+  void answersArePostgresqls(String script) throws IOException {
+    List<String> wrong = new ArrayList<>();
+    try (PostgresSession session = new PostgresSession(port(), "script")) {
+      // Only against hangs: on a busy machine, some statements take the recorder's 10 s.
+      assertThat(session.ask("SET statement_timeout = '2min'").error()).isNull();
+      String zone = "";
+      for (Entry entry : AnswerCorpus.read(script)) {
+        if (!entry.zone().equals(zone)) {
+          zone = entry.zone();
+          session.setZone(zone);
+        }
+        if (!DIFFERENCES.contains(entry.sql())) {
+          List<String> actual = session.ask(entry.sql()).lines();
+          if (!actual.equals(entry.answer())) {
+            wrong.add(
+                "> %s%n  expected %s%n  actual   %s%n"
+                    .formatted(entry.sql(), entry.answer(), actual));
+          }
+        }
+      }
+    }
+    assertThat(wrong).isEmpty();
+  }
+}

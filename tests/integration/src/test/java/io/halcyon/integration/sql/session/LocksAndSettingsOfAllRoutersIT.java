@@ -1,0 +1,318 @@
+package io.halcyon.integration.sql.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.halcyon.integration.sql.Jdbc;
+import io.halcyon.integration.sql.JdbcSession;
+import io.halcyon.integration.sql.LogLines;
+import io.halcyon.router.ListenConfig;
+import io.halcyon.router.Router;
+import io.halcyon.router.RouterConfig;
+import io.halcyon.router.activity.StatementLog;
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// `pg_locks`, the keys in conflicts, and `ALTER SYSTEM`, over two routers.
+@Timeout(300)
+class LocksAndSettingsOfAllRoutersIT {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  /// Matches waiters to holders by PostgreSQL's columns alone.
+  private static final String CHAINS =
+      """
+      select w.pid, h.pid, pg_blocking_pids(w.pid), wait_event, w.locked_object, w.mode
+      from pg_locks w join pg_stat_activity a using (pid) join pg_locks h
+        on (h.locktype, h.database, h.relation, h.page, h.tuple, h.transactionid, h.classid, h.objid)
+        is not distinct from
+        (w.locktype, w.database, w.relation, w.page, w.tuple, w.transactionid, w.classid, w.objid)
+      where not w.granted and h.granted and h.pid <> w.pid and w.waitstart is not null
+        and wait_event_type = 'Lock'
+      """;
+
+  private static EmbeddedCluster cluster;
+  private static Router far;
+
+  private final List<JdbcSession> sessions = new ArrayList<>();
+
+  @BeforeAll
+  static void start() throws Exception {
+    cluster = Halcyon.cluster(1).shards(2).readyWithin(Duration.ofMinutes(2)).start();
+    far = anotherRouter();
+    try (JdbcSession session = new JdbcSession(url(far, "test"))) {
+      session.ok(
+          """
+          create table accounts (id int primary key, n int);
+          insert into accounts select generate_series(1, 300), 0;
+          create table secrets (name text primary key, n int);
+          insert into secrets values ('it''s', 0);
+          alter table secrets enable row level security;
+          create policy everything on secrets using (true);
+          create role reader login bypassrls; create role of_key login bypassrls;
+          create role of_other login bypassrls; create role writer login bypassrls;
+          create role tenant login;
+          grant update on secrets to public; grant select on secrets to reader, tenant;
+          grant select (name) on secrets to of_key; grant select (n) on secrets to of_other;
+          create function touch() returns void language sql security definer
+            as 'update secrets set n = 3'
+          """);
+    }
+  }
+
+  private static Router anotherRouter() throws Exception {
+    return Router.start(
+        RouterConfig.DEFAULT
+            .withContacts(List.of("127.0.0.1:" + cluster.ports().nodes().getFirst().rpc()))
+            .withListen(new ListenConfig("127.0.0.1", 0, 0, 0)));
+  }
+
+  @AfterAll
+  static void stop() {
+    far.close();
+    cluster.close();
+  }
+
+  @AfterEach
+  void disconnect() throws SQLException {
+    for (JdbcSession session : sessions) {
+      session.close();
+    }
+    try (JdbcSession last = new JdbcSession(url(far, "test"))) {
+      last.ok("alter system reset all");
+      await(last, "select pg_reload_conf(), count(*) from pg_locks", "t|0");
+    }
+  }
+
+  private static String url(Router router, String user) {
+    return "jdbc:postgresql://%s/halcyon?user=%s".formatted(router.postgresAddress(), user);
+  }
+
+  private JdbcSession at(Router router, String user) throws SQLException {
+    sessions.add(new JdbcSession(url(router, user)));
+    return sessions.getLast();
+  }
+
+  private JdbcSession near() throws SQLException {
+    return at(cluster.router(), "test");
+  }
+
+  private static void await(JdbcSession session, String sql, String wanted) {
+    long end = System.nanoTime() + PATIENCE.toNanos();
+    String seen = session.run(sql);
+    while (!seen.equals(wanted) && System.nanoTime() - end < 0) {
+      LockSupport.parkNanos(20_000_000);
+      seen = session.run(sql);
+    }
+    assertThat(seen).as(sql).isEqualTo(wanted);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '@',
+      textBlock =
+          """
+          update accounts set n = 1 where id = 7 @ update accounts set n = n + 1 where id = 7 @ tuple|accounts(id=7)|ExclusiveLock
+          table accounts order by id for update @ select from accounts where id = 300 for share @ tuple|accounts(id=300)|RowShareLock
+          lock table accounts @ update accounts set n = 0 where id = 1 @ relation|accounts|RowExclusiveLock
+          table accounts @ begin; lock table accounts; commit @ relation|accounts|AccessExclusiveLock
+          select pg_advisory_xact_lock(1, -2) @ select pg_advisory_xact_lock_shared(1, -2) @ advisory|advisory lock (1, -2)|ShareLock
+          """)
+  void aWaiterIsMatchedToItsHolder(String held, String wanted, String shown) throws Exception {
+    JdbcSession holder = at(far, "test");
+    JdbcSession waiter = near();
+    String holderPid = holder.run("select pg_backend_pid()");
+    String waiterPid = waiter.run("select pg_backend_pid()");
+    holder.ok("begin; " + held);
+    CompletableFuture<String> answer = waiter.start(wanted);
+
+    await(
+        at(far, "test"), CHAINS, "%s|%s|{%s}|%s".formatted(waiterPid, holderPid, holderPid, shown));
+
+    holder.ok("commit");
+    assertThat(answer.get()).doesNotStartWith("!");
+  }
+
+  @Test
+  void aLargeTransactionListsOnlyItsFirstRowLocks() throws Exception {
+    at(far, "test").ok("begin; table accounts for update");
+
+    await(near(), "select count(*) from pg_locks where locktype = 'tuple'", "100");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "test, true",
+    "reader, true",
+    "of_key, true",
+    "of_other, false",
+    "writer, false",
+    "tenant, false"
+  })
+  void onlyThoseWhoMayReadAKeySeeIt(String user, boolean sees) throws Exception {
+    at(far, "test").ok("begin; update secrets set n = 1");
+    String name = sees ? "secrets(name='it''s')" : "secrets";
+
+    await(
+        at(cluster.router(), user),
+        "select locked_object from pg_locks where locktype = 'tuple'",
+        name);
+    try (Connection loser = DriverManager.getConnection(url(far, user))) {
+      Jdbc.run(loser, "set lock_timeout = 20", "begin");
+      assertThatThrownBy(() -> Jdbc.run(loser, "update secrets set n = 2"))
+          .hasMessageContaining("the lock on " + name + " for too long");
+      Jdbc.run(loser, "rollback", "begin");
+      assertThatThrownBy(() -> Jdbc.run(loser, "select touch()"))
+          .hasMessageContaining("the lock on secrets for too long");
+    }
+  }
+
+  @Test
+  void aDeadlockNamesItsRow() throws Exception {
+    JdbcSession older = near();
+    older.ok("begin; update accounts set n = 1 where id = 1");
+    try (Connection younger = DriverManager.getConnection(url(far, "test"))) {
+      Jdbc.run(younger, "begin", "update accounts set n = 1 where id = 2");
+      CompletableFuture<String> answer =
+          older.startWaiting("update accounts set n = 2 where id = 2");
+
+      assertThatThrownBy(() -> Jdbc.run(younger, "update accounts set n = 2 where id = 1"))
+          .hasMessageContainingAll("deadlock", "on accounts(id=1)");
+      assertThat(answer.get()).isEqualTo("1");
+    }
+  }
+
+  @Test
+  void aChangedRangeIsNotBlamedOnItsFirstRow() throws Exception {
+    try (Connection loser = DriverManager.getConnection(url(far, "test"))) {
+      Jdbc.run(loser, "begin", "select n from accounts where id >= 290");
+      near().ok("update accounts set n = n + 1 where id = 295");
+      near().ok("select n from accounts where id = 1");
+
+      assertThatThrownBy(() -> Jdbc.run(loser, "update accounts set n = 9 where id = 1", "commit"))
+          .hasMessageContaining("had read on accounts")
+          .hasMessageNotContaining("id=290");
+    }
+  }
+
+  @Test
+  void keysOfAllKindsAreNamed() throws Exception {
+    JdbcSession session = near();
+    session.ok(
+        """
+        create schema shop; create type mood as enum ('ok');
+        create table shop."Mixed" (d date, m mood, p numeric, b bool, c text collate "en-x-icu",
+          primary key (d, m, p, b, c));
+        create table parts (id int primary key) partition by range (id);
+        create table part partition of parts default; grant select on parts to reader;
+        create table users (id int primary key, mail text); create unique index by_mail on users (lower(mail))
+        """);
+    session.ok(
+        """
+        begin isolation level read committed;
+        insert into shop."Mixed" values ('2024-02-29', 'ok', 1.5, true, 'x');
+        insert into parts values (5); insert into users values (1, 'Ann')
+        """);
+    String names = "select locked_object from pg_locks where locktype = 'tuple' order by 1";
+
+    await(
+        near(),
+        names,
+        "part(id=5) shop.\"Mixed\"(d='2024-02-29', m='ok', p=1.5, b=true, c=?) users(id=1) users(lower(mail)='ann') in index by_mail");
+    await(at(far, "reader"), names, "part(id=5) shop.\"Mixed\" users users in index by_mail");
+  }
+
+  @Test
+  void theSlowStatementThresholdChangesAtPresentAndLaterRouters() throws Exception {
+    String shown =
+        "select setting, source from pg_settings where name = 'log_min_duration_statement'";
+    JdbcSession admin = near();
+    JdbcSession open = at(far, "test");
+    try (LogLines slow = new LogLines(StatementLog.class.getName());
+        LogLines audit = new LogLines("halcyon.audit")) {
+      admin.ok("alter system set log_min_duration_statement = '0ms'");
+      await(admin, "select pg_reload_conf()", "t");
+
+      assertThat(open.run(shown)).isEqualTo("0|configuration file");
+      open.ok("select 1 as quick");
+      assertThat(slow.with("sql", "select ? as quick")).hasSize(1);
+      assertThat(at(far, "reader").run("alter system set lock_timeout = 1")).isEqualTo("!42501");
+      assertThat(audit.with("did", "ALTER SYSTEM SET"))
+          .map(line -> line.get("user") + " " + line.get("sqlstate"))
+          .containsExactly("test 00000", "reader 42501");
+    }
+    try (Router later = anotherRouter();
+        Connection session = DriverManager.getConnection(url(later, "test"))) {
+      assertThat(Jdbc.rows(session, shown)).containsExactly("0|configuration file");
+      Jdbc.run(session, "alter system reset log_min_duration_statement");
+    }
+    await(open, shown, "1000|default");
+  }
+
+  @Test
+  void aSystemDefaultYieldsToRolesAndSet() throws Exception {
+    JdbcSession admin = near();
+    admin.ok("create role patient login; alter role patient set lock_timeout = 0");
+    JdbcSession ofRole = at(cluster.router(), "patient");
+    JdbcSession set = near();
+    JdbcSession undone = near();
+    set.ok("set lock_timeout = 0");
+    undone.ok("begin; set lock_timeout = 5; rollback; begin");
+
+    admin.ok("alter system set lock_timeout = '2min'");
+
+    assertThat(List.of(admin, near(), ofRole, set, undone))
+        .map(each -> each.run("show lock_timeout"))
+        .containsExactly("2min", "2min", "0", "0", "0");
+    set.ok("reset lock_timeout");
+    undone.ok("commit");
+    assertThat(List.of(set, undone))
+        .map(each -> each.run("show lock_timeout"))
+        .containsOnly("2min");
+    admin.ok("alter system set lock_timeout to default");
+    assertThat(set.run("show lock_timeout")).isEqualTo("0");
+  }
+
+  @Test
+  void whatCannotApplyIsRefused() throws Exception {
+    JdbcSession admin = near();
+    Map.of(
+            "log_min_duration_statement = -2",
+            "!22023",
+            "timezone = 'Mars'",
+            "!22023",
+            "application_name = '" + "x".repeat(2_000) + "'",
+            "!22023",
+            "nonsense = 1",
+            "!42704",
+            "max_connections = 9",
+            "!55P02",
+            "router.contacts = 'a'",
+            "!55P02",
+            "role = reader",
+            "!55P02",
+            "work_mem = '1GB'",
+            "!0A000")
+        .forEach((change, state) ->
+            assertThat(admin.run("alter system set " + change)).as(change).isEqualTo(state));
+
+    assertThat(admin.run("do $$ begin alter system reset all; end $$")).isEqualTo("!0A000");
+    assertThat(admin.run("begin; alter system reset all")).isEqualTo("!25001");
+    assertThat(at(far, "reader").run("select pg_reload_conf()")).isEqualTo("!42501");
+  }
+}

@@ -1,0 +1,322 @@
+package io.halcyon.integration.sql.session;
+
+import static io.halcyon.integration.sql.Jdbc.run;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.halcyon.client.SqlException;
+import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.router.ListenConfig;
+import io.halcyon.router.Router;
+import io.halcyon.router.RouterConfig;
+import io.halcyon.router.pgwire.PostgresConfig;
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.postgresql.PGConnection;
+import org.postgresql.PGNotification;
+
+/// `LISTEN` and `NOTIFY` as clients see them, over two routers. That something does not arrive is
+/// seen by what is notified behind it.
+class NotificationsIT {
+  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final int WAITING_BYTES_MAX = 1 << 16;
+
+  private static EmbeddedCluster cluster;
+  private static Router second;
+
+  @BeforeAll
+  static void start() throws Exception {
+    cluster = Halcyon.cluster(3).shards(2).readyWithin(PATIENCE).start();
+    PostgresConfig usual = PostgresConfig.DEFAULT;
+    RouterConfig config =
+        RouterConfig.DEFAULT
+            .withContacts(
+                cluster.ports().nodes().stream().map(node -> "127.0.0.1:" + node.rpc()).toList())
+            .withListen(new ListenConfig("127.0.0.1", 0, 0, 0))
+            .withPostgres(
+                new PostgresConfig(
+                    true,
+                    usual.connectionsMax(),
+                    usual.messageBytesMax(),
+                    WAITING_BYTES_MAX,
+                    usual.startupTimeout(),
+                    usual.keepAlive()));
+    second = Router.start(config);
+  }
+
+  @AfterAll
+  static void stop() {
+    second.close();
+    cluster.close();
+  }
+
+  private static Connection connect(String address) throws SQLException {
+    return DriverManager.getConnection("jdbc:postgresql://" + address + "/halcyon?user=test");
+  }
+
+  private static Connection first() throws SQLException {
+    return connect(cluster.routerPostgresAddress());
+  }
+
+  private static Connection other() throws SQLException {
+    return connect(second.postgresAddress());
+  }
+
+  private static List<String> ask(Connection connection, String sql) throws SQLException {
+    List<String> values = new ArrayList<>();
+    try (Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery(sql)) {
+      while (rows.next()) {
+        values.add(rows.getString(1));
+      }
+    }
+    return values;
+  }
+
+  private static void fails(Connection connection, String sql, String sqlState, String message) {
+    assertThatThrownBy(() -> run(connection, sql))
+        .hasMessageContaining(message)
+        .isInstanceOfSatisfying(
+            SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo(sqlState));
+  }
+
+  /// Waits, without saying anything, until a payload has come; returns all until then.
+  private static List<String> heard(Connection connection, String last) throws SQLException {
+    PGConnection listening = connection.unwrap(PGConnection.class);
+    long end = SystemClock.INSTANCE.monotonicNanos() + PATIENCE.toNanos();
+    List<String> payloads = new ArrayList<>();
+    while (!payloads.contains(last)) {
+      assertThat(SystemClock.INSTANCE.monotonicNanos()).as("heard %s", payloads).isLessThan(end);
+      for (PGNotification notification : orNone(listening.getNotifications(1_000))) {
+        payloads.add(notification.getParameter());
+      }
+    }
+    return payloads;
+  }
+
+  private static PGNotification[] orNone(PGNotification[] notifications) {
+    return notifications == null ? new PGNotification[0] : notifications;
+  }
+
+  @Test
+  void anIdleConnectionHearsWhatIsNotifiedAtAnotherRouter() throws Exception {
+    try (Connection listener = first();
+        Connection notifier = other()) {
+      run(listener, "listen jobs");
+      run(notifier, "notify jobs, 'one'");
+      PGConnection listening = listener.unwrap(PGConnection.class);
+      PGNotification[] notifications = new PGNotification[0];
+      while (notifications.length == 0) {
+        notifications = orNone(listening.getNotifications(1_000));
+      }
+      assertThat(notifications).hasSize(1);
+      assertThat(notifications[0].getName()).isEqualTo("jobs");
+      assertThat(notifications[0].getParameter()).isEqualTo("one");
+      assertThat(notifications[0].getPID())
+          .isEqualTo(notifier.unwrap(PGConnection.class).getBackendPID())
+          .isNotEqualTo(listening.getBackendPID());
+    }
+  }
+
+  @Test
+  void onlyWhatCommitsIsHeardOnceAndInOrder() throws Exception {
+    try (Connection listener = first();
+        Connection notifier = other()) {
+      run(listener, "listen \"Order\"");
+      run(notifier, "begin", "notify \"Order\", 'lost'", "rollback");
+      run(notifier, "begin", "notify \"Order\", 'b'", "savepoint s", "notify \"Order\", 'undone'");
+      run(notifier, "rollback to s", "notify \"Order\", 'a'", "notify \"Order\", 'b'");
+      run(notifier, "notify elsewhere, 'c'", "create table ordered (id int primary key)");
+      run(notifier, "insert into ordered values (1), (2)");
+      run(notifier, "select pg_notify('Order', 'row ' || id) from ordered order by id", "commit");
+      run(notifier, "notify \"Order\"", "notify \"Order\", 'a'");
+      run(notifier, "begin read only", "notify \"Order\", 'read-only'", "commit");
+      run(notifier, "notify \"Order\", 'end'");
+      assertThat(heard(listener, "end"))
+          .containsExactly("b", "a", "row 1", "row 2", "", "a", "read-only", "end");
+    }
+  }
+
+  @Test
+  void aSessionListensFromTheCommitOfItsListenOn() throws Exception {
+    try (Connection listener = first();
+        Connection notifier = other()) {
+      run(notifier, "notify early, 'before'");
+      run(listener, "begin", "listen early");
+      run(notifier, "notify early, 'meanwhile'");
+      assertThat(ask(listener, "select pg_listening_channels()")).isEmpty();
+      run(listener, "notify early, 'own'", "commit");
+      assertThat(ask(listener, "select pg_listening_channels()")).containsExactly("early");
+      run(notifier, "notify early, 'behind'");
+      assertThat(heard(listener, "behind")).containsExactly("own", "behind");
+      run(listener, "begin", "listen never", "rollback", "begin", "unlisten early", "rollback");
+      run(notifier, "notify never, 'x'", "notify early, 'still'");
+      assertThat(heard(listener, "still")).containsExactly("still");
+    }
+  }
+
+  @Test
+  void commitsCountNotBeginnings() throws Exception {
+    try (Connection listener = other();
+        Connection quick = first();
+        Connection slow = first()) {
+      run(quick, "create table seen (id int primary key)");
+      for (int round = 0; round < 5; round++) {
+        run(slow, "begin", "select * from seen");
+        run(listener, "listen \"order\"");
+        run(quick, "notify \"order\", 'first'");
+        run(slow, "notify \"order\", 'second'", "commit");
+        run(quick, "notify \"order\", 'third'");
+        assertThat(heard(listener, "third")).containsExactly("first", "second", "third");
+        run(listener, "unlisten \"order\"");
+      }
+    }
+  }
+
+  @Test
+  void nothingIsToldWithinATransaction() throws Exception {
+    try (Connection listener = first();
+        Connection idle = first();
+        Connection notifier = other()) {
+      run(listener, "listen later", "begin", "select 1");
+      run(idle, "listen later");
+      run(notifier, "notify later, 'x'");
+      assertThat(heard(idle, "x")).containsExactly("x");
+      run(listener, "select 1");
+      assertThat(orNone(listener.unwrap(PGConnection.class).getNotifications())).isEmpty();
+      run(listener, "commit");
+      assertThat(heard(listener, "x")).containsExactly("x");
+    }
+  }
+
+  @Test
+  void aSessionIsToldNoMoreWhenItDoesNotListen() throws Exception {
+    try (Connection listener = first();
+        Connection notifier = other()) {
+      for (String ending : List.of("unlisten a", "unlisten *", "discard all")) {
+        run(listener, "listen a", ending);
+        assertThat(ask(listener, "select pg_listening_channels()")).isEmpty();
+        run(listener, "listen b");
+        run(notifier, "notify a, 'a'", "notify b, 'b'");
+        assertThat(heard(listener, "b")).containsExactly("b");
+      }
+      assertThat(ask(listener, "select pg_notification_queue_usage()")).containsExactly("0");
+    }
+  }
+
+  @Test
+  void whatPostgresRefusesIsRefusedAlike() throws Exception {
+    try (Connection connection = first()) {
+      fails(connection, "select pg_notify('', 'x')", "22023", "channel name cannot be empty");
+      fails(connection, "select pg_notify(null, 'x')", "22023", "channel name cannot be empty");
+      fails(connection, "select pg_notify(repeat('x', 64), '')", "22023", "channel name too long");
+      fails(
+          connection,
+          "select pg_notify('x', repeat('x', 8000))",
+          "22023",
+          "payload string too long");
+      run(connection, "select pg_notify(repeat('x', 63), repeat('x', 7999))", "begin");
+      fails(connection, "select 1 / 0", "22012", "division by zero");
+      fails(connection, "notify x", "25P02", "current transaction is aborted");
+    }
+    assertThatThrownBy(() -> cluster.client().sql().update("LISTEN x"))
+        .isInstanceOfSatisfying(
+            SqlException.class, e -> assertThat(e.sqlState()).isEqualTo("0A000"))
+        .hasMessageContaining("LISTEN");
+  }
+
+  @Test
+  void aClientThatDoesNotReadLosesItsConnectionAndLearnsWhy() throws Exception {
+    try (Connection slow = other();
+        Connection quick = other();
+        Connection notifier = first()) {
+      run(slow, "listen much");
+      run(quick, "listen \"end\"");
+      // More than the sockets between them hold.
+      for (int i = 0; i < 20; i++) {
+        run(
+            notifier,
+            "select pg_notify('much', i || repeat('x', 7000)) from generate_series(1, 200) i");
+      }
+      run(notifier, "notify \"end\", 'end'");
+      assertThat(heard(quick, "end")).containsExactly("end");
+      assertThatThrownBy(() -> heard(slow, "never"))
+          .isInstanceOfSatisfying(
+              SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo("53400"))
+          .hasMessageContaining("is not reading its notifications");
+    }
+  }
+
+  @Test
+  void nothingIsLostOrToldTwiceWhenNodesAreLost() throws Exception {
+    AtomicBoolean enough = new AtomicBoolean();
+    ConcurrentSkipListSet<Integer> acknowledged = new ConcurrentSkipListSet<>();
+    try (Connection listener = other();
+        ExecutorService thread = Executors.newSingleThreadExecutor();
+        AutoCloseable _ = () -> enough.set(true)) {
+      run(listener, "listen numbers");
+      Future<?> notifying = thread.submit(() -> count(enough, acknowledged));
+      for (int node = 1; node <= 3; node++) {
+        cluster.node(node).kill();
+        int before = acknowledged.size();
+        while (acknowledged.size() < before + 20) {
+          assertThat(notifying.isDone()).isFalse();
+          pause();
+        }
+        cluster.node(node).start();
+        cluster.awaitReady(PATIENCE);
+      }
+      enough.set(true);
+      notifying.get();
+      List<Integer> numbers =
+          heard(listener, "-1").stream().map(Integer::valueOf).filter(i -> i > 0).toList();
+      assertThat(numbers).isSorted().doesNotHaveDuplicates().containsAll(acknowledged);
+    }
+  }
+
+  /// Notifies one number after another, and -1 at the end. Of one that fails it is not known
+  /// whether it has been notified.
+  private static void count(AtomicBoolean enough, ConcurrentSkipListSet<Integer> acknowledged) {
+    Stream.iterate(1, i -> i + 1)
+        .takeWhile(_ -> !enough.get())
+        .forEach(i -> {
+          if (notified(i)) {
+            acknowledged.add(i);
+          }
+        });
+    while (!notified(-1)) {
+      pause();
+    }
+  }
+
+  private static void pause() {
+    LockSupport.parkNanos(20_000_000);
+  }
+
+  private static boolean notified(int number) {
+    try (Connection notifier = first()) {
+      run(notifier, "select pg_notify('numbers', '" + number + "')");
+      return true;
+    } catch (SQLException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,408 @@
+package io.halcyon.integration.sql.session;
+
+import static io.halcyon.integration.sql.Jdbc.run;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/// What two sessions have to do with each other.
+class SessionsIT {
+  private static EmbeddedCluster cluster;
+
+  @BeforeAll
+  static void start() throws Exception {
+    cluster = Halcyon.cluster(1).readyWithin(Duration.ofMinutes(5)).start();
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  private static Connection connect() throws SQLException {
+    return DriverManager.getConnection(
+        "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
+  }
+
+  private static String ask(Connection connection, String sql) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(sql)) {
+      return row.next() ? String.valueOf(row.getString(1)) : "none";
+    }
+  }
+
+  private static void fails(Connection connection, String sql, String sqlState) {
+    assertThatThrownBy(() -> run(connection, sql))
+        .isInstanceOfSatisfying(
+            SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo(sqlState));
+  }
+
+  @Test
+  void readCommittedSeesInEachStatementWhatIsCommitted() throws Exception {
+    try (Connection one = connect();
+        Connection other = connect()) {
+      run(one, "create table committed (id int primary key, n int)");
+      run(one, "insert into committed values (1, 1), (2, 1)");
+      run(one, "begin isolation level read committed");
+      assertThat(ask(one, "select sum(n) from committed")).isEqualTo("2");
+      run(other, "update committed set n = 10 where id = 1");
+      assertThat(ask(one, "select sum(n) from committed")).isEqualTo("11");
+      run(one, "update committed set n = n + 1 where n = 10");
+      run(one, "commit");
+      assertThat(ask(other, "select n from committed where id = 1")).isEqualTo("11");
+
+      run(one, "begin isolation level repeatable read");
+      assertThat(ask(one, "select sum(n) from committed")).isEqualTo("12");
+      run(other, "update committed set n = 0");
+      assertThat(ask(one, "select sum(n) from committed")).isEqualTo("12");
+      run(one, "commit");
+    }
+  }
+
+  @Test
+  void readersSeeTheOldRowsUntilARefreshCommits() throws Exception {
+    try (Connection one = connect();
+        Connection other = connect()) {
+      run(one, "create table source (id int primary key)");
+      run(one, "create materialized view seen as select count(*) as n from source");
+      run(one, "insert into source values (1)");
+      run(one, "begin");
+      run(one, "refresh materialized view seen");
+      assertThat(ask(one, "select n from seen")).isEqualTo("1");
+      assertThat(ask(other, "select n from seen")).isEqualTo("0");
+      run(one, "commit");
+      assertThat(ask(other, "select n from seen")).isEqualTo("1");
+    }
+  }
+
+  @Test
+  void aRefreshDoesNotLoseToWriters() throws Exception {
+    try (Connection one = connect();
+        Connection other = connect();
+        ExecutorService thread = Executors.newSingleThreadExecutor()) {
+      run(one, "create table busy (id int primary key)");
+      run(one, "create materialized view counted as select count(*) as n from busy");
+      AtomicBoolean enough = new AtomicBoolean();
+      Future<Integer> writer =
+          thread.submit(() -> {
+            int rows = 0;
+            while (!enough.get()) {
+              run(other, "insert into busy values (" + rows++ + ")");
+            }
+            return rows;
+          });
+      try {
+        for (int i = 0; i < 5; i++) {
+          run(one, "refresh materialized view counted");
+        }
+      } finally {
+        enough.set(true);
+      }
+      int rows = writer.get();
+      run(one, "refresh materialized view counted");
+      assertThat(ask(one, "select n from counted")).isEqualTo(String.valueOf(rows));
+    }
+  }
+
+  @Test
+  void temporaryTablesAreTheirSessionsOwn() throws Exception {
+    try (Connection one = connect();
+        Connection other = connect()) {
+      run(one, "create table shared (id int primary key)");
+      run(one, "create temporary table own (id int primary key, text text)");
+      run(one, "insert into own values (1, 'one')");
+      run(other, "create temporary table own (id int)");
+      assertThat(ask(one, "select count(id) from own left join shared using (id)")).isEqualTo("1");
+      assertThat(ask(other, "select count(*) from own")).isEqualTo("0");
+      run(one, "begin");
+      run(one, "insert into own values (2, 'two')");
+      run(one, "insert into shared select id from own");
+      run(one, "rollback");
+      assertThat(ask(one, "select count(*) from own")).isEqualTo("1");
+    }
+    try (Connection later = connect()) {
+      fails(later, "select * from own", "42P01");
+      assertThat(ask(later, "select count(*) from pg_class where relname = 'own'")).isEqualTo("0");
+    }
+  }
+
+  @Test
+  void whoWaitsForALockTooLongGivesUpAndGoesOn() throws Exception {
+    try (Connection one = connect();
+        Connection other = connect()) {
+      run(one, "create table locked (id int primary key)");
+      run(one, "insert into locked values (1)");
+      run(one, "begin");
+      run(one, "select * from locked where id = 1 for update");
+      run(other, "begin");
+      run(other, "set local lock_timeout = '200ms'");
+      fails(other, "select * from locked where id = 1 for update", "55P03");
+      run(other, "rollback");
+      run(one, "commit");
+    }
+  }
+
+  @Test
+  void advisoryLocksAreForOneSessionAtATime() throws Exception {
+    try (Connection one = connect();
+        Connection other = connect();
+        ExecutorService thread = Executors.newSingleThreadExecutor()) {
+      run(one, "select pg_advisory_lock(7)");
+      assertThat(ask(one, "select pg_try_advisory_lock(7)")).isEqualTo("t");
+      assertThat(ask(other, "select pg_try_advisory_lock(7)")).isEqualTo("f");
+      assertThat(ask(other, "select pg_try_advisory_lock(0, 7)")).isEqualTo("t");
+      run(other, "set lock_timeout = '100ms'");
+      fails(other, "select pg_advisory_lock_shared(7)", "55P03");
+      run(other, "set lock_timeout = 0");
+      Future<String> waiting =
+          thread.submit(() -> ask(other, "select 'mine' from pg_advisory_lock(7)"));
+      assertThat(ask(one, "select pg_advisory_unlock(7)")).isEqualTo("t");
+      assertThat(waiting.isDone()).as("it was locked twice").isFalse();
+      run(one, "select pg_advisory_unlock_all()");
+      assertThat(waiting.get()).isEqualTo("mine");
+    }
+  }
+
+  /// Object mappers send `INSERT ... RETURNING` so.
+  @Test
+  void aStatementByItselfThatReturnsRowsIsRunAgainWhenItLoses() throws Exception {
+    int each = 30;
+    try (Connection connection = connect();
+        ExecutorService threads = Executors.newFixedThreadPool(2)) {
+      run(connection, "create table numbered (id int primary key)");
+      run(connection, "insert into numbered values (0)");
+      Callable<Set<String>> numbering =
+          () -> {
+            Set<String> ids = new HashSet<>();
+            try (Connection own = connect()) {
+              while (ids.size() < each) {
+                ids.add(
+                    ask(own, "insert into numbered select max(id) + 1 from numbered returning id"));
+              }
+            }
+            return ids;
+          };
+      Future<Set<String>> other = threads.submit(numbering);
+      Set<String> ids = new HashSet<>(threads.submit(numbering).get());
+      ids.addAll(other.get());
+      assertThat(ids).hasSize(2 * each);
+      assertThat(ask(connection, "select max(id) from numbered")).isEqualTo("" + 2 * each);
+    }
+  }
+
+  @Test
+  void nobodyLosesForGoodAmongManyWhoWantOneRow() throws Exception {
+    int clients = 16;
+    int each = 25;
+    try (Connection connection = connect();
+        ExecutorService threads = Executors.newFixedThreadPool(clients)) {
+      run(connection, "create table wanted (id int primary key, n int not null)");
+      Callable<Boolean> counting =
+          () -> {
+            try (Connection own = connect()) {
+              for (int i = 0; i < each; i++) {
+                run(
+                    own,
+                    "insert into wanted values (1, 1) on conflict (id) do update set n = wanted.n + 1");
+              }
+            }
+            return true;
+          };
+      for (Future<Boolean> done : threads.invokeAll(Collections.nCopies(clients, counting))) {
+        assertThat(done.get()).isTrue();
+      }
+      assertThat(ask(connection, "select n from wanted")).isEqualTo("" + clients * each);
+    }
+  }
+
+  @Test
+  void anIdleTransactionEndsWithItsConnection() throws Exception {
+    try (Connection one = connect();
+        Connection other = connect()) {
+      run(one, "create table idle (id int primary key)");
+      run(one, "insert into idle values (1)");
+      run(one, "set idle_in_transaction_session_timeout = '300ms'");
+      run(one, "begin");
+      run(one, "select * from idle where id = 1 for update");
+      // Waits until the other one is ended.
+      assertThat(ask(other, "select id from idle where id = 1 for update")).isEqualTo("1");
+      assertThatThrownBy(() -> run(one, "commit")).isInstanceOf(SQLException.class);
+    }
+  }
+
+  @Test
+  void sleepingEndsWithItsTimeout() throws Exception {
+    try (Connection one = connect()) {
+      run(one, "select pg_sleep(0.01)");
+      run(one, "set statement_timeout = '200ms'");
+      fails(one, "select pg_sleep(600)", "57014");
+    }
+  }
+
+  @Test
+  void everyKindOfStatementEndsWithItsTimeout() throws Exception {
+    try (Connection one = connect()) {
+      run(one, "prepare nap as select pg_sleep(600)");
+      run(one, "set statement_timeout = '200ms'");
+      fails(one, "execute nap", "57014");
+      fails(one, "begin; declare c cursor for select pg_sleep(600); fetch c", "57014");
+    }
+  }
+
+  @Test
+  void aTransactionGoesOnFromItsSavepointAfterATimeout() throws Exception {
+    try (Connection one = connect()) {
+      run(one, "create table timed (a int primary key)");
+      run(one, "begin; insert into timed values (1)");
+      // The second keeps asking the shards.
+      for (String slow :
+          new String[] {
+            "select pg_sleep(600)",
+            "select count(*) from generate_series(1, 100000000) i,"
+                + " lateral (select a from timed where a < i limit 1) s"
+          }) {
+        run(one, "savepoint s; insert into timed values (2); set local statement_timeout = 200");
+        fails(one, slow, "57014");
+        run(one, "rollback to s");
+      }
+      run(one, "commit");
+      assertThat(ask(one, "select sum(a) from timed")).isEqualTo("1");
+    }
+  }
+
+  @Test
+  void rowsThatAreFetchedBitByBitAreThoseOfTheirStatementsSnapshot() throws Exception {
+    try (Connection one = connect();
+        Connection other = connect();
+        Statement query = one.createStatement()) {
+      run(one, "create table fetched (a int primary key, b int)");
+      run(one, "insert into fetched select i, 0 from generate_series(1, 3000) i");
+      one.setAutoCommit(false);
+      one.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+      query.setFetchSize(100);
+      int sum = 0;
+      try (ResultSet rows = query.executeQuery("select b from fetched order by a")) {
+        run(other, "update fetched set b = 1 where a = 2999");
+        assertThat(ask(one, "select b from fetched where a = 2999")).isEqualTo("1");
+        run(one, "update fetched set b = 1 where a = 3000");
+        while (rows.next()) {
+          sum += rows.getInt(1);
+        }
+      }
+      assertThat(sum).isZero();
+    }
+  }
+
+  /// Pools say so between two clients, and psycopg 3 names the protocol's statements in SQL.
+  @Test
+  void whatTheProtocolHasPreparedIsDeallocatedBySql() throws Exception {
+    String address = cluster.routerPostgresAddress();
+    try (Connection one =
+            DriverManager.getConnection(
+                "jdbc:postgresql://" + address + "/halcyon?user=test&prepareThreshold=1");
+        PreparedStatement prepared = one.prepareStatement("select 1")) {
+      prepared.execute();
+      fails(one, "prepare \"S_1\" as select 2", "42P05");
+      run(one, "discard all");
+      run(one, "prepare \"S_1\" as select 2");
+    }
+  }
+
+  /// Timestamps of the database can be up to a second ahead of the clock, as after an election: a
+  /// moment of the clock shows what has just been committed only then.
+  private static String momentThatShows(Connection connection, String query, String answer)
+      throws SQLException {
+    while (true) {
+      String now = ask(connection, "select now()");
+      try {
+        if (ask(connection, query + " as of system time '" + now + "'").equals(answer)) {
+          return now;
+        }
+      } catch (SQLException e) {
+        assertThat(e.getSQLState()).as("the table is not there yet").isEqualTo("42P01");
+      }
+    }
+  }
+
+  @Test
+  void aSnapshotIsSharedWithOtherSessions() throws Exception {
+    try (Connection one = connect();
+        Connection other = connect()) {
+      run(one, "create table dumped (id int primary key, n int)");
+      run(one, "insert into dumped values (1, 1)");
+      run(one, "begin isolation level repeatable read");
+      String take = "set transaction snapshot '" + ask(one, "select pg_export_snapshot()") + "'";
+      run(other, "update dumped set n = 2");
+      assertThat(ask(one, "select n from dumped")).isEqualTo("1");
+
+      run(other, "begin; " + take + "; lock table dumped in access share mode nowait");
+      assertThat(ask(other, "select n from dumped")).isEqualTo("1");
+      fails(other, "update dumped set n = 3", "25006");
+      run(other, "rollback");
+
+      run(one, "commit");
+      fails(other, "begin; table dumped; " + take, "25001");
+      fails(other, "rollback; begin isolation level read committed; " + take, "0A000");
+      fails(other, "rollback; begin; set transaction snapshot '0000000000000000'", "22023");
+      fails(
+          other,
+          "rollback; begin; set transaction snapshot '7FFFFFFFFFFFFFFF'; table dumped",
+          "22023");
+      run(other, "rollback");
+      assertThat(ask(other, "select n from dumped")).isEqualTo("2");
+    }
+  }
+
+  @Test
+  void thePastIsRead() throws Exception {
+    try (Connection one = connect()) {
+      run(one, "create table past (id int primary key, n int)");
+      run(one, "insert into past values (1, 1)");
+      String before = momentThatShows(one, "select count(*) from past", "1");
+      run(one, "update past set n = 2");
+      assertThat(ask(one, "select n from past as of system time '" + before + "'")).isEqualTo("1");
+      run(one, "begin as of system time '" + before + "'");
+      assertThat(ask(one, "select n from past")).isEqualTo("1");
+      fails(one, "update past set n = 3", "25006");
+      run(one, "rollback");
+      assertThat(ask(one, "select n from past")).isEqualTo("2");
+      fails(one, "select n from past as of system time '2100-01-01'", "22023");
+    }
+  }
+
+  @Test
+  void rightsOfThePastOpenNothingOfThePresent() throws Exception {
+    try (Connection one = connect()) {
+      run(one, "create role former superuser", "create table later (v text)");
+      String before = momentThatShows(one, "select count(*) from later", "0");
+      run(one, "alter role former nosuperuser", "insert into later values ('new'), ('new')");
+      run(one, "analyze later", "set role former");
+      String past = " as of system time '" + before + "'";
+
+      assertThat(ask(one, "select count(*) from pg_stats" + past)).isEqualTo("0");
+      fails(one, "select query from pg_stat_activity" + past, "0A000");
+      run(one, "begin" + past);
+      fails(one, "cancel job 1", "0A000");
+    }
+  }
+}

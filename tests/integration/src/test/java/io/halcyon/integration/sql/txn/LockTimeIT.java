@@ -1,0 +1,125 @@
+package io.halcyon.integration.sql.txn;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.integration.sql.Jdbc;
+import io.halcyon.integration.sql.JdbcSession;
+import io.halcyon.integration.sql.LogLines;
+import io.halcyon.router.activity.StatementLog;
+import io.halcyon.router.console.ConsoleConfig;
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Lock waits in the slow-statement log. Only lower bounds are asserted, which a stall cannot
+/// break.
+@Timeout(300)
+class LockTimeIT {
+  private static EmbeddedCluster cluster;
+  private static String url;
+
+  @BeforeAll
+  static void start() throws Exception {
+    cluster =
+        Halcyon.cluster(1)
+            .shards(2)
+            .routerSettings(
+                router -> router.withConsole(new ConsoleConfig(0, Duration.ofMillis(300))))
+            .readyWithin(Duration.ofMinutes(2))
+            .start();
+    url = "jdbc:postgresql://%s/halcyon?user=test".formatted(cluster.routerPostgresAddress());
+    try (JdbcSession session = new JdbcSession(url)) {
+      session.ok("create table t (id int primary key, n int); create table other (id int)");
+      session.ok("insert into t select generate_series(1, 20), 0");
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  private static long lockMillis(LogLines log, String pid) {
+    return log.with("session", Integer.valueOf(pid)).stream()
+        .map(line -> (Map<?, ?>) Objects.requireNonNull(line.get("millis")))
+        .mapToLong(millis -> millis.get("lock") instanceof Long spent ? spent : 0)
+        .sum();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          update t set n = 1 where id = 7 | update t set n = n + 1 where id = 7 | false
+          update t set n = 2 where id = 7 | update t set n = n + 1 | false
+          update t set n = 3 where id = 7 | update t set n = 0 where id = 7 | true
+          update t set n = 4 where id = 7 | begin; select from t where id = 7 for share | false
+          table t | begin; lock table t | false
+          lock table t | delete from t where id = 1 | false
+          select pg_advisory_xact_lock(1) | select pg_advisory_xact_lock(1) | false
+          """)
+  void aLockWaitIsBookedAsOne(String held, String wanted, boolean cancelled) throws Exception {
+    try (LogLines log = new LogLines(StatementLog.class.getName());
+        JdbcSession waiter = new JdbcSession(url);
+        JdbcSession holder = new JdbcSession(url)) {
+      String pid = waiter.run("select pg_backend_pid()");
+      holder.ok("begin; " + held);
+      CompletableFuture<String> answer = waiter.startWaiting(wanted);
+
+      String waiting =
+          "select locktype from pg_locks where waitstart < statement_timestamp() - interval '500 ms'";
+      String type = holder.run(waiting);
+      while (type.isEmpty()) {
+        assertThat(answer).isNotDone();
+        holder.ok("select pg_sleep(0.1)");
+        type = holder.run(waiting);
+      }
+      holder.ok(cancelled ? "select pg_cancel_backend(" + pid + ")" : "commit");
+
+      assertThat(answer.get()).matches(cancelled ? "!57014" : "[0-9]*");
+      // Of a row lock wait, only the shard's first report is certain.
+      assertThat(lockMillis(log, pid)).isGreaterThanOrEqualTo(type.equals("tuple") ? 45 : 400);
+    }
+  }
+
+  @Test
+  void allOfAWaitThatTimesOutIsBooked() throws Exception {
+    try (LogLines log = new LogLines(StatementLog.class.getName());
+        JdbcSession waiter = new JdbcSession(url);
+        JdbcSession holder = new JdbcSession(url)) {
+      String pid = waiter.run("set lock_timeout = 500; select pg_backend_pid()");
+      holder.ok("begin; update t set n = 5 where id = 8");
+
+      assertThat(waiter.run("update t set n = n + 1 where id = 8")).isEqualTo("!55P03");
+
+      assertThat(lockMillis(log, pid)).isGreaterThanOrEqualTo(490);
+    }
+  }
+
+  @Test
+  void aWaitWhileAStatementIsPreparedIsBooked() throws Exception {
+    try (LogLines log = new LogLines(StatementLog.class.getName());
+        Connection waiter = DriverManager.getConnection(url);
+        JdbcSession holder = new JdbcSession(url)) {
+      String pid = Jdbc.rows(waiter, "select pg_backend_pid()").getFirst();
+      holder.ok("begin; lock table t");
+      Jdbc.run(waiter, "set lock_timeout = 700", "begin", "table other");
+
+      Jdbc.failsWith("55P03", () -> Jdbc.run(waiter, "table t"));
+
+      assertThat(lockMillis(log, pid)).isPositive();
+    }
+  }
+}
