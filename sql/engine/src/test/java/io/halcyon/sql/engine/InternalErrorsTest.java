@@ -3,13 +3,17 @@ package io.halcyon.sql.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.sql.answer.Answer;
-import io.halcyon.sql.corpus.Corpus;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Whatever a statement says, it is answered or refused with a reason: never with XX000.
 class InternalErrorsTest {
+  private static final Path CORPUS = Path.of("../syntax/src/test/resources/corpus");
+
   private final SessionRunner session = new SessionRunner();
 
   private List<String> internalErrors(List<String> statements) {
@@ -31,10 +35,10 @@ class InternalErrorsTest {
   }
 
   @Test
-  void theParsersCorpusGivesNone() {
+  void theParsersCorpusGivesNone() throws IOException {
     // These would wait, or never end.
     List<String> statements =
-        Corpus.accepted().stream()
+        acceptedByParser().stream()
             .filter(sql -> !sql.matches("(?is).*(sleep|recursive.*union).*"))
             .toList();
 
@@ -52,5 +56,19 @@ class InternalErrorsTest {
             "release nowhere");
 
     assertThat(internalErrors(statements)).isEmpty();
+  }
+
+  /// Returns the statements of the parser's corpus that PostgreSQL accepts, without the mutants.
+  private static List<String> acceptedByParser() throws IOException {
+    List<String> statements = new ArrayList<>();
+    for (String name :
+        List.of(
+            "query", "expression", "lexical", "data", "table", "object", "session", "clients")) {
+      Files.readAllLines(CORPUS.resolve(name + ".txt")).stream()
+          .filter(line -> line.startsWith("ok\t"))
+          .forEach(line -> statements.add(line.substring("ok\t".length()).translateEscapes()));
+    }
+    assertThat(statements).isNotEmpty();
+    return statements;
   }
 }

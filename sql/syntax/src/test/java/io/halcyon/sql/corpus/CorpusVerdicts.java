@@ -12,7 +12,7 @@ import java.util.Set;
 /// Asks a PostgreSQL 15 for the verdicts anew and rewrites the corpus. Run by hand, with the
 /// directory of the corpus and the port of a server that trusts user postgres on loopback:
 ///
-/// `java … io.halcyon.sql.corpus.CorpusVerdicts sql/engine/src/test/resources/corpus 5432 [mutants
+/// `java … io.halcyon.sql.corpus.CorpusVerdicts sql/syntax/src/test/resources/corpus 5432 [mutants
 /// seed]`
 ///
 /// Lines may be added without a verdict, as `?`, a tab and the statement. With a number of mutants

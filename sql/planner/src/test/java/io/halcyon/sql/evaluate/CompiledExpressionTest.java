@@ -2,6 +2,7 @@ package io.halcyon.sql.evaluate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.ast.Query;
@@ -11,7 +12,7 @@ import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.memory.ExpressionMemory;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.IntVector;
@@ -22,7 +23,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Vectors through compiled expressions.
+/// Evaluates compiled expressions on vectors. The binder builds the expressions from SQL, so the
+/// test lies in its module.
 class CompiledExpressionTest {
   private static final SessionContext SESSION =
       new SessionContext(
@@ -35,7 +37,13 @@ class CompiledExpressionTest {
           "d",
           List.of("public"),
           Randomness.seeded(1));
-  private static final EvaluationContext CONTEXT = Executor.contextWithoutTables(SESSION);
+  private static final EvaluationContext CONTEXT =
+      new EvaluationContext(
+          SESSION,
+          List.of(),
+          (_, _, _) -> fail("a subquery was run"),
+          List.of(),
+          ExpressionMemory.UNLIMITED);
 
   /// Compiles an expression over two columns of type `int`.
   private static CompiledExpression compiled(String expression) {
