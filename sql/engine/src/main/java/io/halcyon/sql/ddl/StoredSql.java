@@ -47,10 +47,6 @@ import org.jspecify.annotations.Nullable;
 /// types and functions are schema-qualified, sequences are referenced by OID, and dates and times
 /// use a session-independent format. Stateless.
 final class StoredSql {
-  /// Matches a string literal or quoted identifier, which is skipped, or the printed form of {@link
-  /// #regclassReference}.
-  private static final Pattern PRINTED_RELATION =
-      Pattern.compile("'[^']*+'|\"[^\"]*+\"|CAST\\((1?\\d{1,9}) AS pg_catalog\\.regclass\\)");
 
   private static final Pattern SERIAL =
       Pattern.compile("nextval\\(\\d+" + Pattern.quote(Dependencies.AS_SEQUENCE) + "\\)");
@@ -204,10 +200,7 @@ final class StoredSql {
   }
 
   static String print(Expression expression, Spelling spelling) {
-    return PRINTED_RELATION
-        .matcher(Printer.print(expression, spelling))
-        .replaceAll(found ->
-            found.group(1) == null ? "$0" : regclassReference(Integer.parseInt(found.group(1))));
+    return Dependencies.withStoredRelations(Printer.print(expression, spelling));
   }
 
   static QualifiedName withSchema(QualifiedName name, CatalogView view) {

@@ -6,6 +6,7 @@ import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.context.SessionContext;
@@ -16,18 +17,10 @@ import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.printer.Spelling;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// Formats stored expressions for display, so that they keep their meaning under the reader's
 /// search path, even in another database. Stateless.
 final class ExpressionDeparser {
-  /// Matches a string literal or quoted identifier, which is skipped, or a sequence reference in
-  /// stored or printed form.
-  private static final Pattern SEQUENCE =
-      Pattern.compile(
-          "'[^']*'|\"[^\"]*\"|\\b(1?\\d{1,9})::(?:pg_catalog\\.)?regclass|CAST\\((1?\\d{1,9}) AS pg_catalog\\.regclass\\)");
 
   private ExpressionDeparser() {}
 
@@ -61,15 +54,11 @@ final class ExpressionDeparser {
   /// @param stored the stored text, with sequences as OIDs and types in `public` unqualified
   static String deparse(
       String stored, NameScope scope, List<String> path, CatalogSnapshot catalog) {
-    return SEQUENCE
-        .matcher(
-            ExtensionNameQualifier.ofExpression(
-                withSchemas(stored, path, catalog), scope, path, catalog))
-        .replaceAll(found ->
-            Matcher.quoteReplacement(
-                catalog.find(id(found)) instanceof Relation sequence
-                    ? named(sequence, path, catalog)
-                    : found.group()));
+    return Dependencies.replaceRegclasses(
+        ExtensionNameQualifier.ofExpression(
+            withSchemas(stored, path, catalog), scope, path, catalog),
+        id ->
+            catalog.find(id) instanceof Relation sequence ? named(sequence, path, catalog) : null);
   }
 
   /// Returns an expression over a table as `pg_get_expr` does: an operation is in parentheses.
@@ -79,22 +68,6 @@ final class ExpressionDeparser {
     return new Parser(ParserConfig.DEFAULT).expression(stored) instanceof Expression.Operation
         ? "(" + text + ")"
         : text;
-  }
-
-  /// Returns the ids of the sequences that a stored text names.
-  static List<Integer> sequences(String stored) {
-    return SEQUENCE
-        .matcher(stored)
-        .results()
-        .map(ExpressionDeparser::id)
-        .filter(id -> id != 0)
-        .distinct()
-        .toList();
-  }
-
-  private static int id(MatchResult found) {
-    String digits = found.group(1) == null ? found.group(2) : found.group(1);
-    return digits == null ? 0 : Integer.parseInt(digits);
   }
 
   private static String named(Relation sequence, List<String> path, CatalogSnapshot catalog) {

@@ -73,7 +73,7 @@ final class ObjectReferenceCollector implements Catalog {
     if (table != null) {
       references.addColumns(expression, table);
     }
-    return references.with(ExpressionDeparser.sequences(text));
+    return references.with(Dependencies.regclassIds(text));
   }
 
   private void add(ResolvedFunctions calls) {

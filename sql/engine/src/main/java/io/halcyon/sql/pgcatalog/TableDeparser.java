@@ -3,6 +3,7 @@ package io.halcyon.sql.pgcatalog;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -125,7 +126,7 @@ public final class TableDeparser {
     }
     SequenceDescriptor like =
         (SequenceDescriptor)
-            Objects.requireNonNull(catalog.find(ExpressionDeparser.sequences(text).getFirst()));
+            Objects.requireNonNull(catalog.find(Dependencies.regclassIds(text).getFirst()));
     return String.format(
         Locale.ROOT,
         " GENERATED %s AS IDENTITY (START %d INCREMENT %d MINVALUE %d MAXVALUE %d CACHE %d %s)",

@@ -10,7 +10,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,13 +25,17 @@ public final class Dependencies {
   /// What follows the id of a sequence where a text names one.
   public static final String AS_SEQUENCE = "::pg_catalog.regclass";
 
-  /// A string or a quoted name, which are skipped, or a relation as an expression names it.
-  private static final Pattern RELATION =
-      Pattern.compile("'[^']*+'|\"[^\"]*+\"|\\b(1?\\d{1,9})(?=::(?:pg_catalog\\.)?regclass)");
+  /// A relation id in either form: `16384::regclass`, as expressions store it, or as a {@link
+  /// #mention}. String literals and quoted names match too, without an id, so that nothing inside
+  /// them does.
+  private static final Pattern REGCLASS =
+      Pattern.compile(
+          "'[^']*+'|\"[^\"]*+\""
+              + "|\\b(?<stored>1?\\d{1,9})(?<cast>::(?:pg_catalog\\.)?regclass)"
+              + "|CAST\\((?<mentioned>1?\\d{1,9}) AS pg_catalog\\.regclass\\)");
 
-  /// A string, in which nothing is meant, or a {@link #mention}.
-  private static final Pattern MENTION =
-      Pattern.compile("'[^']*'|\"[^\"]*\"|CAST\\((1?\\d{1,9}) AS pg_catalog\\.regclass\\)");
+  private static final String STORED = "stored";
+  private static final String MENTIONED = "mentioned";
 
   private final CatalogSnapshot catalog;
 
@@ -42,12 +50,58 @@ public final class Dependencies {
 
   /// Returns the query of a view with other ids in its {@linkplain #mention mentions}.
   public static String renumbered(String query, IntUnaryOperator ids) {
-    return MENTION
-        .matcher(query)
-        .replaceAll(found ->
-            found.group(1) == null
-                ? "$0"
-                : mention(ids.applyAsInt(Integer.parseInt(found.group(1)))));
+    return replace(query, MENTIONED, (id, _) -> mention(ids.applyAsInt(id)));
+  }
+
+  /// Converts the {@linkplain #mention mentions} in a printed expression to the stored form.
+  public static String withStoredRelations(String printed) {
+    return replace(printed, MENTIONED, (id, _) -> id + AS_SEQUENCE);
+  }
+
+  /// Returns the distinct relation ids of either form in a text, including built-in ones.
+  public static List<Integer> regclassIds(String text) {
+    return REGCLASS
+        .matcher(text)
+        .results()
+        .map(Dependencies::id)
+        .filter(id -> id != 0)
+        .distinct()
+        .toList();
+  }
+
+  /// Replaces the relation ids of either form in a text, with their casts.
+  ///
+  /// @param replacement returns the text for an id; null to keep it
+  public static String replaceRegclasses(String text, IntFunction<@Nullable String> replacement) {
+    return REGCLASS
+        .matcher(text)
+        .replaceAll(found -> {
+          int id = id(found);
+          String replaced = id == 0 ? null : replacement.apply(id);
+          return replaced == null ? "$0" : Matcher.quoteReplacement(replaced);
+        });
+  }
+
+  /// Returns the id of a match of either form; 0 for a literal or a name.
+  private static int id(MatchResult found) {
+    String digits = found.group(found.group(STORED) == null ? MENTIONED : STORED);
+    return digits == null ? 0 : Integer.parseInt(digits);
+  }
+
+  private static Stream<Integer> ids(String text, String form) {
+    return REGCLASS
+        .matcher(text)
+        .results()
+        .filter(found -> found.group(form) != null)
+        .map(Dependencies::id);
+  }
+
+  private static String replace(
+      String text, String form, BiFunction<Integer, MatchResult, String> replacement) {
+    return REGCLASS
+        .matcher(text)
+        .replaceAll(
+            found -> found.group(form) == null ? "$0" : replacement.apply(id(found), found));
   }
 
   /// Returns the ids of the relations that an expression has as values, such as its sequences.
@@ -55,23 +109,12 @@ public final class Dependencies {
     if (!expression.contains("regclass")) {
       return List.of();
     }
-    return RELATION
-        .matcher(expression)
-        .results()
-        .filter(found -> found.group(1) != null)
-        .map(found -> Integer.valueOf(found.group(1)))
-        .filter(id -> id >= CatalogSnapshot.FIRST_USER_ID)
-        .toList();
+    return ids(expression, STORED).filter(id -> id >= CatalogSnapshot.FIRST_USER_ID).toList();
   }
 
   /// Returns an expression with other ids for its {@linkplain #relationsIn relations}.
   public static String withRelations(String expression, IntUnaryOperator ids) {
-    return RELATION
-        .matcher(expression)
-        .replaceAll(found ->
-            found.group(1) == null
-                ? "$0"
-                : Integer.toString(ids.applyAsInt(Integer.parseInt(found.group(1)))));
+    return replace(expression, STORED, (id, found) -> ids.applyAsInt(id) + found.group("cast"));
   }
 
   /// Returns the ids of the relations that a view reads, and of the others that it mentions.
@@ -80,13 +123,7 @@ public final class Dependencies {
     if (query == null || !query.contains("regclass")) {
       return view.uses();
     }
-    Stream<Integer> mentioned =
-        MENTION
-            .matcher(query)
-            .results()
-            .filter(found -> found.group(1) != null)
-            .map(found -> Integer.valueOf(found.group(1)))
-            .filter(id -> id != view.id());
+    Stream<Integer> mentioned = ids(query, MENTIONED).filter(id -> id != view.id());
     return Stream.concat(view.uses().stream(), mentioned).distinct().toList();
   }
 
