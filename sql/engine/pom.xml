@@ -15,7 +15,6 @@
     <dependency><groupId>io.halcyon</groupId><artifactId>sql-syntax</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>sql-runtime</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>sql-planner</artifactId></dependency>
-    <dependency><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>com.ongres.scram</groupId><artifactId>scram-common</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

@@ -13,6 +13,7 @@
   <dependencies>
     <dependency><groupId>io.halcyon</groupId><artifactId>core</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>sql-syntax</artifactId></dependency>
+    <dependency><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId></dependency>
     <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId></dependency>

@@ -3,13 +3,15 @@ package io.halcyon.sql.engine;
 import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.access.RowLocker;
 import io.halcyon.sql.access.Tables;
-import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.bound.TopN;
+import io.halcyon.sql.catalog.PartitionScheme;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
+import io.halcyon.sql.index.IndexedTable;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.statistics.TableProfile;
 import io.halcyon.sql.value.Batch;
@@ -59,23 +61,18 @@ final class HalloweenProtection {
       }
 
       @Override
-      public List<AccessPath> paths(TableAccess access) {
-        return tables.paths(access);
+      public IndexedTable indexes(RelationDescriptor relation) {
+        return tables.indexes(relation);
+      }
+
+      @Override
+      public PartitionScheme partitions(TableDescriptor table) {
+        return tables.partitions(table);
       }
 
       @Override
       public boolean readsFreely() {
         return tables.readsFreely();
-      }
-
-      @Override
-      public @Nullable AccessPath nearestPath(TableAccess access, TopN topN) {
-        return tables.nearestPath(access, topN);
-      }
-
-      @Override
-      public List<BoundExpression> bounding(TableAccess access, AccessPath path) {
-        return tables.bounding(access, path);
       }
 
       @Override

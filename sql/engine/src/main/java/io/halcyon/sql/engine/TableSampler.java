@@ -2,6 +2,7 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.access.AccessPath;
+import io.halcyon.sql.access.AccessPathEnumerator;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.Call;
 import io.halcyon.sql.bound.BoundExpression.Constant;
@@ -97,7 +98,7 @@ final class TableSampler implements ExpressionMemory {
   }
 
   private AccessPath path(TableAccess access) {
-    return tables.paths(access).getFirst().inAnyOrder();
+    return AccessPathEnumerator.cheapest(tables, access);
   }
 
   private static Function function(String name) {

@@ -4,19 +4,21 @@ import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.access.JoinAccess;
 import io.halcyon.sql.access.RowLocker;
 import io.halcyon.sql.access.Tables;
-import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.PartitionScheme;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices.SequencePosition;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
+import io.halcyon.sql.index.IndexedTable;
 import io.halcyon.sql.statistics.TableProfile;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
@@ -126,23 +128,18 @@ public final class SystemTables implements Tables {
   }
 
   @Override
-  public List<AccessPath> paths(TableAccess access) {
-    if (!access.relation().kind().computed()) {
-      return stored.paths(access);
-    }
-    return List.of(
-        new AccessPath(
-            "Seq Scan", 0, false, 100.0 / (1 + access.conditions().size()), 100, List.of()));
+  public IndexedTable indexes(RelationDescriptor relation) {
+    return stored.indexes(relation);
+  }
+
+  @Override
+  public PartitionScheme partitions(TableDescriptor table) {
+    return stored.partitions(table);
   }
 
   @Override
   public boolean readsFreely() {
     return stored.readsFreely();
-  }
-
-  @Override
-  public @Nullable AccessPath nearestPath(TableAccess access, TopN topN) {
-    return stored.nearestPath(access, topN);
   }
 
   @Override
@@ -153,11 +150,6 @@ public final class SystemTables implements Tables {
   @Override
   public @Nullable BatchSource openJoined(JoinAccess access, EvaluationContext context) {
     return stored.openJoined(access, context);
-  }
-
-  @Override
-  public List<BoundExpression> bounding(TableAccess access, AccessPath path) {
-    return access.relation().kind().computed() ? List.of() : stored.bounding(access, path);
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.index.IndexLayout;
 import io.halcyon.sql.statistics.KnownStatistics;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.value.Batch;
@@ -99,7 +100,7 @@ public final class BackfillRowProcessor {
     List<Integer> ids = new ArrayList<>(table.primary().columns());
     List<BoundExpression> expressions = new ArrayList<>();
     for (int number : backfill.indexesToBuild()) {
-      TableLayout.IndexLayout index = target.indexNumbered(number);
+      IndexLayout index = target.indexNumbered(number);
       ids.addAll(index.index().columns());
       ids.addAll(index.index().include());
       expressions.addAll(index.expressions());

@@ -12,7 +12,8 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.function.Function;
-import io.halcyon.sql.table.TableLayout.IndexLayout;
+import io.halcyon.sql.index.IndexLayout;
+import io.halcyon.sql.index.IndexMatch;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.HashSet;
@@ -71,8 +72,7 @@ final class BlindWriteTarget {
 
   /// Returns the equalities that specify the whole primary key; null if there are none.
   static @Nullable IndexMatch match(TableLayout layout, BoundQuery source) {
-    IndexMatch match =
-        TableReader.match(layout.indexes().getFirst(), Comparison.among(conditions(source)));
+    IndexMatch match = layout.indexes().getFirst().match(Comparison.among(conditions(source)));
     boolean isPointLookup =
         match.isUnique()
             && !Lists.any(

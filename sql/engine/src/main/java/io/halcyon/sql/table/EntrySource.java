@@ -1,5 +1,6 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.sql.access.AccessCosts;
 import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.error.SqlError;
@@ -23,9 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// a consumer that stops early causes few reads. Owned by one thread.
 final class EntrySource {
   private static final int FIRST_PAGE = 128;
-
-  /// A range counts as long once it has returned this many rows.
-  static final int LONG_ROWS = 600;
 
   /// A page of entries. The entries of one range are in ascending or descending key order.
   ///
@@ -141,7 +139,7 @@ final class EntrySource {
   /// Returns the unread part of a long range, up to the transaction's first own write in it. Shards
   /// can evaluate that part. Returns null if there is no such part.
   @Nullable KeyRange pushableRemainder() {
-    if (rangeRows < LONG_ROWS || options.reverse() || remaining.isEmpty()) {
+    if (rangeRows < AccessCosts.LONG_ROWS || options.reverse() || remaining.isEmpty()) {
       return null;
     }
     KeyRange rest = remaining.getFirst();

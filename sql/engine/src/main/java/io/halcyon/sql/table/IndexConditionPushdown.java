@@ -35,8 +35,7 @@ final class IndexConditionPushdown {
     for (BoundExpression condition : unbounded) {
       Set<Integer> referenced = new HashSet<>();
       BoundTrees.addColumns(condition, referenced);
-      BoundExpression folded =
-          TableReader.coversColumns(index, referenced) ? Folding.fold(condition, context) : null;
+      BoundExpression folded = index.covers(referenced) ? Folding.fold(condition, context) : null;
       if (folded != null && new TotalityAnalyzer(UnaryOperator.identity()).neverFails(folded)) {
         columns.addAll(referenced);
         conditions.add(CompiledExpression.of(folded, width));

@@ -14,6 +14,7 @@ import io.halcyon.sql.evaluate.Folding;
 import io.halcyon.sql.fragment.Fragment;
 import io.halcyon.sql.fragment.FragmentJoin;
 import io.halcyon.sql.fragment.JoinStep;
+import io.halcyon.sql.index.IndexMatch;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.value.Batch;
@@ -125,8 +126,7 @@ record JoinFragments(
       return null;
     }
     IndexMatch match =
-        TableReader.match(
-            layout.indexNumbered(path.index()), Comparison.among(access.conditions()));
+        layout.indexNumbered(path.index()).match(Comparison.among(access.conditions()));
     List<KeyRange> ranges = KeyRanges.of(match, context).ranges();
     if (ranges.size() != 1 || ranges.getFirst().end() == null) {
       return null;

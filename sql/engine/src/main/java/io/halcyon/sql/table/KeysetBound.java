@@ -6,6 +6,7 @@ import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.EntryLayout.KeyPart;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.index.IndexMatch;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.sql.access.AccessPathEnumerator;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.TableAccess;
@@ -101,7 +102,7 @@ public record PartitionValidator(TableModifier tableModifier, EvaluationContext 
     try (BatchSource source =
         tableModifier
             .tables()
-            .open(access, tableModifier.tables().paths(access).getFirst().inAnyOrder(), context)) {
+            .open(access, AccessPathEnumerator.cheapest(tableModifier.tables(), access), context)) {
       for (Batch rows = source.next(); rows != null; rows = source.next()) {
         List<Vector> wide =
             new ArrayList<>(Batches.nulls(relation.outputs(), rows.size()).columns());

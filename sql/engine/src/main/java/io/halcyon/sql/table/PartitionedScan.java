@@ -2,136 +2,57 @@ package io.halcyon.sql.table;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.AccessPath;
+import io.halcyon.sql.access.AccessPathEnumerator;
+import io.halcyon.sql.access.PartitionedPaths;
 import io.halcyon.sql.bound.BoundExpression;
-import io.halcyon.sql.bound.Comparison;
 import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.IndexDescriptor;
-import io.halcyon.sql.catalog.PartitionKey;
-import io.halcyon.sql.catalog.PartitionScheme;
 import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.RowOrder;
+import io.halcyon.sql.index.PartitionPruner;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Plans and opens one access to a partitioned table.
-///
-/// The optimizer sees a single table with the parent's indexes and statistics, so a plan's size
-/// does not depend on the number of partitions. Each execution prunes again with its own values,
-/// and chooses an index for each remaining partition. Nested partitions recurse through {@link
-/// TableReader}. Owned by the session's thread.
+/// Executes one access to a partitioned table. Each execution prunes again with its own values, and
+/// asks the planner for the path in each remaining partition. Nested partitions recurse through
+/// {@link TableReader}. Owned by the session's thread.
 final class PartitionedScan {
-  /// A merge holds one page of each partition in memory. More partitions than this are sorted
-  /// instead, which can spill.
-  private static final int MERGED_MAX = 128;
-
-  private static final int NAMES_SHOWN_MAX = 4;
-  private static final double PARTITION_COST = 30;
 
   private final TableReader tables;
   private final CatalogSnapshot catalog;
   private final TableDescriptor table;
   private final TableAccess access;
-  private final PartitionScheme scheme;
-  private final List<BoundExpression> key;
+  private final PartitionedPaths partitions;
 
   PartitionedScan(TableReader tables, TableLayout layout, TableAccess access) {
     this.tables = tables;
     this.catalog = tables.router().catalog().get();
     this.table = layout.table();
     this.access = access;
-    this.scheme = catalog.partitions().scheme(table);
-    this.key = Lists.map(layout.partitionKey(), Comparison::subject);
-  }
-
-  /// Adjusts the paths of an equivalent unpartitioned table for the partitions that remain after
-  /// pruning by constants.
-  List<AccessPath> paths(List<AccessPath> plain) {
-    PartitionPruner pruner = new PartitionPruner(scheme, key, null);
-    BitSet left = pruner.prune(access.conditions());
-    List<Comparison> late =
-        Lists.filter(
-            Comparison.among(access.conditions()),
-            each -> pruner.restricts(each, 0) && !pruner.isKnown(each));
-    int count =
-        key.size() == 1 && Lists.any(late, each -> each.kind() == Comparison.Kind.EQUAL)
-            ? 1
-            : left.cardinality();
-    double share = (double) count / Math.max(1, scheme.size());
-    double opening = PARTITION_COST * Math.max(0, count - 1);
-    String label =
-        " (partitions: %s%s)".formatted(named(left), late.isEmpty() ? "" : ", pruned at run time");
-    List<AccessPath> paths = new ArrayList<>();
-    for (AccessPath path : plain) {
-      List<SortKey> order =
-          path.ordering().stream()
-              .takeWhile(each ->
-                  each.expression() instanceof BoundExpression.Column column
-                      && !table.columns().get(column.index()).hidden())
-              .toList();
-      boolean ordered =
-          table.primary().isPublic() && (count <= MERGED_MAX || areInOrder(left, order));
-      // No path reads fewer rows than it returns.
-      double scale = Math.min(1, share + path.rows() / path.cost());
-      paths.add(
-          new AccessPath(
-              path.name() + label,
-              path.index(),
-              path.reverse(),
-              path.rows(),
-              opening + scale * path.cost(),
-              opening + scale * path.costInAnyOrder(),
-              path.guessed(),
-              ordered ? order : List.of(),
-              path.orderedPerValue(),
-              path.oneShard(),
-              path.points(),
-              path.rowsEach()));
-    }
-    return paths;
-  }
-
-  private String named(BitSet positions) {
-    return positions.isEmpty() || positions.cardinality() > NAMES_SHOWN_MAX
-        ? positions.cardinality() + " of " + scheme.size()
-        : positions.stream()
-            .mapToObj(at -> scheme.partition(at).name())
-            .collect(Collectors.joining(", "));
-  }
-
-  /// Returns whether reading the partitions one after another preserves an order.
-  private boolean areInOrder(BitSet positions, List<SortKey> order) {
-    return order.isEmpty()
-        || positions.cardinality() <= 1
-        || (scheme.strategy() == PartitionKey.Strategy.RANGE
-            && key.equals(List.of(Comparison.subject(order.getFirst().expression())))
-            && scheme.types().getFirst().collatesLike(order.getFirst().expression().type())
-            && !scheme.types().getFirst().hasOutdatedKeys()
-            && !scheme.partition(positions.length() - 1).defaultPartition());
+    this.partitions = PartitionedPaths.of(layout.indexed(), catalog.partitions().scheme(table));
   }
 
   BatchSource open(AccessPath path, PushdownSpec pushdown, EvaluationContext context) {
-    PartitionPruner pruner = new PartitionPruner(scheme, key, context);
+    PartitionPruner pruner = partitions.pruner(context);
     BitSet left = pruner.prune(access.conditions());
     List<IntFunction<BoundExpression>> predicates = Lists.map(access.conditions(), pruner::split);
     List<SortKey> order = path.ordering();
-    boolean merges = !areInOrder(left, order);
+    boolean merges = !partitions.areInOrder(left, order);
     List<Integer> columns = new ArrayList<>(access.columns());
     if (merges) {
       order.stream()
@@ -145,7 +66,7 @@ final class PartitionedScan {
         .forEach(position ->
             inputs.add(() ->
                 open(
-                    scheme.partition(position),
+                    partitions.scheme().partition(position),
                     new TableAccess(
                         access.relation(),
                         columns,
@@ -187,7 +108,7 @@ final class PartitionedScan {
         Objects.requireNonNull(table.indexNumbered(path.index())).vector() != null;
     AccessPath nearest =
         approximate && partitionPushdown.topN() != null
-            ? tables.nearestPath(own, partitionPushdown.topN())
+            ? AccessPathEnumerator.nearestPath(tables, own, partitionPushdown.topN())
             : null;
     return new Widened(
         tables.open(
@@ -212,13 +133,7 @@ final class PartitionedScan {
                     table,
                     Objects.requireNonNull(table.indexNumbered(path.index())));
     if (index == null) {
-      List<AccessPath> paths = tables.paths(own);
-      boolean atShards =
-          tables.readsFreely() && own.rowsMax() == Long.MAX_VALUE && !paths.getFirst().guessed();
-      return Collections.min(
-              paths,
-              Comparator.comparingDouble(each -> atShards ? each.costInAnyOrder() : each.cost()))
-          .inAnyOrder();
+      return AccessPathEnumerator.cheapestInPartition(tables, own);
     }
     for (SortKey each : path.ordering()) {
       mapping

@@ -3,8 +3,13 @@ package io.halcyon.sql.table;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.access.AccessCosts;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.encoding.Terms;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.index.TermScan;
+import io.halcyon.sql.index.TermSearch;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.RangePart;
 import io.halcyon.sql.storage.StorageTransaction.RangesRequest;
@@ -19,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -127,7 +133,7 @@ final class Postings {
         break;
       }
     }
-    spent += found.size() * TableReader.entryCost(false);
+    spent += found.size() * AccessCosts.entry(false);
     return KeyRange.points(found);
   }
 
@@ -176,7 +182,7 @@ final class Postings {
     int sparse = Math.max(0, sparseFirst.size() - needed + 1);
     long rowsMax = sparseFirst.subList(0, sparse).stream().mapToLong(list -> list.passed).sum();
     for (Cursor list : sparseFirst.subList(sparse, sparseFirst.size())) {
-      if (list.passed >= FIRST_PAGE / 2.0 + rowsMax * TableReader.entryCost(false)) {
+      if (list.passed >= FIRST_PAGE / 2.0 + rowsMax * AccessCosts.entry(false)) {
         lists.remove(list);
         ready.remove(list);
         needed--;
@@ -216,5 +222,33 @@ final class Postings {
     }
     pageRows = Math.min(Batch.ROWS, pageRows * 4);
     removeExhausted();
+  }
+
+  /// Returns a function that opens the scan in a transaction.
+  ///
+  /// @param ranges the ranges of the primary index
+  /// @param costLimit the cost after which the search falls back to a full scan
+  static Function<StorageTransaction, EntrySource> opener(
+      TermScan scan,
+      List<KeyRange> ranges,
+      long rowsMax,
+      double costLimit,
+      EvaluationContext context) {
+    TermSearch search = TermSearch.of(scan.conditions(), context);
+    if (search == null || ranges.isEmpty() || ranges.getFirst().end() == null) {
+      return in ->
+          new EntrySource(
+              in,
+              ranges,
+              new EntrySource.RangeReadOptions(false, rowsMax, Integer.MAX_VALUE),
+              null);
+    }
+    KeyRange within =
+        ranges.size() == 1
+            ? ranges.getFirst()
+            : new KeyRange(ranges.getFirst().start(), ranges.getLast().end(), null);
+    return in ->
+        EntrySource.of(
+            in, new Postings(in, scan.index().entries(), search, within, costLimit), rowsMax);
   }
 }

@@ -5,6 +5,7 @@ import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.index.IndexMatch;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.KeyLock;
 import io.halcyon.sql.storage.TransactionMode.Isolation;

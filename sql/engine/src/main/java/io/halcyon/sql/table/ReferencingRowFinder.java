@@ -1,6 +1,7 @@
 package io.halcyon.sql.table;
 
 import io.halcyon.sql.access.AccessPath;
+import io.halcyon.sql.access.AccessPathEnumerator;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.TableAccess;
@@ -112,7 +113,7 @@ final class ReferencingRowFinder {
   /// Reads child rows. The commit validates this read at every isolation level, because a child may
   /// be newer than the snapshot and its inserter does not always lock the parent.
   private <R> R read(TableAccess access, Function<BatchSource, R> reader) {
-    AccessPath path = tableModifier.tables().paths(access).getFirst().inAnyOrder();
+    AccessPath path = AccessPathEnumerator.cheapest(tableModifier.tables(), access);
     boolean validated = tableModifier.transaction().validateReads(true);
     try (BatchSource rows = tableModifier.tables().open(access, path, tableModifier.context())) {
       return reader.apply(rows);

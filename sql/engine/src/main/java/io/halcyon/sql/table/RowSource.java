@@ -1,5 +1,6 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.sql.access.AccessCosts;
 import io.halcyon.sql.access.RowLocker;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.TableAccess;
@@ -10,6 +11,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.RowByRowRetry;
+import io.halcyon.sql.index.IndexMatch;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.RowHint;
 import io.halcyon.sql.value.Batch;
@@ -91,9 +93,9 @@ final class RowSource implements BatchSource {
     this.access = access;
     this.context = context;
     this.width = access.relation().columns().size();
-    Set<Integer> needed = TableReader.neededColumns(access);
+    Set<Integer> needed = access.neededColumns();
     this.raw = needed.contains(layout.table().columns().size());
-    this.fetches = !TableReader.coversColumns(index, needed);
+    this.fetches = !index.covers(needed);
     if (access.lock() != null) {
       layout.rows().parts().forEach(part -> needed.add(part.ordinal()));
     }
@@ -219,7 +221,7 @@ final class RowSource implements BatchSource {
         }
         continue;
       }
-      if (!shouldContinue.test(examined * TableReader.entryCost(!fetches))) {
+      if (!shouldContinue.test(examined * AccessCosts.entry(!fetches))) {
         return null;
       }
       EntrySource.Page page = undecoded == null ? nextFetched() : undecoded;

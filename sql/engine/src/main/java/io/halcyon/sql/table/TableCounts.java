@@ -45,9 +45,7 @@ public final class TableCounts {
       return new SequentialScanCounter(counters, layout.table(), access.conditions());
     }
     boolean fetches =
-        index.primary()
-            || index.inverted()
-            || !TableReader.coversColumns(entries, TableReader.neededColumns(access));
+        index.primary() || index.inverted() || !entries.covers(access.neededColumns());
     return new ScanCounter.OfIndex(counters, index.id(), ranges, fetches);
   }
 

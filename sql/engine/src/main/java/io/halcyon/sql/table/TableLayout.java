@@ -8,7 +8,6 @@ import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Comparison;
 import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.catalog.ColumnDescriptor;
-import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.context.SessionContext;
@@ -17,8 +16,9 @@ import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.encoding.RowCodec;
 import io.halcyon.sql.encoding.RowKeyMapping;
-import io.halcyon.sql.error.Position;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.index.IndexLayout;
+import io.halcyon.sql.index.IndexedTable;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
@@ -30,7 +30,6 @@ import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,10 +42,10 @@ import org.jspecify.annotations.Nullable;
 /// its bound expressions. Thread-safe.
 public final class TableLayout {
   private final TableDescriptor table;
-  private final List<IndexLayout> indexes;
+  private final IndexedTable indexed;
   private final List<@Nullable BoundExpression> defaults;
   private final List<BoundExpression> checks;
-  private final List<BoundExpression> partitionKey;
+
   private final Set<Integer> independentColumns;
   // Cached by index number on first use.
   private final Map<Integer, byte[]> rowKeyMappings = new ConcurrentHashMap<>();
@@ -59,57 +58,21 @@ public final class TableLayout {
   // The `WHEN` conditions, by trigger id.
   private final Map<Integer, BoundExpression> triggerConditions;
 
-  /// An index, with its expressions bound to the table's columns.
-  ///
-  /// @param expressions the index parts that are expressions
-  /// @param predicate the predicate of a partial index; null otherwise
-  record IndexLayout(
-      EntryLayout entries, List<BoundExpression> expressions, @Nullable BoundExpression predicate) {
-    IndexDescriptor index() {
-      return entries.index();
-    }
-
-    /// Returns all index parts as expressions, including plain columns.
-    List<BoundExpression> subjects() {
-      Iterator<BoundExpression> computed = expressions.iterator();
-      TableDescriptor table = entries.table();
-      List<BoundExpression> all = new ArrayList<>();
-      for (IndexDescriptor.Part part : index().parts()) {
-        ColumnDescriptor column = part.column() == 0 ? null : table.columnById(part.column());
-        all.add(
-            column == null
-                ? computed.next()
-                : new BoundExpression.Column(
-                    new Position(0),
-                    column.sqlType(),
-                    column.modifier(),
-                    0,
-                    table.ordinal(column.id()),
-                    "",
-                    ""));
-      }
-      return all;
-    }
-  }
-
   private TableLayout(
-      TableDescriptor table,
-      List<IndexLayout> indexes,
+      IndexedTable indexed,
       List<@Nullable BoundExpression> defaults,
       List<BoundExpression> checks,
       Map<Integer, List<BoundExpression>> domains,
-      Map<Integer, BoundExpression> triggerConditions,
-      List<BoundExpression> partitionKey) {
-    this.partitionKey = partitionKey;
+      Map<Integer, BoundExpression> triggerConditions) {
     this.triggerConditions = triggerConditions;
     this.domains = domains;
-    this.table = table;
-    this.indexes = indexes;
+    this.table = indexed.table();
+    this.indexed = indexed;
     this.defaults = defaults;
     this.checks = checks;
     this.independentColumns = BlindWriteTarget.independentColumns(this);
     this.keyColumns =
-        indexes.stream()
+        indexed.indexes().stream()
             .filter(each ->
                 each.index().unique() && each.predicate() == null && each.expressions().isEmpty())
             .flatMap(each -> each.index().parts().stream())
@@ -201,23 +164,7 @@ public final class TableLayout {
               : TextFormats.read(column.sqlType(), column.modifier(), text, session);
       defaults.add(defaultOf(column, expressions));
     }
-    RowCodec codec = new RowCodec(table, missing);
-    List<IndexLayout> indexes = new ArrayList<>();
-    for (IndexDescriptor index : table.indexes()) {
-      List<BoundExpression> parts = new ArrayList<>();
-      for (IndexDescriptor.Part part : index.parts()) {
-        String text = part.expression();
-        if (text != null) {
-          parts.add(expressions.bind(parse(text)));
-        }
-      }
-      String predicate = index.predicate();
-      indexes.add(
-          new IndexLayout(
-              new EntryLayout(table, index, codec),
-              List.copyOf(parts),
-              predicate == null ? null : expressions.condition(parse(predicate))));
-    }
+    IndexedTable indexed = IndexedTable.bind(table, new RowCodec(table, missing), expressions);
     List<BoundExpression> checks =
         table.checks().stream()
             .map(check -> expressions.condition(parse(check.condition())))
@@ -237,33 +184,12 @@ public final class TableLayout {
             trigger.id(), expressions.ofTriggers(table.relation("")).condition(parse(text)));
       }
     }
-    return new TableLayout(
-        table,
-        List.copyOf(indexes),
-        defaults,
-        checks,
-        Map.copyOf(domains),
-        Map.copyOf(conditions),
-        bindPartitionKey(table, expressions));
-  }
-
-  private static List<BoundExpression> bindPartitionKey(
-      TableDescriptor table, RowExpressions expressions) {
-    return table.partitionKey() == null
-        ? List.of()
-        : Lists.map(
-            table.partitionKey().parts(),
-            part ->
-                expressions.bind(
-                    parse(
-                        part.expression() == null
-                            ? QuotedName.of(table.columnById(part.column()).name())
-                            : part.expression())));
+    return new TableLayout(indexed, defaults, checks, Map.copyOf(domains), Map.copyOf(conditions));
   }
 
   /// Returns the parts of the partition key; empty unless the table is partitioned.
   List<BoundExpression> partitionKey() {
-    return partitionKey;
+    return indexed.partitionKey();
   }
 
   /// Returns a trigger's `WHEN` condition over the old and the new row; null if it has none.
@@ -281,8 +207,8 @@ public final class TableLayout {
   List<BoundExpression> invariantsBesideChecks() {
     List<BoundExpression> all = new ArrayList<>();
     domains.values().forEach(all::addAll);
-    all.addAll(partitionKey);
-    for (IndexLayout index : indexes) {
+    all.addAll(partitionKey());
+    for (IndexLayout index : indexes()) {
       all.addAll(index.expressions());
       Stream.ofNullable(index.predicate()).forEach(all::add);
     }
@@ -328,21 +254,21 @@ public final class TableLayout {
 
   /// Returns the layout of the primary index, whose entries are the rows.
   EntryLayout rows() {
-    return indexes.getFirst().entries();
+    return indexed.primary().entries();
   }
 
   /// Returns all indexes, the primary one first.
   List<IndexLayout> indexes() {
-    return indexes;
+    return indexed.indexes();
   }
 
   IndexLayout indexNumbered(int number) {
-    for (IndexLayout index : indexes) {
-      if (index.index().number() == number) {
-        return index;
-      }
-    }
-    throw new IllegalArgumentException("no index " + number + " of table " + table.name());
+    return indexed.indexNumbered(number);
+  }
+
+  /// Returns the part of the layout that the planner uses.
+  IndexedTable indexed() {
+    return indexed;
   }
 
   /// Returns whether an index is known to contain all rows that satisfy a predicate. A null
@@ -354,7 +280,7 @@ public final class TableLayout {
           case BoundExpression.And(_, var operands) -> operands;
           default -> List.of(condition);
         };
-    return TableReader.containsAllRows(indexNumbered(index), conditions);
+    return indexNumbered(index).containsAllRows(conditions);
   }
 
   /// Returns whether an index's keys consist of exactly the given columns and expressions, in any

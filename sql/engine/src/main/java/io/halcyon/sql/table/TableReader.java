@@ -2,39 +2,40 @@ package io.halcyon.sql.table;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.AccessPath;
+import io.halcyon.sql.access.AccessPathEnumerator;
 import io.halcyon.sql.access.JoinAccess;
 import io.halcyon.sql.access.RowLocker;
 import io.halcyon.sql.access.Tables;
-import io.halcyon.sql.bound.BoundExpression;
-import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Comparison;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.bound.RelationDescriptor;
-import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.bound.TopN;
+import io.halcyon.sql.catalog.PartitionScheme;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableStatistics;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.EntryLayout.KeyPart;
 import io.halcyon.sql.encoding.KeyRange;
-import io.halcyon.sql.error.Position;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
+import io.halcyon.sql.index.IndexLayout;
+import io.halcyon.sql.index.IndexMatch;
+import io.halcyon.sql.index.IndexedTable;
+import io.halcyon.sql.index.NearestNeighbours;
+import io.halcyon.sql.index.TermScan;
 import io.halcyon.sql.statistics.KnownStatistics;
-import io.halcyon.sql.statistics.Selectivity;
 import io.halcyon.sql.statistics.TableProfile;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.EntrySource.RangeReadOptions;
-import io.halcyon.sql.table.TableLayout.IndexLayout;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -46,23 +47,15 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Reads tables for one transaction: it costs access paths and opens scans. Owned by the session's
-/// thread.
+/// Reads tables for one transaction, along the access paths that the planner has chosen. Owned by
+/// the session's thread.
 ///
 /// DML statements read a relation that has one more column than the table. That last column is the
 /// row's stored value.
 public final class TableReader implements Tables {
-  private static final Position NOWHERE = new Position(0);
-  private static final double ROW_FETCH_COST = 3;
 
   /// A scan of fewer rows is not pushed down, unless it has to filter them.
   private static final int SHARD_ROWS_MIN = 5_000;
-
-  /// The cost of a row that a shard evaluates, relative to a row that is sent to the router.
-  static final double SHARD_ROW_COST = 1.0 / 16;
-
-  private static final double START_COST = 10;
-  private static final double SHARD_COST = 20;
 
   /// The number of extra rows in the first read, if some rows may be filtered out or locked.
   private static final int SPARE_ROWS = 24;
@@ -149,229 +142,13 @@ public final class TableReader implements Tables {
   }
 
   @Override
-  public List<AccessPath> paths(TableAccess access) {
-    TableLayout layout = layouts.apply(access.relation().id());
-    List<Comparison> comparisons = Comparison.among(access.conditions());
-    Set<Integer> needed = neededColumns(access);
-    Selectivity selectivity = profile(access.relation()).selectivity();
-    double matching = selectivity.rows() * selectivity.ofConditions(access.conditions());
-    List<AccessPath> paths = new ArrayList<>();
-    for (IndexLayout index : layout.indexes()) {
-      TermScan scan = TermScan.of(index, access.conditions());
-      if (scan != null
-          && index.index().isPublic()
-          && !layout.rows().hasOutdatedKeys()
-          && containsAllRows(index, access.conditions())) {
-        IndexMatch keys = match(layout.indexes().getFirst(), comparisons);
-        double read = Math.max(1, estimateEntries(keys, selectivity) * TermScan.SELECTIVITY);
-        matching = Math.min(matching, read);
-        paths.add(
-            path(scan, keys, new PathEstimate(read, Math.max(1, matching), false, true), access));
-      }
-    }
-    for (IndexLayout index : layout.indexes()) {
-      if ((layout.rows().hasOutdatedKeys() && !index.index().primary())
-          || index.index().inverted()
-          || !(index.index().isPublic() || index.index().primary())
-          || !containsAllRows(index, access.conditions())) {
-        continue;
-      }
-      IndexMatch match = match(index, comparisons);
-      boolean covering = coversColumns(index.entries(), needed);
-      double read = estimateEntries(match, selectivity);
-      double rows = Math.min(read, Math.max(1, matching));
-      boolean guessed = !match.isUnique() && Lists.any(match.bounds(), selectivity::guesses);
-      add(paths, index, match, new PathEstimate(read, rows, covering, guessed), access);
-      if (index.index().primary() && match.isUnique() && !paths.getLast().orderedPerValue()) {
-        break; // No other index beats a single-row lookup by primary key.
-      }
-    }
-    paths.sort(Comparator.comparingDouble(AccessPath::cost));
-    return layout.table().partitioned()
-        ? new PartitionedScan(this, layout, access).paths(paths)
-        : paths;
-  }
-
-  /// The row estimates of one access path.
-  ///
-  /// @param read how many entries are read
-  /// @param rows how many rows are returned
-  /// @param covering whether the index covers all needed columns
-  /// @param guessed whether `read` was estimated without statistics
-  private record PathEstimate(double read, double rows, boolean covering, boolean guessed) {}
-
-  private static void add(
-      List<AccessPath> paths,
-      IndexLayout index,
-      IndexMatch match,
-      PathEstimate estimate,
-      TableAccess access) {
-    boolean covering = estimate.covering();
-    double cost =
-        START_COST
-            + (match.isSingleShard() ? 0 : SHARD_COST)
-            + estimate.read() * entryCost(covering);
-    boolean canPushDown = covering && access.lock() == null && !match.isUnique();
-    double atShards = canPushDown ? Math.max(0, estimate.read() - EntrySource.LONG_ROWS) : 0;
-    double inAnyOrder = cost - atShards * (1 - SHARD_ROW_COST);
-    String name;
-    if (index.index().primary() && match.isUnbounded()) {
-      name = "Seq Scan";
-    } else {
-      name =
-          (covering && !index.index().primary() ? "Index Only Scan" : "Index Scan")
-              + " using "
-              + index.index().name();
-    }
-    int number = index.index().number();
-    boolean apart = Lists.any(match.equal(), c -> c.kind() == Comparison.Kind.IN);
-    for (boolean reverse : new boolean[] {false, true}) {
-      List<SortKey> ordering = ordering(index.entries(), access.relation(), reverse);
-      if (!reverse || !ordering.isEmpty()) {
-        // A reverse scan costs slightly more, so that it is chosen only when needed.
-        paths.add(
-            new AccessPath(
-                name,
-                number,
-                reverse,
-                estimate.rows(),
-                reverse ? cost * 1.01 : cost,
-                reverse ? cost * 1.01 : inAnyOrder,
-                estimate.guessed(),
-                ordering,
-                apart,
-                match.isSingleShard(),
-                match.isUnique(),
-                Long.MAX_VALUE));
-      }
-    }
-  }
-
-  /// @param keys the bounds on the primary key
-  private static AccessPath path(
-      TermScan scan, IndexMatch keys, PathEstimate estimate, TableAccess access) {
-    // The posting lists are read first, and then the rows.
-    double cost =
-        2 * START_COST
-            + (keys.isSingleShard() ? 0 : SHARD_COST)
-            + estimate.read() * entryCost(false);
-    return new AccessPath(
-        "Inverted Index Scan using " + scan.index().index().name(),
-        scan.index().index().number(),
-        false,
-        estimate.rows(),
-        cost,
-        cost,
-        true,
-        ordering(keys.layout(), access.relation(), false),
-        false,
-        keys.isSingleShard(),
-        false,
-        Long.MAX_VALUE);
-  }
-
-  /// @param covering whether the index covers all needed columns
-  static double entryCost(boolean covering) {
-    return covering ? 1 : 1 + ROW_FETCH_COST;
-  }
-
-  /// Returns the estimated number of entries to read.
-  private static double estimateEntries(IndexMatch match, Selectivity selectivity) {
-    double all = selectivity.rows();
-    if (match.isUnique()) {
-      double points = 1;
-      for (Comparison point : match.equal()) {
-        points *= point.kind() == Comparison.Kind.IN ? Selectivity.length(point) : 1;
-      }
-      return Math.min(points, all);
-    }
-    return Math.max(1, all * selectivity.of(match.bounds()));
-  }
-
-  static IndexMatch match(IndexLayout index, List<Comparison> comparisons) {
-    List<BoundExpression> expressions = Lists.map(index.expressions(), Comparison::subject);
-    return IndexMatch.of(index.entries(), expressions, comparisons);
-  }
-
-  /// Returns whether an index contains all rows that satisfy the predicates. Only a partial index
-  /// may lack some.
-  static boolean containsAllRows(IndexLayout index, List<BoundExpression> conditions) {
-    BoundExpression predicate = index.predicate();
-    if (predicate == null) {
-      return true;
-    }
-    Set<Object> known = new HashSet<>();
-    conditions.forEach(condition -> known.add(Comparison.meaning(condition)));
-    List<BoundExpression> wanted =
-        predicate instanceof BoundExpression.And(_, var operands) ? operands : List.of(predicate);
-    return wanted.stream().map(Comparison::meaning).allMatch(known::contains);
-  }
-
-  /// Returns the columns that are returned or that predicates use.
-  static Set<Integer> neededColumns(TableAccess access) {
-    Set<Integer> needed = new HashSet<>(access.columns());
-    access.conditions().forEach(condition -> BoundTrees.addColumns(condition, needed));
-    return needed;
-  }
-
-  /// Returns whether an index's entries contain all the given columns.
-  static boolean coversColumns(EntryLayout entries, Set<Integer> needed) {
-    if (entries.index().primary()) {
-      return true;
-    }
-    int width = entries.table().columns().size();
-    return !Lists.any(needed, ordinal -> ordinal >= width || !entries.holds(ordinal));
-  }
-
-  private static List<SortKey> ordering(
-      EntryLayout entries, RelationDescriptor relation, boolean reverse) {
-    List<SortKey> ordering = new ArrayList<>();
-    for (KeyPart part : entries.order()) {
-      if (part.ordinal() < 0 || part.type().hasOutdatedKeys()) {
-        break;
-      }
-      RelationDescriptor.Column column = relation.columns().get(part.ordinal());
-      ordering.add(
-          new SortKey(
-              BoundExpression.Relabel.collatingLike(
-                  part.type(),
-                  new BoundExpression.Column(
-                      NOWHERE,
-                      column.type(),
-                      column.modifier(),
-                      0,
-                      part.ordinal(),
-                      relation.name(),
-                      column.name())),
-              part.order().descending() != reverse,
-              (column.notNull() ? part.order().descending() : part.order().nullsFirst())
-                  != reverse));
-    }
-    return ordering;
+  public IndexedTable indexes(RelationDescriptor relation) {
+    return layouts.apply(relation.id()).indexed();
   }
 
   @Override
-  public List<BoundExpression> bounding(TableAccess access, AccessPath path) {
-    TableLayout layout = layouts.apply(access.relation().id());
-    List<BoundExpression> bounding =
-        new ArrayList<>(
-            match(scannedIndex(layout, path), Comparison.among(access.conditions()))
-                .boundingPredicates(access.conditions()));
-    TermScan scan = TermScan.of(layout.indexNumbered(path.index()), access.conditions());
-    if (scan != null) {
-      scan.conditions().stream()
-          .map(TermCondition::condition)
-          .filter(each -> !bounding.contains(each))
-          .forEach(bounding::add);
-    }
-    return bounding;
-  }
-
-  /// Returns the index whose entries a path finally scans. For an inverted index that is the
-  /// primary index.
-  private static IndexLayout scannedIndex(TableLayout layout, AccessPath path) {
-    IndexLayout index = layout.indexNumbered(path.index());
-    return index.index().inverted() ? layout.indexes().getFirst() : index;
+  public PartitionScheme partitions(TableDescriptor table) {
+    return router.trees().scheme(table);
   }
 
   @Override
@@ -415,13 +192,6 @@ public final class TableReader implements Tables {
   }
 
   @Override
-  public @Nullable AccessPath nearestPath(TableAccess access, TopN topN) {
-    NearestNeighbours search =
-        NearestNeighbours.of(layouts.apply(access.relation().id()), access, topN);
-    return search == null ? null : search.path(profile(access.relation()).selectivity().rows());
-  }
-
-  @Override
   public boolean takes(RowLock lock) {
     return locks.isDeferred(lock);
   }
@@ -433,7 +203,7 @@ public final class TableReader implements Tables {
       return true;
     }
     IndexLayout rows = layouts.apply(access.relation().id()).indexes().getFirst();
-    IndexMatch match = match(rows, Comparison.among(access.conditions()));
+    IndexMatch match = rows.match(Comparison.among(access.conditions()));
     boolean several = Lists.any(match.equal(), each -> each.kind() == Comparison.Kind.IN);
     return locks.locksOnRead(lock)
         && match.isUnique()
@@ -482,14 +252,14 @@ public final class TableReader implements Tables {
       return new VectorScan(
           transaction,
           layout,
-          Objects.requireNonNull(NearestNeighbours.of(layout.vectorIndex(path.index()), topN)),
+          Objects.requireNonNull(NearestNeighbours.of(layout.indexNumbered(path.index()), topN)),
           access,
           context,
           counts.scan(layout, path.index(), false, 1, access),
-          () -> open(access, paths(access).getFirst().inAnyOrder(), pushdown, context));
+          () -> open(access, AccessPathEnumerator.cheapest(this, access), pushdown, context));
     }
-    IndexLayout index = scannedIndex(layout, path);
-    IndexMatch match = match(index, Comparison.among(access.conditions()));
+    IndexLayout index = layout.indexed().scannedIndex(path.index());
+    IndexMatch match = index.match(Comparison.among(access.conditions()));
     KeysetBound keyset = KeysetBound.of(match, access.conditions());
     KeyRanges keys = KeyRanges.of(match, keyset, context);
     List<KeyRange> ranges = keys.ranges();
@@ -514,7 +284,8 @@ public final class TableReader implements Tables {
     Function<StorageTransaction, EntrySource> byTerms =
         scan == null
             ? null
-            : scan.rows(ranges, rowsMax, termSearchCostLimit(scan, access, inAnyOrder), context);
+            : Postings.opener(
+                scan, ranges, rowsMax, termSearchCostLimit(scan, access, inAnyOrder), context);
     ScanCounter counter =
         counts.scan(
             layout, path.index(), match.isUnbounded() && keyset == null, ranges.size(), access);

@@ -63,7 +63,7 @@ final class TableRowLocker implements RowLocker {
     this.lock = Objects.requireNonNull(access.lock());
     this.readCommitted = readCommitted;
     this.outputs = access.relation().outputs();
-    this.needed = TableReader.neededColumns(access);
+    this.needed = access.neededColumns();
     layout.rows().parts().forEach(part -> needed.add(part.ordinal()));
     this.decoder =
         new RowDecoder(

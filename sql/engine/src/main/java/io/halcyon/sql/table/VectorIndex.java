@@ -4,12 +4,11 @@ import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ValueCodec;
-import io.halcyon.sql.catalog.OperatorClass;
 import io.halcyon.sql.catalog.VectorIndexOptions;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.index.IndexLayout;
 import io.halcyon.sql.storage.KeyLoad;
-import io.halcyon.sql.table.TableLayout.IndexLayout;
 import io.halcyon.sql.value.DenseVector;
 import io.halcyon.sql.value.VectorDistance;
 import java.nio.ByteBuffer;
@@ -45,21 +44,17 @@ final class VectorIndex {
     return Objects.requireNonNull(layout.index().vector());
   }
 
-  VectorDistance distance() {
-    OperatorClass operators = Objects.requireNonNull(layout.index().parts().getFirst().terms());
-    return Objects.requireNonNull(operators.distance());
-  }
-
   /// Returns the point that represents a vector in clustering. For the cosine distance it is
   /// normalized.
   DenseVector point(DenseVector vector) {
-    return distance() == VectorDistance.COSINE ? vector.normalized() : vector;
+    return layout.distance() == VectorDistance.COSINE ? vector.normalized() : vector;
   }
 
   /// Returns the numbers of all lists in the order in which a search reads them.
   int[] probeOrder(Centroids centroids, DenseVector query) {
     return centroids.ranked(
-        point(query), distance() == VectorDistance.COSINE ? VectorDistance.L2 : distance());
+        point(query),
+        layout.distance() == VectorDistance.COSINE ? VectorDistance.L2 : layout.distance());
   }
 
   KeyRange list(int number) {

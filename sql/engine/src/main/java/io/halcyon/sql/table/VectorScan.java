@@ -13,6 +13,7 @@ import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.BatchSources;
 import io.halcyon.sql.fragment.RankedPage;
+import io.halcyon.sql.index.NearestNeighbours;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
@@ -58,7 +59,7 @@ final class VectorScan implements BatchSource {
     this.transaction = transaction;
     this.table = table;
     this.search = search;
-    this.index = search.index();
+    this.index = table.vectorIndex(search.index().index().number());
     this.access = access;
     this.context = context;
     this.exact = exact;
@@ -163,8 +164,7 @@ final class VectorScan implements BatchSource {
 
   /// Returns the requested columns of the candidates that satisfy the predicates.
   private List<Batch> matching(Batch candidates) {
-    if (access.conditions().isEmpty()
-        && TableReader.coversColumns(index.layout().entries(), TableReader.neededColumns(access))) {
+    if (access.conditions().isEmpty() && index.layout().entries().covers(access.neededColumns())) {
       return List.of(
           new Batch(candidates.size(), Lists.map(access.columns(), candidates.columns()::get)));
     }

@@ -6,7 +6,7 @@ import java.util.List;
 /// One way to execute a `TableAccess`.
 ///
 /// @param name the display name: `Seq Scan`, `Index Scan using t_pkey`, ...
-/// @param index the number of the index that is read; only the table layer interprets it
+/// @param index the number of the index that is read
 /// @param reverse whether the index is read backwards
 /// @param rows the estimated number of rows returned
 /// @param cost the estimated cost, in units of about one sequentially read row

@@ -1,33 +1,22 @@
 package io.halcyon.sql.access;
 
-import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.TableAccess;
-import io.halcyon.sql.bound.TopN;
+import io.halcyon.sql.catalog.PartitionScheme;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.index.IndexedTable;
 import io.halcyon.sql.statistics.TableProfile;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// What the optimizer may ask about tables. No method reads a row.
-
 public interface TableMetadata {
   /// Returns the keys and statistics of a stored table.
   TableProfile profile(RelationDescriptor relation);
 
-  /// Returns the ways to do an access, the cheapest first; at least one.
-  List<AccessPath> paths(TableAccess access);
+  /// Returns the indexes and the partition key of a stored table.
+  IndexedTable indexes(RelationDescriptor relation);
 
-  /// Returns the path by a vector index to the approximately first rows of a stored table; null if
-  /// no index has that order.
-  default @Nullable AccessPath nearestPath(TableAccess access, TopN topN) {
-    return null;
-  }
-
-  /// Returns which of an access's conditions bound what is read; the others are checked on each
-  /// row.
-  ///
-  /// @param path one of {@link #paths} for this access
-  List<BoundExpression> bounding(TableAccess access, AccessPath path);
+  /// Returns the direct partitions of a partitioned table.
+  PartitionScheme partitions(TableDescriptor table);
 
   /// Returns whether it does no harm to read rows that are not wanted: who also writes may lose to
   /// a change of any of them.

@@ -1,14 +1,15 @@
 package io.halcyon.sql.access;
 
-import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.bound.TopN;
+import io.halcyon.sql.catalog.PartitionScheme;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
+import io.halcyon.sql.index.IndexedTable;
 import io.halcyon.sql.statistics.TableProfile;
 import io.halcyon.sql.value.BatchSource;
-import java.util.List;
 import java.util.function.DoublePredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -24,12 +25,12 @@ public interface Tables extends TableMetadata {
         }
 
         @Override
-        public List<AccessPath> paths(TableAccess access) {
+        public IndexedTable indexes(RelationDescriptor relation) {
           throw new IllegalStateException("there are no tables");
         }
 
         @Override
-        public List<BoundExpression> bounding(TableAccess access, AccessPath path) {
+        public PartitionScheme partitions(TableDescriptor table) {
           throw new IllegalStateException("there are no tables");
         }
 
@@ -41,7 +42,7 @@ public interface Tables extends TableMetadata {
 
   /// Reads.
   ///
-  /// @param path one of {@link #paths} for this access
+  /// @param path a path that {@link AccessPathEnumerator} returned for this access
   BatchSource open(TableAccess access, AccessPath path, EvaluationContext context);
 
   /// Like {@link #open}, for an access that does not lock; but ends early if it is told to.

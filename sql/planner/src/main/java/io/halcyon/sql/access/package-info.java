@@ -1,5 +1,7 @@
-/// How the executor reads tables: start with {@link io.halcyon.sql.access.Tables}. What a key or an
-/// index looks like is not known here.
+/// Access paths: the planner enumerates and costs them from {@link
+/// io.halcyon.sql.access.TableMetadata}, and the engine executes the chosen one behind {@link
+/// io.halcyon.sql.access.Tables}. Nothing here reads a row. Start with {@link
+/// io.halcyon.sql.access.AccessPathEnumerator}.
 @NullMarked
 package io.halcyon.sql.access;
 

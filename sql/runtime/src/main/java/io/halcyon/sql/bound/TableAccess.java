@@ -1,6 +1,8 @@
 package io.halcyon.sql.bound;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -63,5 +65,12 @@ public record TableAccess(
     public String words() {
       return strength.words();
     }
+  }
+
+  /// Returns the columns that are returned or that predicates use.
+  public Set<Integer> neededColumns() {
+    Set<Integer> needed = new HashSet<>(columns);
+    conditions.forEach(condition -> BoundTrees.addColumns(condition, needed));
+    return needed;
   }
 }

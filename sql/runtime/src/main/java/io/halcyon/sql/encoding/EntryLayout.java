@@ -19,6 +19,7 @@ import io.halcyon.sql.value.VectorBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -364,5 +365,14 @@ public final class EntryLayout {
       }
     }
     return -1;
+  }
+
+  /// Returns whether the entries contain all the given columns, so that no row has to be fetched.
+  public boolean covers(Set<Integer> ordinals) {
+    if (index().primary()) {
+      return true;
+    }
+    int width = table().columns().size();
+    return !Lists.any(ordinals, ordinal -> ordinal >= width || !holds(ordinal));
   }
 }

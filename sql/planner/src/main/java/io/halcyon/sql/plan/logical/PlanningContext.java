@@ -1,6 +1,7 @@
 package io.halcyon.sql.plan.logical;
 
 import io.halcyon.sql.access.AccessPath;
+import io.halcyon.sql.access.AccessPathEnumerator;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.Call;
 import io.halcyon.sql.bound.BoundExpression.Constant;
@@ -108,20 +109,19 @@ public final class PlanningContext {
       // The paths follow from the profile.
       var _ = profile(access.relation());
     }
-    return environment.tables().paths(access);
+    return AccessPathEnumerator.paths(environment.tables(), access);
   }
 
   /// Returns the path by a vector index, unless the session asks for exact searches.
   public @Nullable AccessPath nearestPath(TableAccess access, TopN topN) {
-    AccessPath path =
-        access.relation().kind().computed() ? null : environment.tables().nearestPath(access, topN);
+    AccessPath path = AccessPathEnumerator.nearestPath(environment.tables(), access, topN);
     return path != null && observe(now -> VectorSettings.usesIndexes(now.evaluation().session()))
         ? path
         : null;
   }
 
   public List<BoundExpression> bounding(TableAccess access, AccessPath path) {
-    return environment.tables().bounding(access, path);
+    return AccessPathEnumerator.boundingPredicates(environment.tables(), access, path);
   }
 
   public boolean takes(RowLock lock) {

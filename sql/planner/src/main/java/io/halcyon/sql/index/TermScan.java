@@ -1,22 +1,17 @@
-package io.halcyon.sql.table;
+package io.halcyon.sql.index;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
-import io.halcyon.sql.encoding.KeyRange;
-import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.storage.StorageTransaction;
-import io.halcyon.sql.table.TableLayout.IndexLayout;
 import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// An access path through an inverted index (docs/adr/0073). Rows are read as in a primary index
 /// scan, in its order and within its key bounds, but rows that lack the required terms are skipped.
 ///
 /// @param conditions at least one predicate
-record TermScan(IndexLayout index, List<TermCondition> conditions) {
+public record TermScan(IndexLayout index, List<TermCondition> conditions) {
   /// There are no statistics on terms, so this is PostgreSQL's default selectivity for equality.
-  static final double SELECTIVITY = 0.005;
+  public static final double SELECTIVITY = 0.005;
 
   /// The cost of a row on which a shard evaluates such predicates, relative to reading an entry.
   private static final double SHARD_ROW_COST = 0.25;
@@ -28,7 +23,7 @@ record TermScan(IndexLayout index, List<TermCondition> conditions) {
   private static final double COST_LIMIT_MIN = 8_000;
 
   /// Returns the scan through an index; null if the index serves none of the predicates.
-  static @Nullable TermScan of(IndexLayout index, List<BoundExpression> conditions) {
+  public static @Nullable TermScan of(IndexLayout index, List<BoundExpression> conditions) {
     List<TermCondition> served =
         index.index().inverted() && index.index().vector() == null
             ? TermCondition.among(conditions, index)
@@ -39,33 +34,10 @@ record TermScan(IndexLayout index, List<TermCondition> conditions) {
   /// Returns the cost after which a search falls back to scanning all remaining rows.
   ///
   /// @param rows the table's row count
-  double costLimit(double rows, boolean inAnyOrder) {
+  public double costLimit(double rows, boolean inAnyOrder) {
     // The similarity operator depends on a session setting, so shards cannot evaluate it.
     boolean atShards =
         inAnyOrder && !Lists.any(conditions, each -> each.kind() == TermCondition.Kind.IS_SIMILAR);
     return Math.max(COST_LIMIT_MIN, COST_LIMIT_FRACTION * rows * (atShards ? SHARD_ROW_COST : 1));
-  }
-
-  /// Returns a function that opens the scan in a transaction.
-  ///
-  /// @param ranges the ranges of the primary index
-  /// @param costLimit the cost after which the search falls back to a full scan
-  Function<StorageTransaction, EntrySource> rows(
-      List<KeyRange> ranges, long rowsMax, double costLimit, EvaluationContext context) {
-    TermSearch search = TermSearch.of(conditions, context);
-    if (search == null || ranges.isEmpty() || ranges.getFirst().end() == null) {
-      return in ->
-          new EntrySource(
-              in,
-              ranges,
-              new EntrySource.RangeReadOptions(false, rowsMax, Integer.MAX_VALUE),
-              null);
-    }
-    KeyRange within =
-        ranges.size() == 1
-            ? ranges.getFirst()
-            : new KeyRange(ranges.getFirst().start(), ranges.getLast().end(), null);
-    return in ->
-        EntrySource.of(in, new Postings(in, index.entries(), search, within, costLimit), rowsMax);
   }
 }

@@ -1,4 +1,4 @@
-package io.halcyon.sql.table;
+package io.halcyon.sql.encoding;
 
 import com.dynatrace.hash4j.hashing.HashStream64;
 import com.dynatrace.hash4j.hashing.Hasher64;
@@ -6,7 +6,6 @@ import com.dynatrace.hash4j.hashing.Hashing;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.sql.catalog.OperatorClass;
-import io.halcyon.sql.encoding.KeyColumns;
 import io.halcyon.sql.text.Trigrams;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Json;
@@ -20,12 +19,12 @@ import java.util.TreeSet;
 /// (docs/adr/0073). A term is a hash (XXH3, 64 bits) of an item and of the index part that it comes
 /// from. Rows are rechecked after they are found. **Terms are stored: the input of the hash must
 /// never change.** Owned by one thread.
-final class Terms {
+public final class Terms {
   /// The only term of a row that would have more than {@link #MAX} terms. Every search reads these
   /// rows.
-  static final long MANY = 0;
+  public static final long MANY = 0;
 
-  static final int MAX = 4_096;
+  public static final int MAX = 4_096;
 
   private static final Hasher64 XXH3 = Hashing.xxh3_64();
 
@@ -44,11 +43,11 @@ final class Terms {
   private final NavigableSet<Long> terms = new TreeSet<>();
 
   /// Returns the terms in key order. The set is incomplete if there are {@link #tooMany}.
-  NavigableSet<Long> all() {
+  public NavigableSet<Long> all() {
     return terms;
   }
 
-  boolean tooMany() {
+  public boolean tooMany() {
     return terms.size() > MAX;
   }
 
@@ -65,7 +64,7 @@ final class Terms {
   /// Adds the terms of a row's value.
   ///
   /// @param part the value's position among the parts of the index
-  void addOfRow(int part, OperatorClass operators, SqlType type, Object value) {
+  public void addOfRow(int part, OperatorClass operators, SqlType type, Object value) {
     switch (operators) {
       case JSONB_OPS -> {
         addScalars(part, (Json) value);
@@ -92,7 +91,7 @@ final class Terms {
   }
 
   /// Adds a term that is the same for all equal values.
-  void addValue(int part, SqlType type, Object value) {
+  public void addValue(int part, SqlType type, Object value) {
     HashStream64 hash = hash(part, VALUE);
     Object key = value instanceof Numeric ? value : KeyColumns.toKey(type.collated(null), value);
     // Texts and numbers are hashed directly, because they can be too long for the key encoding.
@@ -117,7 +116,7 @@ final class Terms {
   }
 
   /// A NULL element equals nothing, so it has no term.
-  void addElements(int part, SqlArray array) {
+  public void addElements(int part, SqlArray array) {
     for (Object element : array.elements()) {
       if (element != null) {
         addValue(part, array.elementType(), element);
@@ -125,26 +124,26 @@ final class Terms {
     }
   }
 
-  void addNoElements(int part) {
+  public void addNoElements(int part) {
     add(hash(part, NO_ELEMENTS).getAsLong());
   }
 
-  void addLexeme(int part, String lexeme) {
+  public void addLexeme(int part, String lexeme) {
     add(hash(part, LEXEME).putString(lexeme).getAsLong());
   }
 
   /// Adds no term if the lexeme is too short.
-  void addBeginning(int part, String lexeme) {
+  public void addBeginning(int part, String lexeme) {
     if (lexeme.length() >= BEGINNING_LENGTH) {
       add(hash(part, BEGINNING).putString(lexeme.substring(0, BEGINNING_LENGTH)).getAsLong());
     }
   }
 
-  void addText(int part, String text) {
+  public void addText(int part, String text) {
     Trigrams.ofText(text, trigram -> addTrigram(part, trigram));
   }
 
-  void addPattern(int part, String pattern) {
+  public void addPattern(int part, String pattern) {
     Trigrams.ofPattern(pattern, trigram -> addTrigram(part, trigram));
   }
 
@@ -153,7 +152,7 @@ final class Terms {
   }
 
   /// Adds a term for each string that the `?` operator finds in a document.
-  void addKeys(int part, Json json) {
+  public void addKeys(int part, Json json) {
     switch (json) {
       case Json.Members(var members) -> members.keySet().forEach(key -> addKey(part, key));
       case Json.Array(var elements) ->
@@ -165,13 +164,13 @@ final class Terms {
     }
   }
 
-  void addKey(int part, String key) {
+  public void addKey(int part, String key) {
     add(hash(part, KEY).putString(key).getAsLong());
   }
 
   /// Adds a term for each scalar of a document, combined with its path of object keys. Arrays on
   /// the path are ignored, so a document has the terms of every document that it contains.
-  void addScalars(int part, Json json) {
+  public void addScalars(int part, Json json) {
     addBelow(hash(part, PATH).getAsLong(), json);
   }
 

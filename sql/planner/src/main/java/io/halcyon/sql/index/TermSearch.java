@@ -1,6 +1,7 @@
-package io.halcyon.sql.table;
+package io.halcyon.sql.index;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.encoding.Terms;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.value.TsQuery;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// A search for the rows that have at least `needed` of the given terms.
 ///
 /// @param needed at least 1; greater than the number of terms if no row can match
-record TermSearch(List<Long> terms, int needed) {
+public record TermSearch(List<Long> terms, int needed) {
   /// Further required terms beyond this number eliminate too few rows to be worth reading.
   private static final int ALL_MAX = 32;
 
@@ -44,7 +45,7 @@ record TermSearch(List<Long> terms, int needed) {
 
   /// Returns a search that finds at least the rows that satisfy all predicates; null if there is
   /// none.
-  static @Nullable TermSearch of(List<TermCondition> conditions, EvaluationContext context) {
+  public static @Nullable TermSearch of(List<TermCondition> conditions, EvaluationContext context) {
     List<@Nullable TermSearch> searches = new ArrayList<>();
     conditions.forEach(condition -> searches.add(condition.search(context)));
     return both(searches);

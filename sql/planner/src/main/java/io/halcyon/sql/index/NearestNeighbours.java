@@ -1,14 +1,11 @@
-package io.halcyon.sql.table;
+package io.halcyon.sql.index;
 
-import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Comparison;
 import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.bound.TopN;
-import io.halcyon.sql.catalog.IndexDescriptor;
-import io.halcyon.sql.table.TableLayout.IndexLayout;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.DenseVector;
 import java.util.List;
@@ -19,15 +16,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param topN its first key is the distance; any other keys are columns stored in the index
 /// @param query the operand of the distance that is the same for all rows
-record NearestNeighbours(VectorIndex index, TopN topN, BoundExpression query) {
+public record NearestNeighbours(IndexLayout index, TopN topN, BoundExpression query) {
   /// Returns a search on the first applicable index; null if there is none.
-  static @Nullable NearestNeighbours of(TableLayout table, TableAccess access, TopN topN) {
+  public static @Nullable NearestNeighbours of(IndexedTable table, TableAccess access, TopN topN) {
     for (IndexLayout index : table.indexes()) {
       if (index.index().vector() != null
           && index.index().isPublic()
           && access.lock() == null
-          && TableReader.containsAllRows(index, access.conditions())) {
-        NearestNeighbours search = of(table.vectorIndex(index.index().number()), topN);
+          && index.containsAllRows(access.conditions())) {
+        NearestNeighbours search = of(index, topN);
         if (search != null) {
           return search;
         }
@@ -37,7 +34,7 @@ record NearestNeighbours(VectorIndex index, TopN topN, BoundExpression query) {
   }
 
   /// Returns null unless the index provides the order of the top-N.
-  static @Nullable NearestNeighbours of(VectorIndex index, TopN topN) {
+  public static @Nullable NearestNeighbours of(IndexLayout index, TopN topN) {
     if (topN.count() == 0 || topN.keys().isEmpty()) {
       return null;
     }
@@ -50,7 +47,7 @@ record NearestNeighbours(VectorIndex index, TopN topN, BoundExpression query) {
         || !topN.expressions().stream().skip(1).allMatch(key -> isCovered(key, index))) {
       return null;
     }
-    BoundExpression subject = Comparison.subject(index.layout().subjects().getFirst());
+    BoundExpression subject = Comparison.subject(index.subjects().getFirst());
     for (List<BoundExpression> operands : List.of(call.arguments(), call.arguments().reversed())) {
       if (Comparison.subject(operands.getFirst()).equals(subject)
           && Comparison.isFixed(operands.getLast())) {
@@ -60,33 +57,16 @@ record NearestNeighbours(VectorIndex index, TopN topN, BoundExpression query) {
     return null;
   }
 
-  private static boolean isCovered(BoundExpression key, VectorIndex index) {
+  private static boolean isCovered(BoundExpression key, IndexLayout index) {
     return key instanceof BoundExpression.Column column
         && column.levelsUp() == 0
-        && TableReader.coversColumns(index.layout().entries(), Set.of(column.index()));
+        && index.entries().covers(Set.of(column.index()));
   }
 
   /// Returns the top-N with the query vector as a constant, so that shards can evaluate it.
-  TopN withQueryVector(DenseVector value) {
+  public TopN withQueryVector(DenseVector value) {
     BoundExpression constant = new BoundExpression.Constant(query.at(), Types.VECTOR, -1, value);
     return topN.with(key ->
         BoundTrees.replaceChildren(key, operand -> operand.equals(query) ? constant : operand));
-  }
-
-  /// Returns the access path, costed for the default settings of `hnsw`.
-  ///
-  /// @param tableRows the estimated row count
-  AccessPath path(double tableRows) {
-    IndexDescriptor described = index.layout().index();
-    double cost =
-        Math.pow(tableRows, 0.75) * TableReader.SHARD_ROW_COST
-            + topN.count() * TableReader.entryCost(false);
-    return new AccessPath(
-        "Vector Index Scan using " + described.name(),
-        described.number(),
-        false,
-        topN.count(),
-        cost,
-        List.of());
   }
 }

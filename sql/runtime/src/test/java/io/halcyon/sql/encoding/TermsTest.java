@@ -1,4 +1,4 @@
-package io.halcyon.sql.table;
+package io.halcyon.sql.encoding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

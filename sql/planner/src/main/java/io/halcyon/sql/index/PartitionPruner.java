@@ -1,4 +1,4 @@
-package io.halcyon.sql.table;
+package io.halcyon.sql.index;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
 /// @param key the partition key, normalized by {@link Comparison#subject}
 /// @param context evaluates parameters and subqueries; null during planning, when only constants
 ///   are used
-record PartitionPruner(
+public record PartitionPruner(
     PartitionScheme scheme, List<BoundExpression> key, @Nullable EvaluationContext context) {
   private static final int COMBINATIONS_MAX = 10_000;
 
   /// Returns the positions of the remaining partitions in the scheme.
-  BitSet prune(List<BoundExpression> predicates) {
+  public BitSet prune(List<BoundExpression> predicates) {
     List<BoundExpression> conjuncts = new ArrayList<>();
     predicates.forEach(each -> flatten(each, conjuncts));
     BitSet found = byComparisons(Lists.filter(Comparison.among(conjuncts), this::isKnown));
@@ -59,7 +59,7 @@ record PartitionPruner(
     }
   }
 
-  boolean isKnown(Comparison comparison) {
+  public boolean isKnown(Comparison comparison) {
     return context != null
         || comparison.value() == null
         || comparison.value() instanceof BoundExpression.Constant
@@ -74,7 +74,7 @@ record PartitionPruner(
   }
 
   /// Returns whether a comparison restricts a part of the key.
-  boolean restricts(Comparison comparison, int part) {
+  public boolean restricts(Comparison comparison, int part) {
     SqlType type = scheme.types().get(part);
     return comparison.subject().equals(key.get(part))
         && comparison.kind() != Comparison.Kind.NOT_NULL
@@ -177,7 +177,7 @@ record PartitionPruner(
   /// Returns a function from a partition's position to its version of a predicate. A list of keys
   /// is split among the partitions, so that a lookup join does not probe every partition for every
   /// key.
-  IntFunction<BoundExpression> split(BoundExpression predicate) {
+  public IntFunction<BoundExpression> split(BoundExpression predicate) {
     Comparison in = Comparison.of(predicate);
     if (in == null
         || key.size() > 1

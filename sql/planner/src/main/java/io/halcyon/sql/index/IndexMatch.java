@@ -1,4 +1,4 @@
-package io.halcyon.sql.table;
+package io.halcyon.sql.index;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param equal the `=`, `IN` or `IS NULL` comparison of each leading part
 /// @param lower the lower bound or `IS NOT NULL` of the next part; null for none
 /// @param upper the upper bound of the next part; null for none
-record IndexMatch(
+public record IndexMatch(
     EntryLayout layout,
     List<Comparison> equal,
     @Nullable Comparison lower,
@@ -66,7 +66,7 @@ record IndexMatch(
   }
 
   /// Returns whether a comparison with a value of another type agrees with the key order of a part.
-  static boolean comparable(SqlType part, SqlType value) {
+  public static boolean comparable(SqlType part, SqlType value) {
     return part.equals(value)
         || (part.isInteger() && value.isInteger())
         || (isFloat(part) && isFloat(value))
@@ -97,7 +97,7 @@ record IndexMatch(
   }
 
   /// Returns the predicates that bound the keys.
-  List<BoundExpression> boundingPredicates(List<BoundExpression> conditions) {
+  public List<BoundExpression> boundingPredicates(List<BoundExpression> conditions) {
     List<BoundExpression> bounding = new ArrayList<>();
     for (BoundExpression condition : conditions) {
       Comparison comparison = Comparison.of(condition);
@@ -110,7 +110,7 @@ record IndexMatch(
   }
 
   /// Returns all comparisons that bound the keys.
-  List<Comparison> bounds() {
+  public List<Comparison> bounds() {
     List<Comparison> bounds = new ArrayList<>(equal);
     if (lower != null) {
       bounds.add(lower);
@@ -122,19 +122,19 @@ record IndexMatch(
   }
 
   /// Returns whether nothing bounds the keys.
-  boolean isUnbounded() {
+  public boolean isUnbounded() {
     return equal.isEmpty() && lower == null && upper == null;
   }
 
   /// Returns whether each combination of equality values matches at most one row.
-  boolean isUnique() {
+  public boolean isUnique() {
     return layout.index().alwaysUnique()
         && equal.size() == layout.parts().size()
         && !Lists.any(equal, point -> point.kind() == Comparison.Kind.IS_NULL);
   }
 
   /// Returns whether one shard has all the keys.
-  boolean isSingleShard() {
+  public boolean isSingleShard() {
     int from = layout.index().partFrom();
     int to = from + layout.index().partCount();
     if (equal.size() < to) {

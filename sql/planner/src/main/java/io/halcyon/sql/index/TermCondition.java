@@ -1,12 +1,12 @@
-package io.halcyon.sql.table;
+package io.halcyon.sql.index;
 
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.Comparison;
 import io.halcyon.sql.catalog.OperatorClass;
+import io.halcyon.sql.encoding.Terms;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.function.Operators;
-import io.halcyon.sql.table.TableLayout.IndexLayout;
 import io.halcyon.sql.text.Trigrams;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Json;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// that is constant during the scan.
 ///
 /// @param part the position of the expression among the index's parts
-record TermCondition(
+public record TermCondition(
     BoundExpression condition,
     int part,
     OperatorClass operators,

@@ -1,0 +1,279 @@
+package io.halcyon.sql.access;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.Comparison;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.bound.SortKey;
+import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.bound.TopN;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.encoding.EntryLayout;
+import io.halcyon.sql.encoding.EntryLayout.KeyPart;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.index.IndexLayout;
+import io.halcyon.sql.index.IndexMatch;
+import io.halcyon.sql.index.IndexedTable;
+import io.halcyon.sql.index.NearestNeighbours;
+import io.halcyon.sql.index.TermCondition;
+import io.halcyon.sql.index.TermScan;
+import io.halcyon.sql.statistics.Selectivity;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Enumerates and costs the ways to read a table: its primary index, and its ordered, inverted and
+/// vector indexes. It uses only descriptors and statistics. The optimizer chooses among the paths
+/// by the order and the number of rows that a plan needs. Stateless.
+public final class AccessPathEnumerator {
+  private static final Position NOWHERE = new Position(0);
+
+  /// The assumed size of a relation whose rows are computed, such as a system table.
+  private static final double COMPUTED_ROWS = 100;
+
+  private AccessPathEnumerator() {}
+
+  /// Returns the paths of an access, the cheapest first; at least one.
+  public static List<AccessPath> paths(TableMetadata tables, TableAccess access) {
+    if (access.relation().kind().computed()) {
+      double rows = COMPUTED_ROWS / (1 + access.conditions().size());
+      return List.of(new AccessPath("Seq Scan", 0, false, rows, COMPUTED_ROWS, List.of()));
+    }
+    IndexedTable table = tables.indexes(access.relation());
+    List<AccessPath> paths =
+        indexPaths(table, tables.profile(access.relation()).selectivity(), access);
+    return table.table().partitioned()
+        ? PartitionedPaths.of(table, tables.partitions(table.table())).adjust(paths, access)
+        : paths;
+  }
+
+  /// Returns the cheapest path for a scan that needs no plan and no order, such as that of a
+  /// constraint check.
+  public static AccessPath cheapest(TableMetadata tables, TableAccess access) {
+    return paths(tables, access).getFirst().inAnyOrder();
+  }
+
+  /// Returns the path for an unordered scan of one partition. A plan covers the partitioned table
+  /// as a whole, so the engine asks for this path when it reaches the partition, which may have
+  /// further indexes.
+  public static AccessPath cheapestInPartition(TableMetadata tables, TableAccess access) {
+    List<AccessPath> paths = paths(tables, access);
+    boolean atShards =
+        tables.readsFreely() && access.rowsMax() == Long.MAX_VALUE && !paths.getFirst().guessed();
+    return Collections.min(
+            paths,
+            Comparator.comparingDouble(each -> atShards ? each.costInAnyOrder() : each.cost()))
+        .inAnyOrder();
+  }
+
+  /// Returns the path through a vector index to the approximately first rows; null if no index has
+  /// that order. The cost assumes the default settings of `hnsw`.
+  public static @Nullable AccessPath nearestPath(
+      TableMetadata tables, TableAccess access, TopN topN) {
+    if (access.relation().kind().computed()) {
+      return null;
+    }
+    NearestNeighbours search =
+        NearestNeighbours.of(tables.indexes(access.relation()), access, topN);
+    if (search == null) {
+      return null;
+    }
+    IndexDescriptor index = search.index().index();
+    double cost =
+        Math.pow(tables.profile(access.relation()).rows(), 0.75) * AccessCosts.SHARD_ROW
+            + topN.count() * AccessCosts.entry(false);
+    return new AccessPath(
+        "Vector Index Scan using " + index.name(),
+        index.number(),
+        false,
+        topN.count(),
+        cost,
+        List.of());
+  }
+
+  /// Returns the predicates of an access that bound what a path reads. The others are only checked
+  /// on each row.
+  public static List<BoundExpression> boundingPredicates(
+      TableMetadata tables, TableAccess access, AccessPath path) {
+    if (access.relation().kind().computed()) {
+      return List.of();
+    }
+    IndexedTable table = tables.indexes(access.relation());
+    IndexMatch match =
+        table.scannedIndex(path.index()).match(Comparison.among(access.conditions()));
+    List<BoundExpression> bounding = new ArrayList<>(match.boundingPredicates(access.conditions()));
+    TermScan scan = TermScan.of(table.indexNumbered(path.index()), access.conditions());
+    if (scan != null) {
+      scan.conditions().stream()
+          .map(TermCondition::condition)
+          .filter(each -> !bounding.contains(each))
+          .forEach(bounding::add);
+    }
+    return bounding;
+  }
+
+  private static List<AccessPath> indexPaths(
+      IndexedTable table, Selectivity selectivity, TableAccess access) {
+    List<Comparison> comparisons = Comparison.among(access.conditions());
+    Set<Integer> needed = access.neededColumns();
+    double matching = selectivity.rows() * selectivity.ofConditions(access.conditions());
+    List<AccessPath> paths = new ArrayList<>();
+    // Inverted indexes come first, because their estimate also limits the rows of the other paths.
+    for (IndexLayout index : table.indexes()) {
+      TermScan scan = TermScan.of(index, access.conditions());
+      if (scan != null && isUsable(table, index, access)) {
+        IndexMatch keys = table.primary().match(comparisons);
+        double read = Math.max(1, estimateEntries(keys, selectivity) * TermScan.SELECTIVITY);
+        matching = Math.min(matching, read);
+        PathEstimate estimate = new PathEstimate(read, Math.max(1, matching), false, true);
+        paths.add(invertedScan(scan, keys, estimate, access));
+      }
+    }
+    for (IndexLayout index : table.indexes()) {
+      if (index.index().inverted() || !isUsable(table, index, access)) {
+        continue;
+      }
+      IndexMatch match = index.match(comparisons);
+      boolean covering = index.entries().covers(needed);
+      double read = estimateEntries(match, selectivity);
+      double rows = Math.min(read, Math.max(1, matching));
+      boolean guessed = !match.isUnique() && Lists.any(match.bounds(), selectivity::guesses);
+      addIndexScans(paths, index, match, new PathEstimate(read, rows, covering, guessed), access);
+      if (index.index().primary() && match.isUnique() && !paths.getLast().orderedPerValue()) {
+        break; // No other index beats a single-row lookup by primary key.
+      }
+    }
+    paths.sort(Comparator.comparingDouble(AccessPath::cost));
+    return paths;
+  }
+
+  /// A secondary index is usable if it is complete, has all wanted rows, and refers to them by keys
+  /// that are not outdated.
+  private static boolean isUsable(IndexedTable table, IndexLayout index, TableAccess access) {
+    return index.index().primary()
+        || (index.index().isPublic()
+            && !table.primary().entries().hasOutdatedKeys()
+            && index.containsAllRows(access.conditions()));
+  }
+
+  /// The row estimates of one access path.
+  ///
+  /// @param read how many entries are read
+  /// @param rows how many rows are returned
+  /// @param covering whether the index covers all needed columns
+  /// @param guessed whether `read` was estimated without statistics
+  private record PathEstimate(double read, double rows, boolean covering, boolean guessed) {}
+
+  private static void addIndexScans(
+      List<AccessPath> paths,
+      IndexLayout index,
+      IndexMatch match,
+      PathEstimate estimate,
+      TableAccess access) {
+    boolean covering = estimate.covering();
+    double cost =
+        AccessCosts.START
+            + (match.isSingleShard() ? 0 : AccessCosts.FAN_OUT)
+            + estimate.read() * AccessCosts.entry(covering);
+    boolean canPushDown = covering && access.lock() == null && !match.isUnique();
+    double atShards = canPushDown ? Math.max(0, estimate.read() - AccessCosts.LONG_ROWS) : 0;
+    double inAnyOrder = cost - atShards * (1 - AccessCosts.SHARD_ROW);
+    String name;
+    if (index.index().primary() && match.isUnbounded()) {
+      name = "Seq Scan";
+    } else {
+      name =
+          (covering && !index.index().primary() ? "Index Only Scan" : "Index Scan")
+              + " using "
+              + index.index().name();
+    }
+    int number = index.index().number();
+    boolean orderedPerValue = Lists.any(match.equal(), c -> c.kind() == Comparison.Kind.IN);
+    for (boolean reverse : new boolean[] {false, true}) {
+      List<SortKey> ordering = ordering(index.entries(), access.relation(), reverse);
+      if (!reverse || !ordering.isEmpty()) {
+        // A reverse scan costs slightly more, so that it is chosen only when needed.
+        paths.add(
+            new AccessPath(
+                name,
+                number,
+                reverse,
+                estimate.rows(),
+                reverse ? cost * 1.01 : cost,
+                reverse ? cost * 1.01 : inAnyOrder,
+                estimate.guessed(),
+                ordering,
+                orderedPerValue,
+                match.isSingleShard(),
+                match.isUnique(),
+                Long.MAX_VALUE));
+      }
+    }
+  }
+
+  /// @param keys the bounds on the primary key
+  private static AccessPath invertedScan(
+      TermScan scan, IndexMatch keys, PathEstimate estimate, TableAccess access) {
+    // The posting lists are read first, and then the rows.
+    double cost =
+        2 * AccessCosts.START
+            + (keys.isSingleShard() ? 0 : AccessCosts.FAN_OUT)
+            + estimate.read() * AccessCosts.entry(false);
+    return new AccessPath(
+        "Inverted Index Scan using " + scan.index().index().name(),
+        scan.index().index().number(),
+        false,
+        estimate.rows(),
+        cost,
+        cost,
+        true,
+        ordering(keys.layout(), access.relation(), false),
+        false,
+        keys.isSingleShard(),
+        false,
+        Long.MAX_VALUE);
+  }
+
+  /// Returns the estimated number of entries to read.
+  private static double estimateEntries(IndexMatch match, Selectivity selectivity) {
+    double all = selectivity.rows();
+    if (match.isUnique()) {
+      double points = 1;
+      for (Comparison point : match.equal()) {
+        points *= point.kind() == Comparison.Kind.IN ? Selectivity.length(point) : 1;
+      }
+      return Math.min(points, all);
+    }
+    return Math.max(1, all * selectivity.of(match.bounds()));
+  }
+
+  private static List<SortKey> ordering(
+      EntryLayout entries, RelationDescriptor relation, boolean reverse) {
+    List<SortKey> ordering = new ArrayList<>();
+    for (KeyPart part : entries.order()) {
+      if (part.ordinal() < 0 || part.type().hasOutdatedKeys()) {
+        break;
+      }
+      RelationDescriptor.Column column = relation.columns().get(part.ordinal());
+      ordering.add(
+          new SortKey(
+              BoundExpression.Relabel.collatingLike(
+                  part.type(),
+                  new BoundExpression.Column(
+                      NOWHERE,
+                      column.type(),
+                      column.modifier(),
+                      0,
+                      part.ordinal(),
+                      relation.name(),
+                      column.name())),
+              part.order().descending() != reverse,
+              (column.notNull() ? part.order().descending() : part.order().nullsFirst())
+                  != reverse));
+    }
+    return ordering;
+  }
+}

@@ -1,0 +1,76 @@
+package io.halcyon.sql.index;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.Comparison;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.OperatorClass;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.encoding.EntryLayout;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.value.VectorDistance;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// An index, with its expressions bound to the table's columns.
+///
+/// @param expressions the index parts that are expressions
+/// @param predicate the predicate of a partial index; null otherwise
+public record IndexLayout(
+    EntryLayout entries, List<BoundExpression> expressions, @Nullable BoundExpression predicate) {
+  public IndexDescriptor index() {
+    return entries.index();
+  }
+
+  /// Returns all index parts as expressions, including plain columns.
+  public List<BoundExpression> subjects() {
+    Iterator<BoundExpression> computed = expressions.iterator();
+    TableDescriptor table = entries.table();
+    List<BoundExpression> all = new ArrayList<>();
+    for (IndexDescriptor.Part part : index().parts()) {
+      ColumnDescriptor column = part.column() == 0 ? null : table.columnById(part.column());
+      all.add(
+          column == null
+              ? computed.next()
+              : new BoundExpression.Column(
+                  new Position(0),
+                  column.sqlType(),
+                  column.modifier(),
+                  0,
+                  table.ordinal(column.id()),
+                  "",
+                  ""));
+    }
+    return all;
+  }
+
+  /// Returns the comparisons that bound the keys of this index.
+  public IndexMatch match(List<Comparison> comparisons) {
+    return IndexMatch.of(entries, Lists.map(expressions, Comparison::subject), comparisons);
+  }
+
+  /// Returns whether the index contains all rows that satisfy the predicates. Only a partial index
+  /// may lack some.
+  public boolean containsAllRows(List<BoundExpression> conditions) {
+    if (predicate == null) {
+      return true;
+    }
+    Set<Object> known = new HashSet<>();
+    conditions.forEach(condition -> known.add(Comparison.meaning(condition)));
+    List<BoundExpression> wanted =
+        predicate instanceof BoundExpression.And(_, var operands) ? operands : List.of(predicate);
+    return wanted.stream().map(Comparison::meaning).allMatch(known::contains);
+  }
+
+  /// Returns the distance by which a vector index orders rows.
+  public VectorDistance distance() {
+    OperatorClass operators = Objects.requireNonNull(index().parts().getFirst().terms());
+    return Objects.requireNonNull(operators.distance());
+  }
+}
