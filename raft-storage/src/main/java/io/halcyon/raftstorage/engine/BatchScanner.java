@@ -24,14 +24,14 @@ final class BatchScanner {
   private final CachedRuns cachedRuns;
   private final GcHorizon horizon;
 
-  private final StoreWriter writer;
+  private final WriteWatermarks watermarks;
 
-  BatchScanner(Database database, NewestRows rows, GcHorizon horizon, StoreWriter writer) {
+  BatchScanner(Database database, NewestRows rows, GcHorizon horizon, WriteWatermarks watermarks) {
     this.database = database;
     this.rows = rows;
     this.cachedRuns = rows.cachedRuns();
     this.horizon = horizon;
-    this.writer = writer;
+    this.watermarks = watermarks;
   }
 
   /// @param examinedMax the page ends with the batch that reaches this many keys, visible or not
@@ -113,7 +113,7 @@ final class BatchScanner {
         Snapshot snapshot = database.snapshot();
         List<HistoryCursor> history = List.of();
         try {
-          if (readAt < writer.lastWrite(at, end)) {
+          if (readAt < watermarks.lastWrite(at, end)) {
             history = HistoryCursor.open(database, snapshot, range, examinedMax);
           }
           // Dropping SST files ignores snapshots, but does not affect open iterators.
@@ -133,7 +133,7 @@ final class BatchScanner {
     }
 
     private void scanNewest(Snapshot snapshot, byte[] end, CachedRuns.Watch watch) {
-      long deletion = Math.min(writer.maxDeletion(), readAt);
+      long deletion = Math.min(watermarks.maxDeletion(), readAt);
       shown = Math.max(shown, deletion);
       try (BoundedIterator iterator =
           new BoundedIterator(database, ColumnFamily.NEWEST, snapshot, at, end)) {
@@ -211,7 +211,7 @@ final class BatchScanner {
       try (NewestCursor newest =
           new NewestCursor(database, snapshot, range.start(), range.end(), false)) {
         newest.start();
-        return new RangeMerge(range, newest, history, writer.maxDeletion()).page();
+        return new RangeMerge(range, newest, history, watermarks.maxDeletion()).page();
       }
     }
 
@@ -225,7 +225,7 @@ final class BatchScanner {
         byte[] key = item.key();
         boolean more = visitor.add(key, key.length, item.value(), 0, item.value().length);
         if ((!more || i == items.size() - 1) && !visitor.take(visitor.finishBatch())) {
-          at = RangeMerge.successor(key);
+          at = Layout.successor(key);
           ended = true;
           return;
         }

@@ -21,18 +21,18 @@ import org.rocksdb.Snapshot;
 final class ChangeScanner {
   private final Database database;
   private final GcHorizon horizon;
-  private final StoreWriter writer;
+  private final WriteWatermarks watermarks;
 
-  ChangeScanner(Database database, GcHorizon horizon, StoreWriter writer) {
+  ChangeScanner(Database database, GcHorizon horizon, WriteWatermarks watermarks) {
     this.database = database;
     this.horizon = horizon;
-    this.writer = writer;
+    this.watermarks = watermarks;
   }
 
   ChangePage changes(byte[] start, byte @Nullable [] end, long afterTs, long upToTs, int limit) {
     horizon.check(afterTs);
     ChangeCollector collector = new ChangeCollector(afterTs, upToTs, limit);
-    if (afterTs >= upToTs || afterTs >= writer.lastWrite(start, end)) {
+    if (afterTs >= upToTs || afterTs >= watermarks.lastWrite(start, end)) {
       return collector.page();
     }
     if (end != null && Arrays.compareUnsigned(start, end) >= 0) {
@@ -57,7 +57,7 @@ final class ChangeScanner {
 
   ChangeSlice changesAt(byte[] start, byte @Nullable [] end, long timestamp, int keysMax) {
     horizon.check(timestamp - 1);
-    if (timestamp > writer.lastWrite(start, end)
+    if (timestamp > watermarks.lastWrite(start, end)
         || (end != null && Arrays.compareUnsigned(start, end) >= 0)) {
       return new ChangeSlice(List.of(), null);
     }
@@ -85,7 +85,7 @@ final class ChangeScanner {
       Predicate<byte[]> owns) {
     horizon.check(afterTs);
     if (afterTs >= upToTs
-        || afterTs >= writer.lastWrite(start, end)
+        || afterTs >= watermarks.lastWrite(start, end)
         || (end != null && Arrays.compareUnsigned(start, end) >= 0)) {
       return ChangeCheck.UNCHANGED;
     }

@@ -17,12 +17,12 @@ final class CheckpointFiles {
   private CheckpointFiles() {}
 
   /// Copies the store by hard links into `target`, which must not exist; RocksDB flushes first.
-  static Checkpoint create(Database database, StorageEnvironment environment, Path target) {
+  static Checkpoint create(Database database, RocksResources resources, Path target) {
     link(database, target);
     try {
       List<Path> files = list(target);
       // Entries may have been applied meanwhile, so read the applied position from the copy (S1).
-      AppliedPosition position = position(database.shard(), target, environment, false);
+      AppliedPosition position = position(database.shard(), target, resources, false);
       return new Checkpoint(position.term(), position.index(), files);
 
     } catch (HalcyonException e) {
@@ -57,8 +57,8 @@ final class CheckpointFiles {
   /// @param everyBlock whether to read all files and verify the checksum of each block
   /// @throws HalcyonException with `Corrupted` if anything is missing or damaged
   static AppliedPosition position(
-      ShardId shard, Path directory, StorageEnvironment environment, boolean everyBlock) {
-    try (Database copy = Database.openReadOnly(shard, directory, environment)) {
+      ShardId shard, Path directory, RocksResources resources, boolean everyBlock) {
+    try (Database copy = Database.openReadOnly(shard, directory, resources)) {
       if (everyBlock) {
         copy.rocks().verifyChecksum();
       }

@@ -74,14 +74,14 @@ final class Database implements AutoCloseable {
       ShardId shard,
       Path directory,
       StoreOptions options,
-      StorageEnvironment environment,
+      RocksResources resources,
       RocksDB rocks,
       List<ColumnFamilyHandle> handles) {
     this.shard = shard;
     this.directory = directory;
     this.options = options;
-    this.memtables = environment.memtables();
-    this.readPool = environment.readPool();
+    this.memtables = resources.memtables();
+    this.readPool = resources.readPool();
     this.rocks = rocks;
     this.handles = handles;
     Iterator<ColumnFamilyHandle> inOrder = handles.iterator();
@@ -90,7 +90,7 @@ final class Database implements AutoCloseable {
     }
   }
 
-  static Database open(ShardId shard, Path directory, StorageEnvironment environment) {
+  static Database open(ShardId shard, Path directory, RocksResources resources) {
     Mode mode;
     try {
       Files.createDirectories(directory);
@@ -101,8 +101,8 @@ final class Database implements AutoCloseable {
       throw new HalcyonException(
           new Failure.Unavailable("cannot open " + directory + ": " + e.getMessage()), e);
     }
-    Database database = open(shard, directory, environment, mode);
-    environment.memtables().add(database);
+    Database database = open(shard, directory, resources, mode);
+    resources.memtables().add(database);
     return database;
   }
 
@@ -125,13 +125,12 @@ final class Database implements AutoCloseable {
     return true;
   }
 
-  static Database openReadOnly(ShardId shard, Path directory, StorageEnvironment environment) {
-    return open(shard, directory, environment, Mode.READ_ONLY);
+  static Database openReadOnly(ShardId shard, Path directory, RocksResources resources) {
+    return open(shard, directory, resources, Mode.READ_ONLY);
   }
 
-  private static Database open(
-      ShardId shard, Path directory, StorageEnvironment environment, Mode mode) {
-    StoreOptions options = new StoreOptions(environment);
+  private static Database open(ShardId shard, Path directory, RocksResources resources, Mode mode) {
+    StoreOptions options = new StoreOptions(resources);
     options.database().setCreateIfMissing(mode == Mode.CREATE);
     List<ColumnFamilyHandle> handles = new ArrayList<>();
     try {
@@ -141,7 +140,7 @@ final class Database implements AutoCloseable {
                   options.database(), directory.toString(), options.descriptors(), handles)
               : RocksDB.open(
                   options.database(), directory.toString(), options.descriptors(), handles);
-      return new Database(shard, directory, options, environment, rocks, List.copyOf(handles));
+      return new Database(shard, directory, options, resources, rocks, List.copyOf(handles));
     } catch (RocksDBException e) {
       options.close();
       throw new HalcyonException(classify(shard, directory, e), e);

@@ -161,6 +161,11 @@ final class Layout {
     return key;
   }
 
+  /// Returns the smallest key after `key`.
+  static byte[] successor(byte[] key) {
+    return Arrays.copyOf(key, key.length + 1);
+  }
+
   static byte[] millisKey(long millis) {
     byte[] key = new byte[TIMESTAMP_BYTES];
     LONG.set(key, 0, millis);

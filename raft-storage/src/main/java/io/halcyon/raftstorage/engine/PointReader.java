@@ -2,7 +2,6 @@ package io.halcyon.raftstorage.engine;
 
 import io.halcyon.core.hlc.HlcTimestamp;
 import java.util.Arrays;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 
@@ -29,25 +28,13 @@ final class PointReader {
   private final NewestRows rows;
   private final HistoryLookup history;
   private final GcHorizon horizon;
+  private final WriteWatermarks watermarks;
 
-  /// The greatest timestamp that is in the store or about to be. It is raised before each write.
-  private final LongSupplier maxTimestamp;
-
-  /// The same for deletions only. If it is at or below the read timestamp, a key that is absent now
-  /// was absent then, and history need not be read.
-  private final LongSupplier maxDeletion;
-
-  PointReader(
-      Database database,
-      NewestRows rows,
-      GcHorizon horizon,
-      LongSupplier maxTimestamp,
-      LongSupplier maxDeletion) {
+  PointReader(Database database, NewestRows rows, GcHorizon horizon, WriteWatermarks watermarks) {
     this.rows = rows;
     this.history = new HistoryLookup(database);
     this.horizon = horizon;
-    this.maxTimestamp = maxTimestamp;
-    this.maxDeletion = maxDeletion;
+    this.watermarks = watermarks;
   }
 
   /// Returns the newest version, expired or not. Costs at most one native call.
@@ -105,7 +92,7 @@ final class PointReader {
     if (newest != null && newest.timestamp() <= readAt) {
       return present(newest, readAt);
     }
-    long deletion = maxDeletion.getAsLong();
+    long deletion = watermarks.maxDeletion();
     boolean absentSince = newest == null && deletion <= readAt;
     if (absentSince && (deletion == 0 || exactFrom == KeyState.NEVER_EXACT)) {
       return new KeyState(deletion, null);
@@ -142,14 +129,14 @@ final class PointReader {
     if (newest >= 0) {
       return newest > ts ? newest : 0;
     }
-    if (maxDeletion.getAsLong() <= ts) {
+    if (watermarks.maxDeletion() <= ts) {
       return 0;
     }
     // The key is absent, so the last write that superseded a version, if any, was a deletion.
     long last = 0;
     long from = ts;
     while (true) {
-      HistoryEntry entry = history.firstSupersededAfter(key, from, maxTimestamp.getAsLong());
+      HistoryEntry entry = history.firstSupersededAfter(key, from, watermarks.maxTimestamp());
       if (entry == null) {
         horizon.check(ts);
         return last;
@@ -161,8 +148,8 @@ final class PointReader {
 
   /// @param absent whether the key has no newest version
   private @Nullable Version superseded(byte[] key, long readAt, boolean absent) {
-    long max = maxTimestamp.getAsLong();
-    if (readAt >= max || (absent && readAt >= maxDeletion.getAsLong())) {
+    long max = watermarks.maxTimestamp();
+    if (readAt >= max || (absent && readAt >= watermarks.maxDeletion())) {
       return null;
     }
     HistoryEntry entry = history.firstSupersededAfter(key, readAt, max);

@@ -61,7 +61,7 @@ final class PurgeRanges {
     TokenSet tokens = TokenSet.decode(value);
     byte[] last = new byte[value.remaining()];
     value.get(last);
-    try (BoundedIterator records = open(family, first, RangeMerge.successor(last))) {
+    try (BoundedIterator records = open(family, first, Layout.successor(last))) {
       for (boolean valid = records.seekToFirst(); valid; valid = records.next()) {
         if (tokens.contains(token(family, records))) {
           remove.accept(records.key());

@@ -42,7 +42,7 @@ final class RangeMerge {
       byte[] following = advance(key);
       examined++;
       if (following != null && full(examined)) {
-        return finish(range.reverse() ? key : successor(key));
+        return finish(range.reverse() ? key : Layout.successor(key));
       }
       key = following;
     }
@@ -127,9 +127,5 @@ final class RangeMerge {
       }
     }
     return nextKey();
-  }
-
-  static byte[] successor(byte[] key) {
-    return Arrays.copyOf(key, key.length + 1);
   }
 }

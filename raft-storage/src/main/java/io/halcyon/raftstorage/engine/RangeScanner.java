@@ -19,12 +19,12 @@ final class RangeScanner {
 
   private final Database database;
   private final GcHorizon horizon;
-  private final StoreWriter writer;
+  private final WriteWatermarks watermarks;
 
-  RangeScanner(Database database, GcHorizon horizon, StoreWriter writer) {
+  RangeScanner(Database database, GcHorizon horizon, WriteWatermarks watermarks) {
     this.database = database;
     this.horizon = horizon;
-    this.writer = writer;
+    this.watermarks = watermarks;
   }
 
   /// Returns one page. If many keys were skipped, the page may be short or empty and still have a
@@ -41,7 +41,7 @@ final class RangeScanner {
         // than the read.
         if (isCurrent(range)) {
           newest.start();
-          return new RangeMerge(range, newest, List.of(), writer.maxDeletion()).page();
+          return new RangeMerge(range, newest, List.of(), watermarks.maxDeletion()).page();
         }
       }
     }
@@ -49,7 +49,7 @@ final class RangeScanner {
   }
 
   private boolean isCurrent(ScanRange range) {
-    return range.readAt() >= writer.lastWrite(range.start(), range.end());
+    return range.readAt() >= watermarks.lastWrite(range.start(), range.end());
   }
 
   private ScanPage scanHistory(ScanRange range) {
@@ -61,7 +61,7 @@ final class RangeScanner {
       history = HistoryCursor.open(database, snapshot, range, Math.min(range.limit(), PASSED_MAX));
       // Dropping SST files ignores snapshots, but does not affect open iterators.
       horizon.check(range.readAt());
-      return new RangeMerge(range, newest, history, writer.maxDeletion()).page();
+      return new RangeMerge(range, newest, history, watermarks.maxDeletion()).page();
     } finally {
       history.forEach(HistoryCursor::close);
       database.release(snapshot);

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// **Failures**: every method throws {@link HalcyonException}: `Unavailable` when closed,
 /// `Corrupted` when stored bytes are damaged or unreadable, and `Unavailable` for other I/O errors.
 /// After `Corrupted` or a failed write, every call throws the same failure.
-public final class ShardStore implements AutoCloseable {
+public final class ShardStore implements SstWriter, AutoCloseable {
   private final ShardId shard;
   private final StorageEnvironment environment;
   private final Database database;
@@ -44,6 +44,7 @@ public final class ShardStore implements AutoCloseable {
   private final GcHorizon horizon;
   private final NewestRows rows;
   private final StoreWriter writer;
+  private final WriteWatermarks watermarks;
   private final OutcomeFilter outcomes;
   private final AttemptFilter attempts;
   private final PointReader points;
@@ -70,11 +71,11 @@ public final class ShardStore implements AutoCloseable {
     this.outcomes = new OutcomeFilter(database);
     this.attempts = new AttemptFilter(database);
     this.writer = new StoreWriter(database, rows, outcomes, attempts, environment.recentWrites());
-    this.points =
-        new PointReader(database, rows, horizon, writer::maxTimestamp, writer::maxDeletion);
-    this.ranges = new RangeScanner(database, horizon, writer);
-    this.batchScanner = new BatchScanner(database, rows, horizon, writer);
-    this.changes = new ChangeScanner(database, horizon, writer);
+    this.watermarks = writer.watermarks();
+    this.points = new PointReader(database, rows, horizon, watermarks);
+    this.ranges = new RangeScanner(database, horizon, watermarks);
+    this.batchScanner = new BatchScanner(database, rows, horizon, watermarks);
+    this.changes = new ChangeScanner(database, horizon, watermarks);
     this.exports = new ExportScanner(database, horizon);
     this.records = new RecordScanner(database, points);
     this.byToken = new TokenRecords(database);
@@ -84,7 +85,7 @@ public final class ShardStore implements AutoCloseable {
 
   /// Opens or creates the store in `directory`.
   public static ShardStore open(ShardId shard, Path directory, StorageEnvironment environment) {
-    Database database = Database.open(shard, directory, environment);
+    Database database = Database.open(shard, directory, environment.rocks());
     try {
       return new ShardStore(shard, database, environment);
     } catch (RuntimeException | Error e) {
@@ -99,7 +100,7 @@ public final class ShardStore implements AutoCloseable {
   /// @throws HalcyonException with `Corrupted` if anything is missing or damaged
   public static AppliedPosition verify(
       ShardId shard, Path directory, StorageEnvironment environment) {
-    return CheckpointFiles.position(shard, directory, environment, true);
+    return CheckpointFiles.position(shard, directory, environment.rocks(), true);
   }
 
   public ShardId shard() {
@@ -124,7 +125,8 @@ public final class ShardStore implements AutoCloseable {
     return guarded(() -> SstBuilder.supersedesAny(database, new SortedPairs(pairs)));
   }
 
-  void writeSst(SortedPairs pairs, long timestamp, Path target) throws IOException {
+  @Override
+  public void writeSst(SortedPairs pairs, long timestamp, Path target) throws IOException {
     gate.enter();
     try {
       SstBuilder.write(database, pairs, timestamp, target);
@@ -188,12 +190,12 @@ public final class ShardStore implements AutoCloseable {
   /// Returns the greatest timestamp of any version or deletion; reads at or above it never touch
   /// history.
   public long maxTimestamp() {
-    return writer.maxTimestamp();
+    return watermarks.maxTimestamp();
   }
 
   /// Returns an upper bound on the timestamps of all deletions.
   public long maxDeletion() {
-    return writer.maxDeletion();
+    return watermarks.maxDeletion();
   }
 
   /// Returns the GC horizon, below which reads are refused.
@@ -266,7 +268,7 @@ public final class ShardStore implements AutoCloseable {
       boolean unwritten =
           key.length >= StoredKey.SQL_PREFIX_BYTES
               && key[0] == StoredKey.SQL
-              && writer.lastWrite(key, RangeMerge.successor(key)) <= ts;
+              && watermarks.lastWrite(key, Layout.successor(key)) <= ts;
       return unwritten ? 0 : points.lastWriteAfter(key, ts);
     });
   }
@@ -409,7 +411,7 @@ public final class ShardStore implements AutoCloseable {
     TokenWriteTracker tracker = new TokenWriteTracker(tokens);
     writer.startTracking(tracker);
     // Take the bounds after tracking has started, so that every record outside them is tracked.
-    tracker.initialBounds(guarded(() -> CopyBounds.of(database, writer.maxTimestamp())));
+    tracker.initialBounds(guarded(() -> CopyBounds.of(database, watermarks.maxTimestamp())));
     return tracker;
   }
 
@@ -523,7 +525,7 @@ public final class ShardStore implements AutoCloseable {
   public Checkpoint checkpoint(Path target) {
     return guarded(() -> {
       writer.flush();
-      return CheckpointFiles.create(database, environment, target);
+      return CheckpointFiles.create(database, environment.rocks(), target);
     });
   }
 
@@ -540,7 +542,17 @@ public final class ShardStore implements AutoCloseable {
   }
 
   public StoreStats stats() {
-    return guarded(() -> StoreProperties.stats(database, writer, horizon));
+    return guarded(() ->
+        new StoreStats(
+            database.property(ColumnFamily.NEWEST, StoreProperties.KEYS),
+            database.property(StoreProperties.LIVE_BYTES),
+            database.property(StoreProperties.SST_BYTES),
+            database.property(StoreProperties.MEMTABLE_BYTES),
+            database.property(ColumnFamily.HISTORY, StoreProperties.SST_BYTES)
+                + database.property(ColumnFamily.HISTORY, StoreProperties.MEMTABLE_BYTES),
+            appliedIndex(),
+            durableIndex(),
+            horizon.get()));
   }
 
   /// Returns the approximate size of the newest versions of a range, in files and memtables.

@@ -7,7 +7,7 @@ import java.util.Collections;
 import java.util.List;
 
 /// The key-value pairs of a load in key order. For duplicate keys, the last pair wins. Immutable.
-final class SortedPairs {
+public final class SortedPairs {
   /// The location of a pair in the buffer. Its value follows its key.
   record Pair(int keyOffset, int keyLength, int valueLength) {
     int valueOffset() {

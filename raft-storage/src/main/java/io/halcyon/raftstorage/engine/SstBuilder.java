@@ -18,11 +18,7 @@ final class SstBuilder {
   static boolean supersedesAny(Database database, SortedPairs sorted) {
     try (var range =
         new BoundedIterator(
-            database,
-            ColumnFamily.NEWEST,
-            null,
-            sorted.first(),
-            RangeMerge.successor(sorted.last()))) {
+            database, ColumnFamily.NEWEST, null, sorted.first(), Layout.successor(sorted.last()))) {
       return range.seekToFirst()
           && sorted.pairs().stream()
               .anyMatch(pair -> database.get(ColumnFamily.NEWEST, sorted.key(pair)) != null);

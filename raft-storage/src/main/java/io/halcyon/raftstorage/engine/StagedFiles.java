@@ -104,11 +104,11 @@ public final class StagedFiles implements AutoCloseable {
   /// Builds a durable file with versions of `pairs` at `timestamp`.
   ///
   /// @param pairs at least one, in the layout of `PairWriter`; the last of equal keys counts
-  public Ingestion build(ShardStore store, byte[] pairs, long timestamp) throws IOException {
+  public Ingestion build(SstWriter writer, byte[] pairs, long timestamp) throws IOException {
     var sorted = new SortedPairs(pairs);
     Path partial = newPartial();
     try {
-      store.writeSst(sorted, timestamp, partial);
+      writer.writeSst(sorted, timestamp, partial);
       SstFile file = SstFile.of(Randomness.identity(), ByteBuffer.wrap(readAll(partial)));
       publish(partial, file);
       return new Ingestion(file, timestamp, sorted.first(), sorted.last());

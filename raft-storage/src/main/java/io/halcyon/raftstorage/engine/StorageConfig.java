@@ -28,7 +28,8 @@ public record StorageConfig(
     long compactionBytesPerSecond,
     int backgroundJobs,
     int openFilesMax,
-    boolean statistics) {
+    boolean statistics)
+    implements RocksSettings {
   private static final long MIB = 1024 * 1024;
 
   public static final StorageConfig DEFAULT =

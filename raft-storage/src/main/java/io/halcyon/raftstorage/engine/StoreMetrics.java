@@ -49,7 +49,7 @@ public final class StoreMetrics {
             "halcyon.storage.reads.blocking", environment, StorageEnvironment::blockingReads)
         .description("Gets and iterators that were allowed to wait for the disk")
         .register(registry);
-    Gauge.builder("halcyon.storage.reads.queued", environment.readPool(), ReadPool::queued)
+    Gauge.builder("halcyon.storage.reads.queued", environment.rocks().readPool(), ReadPool::queued)
         .description("Reads waiting for a thread of the read pool")
         .register(registry);
     Gauge.builder("halcyon.storage.scans.used", environment.scans(), ScanCache::bytes)
@@ -93,7 +93,8 @@ public final class StoreMetrics {
 
   private void counter(
       StorageEnvironment environment, String name, @Nullable String unit, TickerType ticker) {
-    FunctionCounter.builder("halcyon.storage." + name, environment, shared -> shared.ticker(ticker))
+    FunctionCounter.builder(
+            "halcyon.storage." + name, environment, shared -> shared.rocks().ticker(ticker))
         .baseUnit(unit)
         .register(registry);
   }

@@ -71,17 +71,17 @@ final class StoreOptions implements AutoCloseable {
   private final Map<ColumnFamily, ColumnFamilyOptions> families = new EnumMap<>(ColumnFamily.class);
   private final List<AutoCloseable> owned = new ArrayList<>();
 
-  StoreOptions(StorageEnvironment environment) {
-    StorageConfig config = environment.config();
+  StoreOptions(RocksResources resources) {
+    RocksSettings settings = resources.settings();
     database = own(new DBOptions());
     database
         .setCreateMissingColumnFamilies(true)
         .setAtomicFlush(true)
         .setParanoidChecks(true)
-        .setMaxOpenFiles(config.openFilesMax())
-        .setMaxBackgroundJobs(config.backgroundJobs())
-        .setMaxSubcompactions(Math.max(1, config.backgroundJobs() / 4))
-        .setDelayedWriteRate(DELAYED_BYTES_PER_SECOND_PER_JOB * config.backgroundJobs())
+        .setMaxOpenFiles(settings.openFilesMax())
+        .setMaxBackgroundJobs(settings.backgroundJobs())
+        .setMaxSubcompactions(Math.max(1, settings.backgroundJobs() / 4))
+        .setDelayedWriteRate(DELAYED_BYTES_PER_SECOND_PER_JOB * settings.backgroundJobs())
         .setBytesPerSync(MIB)
         .setMaxManifestFileSize(MANIFEST_BYTES)
         .setManifestPreallocationSize(64 * KIB)
@@ -93,13 +93,13 @@ final class StoreOptions implements AutoCloseable {
         // Only the apply thread writes, so support for concurrent writers is pure overhead.
         .setAllowConcurrentMemtableWrite(false)
         .setEnableWriteThreadAdaptiveYield(false);
-    environment.shareWith(database);
+    resources.shareWith(database);
     // Randomize the size. Replicas get the same writes, so with equal sizes all would flush and
     // compact at the same time, and no quorum would be fast.
-    long most = config.shardWriteBufferBytes();
+    long most = settings.shardWriteBufferBytes();
     long writeBuffer = most - Randomness.unseeded().nextLong(most / 3);
     for (ColumnFamily family : ColumnFamily.values()) {
-      families.put(family, own(familyOptions(family, writeBuffer, environment)));
+      families.put(family, own(familyOptions(family, writeBuffer, resources)));
     }
   }
 
@@ -137,9 +137,9 @@ final class StoreOptions implements AutoCloseable {
   }
 
   private ColumnFamilyOptions familyOptions(
-      ColumnFamily family, long writeBuffer, StorageEnvironment environment) {
+      ColumnFamily family, long writeBuffer, RocksResources resources) {
     boolean small = family.access() == ColumnFamily.Access.SMALL;
-    long memtableBytes = environment.config().shardWriteBufferBytes();
+    long memtableBytes = resources.settings().shardWriteBufferBytes();
     ColumnFamilyOptions options =
         family == ColumnFamily.OUTCOMES ? insertedInOrder() : compactedOnDeletion(family);
     options
@@ -153,7 +153,7 @@ final class StoreOptions implements AutoCloseable {
         .setMaxBytesForLevelBase(Math.max(8 * memtableBytes, 64 * MIB))
         .setLevelCompactionDynamicLevelBytes(true)
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
-        .setTableFormatConfig(table(family, environment));
+        .setTableFormatConfig(table(family, resources));
     if (family.access() == ColumnFamily.Access.POINT) {
       // Each write looks up its own request id, which is normally absent. The filter skips the
       // memtable search and cuts that cost to a third.
@@ -210,10 +210,10 @@ final class StoreOptions implements AutoCloseable {
     return new ColumnFamilyOptions(options);
   }
 
-  private BlockBasedTableConfig table(ColumnFamily family, StorageEnvironment environment) {
+  private BlockBasedTableConfig table(ColumnFamily family, RocksResources resources) {
     BlockBasedTableConfig table =
         new BlockBasedTableConfig()
-            .setBlockCache(environment.cache())
+            .setBlockCache(resources.cache())
             .setBlockSize(family.access() == ColumnFamily.Access.POINT ? 8 * KIB : 16 * KIB)
             .setFormatVersion(6)
             // Indexes and filters count against the cache, or memory would have no bound.

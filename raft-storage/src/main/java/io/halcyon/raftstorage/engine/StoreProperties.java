@@ -34,17 +34,4 @@ final class StoreProperties {
               SizeApproximationFlag.INCLUDE_MEMTABLES)[0];
     }
   }
-
-  static StoreStats stats(Database database, StoreWriter writer, GcHorizon horizon) {
-    return new StoreStats(
-        database.property(ColumnFamily.NEWEST, KEYS),
-        database.property(LIVE_BYTES),
-        database.property(SST_BYTES),
-        database.property(MEMTABLE_BYTES),
-        database.property(ColumnFamily.HISTORY, SST_BYTES)
-            + database.property(ColumnFamily.HISTORY, MEMTABLE_BYTES),
-        writer.applied().index(),
-        writer.durable().index(),
-        horizon.get());
-  }
 }

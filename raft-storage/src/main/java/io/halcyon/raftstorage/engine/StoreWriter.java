@@ -20,7 +20,7 @@ final class StoreWriter {
   private final NewestRows rows;
   private final OutcomeFilter outcomes;
   private final AttemptFilter attempts;
-  private final PrefixTimestamps prefixes;
+  private final WriteWatermarks watermarks;
   private final RecentWrites recent;
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -39,14 +39,6 @@ final class StoreWriter {
 
   private volatile AppliedState applied;
   private volatile AppliedPosition durable;
-
-  /// Raised before a write, whereas {@link #applied} is updated after it. A reader that reads this
-  /// field after reading the store gets an upper bound on the timestamps that it has seen.
-  private volatile long maxTimestamp;
-
-  /// An upper bound on the timestamps of all deletions, raised like {@link #maxTimestamp}. It is
-  /// not persisted: after opening, it starts at the greatest timestamp of any write.
-  private volatile long maxDeletion;
 
   private volatile long forgottenBeforeMillis;
 
@@ -75,9 +67,7 @@ final class StoreWriter {
     AppliedState state = record == null ? AppliedState.NONE : AppliedState.decode(record);
     applied = state;
     durable = state.position();
-    maxTimestamp = state.maxTimestamp();
-    maxDeletion = state.maxTimestamp();
-    prefixes = new PrefixTimestamps(state.maxTimestamp());
+    watermarks = new WriteWatermarks(state.maxTimestamp());
     forgottenBeforeMillis = storedDedupHorizon(database);
     recordedIndex = state.index();
     recent = budget.open(state.maxTimestamp());
@@ -95,17 +85,8 @@ final class StoreWriter {
     return durable;
   }
 
-  long maxTimestamp() {
-    return maxTimestamp;
-  }
-
-  /// As {@link #maxTimestamp}, for a range.
-  long lastWrite(byte[] start, byte @Nullable [] end) {
-    return Math.min(maxTimestamp, prefixes.lastWrite(start, end));
-  }
-
-  long maxDeletion() {
-    return maxDeletion;
+  WriteWatermarks watermarks() {
+    return watermarks;
   }
 
   long forgottenBeforeMillis() {
@@ -139,14 +120,13 @@ final class StoreWriter {
       try {
         batch.reset();
         if (ingestion != null) {
-          maxTimestamp = after.maxTimestamp();
-          prefixes.raise(entry, summary.timestamp());
+          watermarks.raise(entry, summary.timestamp(), 0);
           rows.invalidateRange(ingestion.first(), ingestion.last());
           // A token move tracks writes through the batch, so the file must not be linked during a
           // move.
           SstIngester.apply(database, ingestion.file(), tracker == null, batch);
         }
-        applier(entry).build(entry, before.maxTimestamp(), maxDeletion);
+        applier(entry).build(entry, before.maxTimestamp(), watermarks.maxDeletion());
         if (dedupHorizon > forgottenBeforeMillis) {
           batch.put(ColumnFamily.META, MetaKeys.FORGOTTEN, Layout.millisKey(dedupHorizon));
         }
@@ -154,9 +134,7 @@ final class StoreWriter {
           var split = new SplitPoint(database.shard(), new ShardId(summary.child()), index);
           batch.put(ColumnFamily.META, MetaKeys.SPLIT, split.encode());
         }
-        maxTimestamp = after.maxTimestamp();
-        maxDeletion = Math.max(maxDeletion, summary.deletion());
-        prefixes.raise(entry, summary.timestamp());
+        watermarks.raise(entry, summary.timestamp(), summary.deletion());
         write(after);
         written = true;
       } finally {
@@ -256,7 +234,8 @@ final class StoreWriter {
   @GuardedBy("lock")
   private EntryApplier applier(EntryReader entry) {
     if (applier == null) {
-      applier = new EntryApplier(database, rows, outcomes, attempts, prefixes, batch, entry);
+      applier =
+          new EntryApplier(database, rows, outcomes, attempts, watermarks.prefixes(), batch, entry);
     }
     return applier;
   }

@@ -55,7 +55,7 @@ class AttemptFilterTest {
   @Test
   void aYoungerRequestIsNotLookedUp(@TempDir Path directory) {
     try (StorageEnvironment environment = StorageEnvironment.open(StoreFixture.CONFIG);
-        Database database = Database.open(StoreFixture.SHARD, directory, environment)) {
+        Database database = Database.open(StoreFixture.SHARD, directory, environment.rocks())) {
       AttemptFilter filter = new AttemptFilter(database);
       filter.noteRemembered(MINUTE, key(1), 0, key(1).length);
 

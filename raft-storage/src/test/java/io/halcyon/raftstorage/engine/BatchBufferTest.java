@@ -14,7 +14,7 @@ class BatchBufferTest {
   void makesTheSameBytesAsRocksDbsOwnBuilder(@TempDir Path directory) throws Exception {
     RandomGenerator random = Randomness.seeded(1);
     try (StorageEnvironment environment = StorageEnvironment.open(StoreFixture.CONFIG);
-        Database database = Database.open(StoreFixture.SHARD, directory, environment);
+        Database database = Database.open(StoreFixture.SHARD, directory, environment.rocks());
         WriteBatch expected = new WriteBatch()) {
       BatchBuffer batch = BatchBuffer.of(database);
       for (int size : new int[] {0, 1, 127, 128, 16_383, 16_384, 300_000}) {

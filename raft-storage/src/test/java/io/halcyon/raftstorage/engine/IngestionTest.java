@@ -223,7 +223,8 @@ class IngestionTest {
       files.add(staged.build(db.store, pairs("ka" + i, "kz" + i), 50).file());
     }
     db.store.close();
-    try (Database database = Database.open(StoreFixture.SHARD, db.directory, db.environment)) {
+    try (Database database =
+        Database.open(StoreFixture.SHARD, db.directory, db.environment.rocks())) {
       database.rocks().pauseBackgroundWork();
       BatchBuffer batch = BatchBuffer.of(database);
       files.forEach(file -> SstIngester.apply(database, file, true, batch));

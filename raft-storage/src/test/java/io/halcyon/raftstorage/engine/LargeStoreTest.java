@@ -44,8 +44,8 @@ class LargeStoreTest {
   }
 
   private static long loaded(StorageEnvironment environment) {
-    return environment.ticker(TickerType.BLOCK_CACHE_FILTER_BYTES_INSERT)
-        + environment.ticker(TickerType.BLOCK_CACHE_INDEX_BYTES_INSERT);
+    return environment.rocks().ticker(TickerType.BLOCK_CACHE_FILTER_BYTES_INSERT)
+        + environment.rocks().ticker(TickerType.BLOCK_CACHE_INDEX_BYTES_INSERT);
   }
 
   /// As in a restore of pairs into a cluster that has a catalog, whose keys lie behind them all.
@@ -63,8 +63,8 @@ class LargeStoreTest {
         }
       }
 
-      assertThat(environment.ticker(TickerType.COMPACT_WRITE_BYTES))
-          .isLessThan(environment.ticker(TickerType.FLUSH_WRITE_BYTES) / 4);
+      assertThat(environment.rocks().ticker(TickerType.COMPACT_WRITE_BYTES))
+          .isLessThan(environment.rocks().ticker(TickerType.FLUSH_WRITE_BYTES) / 4);
     }
   }
 

@@ -35,7 +35,7 @@ class NewestRowsTest {
   @Test
   void aRowIsNotShownBeforeItsBatchIsWritten() {
     try (StorageEnvironment environment = StorageEnvironment.open(StoreFixture.CONFIG);
-        Database database = Database.open(StoreFixture.SHARD, directory, environment)) {
+        Database database = Database.open(StoreFixture.SHARD, directory, environment.rocks())) {
       NewestRows rows =
           new NewestRows(database, environment.rows(), new CachedRuns(environment.scans()));
 

@@ -44,7 +44,7 @@ class OutcomeFilterTest {
   @Test
   void theNextRequestOfASessionIsNotLookedUp(@TempDir Path directory) {
     try (StorageEnvironment environment = StorageEnvironment.open(StoreFixture.CONFIG);
-        Database database = Database.open(StoreFixture.SHARD, directory, environment)) {
+        Database database = Database.open(StoreFixture.SHARD, directory, environment.rocks())) {
       OutcomeFilter filter = new OutcomeFilter(database);
 
       filter.add(Layout.outcomeKey(new RequestId(7, 41, MINUTE)), 0);

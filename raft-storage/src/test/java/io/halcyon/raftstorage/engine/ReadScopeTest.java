@@ -70,7 +70,8 @@ class ReadScopeTest {
       db.put(first + "x", 11, "v");
     }
     db.store.close();
-    try (Database database = Database.open(StoreFixture.SHARD, db.directory, db.environment)) {
+    try (Database database =
+        Database.open(StoreFixture.SHARD, db.directory, db.environment.rocks())) {
       database.rocks().compactRange(database.handle(ColumnFamily.NEWEST));
     }
     db.reopen();
@@ -82,7 +83,8 @@ class ReadScopeTest {
       wouldBlock(() -> db.scan(key, key + "z", false, 20, 5));
     }
     db.store.close();
-    try (Database database = Database.open(StoreFixture.SHARD, db.directory, db.environment)) {
+    try (Database database =
+        Database.open(StoreFixture.SHARD, db.directory, db.environment.rocks())) {
       for (char first = 1; first < 200; first++) {
         byte[] key = bytes(first + "x");
         wouldBlock(() -> Arrays.toString(database.get(ColumnFamily.NEWEST, key)));

@@ -147,7 +147,7 @@ class ScanCacheTest {
   @Test
   void aWalkThatBeginsInTheMiddleOfAWriteKeepsNothing() {
     try (Database database =
-        Database.open(new ShardId(4), directory.resolve("two"), db.environment)) {
+        Database.open(new ShardId(4), directory.resolve("two"), db.environment.rocks())) {
       CachedRuns cachedRuns = new CachedRuns(db.environment.scans());
       NewestRows rows = new NewestRows(database, db.environment.rows(), cachedRuns);
       rows.beginWrite();

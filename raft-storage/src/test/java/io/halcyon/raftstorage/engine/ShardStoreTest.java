@@ -405,13 +405,13 @@ class ShardStoreTest {
       db.put("\1k" + i, i, "v".repeat(10_000));
     }
     db.store.flush();
-    long cached = db.environment.ticker(TickerType.BLOCK_CACHE_DATA_ADD);
+    long cached = db.environment.rocks().ticker(TickerType.BLOCK_CACHE_DATA_ADD);
     ExportRange all = new ExportRange(bytes("\1"), bytes("\2"), 0, 300, 4 << 20, _ -> true);
     TokenSet some = TokenSet.of(new long[] {0}, new long[] {Long.MAX_VALUE});
 
     assertThat(db.store.export(all).records().count()).isEqualTo(300);
     assertThat(db.store.records(some, new byte[0], 4 << 20, false).count()).isPositive();
 
-    assertThat(db.environment.ticker(TickerType.BLOCK_CACHE_DATA_ADD)).isEqualTo(cached);
+    assertThat(db.environment.rocks().ticker(TickerType.BLOCK_CACHE_DATA_ADD)).isEqualTo(cached);
   }
 }

@@ -42,7 +42,7 @@ class WriteStallTest {
         assertThat(store.intent(new byte[] {1, (byte) i, 1})).isNull();
       }
 
-      assertThat(environment.ticker(TickerType.BLOOM_FILTER_USEFUL)).isGreaterThan(90);
+      assertThat(environment.rocks().ticker(TickerType.BLOOM_FILTER_USEFUL)).isGreaterThan(90);
     }
   }
 
