@@ -76,7 +76,7 @@ final class IdleLog {
   /// @param neededIndex the first entry that must be retained
   /// @param commonIndex the last entry that all replicas have, including absent ones. It is
   ///   retained, because an append references the preceding entry
-  long purgeable(List<LogRetention.Segment> closed, long neededIndex, long commonIndex) {
+  long purgeable(List<ClosedSegment> closed, long neededIndex, long commonIndex) {
     if (!idleFor(purgeAfter)) {
       return LogRetention.NOTHING;
     }
@@ -85,7 +85,7 @@ final class IdleLog {
             ? neededIndex
             : Math.min(neededIndex, commonIndex);
     return closed.stream()
-        .mapToLong(LogRetention.Segment::lastIndex)
+        .mapToLong(ClosedSegment::lastIndex)
         .filter(last -> last < firstKept)
         .max()
         .orElse(LogRetention.NOTHING);

@@ -66,10 +66,10 @@ final class LogErasure {
   /// LogRetention#NOTHING}.
   ///
   /// @param neededIndex the first entry that must be retained
-  long purgeable(List<LogRetention.Segment> closed, long neededIndex) {
+  long purgeable(List<ClosedSegment> closed, long neededIndex) {
     return closed.stream()
         .filter(segment -> mustGo(segment.firstIndex()))
-        .mapToLong(LogRetention.Segment::lastIndex)
+        .mapToLong(ClosedSegment::lastIndex)
         .filter(last -> last < neededIndex)
         .max()
         .orElse(LogRetention.NOTHING);

@@ -15,9 +15,6 @@ record LogRetention(long flushEntries, long retainedEntries, long bytesMax) {
   /// The corresponding factor for the entry count. Ratis keeps a record of each entry on the heap.
   private static final int HELD_ENTRIES_FACTOR = 10;
 
-  /// A log file that is no longer written to.
-  record Segment(long firstIndex, long lastIndex, long bytes) {}
-
   static LogRetention of(RaftConfig config) {
     return new LogRetention(config.flushEntries(), config.retainedEntries(), config.logBytesMax());
   }
@@ -28,16 +25,16 @@ record LogRetention(long flushEntries, long retainedEntries, long bytesMax) {
   /// @param neededIndex the first entry that a responsive follower still needs
   /// @param worthBytes the log size up to which retaining the log for that follower is better than
   ///   sending a checkpoint
-  long purgeable(List<Segment> closed, long appliedIndex, long neededIndex, long worthBytes) {
+  long purgeable(List<ClosedSegment> closed, long appliedIndex, long neededIndex, long worthBytes) {
     if (closed.isEmpty()) {
       return NOTHING;
     }
-    long left = closed.stream().mapToLong(Segment::bytes).sum();
+    long left = closed.stream().mapToLong(ClosedSegment::bytes).sum();
     boolean large = left > bytesMax;
     boolean many = appliedIndex - closed.getFirst().firstIndex() >= flushEntries + retainedEntries;
     long heldMax = Math.max(HELD_FACTOR * bytesMax, worthBytes);
     long last = NOTHING;
-    for (Segment segment : closed) {
+    for (ClosedSegment segment : closed) {
       boolean unwanted =
           (large && left > bytesMax / 2)
               || (many && segment.lastIndex() <= appliedIndex - retainedEntries);

@@ -207,19 +207,19 @@ final class LogSegments {
   }
 
   /// Lists the closed segments, oldest first. Safe while the log is in use.
-  static List<LogRetention.Segment> closed(Path current) throws IOException {
-    List<LogRetention.Segment> closed = new ArrayList<>();
+  static List<ClosedSegment> closed(Path current) throws IOException {
+    List<ClosedSegment> closed = new ArrayList<>();
     for (Path file : files(current)) {
       Matcher name = CLOSED.matcher(file.getFileName().toString());
       if (name.matches()) {
         closed.add(
-            new LogRetention.Segment(
+            new ClosedSegment(
                 Long.parseLong(name.group(1)),
                 Long.parseLong(name.group(2)),
                 StrictFiles.sizeOrZero(file)));
       }
     }
-    closed.sort(Comparator.comparingLong(LogRetention.Segment::firstIndex));
+    closed.sort(Comparator.comparingLong(ClosedSegment::firstIndex));
     return closed;
   }
 

@@ -114,8 +114,7 @@ final class ReplicaTasks {
         cleanup.run(division, staged, files);
         compactSmallFiles(storeDir);
       }
-      List<LogRetention.Segment> closed =
-          StagedFileCleanup.withFiles(LogSegments.closed(files), staged);
+      List<ClosedSegment> closed = StagedFileCleanup.withFiles(LogSegments.closed(files), staged);
       // With a log as large as the store, a fetch catches up as long as it is faster than client
       // writes.
       long worth = Math.min(store.stats().sstBytes(), files.toFile().getUsableSpace());

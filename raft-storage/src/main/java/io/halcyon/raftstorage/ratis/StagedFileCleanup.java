@@ -27,7 +27,7 @@ final class StagedFileCleanup {
   void run(RaftServer.Division division, StagedFiles staged, Path current) throws IOException {
     RaftLog log = division.getRaftLog();
     long start = log.getStartIndex();
-    List<LogRetention.Segment> closed = LogSegments.closed(current);
+    List<ClosedSegment> closed = LogSegments.closed(current);
     long first = closed.isEmpty() ? start : Math.min(start, closed.getFirst().firstIndex());
     if (first > purgedBefore) {
       // Make the purge durable first, so that a segment cannot reappear after a power loss without
@@ -41,13 +41,12 @@ final class StagedFileCleanup {
     }
   }
 
-  static List<LogRetention.Segment> withFiles(
-      List<LogRetention.Segment> closed, StagedFiles staged) {
+  static List<ClosedSegment> withFiles(List<ClosedSegment> closed, StagedFiles staged) {
     return Lists.map(
         closed,
         segment -> {
           long files = staged.retention().bytesOf(segment.firstIndex(), segment.lastIndex());
-          return new LogRetention.Segment(
+          return new ClosedSegment(
               segment.firstIndex(), segment.lastIndex(), segment.bytes() + files);
         });
   }

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class IdleLogTest {
-  private static final List<LogRetention.Segment> CLOSED =
-      List.of(new LogRetention.Segment(1, 10, 100), new LogRetention.Segment(11, 20, 100));
+  private static final List<ClosedSegment> CLOSED =
+      List.of(new ClosedSegment(1, 10, 100), new ClosedSegment(11, 20, 100));
 
   private IdleLog log = new IdleLog(RaftConfig.DEFAULT);
 

@@ -10,9 +10,9 @@ class LogRetentionTest {
   private static final long NOBODY = Long.MAX_VALUE;
   private final LogRetention retention = new LogRetention(1_000, 100, 800);
 
-  private static List<LogRetention.Segment> segments(int count, long entries, long bytes) {
+  private static List<ClosedSegment> segments(int count, long entries, long bytes) {
     return IntStream.range(0, count)
-        .mapToObj(i -> new LogRetention.Segment(i * entries + 1, (i + 1) * entries, bytes))
+        .mapToObj(i -> new ClosedSegment(i * entries + 1, (i + 1) * entries, bytes))
         .toList();
   }
 

@@ -264,7 +264,7 @@ class LongFetchIT {
     awaitAll(third);
     Path current = division(third).getRaftStorage().getStorageDir().getCurrentDir().toPath();
     cluster.stop(third);
-    LogRetention.Segment second = LogSegments.closed(current).get(1);
+    ClosedSegment second = LogSegments.closed(current).get(1);
     Files.delete(current.resolve("log_" + second.firstIndex() + "-" + second.lastIndex()));
 
     cluster.start(third, MEMBERS);
