@@ -10,7 +10,7 @@ import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaErasure;
 import io.halcyon.proto.internal.v1.PurgeFilesResponse;
 import io.halcyon.raftstorage.engine.ShardStore;
-import io.halcyon.raftstorage.engine.StagedFiles;
+import io.halcyon.raftstorage.engine.ingest.StagedFiles;
 import io.halcyon.raftstorage.log.StoreDirectory;
 import io.halcyon.raftstorage.ratis.RatisHost;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import io.halcyon.node.repair.ReplicaHealth;
 import io.halcyon.node.repair.ReplicaRepair;
 import io.halcyon.node.repair.ReplicaSteps;
 import io.halcyon.node.replica.Replica;
-import io.halcyon.raftstorage.engine.ReadErrors;
+import io.halcyon.raftstorage.engine.rocks.ReadErrors;
 import io.halcyon.raftstorage.log.ApplyFailures;
 import io.halcyon.raftstorage.log.RemovalFailures;
 import io.halcyon.raftstorage.log.StoreDirectory;

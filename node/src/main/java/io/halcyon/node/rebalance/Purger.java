@@ -8,7 +8,7 @@ import io.halcyon.node.replica.Purge;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaSet;
 import io.halcyon.proto.v1.ClusterState;
-import io.halcyon.raftstorage.engine.RecordPage;
+import io.halcyon.raftstorage.engine.move.RecordPage;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;

@@ -14,7 +14,7 @@ import io.halcyon.proto.internal.v1.MoveTerms;
 import io.halcyon.proto.internal.v1.MoveTokensRequest;
 import io.halcyon.proto.internal.v1.MoveTokensResponse;
 import io.halcyon.proto.v1.ClusterState;
-import io.halcyon.raftstorage.engine.RecordPage;
+import io.halcyon.raftstorage.engine.move.RecordPage;
 import io.halcyon.txn.movement.MoveSession;
 import java.time.Duration;
 import java.util.Map;

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.halcyon.node.system.StateRecords;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.raftstorage.engine.ShardStore;
-import io.halcyon.raftstorage.engine.Version;
+import io.halcyon.raftstorage.engine.read.Version;
 import io.halcyon.raftstorage.entry.EffectKind;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.EntryWriter;

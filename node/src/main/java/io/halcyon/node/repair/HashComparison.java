@@ -2,7 +2,7 @@ package io.halcyon.node.repair;
 
 import io.halcyon.core.id.NodeId;
 import io.halcyon.proto.v1.CompareReplicasResponse;
-import io.halcyon.raftstorage.engine.StoreHash;
+import io.halcyon.raftstorage.engine.maintenance.StoreHash;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -13,7 +13,7 @@ import io.halcyon.node.replica.ReplicaMetrics;
 import io.halcyon.proto.internal.v1.HashReplicaRequest;
 import io.halcyon.proto.internal.v1.HashReplicaResponse;
 import io.halcyon.proto.v1.CompareReplicasResponse;
-import io.halcyon.raftstorage.engine.StoreHash;
+import io.halcyon.raftstorage.engine.maintenance.StoreHash;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.halcyon.node.repair;
 
-import io.halcyon.raftstorage.engine.ScrubThrottle;
+import io.halcyon.raftstorage.engine.maintenance.ScrubThrottle;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;

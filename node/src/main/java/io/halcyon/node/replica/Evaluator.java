@@ -14,7 +14,7 @@ import io.halcyon.proto.v1.KeyValue;
 import io.halcyon.proto.v1.Operation;
 import io.halcyon.proto.v1.OperationResult;
 import io.halcyon.proto.v1.Write;
-import io.halcyon.raftstorage.engine.Version;
+import io.halcyon.raftstorage.engine.read.Version;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.txn.record.Key;

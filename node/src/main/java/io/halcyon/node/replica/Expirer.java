@@ -4,7 +4,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.raftstorage.engine.ExpiredKey;
+import io.halcyon.raftstorage.engine.read.ExpiredKey;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -2,9 +2,9 @@ package io.halcyon.node.replica;
 
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.raftstorage.engine.BatchScanResult;
-import io.halcyon.raftstorage.engine.RowVisitor;
 import io.halcyon.raftstorage.engine.ShardStore;
+import io.halcyon.raftstorage.engine.read.BatchScanResult;
+import io.halcyon.raftstorage.engine.read.RowVisitor;
 import io.halcyon.raftstorage.transaction.StoredShardState;
 import io.halcyon.txn.participant.IntentIndex;
 import io.halcyon.txn.participant.MergedScan;

@@ -1,6 +1,6 @@
 package io.halcyon.node.replica;
 
-import io.halcyon.raftstorage.engine.Version;
+import io.halcyon.raftstorage.engine.read.Version;
 import io.halcyon.txn.record.Key;
 import java.util.HashMap;
 import java.util.Map;

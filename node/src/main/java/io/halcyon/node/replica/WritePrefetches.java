@@ -2,7 +2,7 @@ package io.halcyon.node.replica;
 
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.raftstorage.engine.ReadScope;
+import io.halcyon.raftstorage.engine.rocks.ReadScope;
 import io.halcyon.txn.participant.WouldBlockException;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.RequestOutcome;

@@ -14,7 +14,7 @@ import io.halcyon.proto.v1.Operation;
 import io.halcyon.proto.v1.RequestId;
 import io.halcyon.proto.v1.Write;
 import io.halcyon.raftstorage.engine.ShardStore;
-import io.halcyon.raftstorage.engine.Version;
+import io.halcyon.raftstorage.engine.read.Version;
 import io.halcyon.raftstorage.entry.EffectKind;
 import io.halcyon.raftstorage.entry.EntryReader;
 import java.util.Arrays;

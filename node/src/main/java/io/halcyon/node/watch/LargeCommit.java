@@ -1,8 +1,8 @@
 package io.halcyon.node.watch;
 
-import io.halcyon.raftstorage.engine.ChangePage;
-import io.halcyon.raftstorage.engine.ChangeSlice;
 import io.halcyon.raftstorage.engine.ShardStore;
+import io.halcyon.raftstorage.engine.change.ChangePage;
+import io.halcyon.raftstorage.engine.change.ChangeSlice;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package io.halcyon.node.watch;
 
-import io.halcyon.raftstorage.engine.Change;
+import io.halcyon.raftstorage.engine.change.Change;
 import io.halcyon.raftstorage.entry.EffectKind;
 import io.halcyon.raftstorage.entry.EntryReader;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package io.halcyon.node.watch;
 
-import io.halcyon.raftstorage.engine.Change;
-import io.halcyon.raftstorage.engine.ChangePage;
+import io.halcyon.raftstorage.engine.change.Change;
+import io.halcyon.raftstorage.engine.change.ChangePage;
 import io.halcyon.rpc.memory.MessageMemoryPool;
 import java.util.ArrayList;
 import java.util.Comparator;

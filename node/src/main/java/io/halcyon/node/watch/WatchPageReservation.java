@@ -1,7 +1,7 @@
 package io.halcyon.node.watch;
 
 import io.halcyon.core.hlc.PhysicalClock;
-import io.halcyon.raftstorage.engine.ChangePage;
+import io.halcyon.raftstorage.engine.change.ChangePage;
 import io.halcyon.rpc.memory.MessageMemoryPool;
 import io.halcyon.rpc.memory.MessageReservation;
 import org.jspecify.annotations.Nullable;

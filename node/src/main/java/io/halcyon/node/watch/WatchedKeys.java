@@ -2,9 +2,9 @@ package io.halcyon.node.watch;
 
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.raftstorage.engine.Change;
-import io.halcyon.raftstorage.engine.ChangePage;
 import io.halcyon.raftstorage.engine.ShardStore;
+import io.halcyon.raftstorage.engine.change.Change;
+import io.halcyon.raftstorage.engine.change.ChangePage;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import java.util.ArrayList;

@@ -27,7 +27,7 @@ import io.halcyon.node.testing.Requests;
 import io.halcyon.node.testing.TestShard;
 import io.halcyon.proto.v1.Compare;
 import io.halcyon.proto.v1.ConditionalResponse;
-import io.halcyon.raftstorage.engine.ExpiredKey;
+import io.halcyon.raftstorage.engine.read.ExpiredKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -6,6 +6,58 @@ import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.TokenSet;
+import io.halcyon.raftstorage.engine.cache.AttemptFilter;
+import io.halcyon.raftstorage.engine.cache.CachedRuns;
+import io.halcyon.raftstorage.engine.cache.NewestRows;
+import io.halcyon.raftstorage.engine.cache.OutcomeFilter;
+import io.halcyon.raftstorage.engine.change.ChangeCheck;
+import io.halcyon.raftstorage.engine.change.ChangePage;
+import io.halcyon.raftstorage.engine.change.ChangeScanner;
+import io.halcyon.raftstorage.engine.change.ChangeSlice;
+import io.halcyon.raftstorage.engine.export.ExportPage;
+import io.halcyon.raftstorage.engine.export.ExportRange;
+import io.halcyon.raftstorage.engine.export.ExportScanner;
+import io.halcyon.raftstorage.engine.export.VersionPage;
+import io.halcyon.raftstorage.engine.format.AppliedPosition;
+import io.halcyon.raftstorage.engine.format.ColumnFamily;
+import io.halcyon.raftstorage.engine.format.Layout;
+import io.halcyon.raftstorage.engine.format.MetaKeys;
+import io.halcyon.raftstorage.engine.ingest.SmallFileCompaction;
+import io.halcyon.raftstorage.engine.ingest.SortedPairs;
+import io.halcyon.raftstorage.engine.ingest.SstBuilder;
+import io.halcyon.raftstorage.engine.ingest.SstWriter;
+import io.halcyon.raftstorage.engine.maintenance.Checkpoint;
+import io.halcyon.raftstorage.engine.maintenance.CheckpointFiles;
+import io.halcyon.raftstorage.engine.maintenance.ErasableRecords;
+import io.halcyon.raftstorage.engine.maintenance.FilePurge;
+import io.halcyon.raftstorage.engine.maintenance.GarbageCollector;
+import io.halcyon.raftstorage.engine.maintenance.ScrubThrottle;
+import io.halcyon.raftstorage.engine.maintenance.StoreHasher;
+import io.halcyon.raftstorage.engine.maintenance.TableScrub;
+import io.halcyon.raftstorage.engine.move.CopyBounds;
+import io.halcyon.raftstorage.engine.move.RecordPage;
+import io.halcyon.raftstorage.engine.move.TokenRecords;
+import io.halcyon.raftstorage.engine.move.TokenWriteTracker;
+import io.halcyon.raftstorage.engine.read.BatchScanResult;
+import io.halcyon.raftstorage.engine.read.BatchScanner;
+import io.halcyon.raftstorage.engine.read.ExpiredKey;
+import io.halcyon.raftstorage.engine.read.GcHorizon;
+import io.halcyon.raftstorage.engine.read.KeyState;
+import io.halcyon.raftstorage.engine.read.PointReader;
+import io.halcyon.raftstorage.engine.read.RangeScanner;
+import io.halcyon.raftstorage.engine.read.RecordScanner;
+import io.halcyon.raftstorage.engine.read.RowVisitor;
+import io.halcyon.raftstorage.engine.read.ScanPage;
+import io.halcyon.raftstorage.engine.read.ScanRange;
+import io.halcyon.raftstorage.engine.read.StoredRecord;
+import io.halcyon.raftstorage.engine.read.Version;
+import io.halcyon.raftstorage.engine.read.WriteWatermarks;
+import io.halcyon.raftstorage.engine.rocks.Database;
+import io.halcyon.raftstorage.engine.rocks.ReadErrors;
+import io.halcyon.raftstorage.engine.rocks.ReadScope;
+import io.halcyon.raftstorage.engine.rocks.StoreGate;
+import io.halcyon.raftstorage.engine.rocks.StoreProperties;
+import io.halcyon.raftstorage.engine.write.StoreWriter;
 import io.halcyon.raftstorage.entry.EntryReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -571,12 +623,12 @@ public final class ShardStore implements SstWriter, AutoCloseable {
   }
 
   /// Returns one of RocksDB's integer properties summed over the families; 0 when closed or failed.
-  long property(String name) {
+  public long property(String name) {
     return measured(() -> database.property(name));
   }
 
   /// Returns the number of tables at a level; 0 when closed or failed.
-  long filesAtLevel(int level) {
+  public long filesAtLevel(int level) {
     return measured(() -> database.filesAtLevel(level));
   }
 

@@ -1,5 +1,7 @@
 package io.halcyon.raftstorage.engine;
 
+import io.halcyon.raftstorage.engine.rocks.RocksSettings;
+
 /// Settings of what all stores of a process share, prefix `node.storage`. `DEFAULT` suits a node of
 /// less than 512 MiB.
 ///

@@ -1,5 +1,9 @@
 package io.halcyon.raftstorage.engine;
 
+import io.halcyon.raftstorage.engine.cache.RowCache;
+import io.halcyon.raftstorage.engine.cache.ScanCache;
+import io.halcyon.raftstorage.engine.export.RecentWrites;
+import io.halcyon.raftstorage.engine.rocks.RocksResources;
 import java.util.concurrent.Executor;
 
 /// What all stores of a process share: RocksDB's native resources and, on the heap, the row cache,
@@ -45,7 +49,7 @@ public final class StorageEnvironment implements AutoCloseable {
     return rocks.readPool().blockingReads().sum();
   }
 
-  RocksResources rocks() {
+  public RocksResources rocks() {
     return rocks;
   }
 
@@ -53,11 +57,11 @@ public final class StorageEnvironment implements AutoCloseable {
     return recentWrites;
   }
 
-  RowCache rows() {
+  public RowCache rows() {
     return rows;
   }
 
-  ScanCache scans() {
+  public ScanCache scans() {
     return scans;
   }
 

@@ -2,6 +2,10 @@ package io.halcyon.raftstorage.engine;
 
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.raftstorage.engine.cache.RowCache;
+import io.halcyon.raftstorage.engine.cache.ScanCache;
+import io.halcyon.raftstorage.engine.rocks.ReadPool;
+import io.halcyon.raftstorage.engine.rocks.StoreProperties;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;

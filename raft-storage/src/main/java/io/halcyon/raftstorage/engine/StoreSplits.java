@@ -2,6 +2,14 @@ package io.halcyon.raftstorage.engine;
 
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.TokenSet;
+import io.halcyon.raftstorage.engine.format.ColumnFamily;
+import io.halcyon.raftstorage.engine.format.MetaKeys;
+import io.halcyon.raftstorage.engine.format.SplitPoint;
+import io.halcyon.raftstorage.engine.maintenance.CheckpointFiles;
+import io.halcyon.raftstorage.engine.move.PurgeRanges;
+import io.halcyon.raftstorage.engine.move.RecordPage;
+import io.halcyon.raftstorage.engine.rocks.Database;
+import io.halcyon.raftstorage.engine.write.StoreWriter;
 import java.nio.file.Path;
 import java.util.Optional;
 

@@ -1,11 +1,21 @@
 /// One RocksDB store per shard replica: MVCC versions, request outcomes, intents and transaction
 /// records.
 ///
-/// This is the only package that imports `org.rocksdb`. It applies the effects of log entries and
-/// serves reads. It does not depend on Raft, leases or the rules for read timestamps. Start reading
-/// at {@link ShardStore}, then {@link EntryApplier} (the write path) and {@link PointReader} (the
-/// read path). {@link ColumnFamily} has the layouts, and {@link StoreOptions} all of RocksDB's
-/// options. ADR-0003 explains the layout.
+/// This package and those below it are the only ones that import `org.rocksdb`. They apply the
+/// effects of log entries and serve reads, and do not depend on Raft, leases or the rules for read
+/// timestamps. Start reading at {@link ShardStore}, which assembles these packages. Each uses only
+/// those above it in the table.
+///
+/// | Package | Contents |
+/// |---|---|
+/// | `format` | column families, encodings of keys and values |
+/// | `rocks` | the open database, its options and native memory |
+/// | `cache` | row cache, scan cache, filters |
+/// | `read` | point reads and scans at a timestamp |
+/// | `change`, `export` | changes for watches and feeds, pages for backups |
+/// | `ingest`, `move` | SST files of bulk loads, records of moving tokens |
+/// | `write` | applying an entry |
+/// | `maintenance` | garbage collection, erasure, scrubs, hashes, checkpoints |
 ///
 /// **Costs**, in native calls and heap allocations. A native call has an overhead of about 0.1 to
 /// 0.3 microseconds.

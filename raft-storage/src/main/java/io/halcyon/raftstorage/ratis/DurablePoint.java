@@ -1,6 +1,6 @@
 package io.halcyon.raftstorage.ratis;
 
-import io.halcyon.raftstorage.engine.AppliedPosition;
+import io.halcyon.raftstorage.engine.format.AppliedPosition;
 import java.util.List;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;

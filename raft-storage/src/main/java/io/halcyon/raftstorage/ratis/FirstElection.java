@@ -1,6 +1,7 @@
 package io.halcyon.raftstorage.ratis;
 
-import io.halcyon.raftstorage.engine.AppliedPosition;
+import io.halcyon.raftstorage.engine.format.AppliedPosition;
+import io.halcyon.raftstorage.ratis.rpc.ElectionRequests;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

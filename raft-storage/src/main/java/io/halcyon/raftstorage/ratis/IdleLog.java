@@ -1,5 +1,7 @@
 package io.halcyon.raftstorage.ratis;
 
+import io.halcyon.raftstorage.ratis.files.ClosedSegment;
+import io.halcyon.raftstorage.ratis.files.LogSegments;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;

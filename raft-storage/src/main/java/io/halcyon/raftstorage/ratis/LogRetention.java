@@ -1,5 +1,6 @@
 package io.halcyon.raftstorage.ratis;
 
+import io.halcyon.raftstorage.ratis.files.ClosedSegment;
 import java.util.List;
 
 /// Decides how much of a shard's log to retain. Entries range from a hundred bytes to megabytes, so

@@ -2,7 +2,10 @@ package io.halcyon.raftstorage.ratis;
 
 import io.halcyon.core.file.DurableFiles;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.raftstorage.engine.StagedFiles;
+import io.halcyon.raftstorage.engine.ingest.StagedFiles;
+import io.halcyon.raftstorage.ratis.files.ClosedSegment;
+import io.halcyon.raftstorage.ratis.files.LogSegments;
+import io.halcyon.raftstorage.ratis.internal.SegmentSeal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

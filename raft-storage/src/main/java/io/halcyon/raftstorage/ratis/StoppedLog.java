@@ -6,9 +6,11 @@ import io.halcyon.core.file.DurableFiles;
 import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
-import io.halcyon.raftstorage.engine.AppliedPosition;
-import io.halcyon.raftstorage.engine.ReadErrors;
+import io.halcyon.raftstorage.engine.format.AppliedPosition;
+import io.halcyon.raftstorage.engine.rocks.ReadErrors;
 import io.halcyon.raftstorage.entry.EntryReader;
+import io.halcyon.raftstorage.ratis.files.LogSegments;
+import io.halcyon.raftstorage.ratis.files.MembersFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -74,7 +76,7 @@ public final class StoppedLog {
     return log;
   }
 
-  static Path group(Path directory, String clusterId, ShardId shard) {
+  public static Path group(Path directory, String clusterId, ShardId shard) {
     String name = GroupNames.of(clusterId).group(shard).getUuid().toString();
     return directory.resolve(RatisHost.GROUPS).resolve(name);
   }

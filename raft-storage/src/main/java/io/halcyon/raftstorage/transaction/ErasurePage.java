@@ -1,9 +1,9 @@
 package io.halcyon.raftstorage.transaction;
 
 import io.halcyon.core.hlc.HlcTimestamp;
-import io.halcyon.raftstorage.engine.ErasableRecords;
-import io.halcyon.raftstorage.engine.ErasableRecords.Family;
 import io.halcyon.raftstorage.engine.ShardStore;
+import io.halcyon.raftstorage.engine.maintenance.ErasableRecords;
+import io.halcyon.raftstorage.engine.maintenance.ErasableRecords.Family;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.txn.record.Intent;
 import io.halcyon.txn.record.Key;

@@ -1,13 +1,13 @@
 package io.halcyon.raftstorage.transaction;
 
 import io.halcyon.core.id.RequestId;
-import io.halcyon.raftstorage.engine.ChangeCheck;
-import io.halcyon.raftstorage.engine.KeyState;
-import io.halcyon.raftstorage.engine.ReadScope;
-import io.halcyon.raftstorage.engine.ScanPage;
-import io.halcyon.raftstorage.engine.ScanRange;
 import io.halcyon.raftstorage.engine.ShardStore;
-import io.halcyon.raftstorage.engine.StoredRecord;
+import io.halcyon.raftstorage.engine.change.ChangeCheck;
+import io.halcyon.raftstorage.engine.read.KeyState;
+import io.halcyon.raftstorage.engine.read.ScanPage;
+import io.halcyon.raftstorage.engine.read.ScanRange;
+import io.halcyon.raftstorage.engine.read.StoredRecord;
+import io.halcyon.raftstorage.engine.rocks.ReadScope;
 import io.halcyon.txn.participant.AsyncRead;
 import io.halcyon.txn.participant.ShardState;
 import io.halcyon.txn.record.Intent;

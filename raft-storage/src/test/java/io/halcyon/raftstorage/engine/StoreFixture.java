@@ -2,6 +2,10 @@ package io.halcyon.raftstorage.engine;
 
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.raftstorage.engine.change.Change;
+import io.halcyon.raftstorage.engine.read.ScanPage;
+import io.halcyon.raftstorage.engine.read.ScanRange;
+import io.halcyon.raftstorage.engine.read.Version;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import java.io.IOException;
@@ -15,65 +19,65 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A store in a directory, with shortcuts to apply and read.
-final class StoreFixture implements AutoCloseable {
-  static final ShardId SHARD = new ShardId(3);
+public final class StoreFixture implements AutoCloseable {
+  public static final ShardId SHARD = new ShardId(3);
 
   /// Small buffers, so that flushes and compactions happen within a test.
-  static final StorageConfig CONFIG =
+  public static final StorageConfig CONFIG =
       new StorageConfig(8 << 20, 8 << 20, 256 << 10, 64 << 10, 1 << 20, 0, 2, 64, true);
 
-  final Path directory;
-  StorageEnvironment environment = StorageEnvironment.open(CONFIG);
-  ShardStore store;
-  long term = 1;
-  long index;
+  public final Path directory;
+  public StorageEnvironment environment = StorageEnvironment.open(CONFIG);
+  public ShardStore store;
+  public long term = 1;
+  public long index;
 
-  StoreFixture(Path directory) {
+  public StoreFixture(Path directory) {
     this.directory = directory;
     this.store = ShardStore.open(SHARD, directory, environment);
     this.index = store.appliedIndex();
   }
 
   /// Applies the next entry of the log.
-  boolean apply(Consumer<EntryWriter> effects) {
+  public boolean apply(Consumer<EntryWriter> effects) {
     index++;
     return store.apply(term, index, entry(term, effects));
   }
 
-  static EntryReader entry(long term, Consumer<EntryWriter> effects) {
+  public static EntryReader entry(long term, Consumer<EntryWriter> effects) {
     EntryWriter writer = new EntryWriter().begin(term);
     effects.accept(writer);
     byte[] bytes = writer.finish(0, 0);
     return new EntryReader(bytes, 0, bytes.length);
   }
 
-  void put(String key, long ts, String value) {
+  public void put(String key, long ts, String value) {
     apply(entry -> put(entry, key, ts, value));
   }
 
-  static void put(EntryWriter entry, String key, long ts, String value) {
+  public static void put(EntryWriter entry, String key, long ts, String value) {
     byte[] bytes = bytes(value);
     entry.put(bytes(key), ts, 0, bytes, 0, bytes.length);
   }
 
-  void delete(String key, long ts) {
+  public void delete(String key, long ts) {
     apply(entry -> entry.delete(bytes(key), ts));
   }
 
-  @Nullable String read(String key, long ts) {
+  public @Nullable String read(String key, long ts) {
     return value(store.read(bytes(key), ts));
   }
 
-  @Nullable String newest(String key) {
+  public @Nullable String newest(String key) {
     return value(store.newest(bytes(key)));
   }
 
-  static @Nullable String value(@Nullable Version version) {
+  public static @Nullable String value(@Nullable Version version) {
     return version == null ? null : text(version.value());
   }
 
   /// Returns the keys and values of a range at a timestamp, over all pages.
-  String scan(String start, @Nullable String end, boolean reverse, long ts, int limit) {
+  public String scan(String start, @Nullable String end, boolean reverse, long ts, int limit) {
     StringBuilder result = new StringBuilder();
     byte[] from = bytes(start);
     byte[] to = end == null ? null : bytes(end);
@@ -95,12 +99,13 @@ final class StoreFixture implements AutoCloseable {
     }
   }
 
-  List<String> changes(String start, @Nullable String end, long after, long upTo, int limit) {
+  public List<String> changes(
+      String start, @Nullable String end, long after, long upTo, int limit) {
     return describe(
         store.changes(bytes(start), end == null ? null : bytes(end), after, upTo, limit).changes());
   }
 
-  static List<String> describe(List<Change> changes) {
+  public static List<String> describe(List<Change> changes) {
     return changes.stream()
         .map(change ->
             text(change.key())
@@ -111,7 +116,7 @@ final class StoreFixture implements AutoCloseable {
   }
 
   /// Closes and opens the store with an empty cache.
-  void reopen() {
+  public void reopen() {
     store.close();
     environment.close();
     environment = StorageEnvironment.open(CONFIG);
@@ -121,7 +126,7 @@ final class StoreFixture implements AutoCloseable {
   /// Copies the files as a crash of the process would leave them: what is in memory is lost.
   ///
   /// The store is open, so a compaction may exchange files meanwhile; then the copy is made again.
-  Path crashCopy(Path target) {
+  public Path crashCopy(Path target) {
     for (int attempt = 0; ; attempt++) {
       Path copy = target.resolve(Integer.toString(attempt));
       try {
@@ -159,7 +164,7 @@ final class StoreFixture implements AutoCloseable {
     }
   }
 
-  static List<Path> tables(Path directory) {
+  public static List<Path> tables(Path directory) {
     try (Stream<Path> files = Files.list(directory)) {
       return files.filter(file -> file.toString().endsWith(".sst")).sorted().toList();
     } catch (IOException e) {
@@ -168,15 +173,15 @@ final class StoreFixture implements AutoCloseable {
   }
 
   /// Returns a timestamp some seconds after the epoch.
-  static long seconds(long seconds) {
+  public static long seconds(long seconds) {
     return HlcTimestamp.packMillis(seconds * 1000);
   }
 
-  static byte[] bytes(String text) {
+  public static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.ISO_8859_1);
   }
 
-  static String text(byte[] bytes) {
+  public static String text(byte[] bytes) {
     return new String(bytes, StandardCharsets.ISO_8859_1);
   }
 

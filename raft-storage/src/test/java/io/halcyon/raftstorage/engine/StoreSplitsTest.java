@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.raftstorage.engine.format.AppliedPosition;
+import io.halcyon.raftstorage.engine.move.RecordPage;
 import io.halcyon.raftstorage.entry.EntryReader;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,25 +1,27 @@
 package io.halcyon.raftstorage.engine;
 
+import io.halcyon.raftstorage.engine.cache.DecodedBatch;
+import io.halcyon.raftstorage.engine.read.RowVisitor;
 import java.nio.charset.StandardCharsets;
 
 /// Writes rows as {@link StoreFixture#scan} does.
-final class TextVisitor implements RowVisitor {
+public final class TextVisitor implements RowVisitor {
   private final int batchRows;
   private final StringBuilder batch = new StringBuilder();
   private final StringBuilder taken = new StringBuilder();
   private int rows;
 
   /// How many rows have been read from the store.
-  int read;
+  public int read;
 
   /// Whether a page ends with each batch.
-  boolean stops;
+  public boolean stops;
 
   /// Only extracts of the same kind are accepted.
-  String kind = "";
+  public String kind = "";
 
   /// Runs after each row.
-  Runnable meanwhile = () -> {};
+  public Runnable meanwhile = () -> {};
 
   private record Text(String kinds, String rows) implements DecodedBatch {
     @Override
@@ -33,12 +35,12 @@ final class TextVisitor implements RowVisitor {
     }
   }
 
-  TextVisitor(int batchRows) {
+  public TextVisitor(int batchRows) {
     this.batchRows = batchRows;
   }
 
   /// Returns the keys and values of a range over all pages.
-  String walk(ShardStore store, String start, String end, long ts, int examinedMax) {
+  public String walk(ShardStore store, String start, String end, long ts, int examinedMax) {
     taken.setLength(0);
     read = 0;
     byte[] from = StoreFixture.bytes(start);

@@ -2,6 +2,7 @@ package io.halcyon.raftstorage.engine;
 
 import static io.halcyon.raftstorage.engine.StoreFixture.text;
 
+import io.halcyon.raftstorage.engine.read.ExpiredKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,8 @@ package io.halcyon.raftstorage.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.config.ConfigLoader;
+import io.halcyon.raftstorage.ratis.files.ClosedSegment;
+import io.halcyon.raftstorage.ratis.files.LogSegments;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

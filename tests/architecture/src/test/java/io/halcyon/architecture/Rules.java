@@ -60,7 +60,7 @@ final class Rules {
   static final ArchRule ROCKSDB =
       noClasses()
           .that()
-          .resideOutsideOfPackages("io.halcyon.raftstorage.engine", BENCH)
+          .resideOutsideOfPackages("io.halcyon.raftstorage.engine..", BENCH)
           .should()
           .dependOnClassesThat()
           .resideInAPackage("org.rocksdb..")

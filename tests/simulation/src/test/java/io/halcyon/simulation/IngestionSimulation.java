@@ -1,7 +1,7 @@
 package io.halcyon.simulation;
 
 import io.halcyon.core.runtime.Randomness;
-import io.halcyon.raftstorage.engine.FileRetention;
+import io.halcyon.raftstorage.engine.ingest.FileRetention;
 import io.halcyon.raftstorage.entry.SstFile;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package io.halcyon.raftstorage.ratis.rpc;
 
-import io.halcyon.raftstorage.ratis.RatisInternals;
+import io.halcyon.raftstorage.ratis.internal.RatisInternals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

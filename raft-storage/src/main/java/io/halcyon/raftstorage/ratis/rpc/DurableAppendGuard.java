@@ -1,6 +1,6 @@
 package io.halcyon.raftstorage.ratis.rpc;
 
-import io.halcyon.raftstorage.ratis.RatisInternals;
+import io.halcyon.raftstorage.ratis.internal.RatisInternals;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

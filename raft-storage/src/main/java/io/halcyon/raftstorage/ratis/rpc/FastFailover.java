@@ -1,7 +1,6 @@
 package io.halcyon.raftstorage.ratis.rpc;
 
 import io.halcyon.core.id.NodeId;
-import io.halcyon.raftstorage.ratis.ElectionRequests;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;

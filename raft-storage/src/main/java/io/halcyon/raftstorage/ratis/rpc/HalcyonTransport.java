@@ -1,6 +1,5 @@
 package io.halcyon.raftstorage.ratis.rpc;
 
-import io.halcyon.raftstorage.ratis.RatisTransport;
 import io.halcyon.raftstorage.transport.PeerTransport;
 import java.net.InetSocketAddress;
 import java.util.OptionalLong;

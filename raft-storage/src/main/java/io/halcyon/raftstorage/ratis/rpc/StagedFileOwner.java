@@ -1,7 +1,7 @@
 package io.halcyon.raftstorage.ratis.rpc;
 
 import io.halcyon.core.failure.Failure;
-import io.halcyon.raftstorage.engine.StagedFiles;
+import io.halcyon.raftstorage.engine.ingest.StagedFiles;
 
 /// Implemented by a state machine whose entries may ingest staged files.
 public interface StagedFileOwner {

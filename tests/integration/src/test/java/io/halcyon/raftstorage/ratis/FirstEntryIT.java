@@ -7,6 +7,7 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
 import io.halcyon.raftstorage.log.StoreDirectory;
 import io.halcyon.raftstorage.log.TestEntries;
+import io.halcyon.raftstorage.ratis.files.LogSegments;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

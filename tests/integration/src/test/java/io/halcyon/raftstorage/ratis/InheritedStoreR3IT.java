@@ -9,6 +9,7 @@ import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.raftstorage.log.RecordingListener;
 import io.halcyon.raftstorage.log.ReplicatedLog;
+import io.halcyon.raftstorage.ratis.rpc.ElectionRequests;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

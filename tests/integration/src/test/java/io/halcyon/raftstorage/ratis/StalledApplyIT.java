@@ -8,6 +8,8 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.raftstorage.log.LogStatus.Role;
 import io.halcyon.raftstorage.log.RecordingListener;
 import io.halcyon.raftstorage.log.TestEntries;
+import io.halcyon.raftstorage.ratis.internal.ApplyThread;
+import io.halcyon.raftstorage.ratis.internal.RatisInternals;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;

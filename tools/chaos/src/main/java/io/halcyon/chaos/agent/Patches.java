@@ -85,7 +85,7 @@ final class Patches implements ClassFileTransformer {
               "passed");
       case INVALIDATION ->
           add(
-              "io/halcyon/raftstorage/engine/CachedRuns",
+              "io/halcyon/raftstorage/engine/cache/CachedRuns",
               new Replacement(CodeBuilder::return_),
               "changing");
       case PACE ->
@@ -104,12 +104,12 @@ final class Patches implements ClassFileTransformer {
             Patches::findTermsEqual,
             "preAppendTransaction",
             "apply");
-        add("io/halcyon/raftstorage/engine/StoreWriter", Patches::takeTermOfLog, "apply");
+        add("io/halcyon/raftstorage/engine/write/StoreWriter", Patches::takeTermOfLog, "apply");
       }
       // Hooks.force skips the fsync. A disk that loses the log also loses how far it was synced.
       case FSYNC ->
           add(
-              "io/halcyon/raftstorage/ratis/SyncMark",
+              "io/halcyon/raftstorage/ratis/files/SyncMark",
               new Replacement(CodeBuilder::return_),
               "write");
     }

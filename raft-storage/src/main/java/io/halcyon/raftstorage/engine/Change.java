@@ -1,8 +1,0 @@
-package io.halcyon.raftstorage.engine;
-
-/// One version or deletion of a key.
-///
-/// @param timestamp packed HLC timestamp of the change
-/// @param deleted whether the key was deleted; the value is then empty
-public record Change(
-    byte[] key, long timestamp, boolean deleted, long expiresAtMillis, byte[] value) {}

@@ -1,0 +1,24 @@
+package io.halcyon.raftstorage.ratis.internal;
+
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.AwaitForSignal;
+
+/// Controls a division's apply thread (docs/internals/raft-and-ratis.md#workarounds).
+public final class ApplyThread {
+  private ApplyThread() {}
+
+  /// Makes the thread close the state machine after its current entry. Otherwise closing a division
+  /// waits until every committed entry is applied, even one that is missing from the log.
+  @SuppressWarnings("unchecked")
+  public static void stop(RaftServer.Division division) {
+    Object updater = updater(division);
+    ((AtomicReference<Long>) RatisInternals.get(updater, "stopIndex")).set(Long.MIN_VALUE);
+    ((AwaitForSignal) RatisInternals.get(updater, "awaitForSignal")).signal();
+  }
+
+  /// Returns Ratis's `StateMachineUpdater`.
+  public static Object updater(RaftServer.Division division) {
+    return RatisInternals.call(RatisInternals.get(division, "state"), "getStateMachineUpdater");
+  }
+}

@@ -1,0 +1,26 @@
+package io.halcyon.raftstorage.ratis.internal;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.apache.ratis.util.AwaitForSignal;
+import org.junit.jupiter.api.Test;
+
+class CommitSignalTest {
+  @Test
+  void signalsBeforeTheWaitEndOneWait() throws InterruptedException {
+    CommitSignal signal = new CommitSignal("test");
+    signal.signal();
+    signal.signal();
+    assertThat(signal.await(1, MILLISECONDS)).isTrue();
+    assertThat(signal.await(1, MILLISECONDS)).isFalse();
+  }
+
+  /// When this fails, Ratis has been mended.
+  @Test
+  void ratisForgetsThem() throws InterruptedException {
+    AwaitForSignal signal = new AwaitForSignal("test");
+    signal.signal();
+    assertThat(signal.await(1, MILLISECONDS)).isFalse();
+  }
+}
