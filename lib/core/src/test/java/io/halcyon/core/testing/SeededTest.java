@@ -20,9 +20,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @TestTemplate
 @ExtendWith(SeededTestExtension.class)
 public @interface SeededTest {
-  /// How many seeds to generate, 1 to 100,000.
+  /// How many seeds to generate, 1 to 100,000. A lower {@link Tier} runs only the first ones.
   int runs() default 100;
 
-  /// Seeds that are run each time.
+  /// Seeds that run in every tier.
   long[] regressions() default {};
 }

@@ -33,7 +33,7 @@ final class SeededTestExtension implements TestTemplateInvocationContextProvider
           "runs must be within 1 and " + RUNS_MAX + ": " + test.runs());
     }
     return Seeds.configured()
-        .many(LongStream.of(test.regressions()), test.runs())
+        .many(LongStream.of(test.regressions()), Tier.configured().scale(test.runs()))
         .mapToObj(SeededRun::new);
   }
 

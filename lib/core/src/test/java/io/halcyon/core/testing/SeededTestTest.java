@@ -27,7 +27,10 @@ class SeededTestTest {
     if (Seeds.configured().replay().isPresent()) {
       assertThat(SEEN).hasSize(1);
     } else {
-      assertThat(SEEN).hasSize(5).startsWith(7L, 8L).doesNotHaveDuplicates();
+      assertThat(SEEN)
+          .hasSize(2 + Tier.configured().scale(3))
+          .startsWith(7L, 8L)
+          .doesNotHaveDuplicates();
     }
   }
 
