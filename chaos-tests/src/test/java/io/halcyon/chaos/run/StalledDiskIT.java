@@ -13,9 +13,11 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A node that lives and is heard, but whose logs never get to its disk, keeps no shard waiting.
+@Tag("slow")
 class StalledDiskIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final int SYSTEM_SHARD = 0;

@@ -52,6 +52,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -313,6 +314,7 @@ class NodeIT {
   }
 
   @Test
+  @Tag("slow")
   void aNodeWhoseRaftServerHasClosedItselfEndsAndCanStartAgain() throws Exception {
     Node node = startAlone();
     awaitReady();
@@ -333,6 +335,7 @@ class NodeIT {
   }
 
   @Test
+  @Tag("slow")
   void aDataDirectoryServesOneNodeAtATimeAndAPortToo() throws Exception {
     start(1);
     NodeConfig same = config(1);
@@ -347,6 +350,7 @@ class NodeIT {
 
   /// Whoever restarts nodes in turn goes on when this one is ready.
   @Test
+  @Tag("slow")
   void aNodeIsNotReadyBeforeItHasOpenedTheReplicaOfANewShard() throws Exception {
     Node node = firstOfThree();
     synchronized (node.current().orElseThrow().reconciler()) { // as if opening took long
@@ -385,6 +389,7 @@ class NodeIT {
   }
 
   @Test
+  @Tag("slow")
   void aNodeWaitsForItsDiskToJoinAgainAndToReplaceAReplica() throws Exception {
     Node node = firstOfThree();
     ActiveNode active = node.current().orElseThrow();
@@ -403,6 +408,7 @@ class NodeIT {
   }
 
   @Test
+  @Tag("slow")
   void aReplicaThatCannotApplyItsLogIsReportedAndRebuilt() throws Exception {
     Node node = firstOfThree();
     ActiveNode active = node.current().orElseThrow();
@@ -420,6 +426,7 @@ class NodeIT {
 
   @ParameterizedTest(name = "damaged: {0}")
   @ValueSource(booleans = {false, true})
+  @Tag("slow")
   void aFailedReplicaRecoversIfItsShardLeavesAndReturnsBeforeItIsDeleted(boolean damaged)
       throws Exception {
     Node node = firstOfThree();
@@ -462,6 +469,7 @@ class NodeIT {
 
   /// With an older state the next start would delete the replica, and then open it as a voter.
   @Test
+  @Tag("slow")
   void aReplicaIsOpenedWhenTheDiskHasTakenTheStateThatGivesItAndItsMark() throws Exception {
     Node node = firstOfThree();
     ActiveNode active = node.current().orElseThrow();

@@ -3,6 +3,7 @@ package io.halcyon.sql.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.core.testing.Tier;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.sql.error.SqlError;
@@ -149,7 +150,7 @@ class OverlappingChangesTest {
   @ParameterizedTest
   @FieldSource("CHANGES")
   void aBlockLosesOrComesToWhatItWouldHaveAfterTheOther(String second) {
-    for (String first : CHANGES) {
+    for (String first : Tier.configured().sample(CHANGES)) {
       List<Descriptor> together = overlapping(first, second);
       if (together != null) {
         InMemoryStorage inTurn = copy();

@@ -2,6 +2,7 @@ package io.halcyon.sql.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.testing.Tier;
 import io.halcyon.sql.answer.Answer;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +91,7 @@ class PoliciesTest {
   }
 
   static List<String> policies() {
-    return POLICIES;
+    return Tier.configured().sample(POLICIES);
   }
 
   @ParameterizedTest

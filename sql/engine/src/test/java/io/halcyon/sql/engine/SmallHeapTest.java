@@ -22,10 +22,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// No statement ends its process for lack of heap: it is answered, or refused. The statements run
 /// in a JVM of their own, with the heap of a server that `halcyon cluster start` starts.
+@Tag("slow")
 public class SmallHeapTest {
   private static final Pattern REPEATED = Pattern.compile("\\{\\{(.*)\\*(\\d+)}}");
 

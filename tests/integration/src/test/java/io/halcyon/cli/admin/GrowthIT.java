@@ -29,10 +29,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A small `halcyon chaos --grow-to`: under the workloads of `halcyon verify`, one shard splits for
 /// a new node although a node is killed, and the shards merge when the new node has left.
+@Tag("slow")
 class GrowthIT {
   private static final Duration PATIENCE = Duration.ofMinutes(4);
   private static final ShardingConfig EAGER =

@@ -26,12 +26,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /// Placement rules and the replication factor on five nodes, of which three are in one region. A
 /// stalled node counts as down, so commands that count active nodes are awaited.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 class PlacementCommandsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final String SETTINGS =

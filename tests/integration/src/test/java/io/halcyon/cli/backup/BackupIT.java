@@ -38,6 +38,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -164,6 +165,7 @@ class BackupIT {
   }
 
   @Test
+  @Tag("slow")
   void aSpilledCommitAnIndexBuildAndBackupsGoOnWhileShardsSplit() throws Exception {
     try (EmbeddedCluster splitting = Halcyon.cluster(1).shards(1).start();
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -286,6 +288,7 @@ class BackupIT {
   }
 
   @Test
+  @Tag("slow")
   void aTableComesWithWhatItsExpressionsAndDomainsName() throws Exception {
     try (EmbeddedCluster own = Halcyon.cluster(1).shards(1).start()) {
       sql(
@@ -312,6 +315,7 @@ class BackupIT {
   }
 
   @Test
+  @Tag("slow")
   void aPartitionedTableComesWithItsPartitions() throws Exception {
     try (EmbeddedCluster own = Halcyon.cluster(1).shards(1).start()) {
       sql(
@@ -333,6 +337,7 @@ class BackupIT {
   }
 
   @Test
+  @Tag("slow")
   void databasesAreRestoredWholeAndTheirTablesOneByOne() throws Exception {
     try (EmbeddedCluster source = Halcyon.cluster(1).shards(1).start();
         EmbeddedCluster target = Halcyon.cluster(1).shards(1).start()) {
@@ -384,6 +389,7 @@ class BackupIT {
   }
 
   @Test
+  @Tag("slow")
   void aCatalogLargerThanAMessageIsRestoredWithItsGrants() throws Exception {
     try (EmbeddedCluster source = Halcyon.cluster(1).shards(1).start();
         EmbeddedCluster target = Halcyon.cluster(1).shards(1).start()) {
@@ -611,6 +617,7 @@ class BackupIT {
   }
 
   @Test
+  @Tag("slow")
   void aTableComesBackWithItsLargeValuesAndOnlyWithWhatItsPoliciesNeed() throws IOException {
     String readers = "CREATE TABLE readers AS SELECT 1 AS paper; GRANT SELECT ON readers TO PUBLIC";
     SqlClient sql = cluster.client().sql();

@@ -26,6 +26,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -127,6 +128,7 @@ class PointInTimeIT {
   }
 
   @SeededTest(runs = 1)
+  @Tag("slow")
   void everyMomentOfAHistoryIsRestored(RandomGenerator random) throws IOException {
     sql("halcyon", "CREATE DATABASE seeded");
     sql("seeded", "CREATE TABLE t (id int PRIMARY KEY, n int, pad text)");
@@ -227,6 +229,7 @@ class PointInTimeIT {
   }
 
   @Test
+  @Tag("slow")
   void aDroppedDatabaseReturnsWithItsObjectsAndPrivileges() {
     sql("halcyon", "CREATE DATABASE shop");
     round();
@@ -281,6 +284,7 @@ class PointInTimeIT {
   }
 
   @Test
+  @Tag("slow")
   void anEncryptedBackupInABucketIsResumedShownAndRestored() throws Exception {
     String key =
         "--encrypt-key-file=" + Files.writeString(directory.resolve("key"), "0f".repeat(32));
@@ -326,6 +330,7 @@ class PointInTimeIT {
   }
 
   @Test
+  @Tag("slow")
   void schedulesProtectHistoryAndEveryBackupIsRecorded() {
     round();
     halcyon("backup", "rotate", "--in=" + directory.resolve("series"), "--prefix=none");

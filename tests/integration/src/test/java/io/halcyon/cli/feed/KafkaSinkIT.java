@@ -25,6 +25,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// From a real cluster into a real Kafka.
 @HalcyonTest(nodes = 1, shards = 2)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class KafkaSinkIT {
   private static final String FOLLOWS = "{\"tables\":[\"t\"]}";
   private static KafkaBroker kafka;

@@ -10,11 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Checks a cluster's guarantees with the threads, streams and pipelining of 32 cores. It runs in a
 /// JVM of its own, so that every pool sees that many.
+@Tag("slow")
 public class LargeMachineIT {
   @Test
   void historiesAreValidWithTheDefaultsOfALargeMachine(@TempDir Path directory) throws Exception {

@@ -25,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,6 +54,7 @@ class PlacementIT {
   }
 
   @Test
+  @Tag("slow")
   void theReplicasOfALostNodeArePlacedOnOthersAndItDeletesWhatItHasWhenItComesBack()
       throws Exception {
     PlacementConfig soon =
@@ -79,6 +81,7 @@ class PlacementIT {
   /// A node follows the view of the first other one, and of the next when that stream breaks: so
   /// the fourth and the fifth come to follow each other.
   @Test
+  @Tag("slow")
   void nodesWithoutTheSystemShardHearOfChangesAfterARollingRestart() throws Exception {
     PlacementConfig still = new PlacementConfig(Duration.ZERO, 1, false, Duration.ZERO, 0, 0);
     try (var cluster =
@@ -103,6 +106,7 @@ class PlacementIT {
   }
 
   @Test
+  @Tag("slow")
   void replicasAreSpreadOverZones() throws Exception {
     // The first two nodes are in one zone.
     Iterator<String> zones = List.of("a", "a", "b", "c").iterator();
@@ -133,6 +137,7 @@ class PlacementIT {
 
   /// With so few entries every learner is within a few of the leader, and an empty one, too.
   @Test
+  @Tag("slow")
   void noReplicaIsGivenUpBeforeItsSuccessorHasTheDataAndItsLeaderCanLeaveMeanwhile()
       throws Exception {
     PlacementConfig crawling = new PlacementConfig(Duration.ZERO, 1, true, Duration.ZERO, 1, 1);

@@ -41,6 +41,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Shards split under traffic that tolerates no failure, and with faults at each step.
@@ -121,6 +122,7 @@ class SplitIT {
   }
 
   @Test
+  @Tag("slow")
   void rowLocksHoldInBothHalves() throws SQLException {
     String url = "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=halcyon";
     client.sql().update("CREATE TABLE held (id int PRIMARY KEY, n int)");
@@ -142,6 +144,7 @@ class SplitIT {
   /// A file in place of a directory stops each node at another step, as a full disk would. Then all
   /// crash, the driver included.
   @Test
+  @Tag("slow")
   void aSplitSurvivesACrashBetweenAnyTwoSteps() throws IOException {
     int parent = largestShard();
     int child = state().getShardsList().getLast().getId() + 1;
@@ -184,6 +187,7 @@ class SplitIT {
   /// The log of a child does not reach back to its beginning, so a replica that lost its log needs
   /// a snapshot.
   @Test
+  @Tag("slow")
   void aReplicaThatPassesTheSplitBySnapshotGetsTheChildBySnapshot() throws IOException {
     int parent = cluster.splitShard(largestShard());
     assertEqualReplicas(parent);
@@ -203,6 +207,7 @@ class SplitIT {
   }
 
   @Test
+  @Tag("slow")
   void tokensReturnRightAfterTheSplit() {
     int child = cluster.splitShard(largestShard());
     ClusterState split = state();

@@ -35,6 +35,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -62,6 +63,7 @@ class TokenMovementIT {
   }
 
   @Test
+  @Tag("slow")
   void aPausedChangeMovesNothingAndIsUndone() throws Exception {
     try (var cluster =
             Halcyon.cluster(1).shards(2).directory(directory).readyWithin(PATIENCE).start();
@@ -92,6 +94,7 @@ class TokenMovementIT {
 
   /// A shard that is to end does not delete what it has given away.
   @Test
+  @Tag("slow")
   void whatChangedDuringARemovalThatIsUndoneStaysChanged() throws Exception {
     try (var cluster =
         Halcyon.cluster(1).shards(3).directory(directory).readyWithin(PATIENCE).start()) {
@@ -126,6 +129,7 @@ class TokenMovementIT {
   }
 
   @Test
+  @Tag("slow")
   void aCopyGoesOnWhenTheTargetGetsAnotherLeader() throws Exception {
     try (var cluster =
             Halcyon.cluster(3).shards(2).directory(directory).readyWithin(PATIENCE).start();
@@ -164,6 +168,7 @@ class TokenMovementIT {
   }
 
   @Test
+  @Tag("slow")
   void aShardIsAddedAndAnotherRemovedWhileANodeDies() throws Exception {
     try (var cluster =
             Halcyon.cluster(3).shards(2).directory(directory).readyWithin(PATIENCE).start();
@@ -197,6 +202,7 @@ class TokenMovementIT {
   }
 
   @Test
+  @Tag("slow")
   void aShardThatIsMuchBusierThanTheOtherGivesSomeOfItsLoadAway() throws Exception {
     PlacementConfig soon =
         new PlacementConfig(Duration.ZERO, 2, false, Duration.ofSeconds(1), 0, 0);

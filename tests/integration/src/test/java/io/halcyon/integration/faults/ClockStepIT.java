@@ -35,10 +35,12 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Wall clocks of nodes and routers that step by hours.
+@Tag("slow")
 class ClockStepIT {
   private static final Duration TWO_HOURS = Duration.ofHours(2);
   private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -139,6 +140,7 @@ class CorruptionIT {
   }
 
   @Test
+  @Tag("slow")
   void damagedTablesThatNobodyReadsAreFoundByTheScrubAndHealed() throws Exception {
     fill();
     try (var cluster = start(Duration.ofMillis(300))) {
@@ -196,6 +198,7 @@ class CorruptionIT {
   }
 
   @Test
+  @Tag("slow")
   void damagedLogsAreFoundByTheScrubAndHealed() throws Exception {
     try (var cluster = start(Duration.ofMillis(300))) {
       for (int i = 0; i < KEYS; i++) {
@@ -210,6 +213,7 @@ class CorruptionIT {
   }
 
   @Test
+  @Tag("slow")
   void whatWasDamagedOrLostWhileANodeWasDownIsHealedAfterItsStart() throws Exception {
     fill();
     try (var cluster = start(Duration.ofMillis(300))) {
@@ -258,6 +262,7 @@ class CorruptionIT {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void aReplacementThatWasInterruptedOrFailsBeginsAnew(Checkpoint left) throws Exception {
     fill();
     try (var cluster = start(Duration.ZERO)) {

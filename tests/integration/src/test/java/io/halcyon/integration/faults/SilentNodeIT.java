@@ -14,10 +14,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Commits complete while a node is silent. The liveness lease outlasts every test, so no commit
 /// can have waited for a node to be declared down.
+@Tag("slow")
 class SilentNodeIT {
   private static final Duration LEASE = Duration.ofMinutes(10);
   private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -138,6 +138,14 @@ class RecordedFormatIT {
     return Halcyon.cluster(1).shards(2).directory(directory).readyWithin(PATIENCE).start();
   }
 
+  /// The last cluster versions of the releases 0.1.0 and 0.2.0.
+  @ParameterizedTest
+  @ValueSource(ints = {ClusterVersions.OWNERS_PRIVILEGES, ClusterVersions.PLACEMENT})
+  void dataOfAReleaseIsReadAndWritten(int level) throws IOException {
+    readAndWrite(level);
+  }
+
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(
       ints = {
@@ -148,14 +156,16 @@ class RecordedFormatIT {
         ClusterVersions.DEFERRALS,
         ClusterVersions.VIEW_TRIGGERS,
         ClusterVersions.RANGES,
-        ClusterVersions.OWNERS_PRIVILEGES,
         ClusterVersions.ROW_LOCK_MODES,
         ClusterVersions.FAULT_ISOLATION,
         ClusterVersions.SPLITS,
-        ClusterVersions.PARTITIONS,
-        ClusterVersions.PLACEMENT
+        ClusterVersions.PARTITIONS
       })
-  void dataOfALevelIsReadAndWritten(int level) throws IOException {
+  void dataOfAnotherVersionIsReadAndWritten(int level) throws IOException {
+    readAndWrite(level);
+  }
+
+  private void readAndWrite(int level) throws IOException {
     unpack(level);
     try (EmbeddedCluster cluster = cluster()) {
       HalcyonClient client = cluster.client().withTimeout(PATIENCE);

@@ -32,9 +32,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Intents whose router has died are resolved although nobody reads their keys.
+@Tag("slow")
 class AbandonedIntentsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final int KEYS = 2_500;

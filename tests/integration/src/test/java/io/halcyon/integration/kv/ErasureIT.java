@@ -28,11 +28,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /// Erases on three nodes, and searches their decompressed files.
 @HalcyonTest(nodes = 3, shards = 1)
+@Tag("slow")
 class ErasureIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 

@@ -16,10 +16,12 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A table that is scanned again comes from the shards' scan cache, and nobody can tell
 /// (docs/internals/mvcc-storage.md#scan-cache).
+@Tag("slow")
 class RepeatedScansIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final int ROWS = 20_000;

@@ -2,6 +2,7 @@ package io.halcyon.integration.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.testing.Tier;
 import io.halcyon.integration.sql.Rivals.Answered;
 import io.halcyon.integration.sql.Rivals.Outcome;
 import io.halcyon.integration.sql.Rivals.Step;
@@ -72,7 +73,8 @@ class InterleavingsIT {
 
   static IntStream seeds() {
     int first = Integer.getInteger("halcyon.differential.seed", 0);
-    int count = Integer.getInteger("halcyon.differential.queries", RECORDED_SEEDS);
+    int count =
+        Integer.getInteger("halcyon.differential.queries", Tier.configured().scale(RECORDED_SEEDS));
     return IntStream.range(first, first + Math.max(1, count));
   }
 

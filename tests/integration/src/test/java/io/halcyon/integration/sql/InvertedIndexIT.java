@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 ///
 /// `-Dhalcyon.inverted.rounds=N` goes on for longer, and `-Dhalcyon.seed=N` repeats a run.
 @Timeout(600)
+@Tag("slow")
 class InvertedIndexIT {
   private static final int ROWS = 3_000;
 

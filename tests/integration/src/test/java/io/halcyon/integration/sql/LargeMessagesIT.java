@@ -13,12 +13,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Statements of which routers and shards would have more to say than a message holds
 /// (docs/internals/admission-control.md#large-transactions).
+@Tag("slow")
 class LargeMessagesIT {
   private static EmbeddedCluster cluster;
 

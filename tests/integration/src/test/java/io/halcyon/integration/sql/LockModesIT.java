@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Which rows a statement locks, in which mode and for how long. All of it holds for PostgreSQL,
 /// which `-Dhalcyon.differential.postgres=PORT` asks instead.
 @Timeout(120)
+@Tag("slow")
 class LockModesIT {
   private static final String RC = "BEGIN ISOLATION LEVEL READ COMMITTED; ";
   private static final List<String> ISOLATIONS =

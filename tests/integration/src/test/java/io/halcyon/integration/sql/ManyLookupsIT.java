@@ -11,11 +11,13 @@ import io.halcyon.testkit.Halcyon;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Many values that are looked up at once in an index that is not unique, on real shards.
 @Timeout(120)
+@Tag("slow")
 class ManyLookupsIT {
   private static final String JOINED =
       "SELECT count(*) || ' ' || sum(o.total) FROM users u JOIN orders o ON o.user_id = u.id"

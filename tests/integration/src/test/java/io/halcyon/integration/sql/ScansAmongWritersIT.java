@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// (docs/internals/two-phase-commit.md#contention).
 ///
 /// One node, because gates are lost when their shard gets another leader.
+@Tag("slow")
 class ScansAmongWritersIT {
   /// Lets others come between a statement's snapshot and its commit.
   private static final String SLOWLY = "(select pg_sleep(0.2)::text) = ''";

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Open transactions and changes of the schema: who waits, who goes on, and who loses (ADR 48).
 ///
 /// One node, because gates are lost when their shard gets another leader.
+@Tag("slow")
 class TransactionsBesideChangesIT {
   private static final String LOST = "40001";
   private static final String LOCK_TIMEOUT = "55P03";

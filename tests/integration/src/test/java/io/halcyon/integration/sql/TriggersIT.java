@@ -18,6 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +81,7 @@ class TriggersIT {
 
   @ParameterizedTest
   @MethodSource("isolations")
+  @Tag("slow")
   void noChangeIsLostOrBookedTwice(String ofOne, String ofOther) {
     for (String order : ORDERS) {
       for (String change : CHANGES) {
@@ -155,6 +157,7 @@ class TriggersIT {
   }
 
   @Test
+  @Tag("slow")
   void triggersOfAViewLoseNoUpdate() {
     sql.update(
         """

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// fail or take long; odd seeds have five voters, even ones three. Afterwards every replica must
 /// get everything, with no further write to help it. `-Dhalcyon.seeds=N` runs more of them, from
 /// `-Dhalcyon.seed` on.
+@Tag("slow")
 class CatchingUpIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int STEPS = 30;

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import picocli.CommandLine;
 
 /// All tests share one small database and leave it consistent.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class TpccTest {
   private static final Scale SCALE = Scale.of(2, Scale.SHRINK_MAX);
 

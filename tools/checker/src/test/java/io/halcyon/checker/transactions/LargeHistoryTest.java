@@ -7,9 +7,11 @@ import io.halcyon.core.runtime.Randomness;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The size that a chaos run of some minutes records, in the heap that tests have.
+@Tag("slow")
 class LargeHistoryTest {
   private static final int TRANSACTIONS = 100_000;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.testing.SeededTest;
+import io.halcyon.core.testing.Tier;
 import io.halcyon.verify.database.WrongAnswerException;
 import io.halcyon.verify.memory.Defect;
 import io.halcyon.verify.memory.MemoryDatabase;
@@ -159,7 +160,7 @@ class WorkloadsTest {
   @ParameterizedTest
   @MethodSource("defects")
   void aDefectiveDatabaseIsFoundOut(WorkloadKind kind, Defect defect) {
-    for (long seed = 1; seed <= 3; seed++) {
+    for (long seed = 1; seed <= Tier.configured().scale(3); seed++) {
       Outcome outcome = run(kind, defect, seed, true);
       assertThat(outcome.decision()).as("seed " + seed).isEqualTo(Decision.ANOMALIES);
     }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// `CREATE INDEX CONCURRENTLY` and `COMMENT` neither wait for the readers of a table nor abort
 /// them. The reader is on another router than the DDL.
 @Timeout(120)
+@Tag("slow")
 class ReadersDuringDdlIT {
   private static final String INDEX = "create index concurrently t_v on t (v)";
 

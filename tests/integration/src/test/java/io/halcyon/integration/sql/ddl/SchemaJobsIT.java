@@ -31,12 +31,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Changes of the schema of large tables are jobs: beside writers, for longer than a transaction
 /// lives, and beyond the end of their router (ADR 50).
 ///
 /// One node, because gates are lost when their shard gets another leader.
+@Tag("slow")
 class SchemaJobsIT {
   private static final int ROWS = 30_000;
 

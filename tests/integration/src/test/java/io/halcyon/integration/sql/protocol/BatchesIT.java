@@ -31,10 +31,12 @@ import java.util.concurrent.Future;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What drivers send in the extended protocol without waiting for answers: batches, and statements
 /// with a limit on their rows (docs/internals/sql-execution.md#batches).
+@Tag("slow")
 class BatchesIT {
   private static final int ROUNDS = 12;
 

@@ -3,6 +3,7 @@ package io.halcyon.integration.sql.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.client.SqlClient;
+import io.halcyon.core.testing.Tier;
 import io.halcyon.sql.answer.AnswerCorpus;
 import io.halcyon.sql.answer.AnswerCorpus.Entry;
 import io.halcyon.sql.answer.PostgresSession;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -65,14 +67,28 @@ class RecordedAnswersIT {
         .toList();
   }
 
-  static Stream<String> scripts() {
-    return Stream.of(AnswerCorpus.FAMILIES, AnswerCorpus.GENERATED, AnswerCorpus.SESSIONS)
-        .flatMap(List::stream);
+  static Stream<String> expressions() {
+    return Stream.concat(AnswerCorpus.FAMILIES.stream(), AnswerCorpus.GENERATED.stream());
+  }
+
+  static List<String> sessions() {
+    return Tier.configured().sample(AnswerCorpus.SESSIONS);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @MethodSource("expressions")
+  void expressionsGetPostgresqlsAnswers(String script) throws IOException {
+    replay(script);
   }
 
   @ParameterizedTest
-  @MethodSource("scripts")
-  void answersArePostgresqls(String script) throws IOException {
+  @MethodSource("sessions")
+  void sessionsGetPostgresqlsAnswers(String script) throws IOException {
+    replay(script);
+  }
+
+  private static void replay(String script) throws IOException {
     List<String> wrong = new ArrayList<>();
     try (PostgresSession session = new PostgresSession(port(), "script")) {
       // Only against hangs: on a busy machine, some statements take the recorder's 10 s.

@@ -34,6 +34,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -266,6 +267,7 @@ class WireProtocolIT {
 
   /// Whatever bytes are taken for a value, it can be written as a text that means the same.
   @SeededTest(runs = 2)
+  @Tag("slow")
   void noBinaryValueBreaksAStatement(RandomGenerator random) throws IOException {
     short one = 1;
     Map<String, byte[]> sound = new TreeMap<>();
@@ -295,6 +297,7 @@ class WireProtocolIT {
   }
 
   @SeededTest(runs = 2)
+  @Tag("slow")
   void noDamagedMessageBreaksASession(RandomGenerator random) throws IOException {
     short one = 1;
     List<byte[]> messages =

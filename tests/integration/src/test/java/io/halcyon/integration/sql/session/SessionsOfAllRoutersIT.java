@@ -62,6 +62,7 @@ import org.postgresql.core.QueryExecutorBase;
 /// Sessions at one router, as they are seen and ended at another
 /// (docs/internals/read-write-path.md#router-fan-out).
 @Timeout(300)
+@Tag("slow")
 class SessionsOfAllRoutersIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final int FAR_CONNECTIONS_MAX = 4;

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,6 +43,7 @@ import org.postgresql.PGConnection;
 
 /// Statements whose writes are more than the router may buffer, and whose rows are more than a
 /// statement may hold.
+@Tag("slow")
 class LargeTransactionsIT {
   private static final String SETTINGS =
       """

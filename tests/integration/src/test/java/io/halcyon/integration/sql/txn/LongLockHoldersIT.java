@@ -6,11 +6,13 @@ import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.integration.sql.JdbcSession;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// A transaction holds its locks for longer than the retry window and the retention of history.
 @Timeout(180)
+@Tag("slow")
 class LongLockHoldersIT {
   private static final String NODE =
       "node:\n  replica:\n    retry-window: 10s\n    gc-window: 5s\n";

@@ -35,9 +35,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Reads and loads that take longer than the gc window, and than a transaction with locks may.
+@Tag("slow")
 class LongTransactionsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final int WINDOW_SECONDS = 8;

@@ -26,10 +26,12 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.TimeDuration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Raft over the peer transport: replication, elections, catching up, partitions.
+@Tag("slow")
 class HalcyonRpcIT {
   @TempDir Path directory;
 
