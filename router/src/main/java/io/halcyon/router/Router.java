@@ -62,8 +62,10 @@ import io.halcyon.router.txn.LargeTransactions;
 import io.halcyon.router.txn.ProgramExecutor;
 import io.halcyon.router.txn.RequestObserver;
 import io.halcyon.router.txn.TransactionAdmin;
+import io.halcyon.router.txn.TransactionSessions;
 import io.halcyon.router.txn.TransactionStorage;
 import io.halcyon.router.txn.Transactions;
+import io.halcyon.router.txn.TxnShardClient;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.rpc.AddressBook;
 import io.halcyon.rpc.EventLoops;
@@ -97,6 +99,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -197,20 +200,19 @@ public final class Router implements AutoCloseable {
     Dispatcher dispatcher =
         new Dispatcher(view, connections, pool, loops.next(), clock, config.retry(), metrics);
     dispatcher.setLabels(config.labels());
+    ScheduledExecutorService txnTimers = loops.next();
+    TxnShardClient shards =
+        new TxnShardClient(dispatcher, txnTimers, config.transactions().callTimeout());
     Transactions transactions =
-        new Transactions(
-            dispatcher,
-            loops.next(),
-            clock,
-            admission,
-            config.transactions(),
-            metrics.transactions());
-    transactions.traceWith(tracing);
-    dispatcher.setBlockerResolver(new IntentResolver(transactions));
+        new Transactions(shards, txnTimers, clock, config.transactions(), metrics.transactions());
+    TransactionSessions txnSessions =
+        new TransactionSessions(transactions, shards, dispatcher, admission, tracing);
+    dispatcher.setBlockerResolver(new IntentResolver(shards));
     // Runs after the server has closed, so that in-flight transactions can still clean up their
     // intents and locks.
     closers.push(() -> transactions.awaitEnd(config.closeGrace()));
-    ProgramExecutor programExecutor = new ProgramExecutor(transactions);
+    ProgramExecutor programExecutor =
+        new ProgramExecutor(transactions, shards, dispatcher, admission, txnTimers);
     KvRequestHandler kvHandler =
         new KvRequestHandler(
             dispatcher,
@@ -234,7 +236,7 @@ public final class Router implements AutoCloseable {
         new Watches(
             dispatcher, cluster.shardStreams(), loops::next, config.retry(), config.watch());
     RouterGauges.register(metrics, watches, admission, view);
-    RouterGauges.register(metrics, transactions);
+    RouterGauges.register(metrics, transactions, txnSessions);
     ClusterAdmin operators =
         new ClusterAdmin(
             view,
@@ -245,7 +247,11 @@ public final class Router implements AutoCloseable {
     BulkAccess bulk = new BulkAccess(dispatcher, clock, config.admission().ingestBytesMax());
     TransactionStorage storage =
         new TransactionStorage(
-            transactions, bulk, watches, new SqlPlacement(new PlacementRules(operators, view)));
+            transactions,
+            shards,
+            bulk,
+            watches,
+            new SqlPlacement(new PlacementRules(operators, view)));
     sqlStorage = storage;
     DistributedSqlEngine engine =
         engine(
@@ -267,7 +273,8 @@ public final class Router implements AutoCloseable {
         new OpenSessions(clock, timeouts, pool, statements, tracing, this::shownAddress);
     KeyNames keyNames = new KeyNames(engine, clock);
     TransactionAdmin transactionAdmin =
-        new TransactionAdmin(transactions, this::shownAddress, keyNames::ofCachedCatalog);
+        new TransactionAdmin(
+            transactions, shards, clock, this::shownAddress, keyNames::ofCachedCatalog);
     PeerRouters peers = cluster.peerRouters(this::name);
     SharedSettings settings =
         new SharedSettings(view, operators, peers, statements, clock, this::shownAddress);
@@ -310,12 +317,12 @@ public final class Router implements AutoCloseable {
     metrics.gauge("halcyon.router.feeds", "Open change feeds", feeds::count);
     metrics.gauge("halcyon.router.sql.sessions", "Open sessions of SQL over gRPC", sql::count);
     RouterGauges.register(metrics, engine.memory());
-    KvTransactions blocking = new KvTransactions(transactions);
+    KvTransactions blocking = new KvTransactions(transactions, shards, admission);
     serve(
         loops,
         new RouterServer.Services(
             kvHandler,
-            transactions,
+            txnSessions,
             programExecutor,
             blocking,
             new Locks(blocking, watches, clock),
@@ -399,7 +406,7 @@ public final class Router implements AutoCloseable {
             services);
     closers.push(server::close);
     closers.push(admission::close);
-    closers.push(services.transactions()::drain);
+    closers.push(services.txnSessions()::drain);
     closers.push(services.watches()::close);
     closers.push(services.feeds()::close);
     closers.push(() -> services.sql().close(config.closeGrace()));

@@ -7,6 +7,7 @@ import io.halcyon.router.history.ProtectedTimestamps;
 import io.halcyon.router.kv.Admission;
 import io.halcyon.router.metrics.RouterMetrics;
 import io.halcyon.router.shardmap.ClusterView;
+import io.halcyon.router.txn.TransactionSessions;
 import io.halcyon.router.txn.Transactions;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.rpc.memory.MessageMemoryPool;
@@ -47,15 +48,14 @@ final class RouterGauges {
         () -> Placements.unmet(view.current().state()));
   }
 
-  static void register(RouterMetrics metrics, Transactions transactions) {
+  static void register(
+      RouterMetrics metrics, Transactions transactions, TransactionSessions sessions) {
     metrics.gauge(
         "halcyon.router.transactions.open",
         "Open transactions, including those whose intents are being resolved",
         transactions::count);
     metrics.gauge(
-        "halcyon.router.transactions.sessions",
-        "Open transaction sessions",
-        transactions::sessions);
+        "halcyon.router.transactions.sessions", "Open transaction sessions", sessions::count);
     metrics.gauge(
         "halcyon.router.transactions.buffered.bytes",
         "Bytes of writes that transactions have buffered",

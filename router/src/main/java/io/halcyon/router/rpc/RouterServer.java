@@ -18,7 +18,7 @@ import io.halcyon.router.sql.SqlSessions;
 import io.halcyon.router.txn.KvTransactions;
 import io.halcyon.router.txn.ProgramExecutor;
 import io.halcyon.router.txn.TransactionAdmin;
-import io.halcyon.router.txn.Transactions;
+import io.halcyon.router.txn.TransactionSessions;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.rpc.ClientAddress;
 import io.halcyon.rpc.EventLoops;
@@ -45,7 +45,7 @@ public final class RouterServer implements AutoCloseable {
   /// @param incoming the memory pool for partly received messages
   public record Services(
       KvRequestHandler kvHandler,
-      Transactions transactions,
+      TransactionSessions txnSessions,
       ProgramExecutor programExecutor,
       KvTransactions blocking,
       Locks locks,
@@ -109,7 +109,7 @@ public final class RouterServer implements AutoCloseable {
             .service(
                 ServerInterceptors.intercept(
                     new TransactionsService(
-                        services.transactions(),
+                        services.txnSessions(),
                         services.programExecutor(),
                         services.transactionAdmin(),
                         services.clusterTransactions(),

@@ -25,7 +25,7 @@ import io.halcyon.router.txn.ProgramExecutor;
 import io.halcyon.router.txn.SessionSink;
 import io.halcyon.router.txn.TransactionAdmin;
 import io.halcyon.router.txn.TransactionSession;
-import io.halcyon.router.txn.Transactions;
+import io.halcyon.router.txn.TransactionSessions;
 import io.halcyon.rpc.ClientAddress;
 import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.trace.TraceSpan;
@@ -33,7 +33,7 @@ import java.util.function.LongFunction;
 
 /// The public service of transactions. Runs on event loops; never blocks.
 final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
-  private final Transactions transactions;
+  private final TransactionSessions sessions;
   private final ProgramExecutor programExecutor;
   private final TransactionAdmin transactionAdmin;
   private final ClusterTransactions clusterTransactions;
@@ -42,7 +42,7 @@ final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
   private final KeyOperations operations;
 
   TransactionsService(
-      Transactions transactions,
+      TransactionSessions sessions,
       ProgramExecutor programExecutor,
       TransactionAdmin transactionAdmin,
       ClusterTransactions clusterTransactions,
@@ -52,7 +52,7 @@ final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
     this.blocking = blocking;
     this.operations = operations;
     this.clusterTransactions = clusterTransactions;
-    this.transactions = transactions;
+    this.sessions = sessions;
     this.programExecutor = programExecutor;
     this.transactionAdmin = transactionAdmin;
     this.access = access;
@@ -165,7 +165,7 @@ final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
     }
     TransactionSession session;
     try {
-      session = transactions.open(new CallSink(call), ClientAddress.current(), guard(), operations);
+      session = sessions.open(new CallSink(call), ClientAddress.current(), guard(), operations);
     } catch (HalcyonException e) {
       observer.onError(Failures.exception(e.failure()));
       return new IgnoringListener();
@@ -173,7 +173,7 @@ final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
     call.disableAutoRequest();
     call.setOnCancelHandler(session::onDisconnect);
     // Each response allows one more request, so this bounds the number of buffered requests.
-    call.request(transactions.pipelinedMax());
+    call.request(sessions.pipelinedMax());
     return new RequestListener(session);
   }
 

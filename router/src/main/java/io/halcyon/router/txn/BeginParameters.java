@@ -2,8 +2,6 @@ package io.halcyon.router.txn;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.hlc.ClockConfig;
-import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.proto.v1.TxnBegin;
 import io.halcyon.proto.v1.TxnIsolation;
@@ -86,36 +84,11 @@ record BeginParameters(
   /// Returns the historical timestamp to read at; 0 for the present.
   private static long readAt(TxnReadOnly readOnly, Transactions transactions) {
     return switch (readOnly.getSnapshotCase()) {
-      case AT_TIMESTAMP -> checkReadTimestamp(readOnly.getAtTimestamp(), transactions);
+      case AT_TIMESTAMP -> transactions.checkReadTimestamp(readOnly.getAtTimestamp());
       case MAX_STALENESS_MILLIS ->
-          staleTimestamp(requireNonNegative(readOnly.getMaxStalenessMillis()), transactions);
+          transactions.staleTimestamp(requireNonNegative(readOnly.getMaxStalenessMillis()));
       case SNAPSHOT_NOT_SET -> 0;
     };
-  }
-
-  /// Validates a read timestamp. A read far ahead of all clocks would delay the leader's writers
-  /// until that time.
-  static long checkReadTimestamp(long timestamp, Transactions transactions) {
-    if (timestamp <= 0) {
-      throw invalid("a timestamp to read at must be positive");
-    }
-    long ahead = transactions.clock().millis() + ClockConfig.DEFAULT.acceptedLead().toMillis();
-    if (timestamp > HlcTimestamp.packMillis(ahead)) {
-      throw new HalcyonException(
-          new Failure.OutOfRange(
-              "the snapshot at "
-                  + new HlcTimestamp(timestamp)
-                  + " is ahead of the cluster's clocks"));
-    }
-    return timestamp;
-  }
-
-  /// Returns the snapshot timestamp for a staleness bound; 0 for the present. The oldest allowed
-  /// snapshot avoids conflicts with writers.
-  static long staleTimestamp(long stalenessMillis, Transactions transactions) {
-    long most = transactions.config().stalenessMax().toMillis();
-    long age = Math.min(stalenessMillis, most);
-    return age == 0 ? 0 : HlcTimestamp.packMillis(transactions.clock().millis() - age);
   }
 
   private static HalcyonException invalid(String detail) {

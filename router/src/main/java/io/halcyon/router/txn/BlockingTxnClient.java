@@ -14,15 +14,17 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.TxnCommand;
 import io.halcyon.txn.coordinator.TxnResult;
+import io.halcyon.txn.record.Span;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A blocking client of a transaction's driver. It submits commands on the driver's strand, and
-/// blocks the calling thread until the result arrives or the command is cancelled. Owned by that
-/// thread; any thread may call {@link #cancel}.
+/// The blocking front end of a coordinator, for SQL and for the router's own key-value requests. It
+/// submits commands on the driver's strand, blocks the calling thread until the result arrives or
+/// the command is cancelled, and throws a `HalcyonException` for a result that the caller does not
+/// expect. Owned by that thread; any thread may call {@link #cancel}.
 final class BlockingTxnClient {
   private static final int COMMIT_GRACE_SECONDS = 5;
 
@@ -37,6 +39,10 @@ final class BlockingTxnClient {
   private @Nullable CompletableFuture<TxnResult> pendingResult;
   private @Nullable TxnCommand inProgress;
   private int cancelTicks;
+
+  // Whether the transaction had ended at the last result. Written on the strand, and published by
+  // the result's future.
+  private boolean endedAtResult;
 
   // The command to submit once an abandoned read has finished. Accessed only on the strand.
   private @Nullable Runnable deferredSubmit;
@@ -63,13 +69,13 @@ final class BlockingTxnClient {
       return;
     }
     if (coordinator.committing()) {
-      driver.detachCommit(cancellation());
+      driver.detachCommit(TxnFailures.cancellation());
     } else if (phase(inProgress) == Phase.READ
         && !(inProgress instanceof TxnCommand.Lock)
         && deferredSubmit == null) {
-      pendingResult.completeExceptionally(new HalcyonException(cancellation()));
+      pendingResult.completeExceptionally(new HalcyonException(TxnFailures.cancellation()));
     } else {
-      var _ = driver.tryAbort(rolledBack());
+      var _ = driver.tryAbort(TxnFailures.rolledBack());
     }
   }
 
@@ -82,7 +88,7 @@ final class BlockingTxnClient {
   }
 
   void rollback() {
-    runOnStrand(() -> driver.abandon(rolledBack()));
+    runOnStrand(() -> driver.abandon(TxnFailures.rolledBack()));
   }
 
   <T> T callOnStrand(Supplier<T> task) {
@@ -93,20 +99,57 @@ final class BlockingTxnClient {
     await(CompletableFuture.runAsync(task, driver.strand()::execute));
   }
 
-  static Failure cancellation() {
-    return new Failure.Unavailable("the statement was cancelled");
-  }
-
-  static Failure rolledBack() {
-    return new Failure.TxnEnded(Failure.EndCause.UNKNOWN, "the transaction is rolled back");
-  }
-
   /// Buffers a write synchronously if possible. Otherwise returns false, and the caller must use
   /// [#execute].
   boolean tryBuffer(TxnCommand.Put put) {
     return !cancelled && driver.strand().tryRun(() -> driver.tryBuffer(put));
   }
 
+  /// Declares, for later commands, that all possible keys in a span have one token.
+  void colocated(Span span, long token) {
+    driver.strand().execute(() -> driver.colocated(span, token));
+  }
+
+  /// Runs a command that returns nothing.
+  ///
+  /// @throws HalcyonException if it does not succeed
+  void run(TxnCommand command) {
+    var _ = expect(execute(command), TxnResult.Done.class);
+  }
+
+  /// Runs a command that returns rows.
+  ///
+  /// @throws HalcyonException if it does not succeed
+  TxnResult.Rows read(TxnCommand command) {
+    return expect(execute(command), TxnResult.Rows.class);
+  }
+
+  /// Returns the result of the last command as the expected type.
+  ///
+  /// @throws HalcyonException if the command did not succeed
+  <R extends TxnResult> R expect(TxnResult result, Class<R> type) {
+    if (type.isInstance(result)) {
+      return type.cast(result);
+    }
+    throw new HalcyonException(failure(result));
+  }
+
+  /// Returns why the last command did not succeed.
+  Failure failure(TxnResult result) {
+    return TxnFailures.of(result, endedAtResult);
+  }
+
+  /// Returns whether the last command was rejected as invalid, and the transaction can continue.
+  boolean isRejection(TxnResult result) {
+    return result instanceof TxnResult.Failed failed
+        && failed.reason() == TxnResult.Reason.INVALID
+        && !endedAtResult;
+  }
+
+  /// Runs a command and returns any result of the coordinator, including an unsuccessful one.
+  ///
+  /// @throws HalcyonException if the command is cancelled or the transaction is aborted from
+  ///   outside
   TxnResult execute(TxnCommand command) {
     CompletableFuture<TxnResult> future = new CompletableFuture<>();
     MessageReservation reservation = reservations.get();
@@ -139,7 +182,7 @@ final class BlockingTxnClient {
     if (pendingResult == null || pendingResult.isDone() || cancelTicks++ < cancelGraceSeconds()) {
       return;
     }
-    if (!driver.tryAbort(cancellation())) {
+    if (!driver.tryAbort(TxnFailures.cancellation())) {
       String why = "the statement was cancelled while its commit had no answer";
       pendingResult.completeExceptionally(new HalcyonException(new Failure.Ambiguous(why)));
     }
@@ -177,7 +220,7 @@ final class BlockingTxnClient {
       @Nullable MessageReservation reservation,
       LockWaitMeter waits,
       CompletableFuture<TxnResult> future) {
-    Failure refused = cancelled ? cancellation() : driver.abortReason();
+    Failure refused = cancelled ? TxnFailures.cancellation() : driver.abortReason();
     if (refused != null) {
       future.completeExceptionally(new HalcyonException(refused));
       return;
@@ -202,6 +245,7 @@ final class BlockingTxnClient {
           @Override
           public void onResult(TxnResult result) {
             onCommandFinished();
+            endedAtResult = coordinator.hasEnded();
             future.complete(result);
           }
 
@@ -219,6 +263,17 @@ final class BlockingTxnClient {
       driver.strand().execute(deferredSubmit);
       deferredSubmit = null;
     }
+  }
+
+  /// Blocks until the router has a ring.
+  ///
+  /// @throws HalcyonException on timeout
+  static void awaitRing(TxnShardClient shards) {
+    CompletableFuture<Void> available = new CompletableFuture<>();
+    shards.whenRingAvailable(
+        () -> available.complete(null),
+        failure -> available.completeExceptionally(new HalcyonException(failure)));
+    await(available);
   }
 
   static <T> T await(CompletableFuture<T> future) {

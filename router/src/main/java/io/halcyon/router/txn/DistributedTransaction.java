@@ -3,7 +3,6 @@ package io.halcyon.router.txn;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.InvariantViolation;
-import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
@@ -18,6 +17,7 @@ import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.encoding.RowPatch;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.monitor.FanOut;
 import io.halcyon.sql.storage.DiskMap;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -53,13 +53,11 @@ import org.jspecify.annotations.Nullable;
 /// waits for their results (see {@link BlockingTxnClient}). Owned by the session's thread; any
 /// thread may call {@link #cancel}.
 final class DistributedTransaction implements StorageTransaction {
-  private static final int WRITE_BYTES = 64;
 
   /// When the router's write buffers are full, a transaction spills early if it has buffered more
   /// than the spill threshold divided by this.
   private static final int EARLY_SPILL_DIVISOR = 32;
 
-  private final PhysicalClock clock;
   private final BulkAccess bulk;
   private final TransactionDriver driver;
   private final BlockingTxnClient txnClient;
@@ -76,21 +74,26 @@ final class DistributedTransaction implements StorageTransaction {
   private volatile @Nullable RunningScan runningScan;
   private @Nullable TrafficMeter meter;
 
+  /// @param driver of a transaction that has had no command yet
+  /// @param fanOut the session's counter of shard requests
   /// @param reservations supplies, on the owning thread, the memory reservation for the next rows
   ///   read
   DistributedTransaction(
       Transactions transactions,
       TransactionDriver driver,
       BulkAccess bulk,
+      @Nullable FanOut fanOut,
       Supplier<@Nullable MessageReservation> reservations) {
     this.reservations = reservations;
-    this.clock = transactions.clock();
     this.bulk = bulk;
     this.config = transactions.config();
     this.spillBytes = transactions.spillBytes();
     this.driver = driver;
     this.txnClient = new BlockingTxnClient(driver, reservations);
     this.coordinator = driver.coordinator();
+    driver.markRequestIdInternal();
+    driver.ofSql();
+    driver.setFanOut(fanOut);
   }
 
   /// Sets the snapshot that the coordinator was started with. Called before the first read.
@@ -123,18 +126,17 @@ final class DistributedTransaction implements StorageTransaction {
 
   @Override
   public void advance(long timestamp) {
-    expect(txnClient.execute(new TxnCommand.Advance(timestamp)), TxnResult.Done.class);
+    txnClient.run(new TxnCommand.Advance(timestamp));
   }
 
   @Override
   public long swapSnapshot(long to) {
-    return expect(txnClient.execute(new TxnCommand.SwapSnapshot(to)), TxnResult.Rows.class)
-        .readAt();
+    return txnClient.read(new TxnCommand.SwapSnapshot(to)).readAt();
   }
 
   @Override
   public void newSnapshot() {
-    expect(txnClient.execute(new TxnCommand.NewSnapshot()), TxnResult.Done.class);
+    txnClient.run(new TxnCommand.NewSnapshot());
   }
 
   @Override
@@ -156,23 +158,19 @@ final class DistributedTransaction implements StorageTransaction {
     if (isTooLarge(result, keys)) {
       return null;
     }
-    TxnResult.Rows rows = expect(result, TxnResult.Rows.class);
+    TxnResult.Rows rows = txnClient.expect(result, TxnResult.Rows.class);
     // Under READ COMMITTED, a command that is served from cached rows takes no snapshot.
     readTimestamp = rows.readAt() == 0 ? readTimestamp : rows.readAt();
     return SqlReads.values(rows);
   }
 
   private boolean isTooLarge(TxnResult result, List<?> keys) {
-    return result instanceof TxnResult.Failed(TxnResult.Reason reason, _, _)
-        && reason == TxnResult.Reason.INVALID
-        && !coordinator.hasEnded()
-        && keys.size() > 1;
+    return txnClient.isRejection(result) && keys.size() > 1;
   }
 
   private void colocated(Span span, byte @Nullable [] part) {
     if (part != null) {
-      long token = StoredKey.partToken(span.start().bytes(), part);
-      driver.strand().execute(() -> driver.colocated(span, token));
+      txnClient.colocated(span, StoredKey.partToken(span.start().bytes(), part));
     }
   }
 
@@ -185,16 +183,14 @@ final class DistributedTransaction implements StorageTransaction {
       spans.add(span);
     }
     TxnResult.Rows answer =
-        expect(
-            txnClient.execute(
-                new TxnCommand.Ranges(
-                    spans,
-                    request.limit(),
-                    request.limitEach(),
-                    request.reverse(),
-                    validating,
-                    SqlReads.join(request.rows()))),
-            TxnResult.Rows.class);
+        txnClient.read(
+            new TxnCommand.Ranges(
+                spans,
+                request.limit(),
+                request.limitEach(),
+                request.reverse(),
+                validating,
+                SqlReads.join(request.rows())));
     readTimestamp = answer.readAt();
     return parts(request.ranges(), spans, answer);
   }
@@ -270,10 +266,9 @@ final class DistributedTransaction implements StorageTransaction {
     // Every shard records the range in its timestamp cache, so no later write lands there at or
     // below the snapshot.
     TxnResult.Rows rows =
-        expect(
-            txnClient.execute(
-                new TxnCommand.Scan(span, 1, false, TxnCommands.READ_BYTES_MAX, validating, true)),
-            TxnResult.Rows.class);
+        txnClient.read(
+            new TxnCommand.Scan(
+                span, 1, false, TransactionDriver.READ_BYTES_MAX, validating, true));
     readTimestamp = rows.readAt();
   }
 
@@ -281,7 +276,7 @@ final class DistributedTransaction implements StorageTransaction {
   public ScanPage scan(ScanRequest request) {
     TxnCommand.Scan scan = SqlReads.scan(request, validating);
     colocated(scan.span(), request.part());
-    TxnResult.Rows rows = expect(txnClient.execute(scan), TxnResult.Rows.class);
+    TxnResult.Rows rows = txnClient.read(scan);
     readTimestamp = rows.readAt();
     return SqlReads.page(request, rows);
   }
@@ -293,7 +288,7 @@ final class DistributedTransaction implements StorageTransaction {
     Set<Key> newer = new HashSet<>();
     List<byte @Nullable []> values =
         ChunkedKeyReader.read(
-            keys, part -> lock(statement(part, strength, wait, existingOnly), skipped, newer));
+            keys, part -> lock(lockCommand(part, strength, wait, existingOnly), skipped, newer));
     return new LockedRows(values, marks(keys, skipped), marks(keys, newer));
   }
 
@@ -326,12 +321,12 @@ final class DistributedTransaction implements StorageTransaction {
     Map<Key, LockMode> modes = new LinkedHashMap<>();
     locks.forEach(lock -> modes.putIfAbsent(new Key(lock.key()), mode(lock.strength())));
     List<Key> keys = reads.stream().map(Key::new).distinct().toList();
-    expect(txnClient.execute(new TxnCommand.Prefetch(keys, modes)), TxnResult.Done.class);
+    txnClient.run(new TxnCommand.Prefetch(keys, modes));
   }
 
   @Override
   public void endPrefetch() {
-    expect(txnClient.execute(new TxnCommand.EndPrefetch()), TxnResult.Done.class);
+    txnClient.run(new TxnCommand.EndPrefetch());
   }
 
   private static LockMode mode(LockStrength strength) {
@@ -343,7 +338,7 @@ final class DistributedTransaction implements StorageTransaction {
     };
   }
 
-  private static TxnCommand.Lock statement(
+  private static TxnCommand.Lock lockCommand(
       List<byte[]> keys, LockStrength strength, LockWait wait, boolean existingOnly) {
     WaitPolicy policy =
         switch (wait) {
@@ -364,7 +359,7 @@ final class DistributedTransaction implements StorageTransaction {
     if (isTooLarge(result, keys)) {
       return null;
     }
-    TxnResult.Locked locked = expect(result, TxnResult.Locked.class);
+    TxnResult.Locked locked = txnClient.expect(result, TxnResult.Locked.class);
     readTimestamp = locked.readAt() == 0 ? readTimestamp : locked.readAt();
     MessageReservation reservation = reservations.get();
     if (reservation != null) {
@@ -396,9 +391,7 @@ final class DistributedTransaction implements StorageTransaction {
     if (bulk.clusterVersion() < ClusterVersions.BLIND_WRITES) {
       return false;
     }
-    expect(
-        txnClient.execute(new TxnCommand.AssumeAbsent(Lists.map(keys, Key::new))),
-        TxnResult.Done.class);
+    txnClient.run(new TxnCommand.AssumeAbsent(Lists.map(keys, Key::new)));
     return true;
   }
 
@@ -410,7 +403,8 @@ final class DistributedTransaction implements StorageTransaction {
       return false;
     }
     Value value = patch == null ? null : new Value(patch, 0);
-    write(key, value, new TxnCommand.Patch(new Key(key), value));
+    Key row = new Key(key);
+    write(row, value, new TxnCommand.Patch(row, value));
     return true;
   }
 
@@ -431,13 +425,12 @@ final class DistributedTransaction implements StorageTransaction {
 
   @Override
   public void putKeepingKeys(byte[] key, byte[] value) {
-    Value row = new Value(value, 0);
-    write(key, row, new TxnCommand.Put(new Key(key), row, false, true));
+    write(new TxnCommand.Put(new Key(key), new Value(value, 0), false, true));
   }
 
   @Override
   public void putWithTtl(byte[] key, byte[] value, Duration life) {
-    write(key, new Value(value, clock.millis() + life.toMillis()), false);
+    write(key, new Value(value, driver.nowMillis() + life.toMillis()), false);
   }
 
   @Override
@@ -451,10 +444,14 @@ final class DistributedTransaction implements StorageTransaction {
   }
 
   private void write(byte[] key, @Nullable Value value, boolean derived) {
-    write(key, value, new TxnCommand.Put(new Key(key), value, derived));
+    write(new TxnCommand.Put(new Key(key), value, derived));
   }
 
-  private void write(byte[] key, @Nullable Value value, TxnCommand command) {
+  private void write(TxnCommand.Put put) {
+    write(put.key(), put.value(), put);
+  }
+
+  private void write(Key key, @Nullable Value value, TxnCommand command) {
     if (driver.metadata().readOnly()) {
       throw new HalcyonException(new Failure.Invalid("the transaction is read-only"));
     }
@@ -467,9 +464,9 @@ final class DistributedTransaction implements StorageTransaction {
           "object is too big to be stored: size %d, maximum size %d"
               .formatted(length, StoredKey.VALUE_BYTES_MAX));
     }
-    reserve((long) WRITE_BYTES + key.length + length);
+    reserve(TransactionDriver.writeBytes(key, value));
     if (!(large && command instanceof TxnCommand.Put put && txnClient.tryBuffer(put))) {
-      expect(txnClient.execute(command), TxnResult.Done.class);
+      txnClient.run(command);
     }
   }
 
@@ -513,7 +510,7 @@ final class DistributedTransaction implements StorageTransaction {
   @Override
   public DiskMap diskMap() {
     return new RunDiskMap(
-        files().orElseThrow(() -> new HalcyonException(BlockingTxnClient.rolledBack())));
+        files().orElseThrow(() -> new HalcyonException(TxnFailures.rolledBack())));
   }
 
   private Optional<SpillFiles> files() {
@@ -522,17 +519,17 @@ final class DistributedTransaction implements StorageTransaction {
 
   @Override
   public void savepoint(String name) {
-    expect(txnClient.execute(new TxnCommand.Savepoint(name)), TxnResult.Done.class);
+    txnClient.run(new TxnCommand.Savepoint(name));
   }
 
   @Override
   public void rollbackTo(String name) {
-    expect(txnClient.execute(new TxnCommand.RollbackTo(name, true)), TxnResult.Done.class);
+    txnClient.run(new TxnCommand.RollbackTo(name, true));
   }
 
   @Override
   public void release(String name) {
-    expect(txnClient.execute(new TxnCommand.ReleaseSavepoint(name)), TxnResult.Done.class);
+    txnClient.run(new TxnCommand.ReleaseSavepoint(name));
   }
 
   @Override
@@ -547,7 +544,7 @@ final class DistributedTransaction implements StorageTransaction {
     boolean writes = coordinator.writes() > 0;
     TxnResult result =
         txnClient.execute(new TxnCommand.Commit(Value.EMPTY, false, notAfter, commitChecks));
-    TxnResult.Committed committed = expect(result, TxnResult.Committed.class);
+    TxnResult.Committed committed = txnClient.expect(result, TxnResult.Committed.class);
     commitAnswer = committed.answer();
     return writes ? committed.at() : 0;
   }
@@ -586,26 +583,5 @@ final class DistributedTransaction implements StorageTransaction {
   @Override
   public void resume() {
     txnClient.resume();
-  }
-
-  private <A extends TxnResult> A expect(TxnResult result, Class<A> type) {
-    if (type.isInstance(result)) {
-      return type.cast(result);
-    }
-    throw new HalcyonException(failure(result));
-  }
-
-  private Failure failure(TxnResult result) {
-    return switch (result) {
-      case TxnResult.Refused refused -> TxnResponses.failure(refused);
-      case TxnResult.MustRestart restart ->
-          new Failure.MustRestart(Conflicts.of(restart.conflict()));
-      case TxnResult.Failed failed -> TxnResponses.failure(failed, coordinator.hasEnded());
-      case TxnResult.Ambiguous ambiguous ->
-          new Failure.Ambiguous(TxnResponses.ambiguousCommitMessage(ambiguous.txn()));
-      case TxnResult.RolledBack _ -> BlockingTxnClient.rolledBack();
-      case TxnResult.Rows _, TxnResult.Locked _, TxnResult.Done _, TxnResult.Committed _ ->
-          throw new InvariantViolation("a statement was answered with " + result);
-    };
   }
 }

@@ -31,10 +31,10 @@ public final class IntentResolver implements BlockerResolver {
   /// How long the anchor waits for a decision before it reports the transaction as pending.
   private static final long PUSH_WAIT_MILLIS = 10;
 
-  private final Transactions transactions;
+  private final TxnShardClient shards;
 
-  public IntentResolver(Transactions transactions) {
-    this.transactions = transactions;
+  public IntentResolver(TxnShardClient shards) {
+    this.shards = shards;
   }
 
   /// A blocking transaction and a key that it holds.
@@ -111,30 +111,28 @@ public final class IntentResolver implements BlockerResolver {
             }
           };
       Request push = new Request.Push(blocker.txn(), 0, PUSH_WAIT_MILLIS);
-      long onceOnly = transactions.nanos();
-      new AnchorCall(transactions, blocker.txn().anchor(), push, onceOnly, reply).send();
+      long onceOnly = shards.nowNanos();
+      shards.sendToAnchor(blocker.txn().anchor(), push, onceOnly, reply);
     }
 
     private void resolve(BlockingTxn blocker, TxnOutcome outcome) {
       Request resolve = new Request.Resolve(blocker.txn(), List.of(blocker.key()), outcome, true);
-      RingRouting routing = new RingRouting(transactions.view());
-      transactions
-          .calls()
-          .send(
-              shard,
-              routing.epoch(resolve),
-              resolve,
-              new TxnShardClient.Reply() {
-                @Override
-                public void onResponse(Response response) {
-                  done();
-                }
+      RingRouting routing = shards.newRouting();
+      shards.send(
+          shard,
+          routing.epoch(resolve),
+          resolve,
+          new TxnShardClient.Reply() {
+            @Override
+            public void onResponse(Response response) {
+              done();
+            }
 
-                @Override
-                public void onFailure(Failure failure) {
-                  unknown();
-                }
-              });
+            @Override
+            public void onFailure(Failure failure) {
+              unknown();
+            }
+          });
     }
 
     private void unknown() {

@@ -1,9 +1,7 @@
 package io.halcyon.router.txn;
 
-import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.proto.v1.OneShotResponse;
 import io.halcyon.proto.v1.OneShotStep;
@@ -26,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// transaction, it exposes the timestamps of versions. Methods block, and throw [HalcyonException].
 /// Owned by one thread.
 public final class KvTransaction {
-  private static final int WRITE_BYTES = 64;
   private static final int PAGE_ROWS = 1_000;
 
   /// The attempt cannot continue: it must restart after a conflict, or another attempt of its
@@ -43,19 +40,16 @@ public final class KvTransaction {
 
   private final TransactionDriver driver;
   private final BlockingTxnClient txnClient;
-  private final PhysicalClock clock;
   private final Map<Key, @Nullable Value> writes = new LinkedHashMap<>();
   private final boolean locks;
   private long readTimestamp;
 
   /// @param locks false in a client's session, where a lock would choose the anchor: then [#lock]
   ///   only reads
-  KvTransaction(
-      TransactionDriver driver, BlockingTxnClient txnClient, PhysicalClock clock, boolean locks) {
+  KvTransaction(TransactionDriver driver, BlockingTxnClient txnClient, boolean locks) {
     this.locks = locks;
     this.driver = driver;
     this.txnClient = txnClient;
-    this.clock = clock;
   }
 
   /// Returns the snapshot; 0 before the first read.
@@ -65,7 +59,7 @@ public final class KvTransaction {
 
   /// Returns the router's time, in milliseconds since 1970.
   public long nowMillis() {
-    return clock.millis();
+    return driver.nowMillis();
   }
 
   /// Returns the committed versions of keys, in their order, without the attempt's own writes.
@@ -86,8 +80,9 @@ public final class KvTransaction {
       return get(key);
     }
     TxnResult.Locked locked =
-        (TxnResult.Locked)
-            execute(new TxnCommand.Lock(List.of(key), LockMode.EXCLUSIVE, WaitPolicy.WAIT));
+        execute(
+            new TxnCommand.Lock(List.of(key), LockMode.EXCLUSIVE, WaitPolicy.WAIT),
+            TxnResult.Locked.class);
     readTimestamp = Math.max(readTimestamp, locked.readAt());
     return locked.rows().getFirst().version().value();
   }
@@ -101,10 +96,10 @@ public final class KvTransaction {
     while (range.contains(start)) {
       Span rest = new Span(start, range.end());
       if (place != null) {
-        driver.strand().execute(() -> driver.colocated(rest, StoredKey.token(place.bytes())));
+        txnClient.colocated(rest, StoredKey.token(place.bytes()));
       }
       TxnResult.Rows page =
-          rows(new TxnCommand.Scan(rest, PAGE_ROWS, false, TxnCommands.READ_BYTES_MAX));
+          rows(new TxnCommand.Scan(rest, PAGE_ROWS, false, TransactionDriver.READ_BYTES_MAX));
       page.rows().forEach(visitor);
       if (page.rows().size() < PAGE_ROWS && !page.truncated()) {
         return;
@@ -124,29 +119,15 @@ public final class KvTransaction {
   /// @return the response, without timestamps
   public OneShotResponse run(List<OneShotStep> steps, Consumer<Key> put) {
     ProgramRun run = new ProgramRun(steps, true, nowMillis());
-    do {
-      List<ByteString> users = List.copyOf(run.missing());
-      List<Key> keys = users.stream().map(TxnCommands::key).toList();
-      List<Row> rows =
-          keys.isEmpty()
-              ? List.of()
-              : rows(new TxnCommand.Get(keys, TxnCommands.READ_BYTES_MAX)).rows();
-      for (int i = 0; i < rows.size(); i++) {
-        run.read(users.get(i), ProgramExecution.toProgramValue(rows.get(i)));
+    for (TxnCommand.Get read = run.advance(); read != null; read = run.advance()) {
+      run.supply(rows(read).rows());
+    }
+    for (TxnCommand.Put write : run.writes()) {
+      write(write.key(), write.value());
+      if (write.value() != null) {
+        put.accept(write.key());
       }
-    } while (!run.advance());
-    run.writes()
-        .forEach((user, programValue) -> {
-          Key key = TxnCommands.key(user);
-          write(
-              key,
-              programValue == null
-                  ? null
-                  : new Value(programValue.value().toByteArray(), programValue.expiresAtMillis()));
-          if (programValue != null) {
-            put.accept(key);
-          }
-        });
+    }
     return run.response();
   }
 
@@ -156,48 +137,43 @@ public final class KvTransaction {
 
   TxnResult.Committed commit(Value answer, boolean remember) {
     flush();
-    return (TxnResult.Committed) execute(new TxnCommand.Commit(answer, remember));
+    return execute(new TxnCommand.Commit(answer, remember), TxnResult.Committed.class);
   }
 
   /// Hands the buffered writes to the coordinator.
   void flush() {
     writes.forEach((key, value) -> {
-      long bytes = WRITE_BYTES + key.bytes().length + (value == null ? 0L : value.bytes().length);
+      long bytes = TransactionDriver.writeBytes(key, value);
       Optional<Failure> full =
           txnClient.callOnStrand(() -> Optional.ofNullable(driver.reserve(bytes)));
       if (full.isPresent()) {
         throw new HalcyonException(full.get());
       }
-      var _ = execute(new TxnCommand.Put(key, value));
+      var _ = execute(new TxnCommand.Put(key, value), TxnResult.Done.class);
     });
   }
 
   private TxnResult.Rows rows(TxnCommand read) {
-    TxnResult.Rows rows = (TxnResult.Rows) execute(read);
+    TxnResult.Rows rows = execute(read, TxnResult.Rows.class);
     readTimestamp = Math.max(readTimestamp, rows.readAt());
     return rows;
   }
 
-  TxnResult execute(TxnCommand command) {
-    TxnResult result = txnClient.execute(command);
-    return switch (result) {
-      case TxnResult.Rows _, TxnResult.Locked _, TxnResult.Done _ -> result;
-      case TxnResult.Committed _ when command instanceof TxnCommand.Commit -> result;
-      case TxnResult.Committed _, TxnResult.MustRestart _ -> throw new Interrupted(result);
-      case TxnResult.Failed failed -> throw new HalcyonException(failure(failed));
-      case TxnResult.Ambiguous lost ->
-          throw new HalcyonException(
-              new Failure.Ambiguous(TxnResponses.ambiguousCommitMessage(lost.txn())));
-      case TxnResult.Refused refused -> throw new HalcyonException(TxnResponses.failure(refused));
-      case TxnResult.RolledBack _ -> throw new HalcyonException(BlockingTxnClient.rolledBack());
-    };
+  /// Begins the coordinator's next attempt, after a serialization failure.
+  void restart() {
+    var _ = execute(new TxnCommand.Restart(), TxnResult.Done.class);
   }
 
-  private Failure failure(TxnResult.Failed failed) {
-    Failure failure =
-        TxnResponses.failure(failed, txnClient.callOnStrand(() -> driver.coordinator().hasEnded()));
-    return failure instanceof Failure.TxnEnded ended && ended.cause() == Failure.EndCause.TIMEOUT
-        ? new Failure.DeadlineExceeded("the request was not done in time")
-        : failure;
+  private <R extends TxnResult> R execute(TxnCommand command, Class<R> type) {
+    TxnResult result = txnClient.execute(command);
+    return switch (result) {
+      case TxnResult.Rows _, TxnResult.Locked _, TxnResult.Done _ -> type.cast(result);
+      case TxnResult.Committed _ when command instanceof TxnCommand.Commit -> type.cast(result);
+      case TxnResult.Committed _, TxnResult.MustRestart _ -> throw new Interrupted(result);
+      case TxnResult.Failed _, TxnResult.Ambiguous _, TxnResult.Refused _, TxnResult.RolledBack _ ->
+          throw new HalcyonException(
+              TxnFailures.timeoutAsDeadline(
+                  txnClient.failure(result), "the request was not done in time"));
+    };
   }
 }

@@ -10,12 +10,12 @@ import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.core.idempotency.StoredResponse;
 import io.halcyon.proto.v1.OneShotRequest;
 import io.halcyon.proto.v1.OneShotResponse;
-import io.halcyon.rpc.version.ClusterVersions;
+import io.halcyon.router.dispatch.BlockingShardClient;
+import io.halcyon.router.kv.Admission;
 import io.halcyon.sql.privilege.KeyAccess;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.CoordinatorConfig;
 import io.halcyon.txn.coordinator.Isolation;
-import io.halcyon.txn.coordinator.TxnCommand;
 import io.halcyon.txn.coordinator.TxnResult;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Value;
@@ -24,7 +24,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -50,27 +49,32 @@ public final class KvTransactions {
   public record Outcome(long timestamp, ByteString answer) {}
 
   private final Transactions transactions;
+  private final TxnShardClient shards;
+  private final Admission admission;
+  private final RestartBackoff backoff = new RestartBackoff();
 
-  public KvTransactions(Transactions transactions) {
+  public KvTransactions(Transactions transactions, TxnShardClient shards, Admission admission) {
     this.transactions = transactions;
+    this.shards = shards;
+    this.admission = admission;
   }
 
   /// Returns the cluster version.
   public int clusterVersion() {
-    awaitRouting();
-    return ClusterVersions.of(transactions.view().current().state());
+    BlockingTxnClient.awaitRing(shards);
+    return shards.clusterVersion();
   }
 
   /// Serves a request under the router's admission control.
   public <R> R admitted(int bytes, Supplier<R> work) {
-    Failure refused = transactions.admission().admit(bytes);
+    Failure refused = admission.admit(bytes);
     if (refused != null) {
       throw new HalcyonException(refused);
     }
     try {
       return work.get();
     } finally {
-      transactions.admission().release(bytes);
+      admission.release(bytes);
     }
   }
 
@@ -143,10 +147,12 @@ public final class KvTransactions {
         runWithRetries(
             start(request.id(), anchor, Isolation.SERIALIZABLE, 0),
             request.millis(),
-            txn ->
-                txn.commit(
-                    TxnFingerprints.attach(transactions, request.fingerprint(), answer(txn, body)),
-                    true),
+            txn -> {
+              Value answer = answer(txn, body);
+              return txn.commit(
+                  TxnFingerprints.attach(shards.clusterVersion(), request.fingerprint(), answer),
+                  true);
+            },
             other -> other);
     Failure mismatch = StoredResponse.refusal(committed.answer().bytes(), request.fingerprint());
     if (mismatch != null) {
@@ -195,7 +201,7 @@ public final class KvTransactions {
       long millis,
       Function<KvTransaction, R> attempt,
       @Nullable Function<TxnResult.Committed, R> superseded) {
-    awaitRouting();
+    BlockingTxnClient.awaitRing(shards);
     CoordinatorConfig settings =
         transactions.config().coordinator(0, 0, millis == 0 ? DEFAULT_MILLIS : millis);
     TransactionMetadata metadata =
@@ -205,32 +211,24 @@ public final class KvTransactions {
     BlockingTxnClient txnClient = new BlockingTxnClient(driver, () -> null);
     try {
       for (int restarts = 0; ; restarts++) {
-        KvTransaction txn = new KvTransaction(driver, txnClient, transactions.clock(), true);
+        KvTransaction txn = new KvTransaction(driver, txnClient, true);
         try {
           if (restarts > 0) {
-            var _ = txn.execute(new TxnCommand.Restart());
+            txn.restart();
           }
           return attempt.apply(txn);
         } catch (KvTransaction.Interrupted e) {
           if (e.result instanceof TxnResult.Committed committed) {
             return Objects.requireNonNull(superseded).apply(committed);
           }
-          if (restarts > 0) {
-            io.halcyon.router.dispatch.BlockingShardClient.pause(
-                Duration.ofNanos(transactions.backoff().nanos(restarts - 1)));
+          long pause = backoff.nanos(restarts);
+          if (pause > 0) {
+            BlockingShardClient.pause(Duration.ofNanos(pause));
           }
         }
       }
     } finally {
-      driver.strand().execute(() -> driver.abandon(BlockingTxnClient.rolledBack()));
+      driver.strand().execute(() -> driver.abandon(TxnFailures.rolledBack()));
     }
-  }
-
-  private void awaitRouting() {
-    CompletableFuture<Boolean> routed = new CompletableFuture<>();
-    transactions.whenRingAvailable(
-        () -> routed.complete(true),
-        failure -> routed.completeExceptionally(new HalcyonException(failure)));
-    var _ = BlockingTxnClient.await(routed);
   }
 }

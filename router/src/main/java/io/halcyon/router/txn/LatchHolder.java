@@ -1,5 +1,6 @@
 package io.halcyon.router.txn;
 
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.Input;
 import io.halcyon.txn.record.Key;
@@ -18,8 +19,9 @@ final class LatchHolder {
   /// detected and lock timeouts apply.
   static final long HOLD_MILLIS_MAX = 200;
 
-  private final Transactions transactions;
   private final Latches latches;
+  private final PhysicalClock clock;
+  private final TransactionEvents events;
   private final Strand strand;
   private final Coordinator coordinator;
   private Latches.@Nullable Claim claim;
@@ -27,9 +29,15 @@ final class LatchHolder {
   private @Nullable Runnable restart;
   private long sinceNanos;
 
-  LatchHolder(Transactions transactions, Strand strand, Coordinator coordinator) {
-    this.transactions = transactions;
-    this.latches = transactions.latches();
+  LatchHolder(
+      Latches latches,
+      PhysicalClock clock,
+      TransactionEvents events,
+      Strand strand,
+      Coordinator coordinator) {
+    this.latches = latches;
+    this.clock = clock;
+    this.events = events;
     this.strand = strand;
     this.coordinator = coordinator;
   }
@@ -52,7 +60,7 @@ final class LatchHolder {
       then.run();
       return;
     }
-    sinceNanos = transactions.nanos();
+    sinceNanos = clock.monotonicNanos();
     claim = new Latches.Claim(txn, keys, () -> strand.execute(this::endWait));
     if (latches.acquire(claim)) {
       then.run();
@@ -66,8 +74,8 @@ final class LatchHolder {
     Runnable then = restart;
     if (then != null) {
       restart = null;
-      long now = transactions.nanos();
-      transactions.events().lockWaited(now - sinceNanos);
+      long now = clock.monotonicNanos();
+      events.lockWaited(now - sinceNanos);
       sinceNanos = now;
       then.run();
     }
@@ -77,7 +85,8 @@ final class LatchHolder {
     if (coordinator.hasEnded()) {
       endWait();
       release();
-    } else if (restart == null && transactions.nanos() - sinceNanos > HOLD_MILLIS_MAX * 1_000_000) {
+    } else if (restart == null
+        && clock.monotonicNanos() - sinceNanos > HOLD_MILLIS_MAX * 1_000_000) {
       release();
     }
   }

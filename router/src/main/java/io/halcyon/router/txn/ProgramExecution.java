@@ -1,26 +1,19 @@
 package io.halcyon.router.txn;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.core.idempotency.StoredResponse;
 import io.halcyon.proto.v1.OneShotResponse;
 import io.halcyon.proto.v1.OneShotStep;
-import io.halcyon.router.dispatch.LoopTimer;
 import io.halcyon.rpc.memory.MessageReservation;
-import io.halcyon.txn.coordinator.Coordinator;
-import io.halcyon.txn.coordinator.CoordinatorConfig;
 import io.halcyon.txn.coordinator.Isolation;
 import io.halcyon.txn.coordinator.TxnCommand;
 import io.halcyon.txn.coordinator.TxnResult;
 import io.halcyon.txn.record.Key;
-import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Value;
 import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
 /// Executes one program: it reads the keys that the program needs, evaluates it, and commits the
 /// result. After a serialization failure it backs off and starts again.
@@ -34,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owned by its strand; any thread may call {@link #cancel}.
 final class ProgramExecution {
-  private static final int WRITE_BYTES = 64;
   private static final Failure CANCELLED = new Failure.Unavailable("the call was cancelled");
 
   /// A program to execute.
@@ -72,29 +64,30 @@ final class ProgramExecution {
     }
   }
 
-  private final Transactions transactions;
+  private final ProgramExecutor executor;
   private final MessageReservation reservation;
   private final Program program;
   private final ProgramExecutor.Reply reply;
-  private final Strand strand = new Strand();
+  private final Strand strand;
   private final TransactionDriver driver;
   private ProgramRun run;
   private int restarts;
   private boolean cancelled;
 
-  /// @throws HalcyonException if the transaction is not admitted
+  /// @param driver of a transaction that has had no command yet
+  /// @param reservation for the rows that the program reads; closed with the reply
   ProgramExecution(
-      Transactions transactions,
+      ProgramExecutor executor,
       Program program,
-      Coordinator.Start start,
-      CoordinatorConfig settings,
-      TransactionMetadata metadata,
+      TransactionDriver driver,
+      MessageReservation reservation,
       ProgramExecutor.Reply reply) {
-    this.transactions = transactions;
+    this.executor = executor;
     this.program = program;
-    this.reservation = transactions.dispatcher().pool().newReservation();
+    this.driver = driver;
+    this.strand = driver.strand();
+    this.reservation = reservation;
     this.reply = new ReleasingReply(reply, reservation);
-    this.driver = transactions.begin(strand, settings, start, metadata);
     driver.setReservation(reservation);
     driver.setParentSpan(reply.span());
     this.run = newRun();
@@ -106,11 +99,11 @@ final class ProgramExecution {
   }
 
   private ProgramRun newRun() {
-    return new ProgramRun(program.steps(), program.results(), transactions.clock().millis());
+    return new ProgramRun(program.steps(), program.results(), driver.nowMillis());
   }
 
   void start() {
-    strand.execute(this::read);
+    strand.execute(this::advance);
   }
 
   /// Cancels the program because the client has left. It is rolled back unless it may already have
@@ -122,48 +115,26 @@ final class ProgramExecution {
     });
   }
 
-  private void read() {
-    List<ByteString> users = List.copyOf(run.missing());
-    if (users.isEmpty()) {
-      advance();
-      return;
-    }
-    List<Key> keys = users.stream().map(TxnCommands::key).toList();
-    submit(
-        new TxnCommand.Get(keys, TxnCommands.READ_BYTES_MAX),
-        result -> {
-          if (result instanceof TxnResult.Rows rows) {
-            for (int i = 0; i < users.size(); i++) {
-              run.read(users.get(i), toProgramValue(rows.rows().get(i)));
-            }
-            advance();
-          }
-        });
-  }
-
-  static @Nullable ProgramValue toProgramValue(Row row) {
-    Value value = row.version().value();
-    return value == null
-        ? null
-        : new ProgramValue(
-            UnsafeByteOperations.unsafeWrap(value.bytes()),
-            row.version().timestamp(),
-            value.expiresAtMillis());
-  }
-
   private void advance() {
-    boolean ended;
+    TxnCommand.Get read;
     try {
-      ended = run.advance();
+      read = run.advance();
     } catch (HalcyonException refused) {
       commit(StoredProgramOutcome.of(refused.failure()));
       return;
     }
-    if (ended) {
+    if (read == null) {
       writeAndCommit();
-    } else {
-      read();
+      return;
     }
+    submit(
+        read,
+        result -> {
+          if (result instanceof TxnResult.Rows rows) {
+            run.supply(rows.rows());
+            advance();
+          }
+        });
   }
 
   private void writeAndCommit() {
@@ -179,8 +150,8 @@ final class ProgramExecution {
                       + " that are stored for retries of a program; read the keys separately")));
       return;
     }
-    for (Map.Entry<ByteString, @Nullable ProgramValue> write : run.writes().entrySet()) {
-      if (!put(TxnCommands.key(write.getKey()), write.getValue())) {
+    for (TxnCommand.Put write : run.writes()) {
+      if (!put(write)) {
         return;
       }
     }
@@ -188,37 +159,23 @@ final class ProgramExecution {
   }
 
   /// @return false if the write failed, which ends the transaction
-  private boolean put(Key key, @Nullable ProgramValue programValue) {
-    byte[] value = programValue == null ? null : programValue.value().toByteArray();
-    Failure full =
-        driver.reserve(WRITE_BYTES + key.bytes().length + (value == null ? 0L : value.length));
+  private boolean put(TxnCommand.Put put) {
+    Failure full = driver.reserve(TransactionDriver.writeBytes(put.key(), put.value()));
     if (full != null) {
-      var _ = driver.tryAbort(full);
-      reply.onFailure(full);
+      abort(full);
       return false;
     }
     boolean[] buffered = {false};
-    submit(
-        new TxnCommand.Put(
-            key,
-            value == null || programValue == null
-                ? null
-                : new Value(value, programValue.expiresAtMillis())),
-        result -> buffered[0] = result instanceof TxnResult.Done);
+    submit(put, result -> buffered[0] = result instanceof TxnResult.Done);
     return buffered[0];
   }
 
   private void commit(Value answer) {
-    Value sealed = TxnFingerprints.attach(transactions, program.fingerprint(), answer);
+    Value sealed = TxnFingerprints.attach(driver.clusterVersion(), program.fingerprint(), answer);
     submit(new TxnCommand.Commit(sealed, program.hasRequestId()), _ -> {});
   }
 
-  /// The callback for a command that succeeds.
-  private interface Success {
-    void answered(TxnResult result);
-  }
-
-  private void submit(TxnCommand command, Success success) {
+  private void submit(TxnCommand command, Consumer<TxnResult> onSuccess) {
     driver.submit(
         command,
         new TransactionDriver.ResultCallback() {
@@ -226,14 +183,12 @@ final class ProgramExecution {
           public void onResult(TxnResult result) {
             switch (result) {
               case TxnResult.Rows _, TxnResult.Locked _, TxnResult.Done _ ->
-                  success.answered(result);
+                  onSuccess.accept(result);
               case TxnResult.Committed committed -> committed(committed);
               case TxnResult.MustRestart _ -> restart();
               case TxnResult.Failed failed -> failed(failed);
-              case TxnResult.Ambiguous ambiguous ->
-                  reply.onFailure(
-                      new Failure.Ambiguous(TxnResponses.ambiguousCommitMessage(ambiguous.txn())));
-              case TxnResult.Refused refused -> reply.onFailure(TxnResponses.failure(refused));
+              case TxnResult.Ambiguous _, TxnResult.Refused _ ->
+                  reply.onFailure(TxnFailures.of(result, driver.coordinator().hasEnded()));
               case TxnResult.RolledBack _ ->
                   reply.onFailure(new Failure.Internal("the program was rolled back"));
             }
@@ -261,33 +216,24 @@ final class ProgramExecution {
   }
 
   private void failed(TxnResult.Failed failed) {
-    boolean over = driver.coordinator().hasEnded();
-    Failure failure = TxnResponses.failure(failed, over);
-    if (!over) {
-      // Here a rejected command fails the whole program.
-      var _ = driver.tryAbort(failure);
-    }
-    boolean late =
-        failure instanceof Failure.TxnEnded ended && ended.cause() == Failure.EndCause.TIMEOUT;
+    Failure failure = TxnFailures.of(failed, driver.coordinator().hasEnded());
+    // A rejected command leaves the transaction open, but fails the whole program.
+    var _ = driver.tryAbort(failure);
     reply.onFailure(
-        late ? new Failure.DeadlineExceeded("the program was not committed in time") : failure);
+        TxnFailures.timeoutAsDeadline(failure, "the program was not committed in time"));
+  }
+
+  private void abort(Failure why) {
+    var _ = driver.tryAbort(why);
+    reply.onFailure(why);
   }
 
   private void restart() {
     if (cancelled) {
-      var _ = driver.tryAbort(CANCELLED);
-      reply.onFailure(CANCELLED);
-      return;
-    }
-    // The second attempt starts at once: it locks the keys on which the first conflicted, and may
-    // hold those locks already.
-    long pause = restarts == 0 ? 0 : transactions.backoff().nanos(restarts - 1);
-    restarts++;
-    if (!LoopTimer.after(
-        transactions.timers(), pause, () -> strand.execute(this::startNextAttempt))) {
-      Failure stopping = new Failure.Unavailable("the router is shutting down");
-      var _ = driver.tryAbort(stopping);
-      reply.onFailure(stopping);
+      abort(CANCELLED);
+    } else if (!executor.scheduleRestart(
+        restarts++, () -> strand.execute(this::startNextAttempt))) {
+      abort(TxnFailures.shuttingDown());
     }
   }
 
@@ -299,6 +245,6 @@ final class ProgramExecution {
     }
     run = newRun();
     reservation.markUnused();
-    submit(new TxnCommand.Restart(), _ -> read());
+    submit(new TxnCommand.Restart(), _ -> advance());
   }
 }

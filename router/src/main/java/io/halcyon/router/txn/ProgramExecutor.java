@@ -9,12 +9,15 @@ import io.halcyon.proto.v1.OneShotRequest;
 import io.halcyon.proto.v1.OneShotResponse;
 import io.halcyon.proto.v1.OneShotStep;
 import io.halcyon.router.access.KeyGuard;
+import io.halcyon.router.dispatch.Dispatcher;
+import io.halcyon.router.dispatch.LoopTimer;
 import io.halcyon.router.kv.Admission;
 import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.CoordinatorConfig;
 import io.halcyon.txn.record.Key;
 import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /// Runs programs: whole transactions that arrive in one message. Thread-safe; never blocks.
@@ -22,9 +25,24 @@ public final class ProgramExecutor {
   private static final int REQUEST_BYTES = 64;
 
   private final Transactions transactions;
+  private final TxnShardClient shards;
+  private final Dispatcher dispatcher;
+  private final Admission admission;
+  private final ScheduledExecutorService timers;
+  private final RestartBackoff backoff = new RestartBackoff();
 
-  public ProgramExecutor(Transactions transactions) {
+  /// @param timers the event loop
+  public ProgramExecutor(
+      Transactions transactions,
+      TxnShardClient shards,
+      Dispatcher dispatcher,
+      Admission admission,
+      ScheduledExecutorService timers) {
     this.transactions = transactions;
+    this.shards = shards;
+    this.dispatcher = dispatcher;
+    this.admission = admission;
+    this.timers = timers;
   }
 
   /// The callback for a program's result. Called once, on an event loop or synchronously.
@@ -53,10 +71,9 @@ public final class ProgramExecutor {
   /// @param guard authorizes the key accesses of all branches of the program
   public Running execute(
       OneShotRequest request, long millis, String client, KeyGuard guard, Reply reply) {
-    Admission admission = transactions.admission();
     int bytes = REQUEST_BYTES + request.getSerializedSize();
     Failure limited = guard.checkRateLimit();
-    Failure early = limited == null ? transactions.dispatcher().checkWriteBacklog(bytes) : limited;
+    Failure early = limited == null ? dispatcher.checkWriteBacklog(bytes) : limited;
     Failure refused = early == null ? admission.admit(bytes) : early;
     if (refused != null) {
       reply.onFailure(refused);
@@ -105,7 +122,7 @@ public final class ProgramExecutor {
       guard.authorize(
           () -> TxnKeyAccesses.of(request.getStepsList()),
           () ->
-              transactions.whenRingAvailable(
+              shards.whenRingAvailable(
                   () -> later.begun(begin(program, id, millis, metadata, released)),
                   released::onFailure),
           released::onFailure);
@@ -144,20 +161,30 @@ public final class ProgramExecutor {
         new Coordinator.Start(
             id, Transactions.nextCoordinator(), anchor, ProgramExecution.isolation(), 0);
     CoordinatorConfig settings = transactions.config().coordinator(0, 0, millis);
-    ProgramExecution execution;
+    TransactionDriver driver;
     try {
-      execution = new ProgramExecution(transactions, program, start, settings, metadata, reply);
+      driver = transactions.begin(new Strand(), settings, start, metadata);
     } catch (HalcyonException refused) {
       reply.onFailure(refused.failure());
       return () -> {};
     }
+    ProgramExecution execution =
+        new ProgramExecution(this, program, driver, dispatcher.pool().newReservation(), reply);
     execution.start();
     return execution::cancel;
   }
 
+  /// Runs a program's next attempt on the event loop, after a backoff.
+  ///
+  /// @param restarts how often the program has restarted so far
+  /// @return false if the router is shutting down
+  boolean scheduleRestart(int restarts, Runnable attempt) {
+    return LoopTimer.after(timers, backoff.nanos(restarts), attempt);
+  }
+
   /// Returns the milliseconds left until a point of the monotonic clock, at least one.
   long millisUntil(long deadlineNanos) {
-    return Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - transactions.nanos()));
+    return Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - shards.nowNanos()));
   }
 
   /// A program that may have to wait for a ring before it begins.

@@ -1,6 +1,7 @@
 package io.halcyon.router.txn;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.KeyValue;
@@ -10,8 +11,11 @@ import io.halcyon.proto.v1.OneShotStep;
 import io.halcyon.proto.v1.OperationResult;
 import io.halcyon.proto.v1.TxnCondition;
 import io.halcyon.proto.v1.Write;
+import io.halcyon.txn.coordinator.TxnCommand;
+import io.halcyon.txn.record.Row;
+import io.halcyon.txn.record.Value;
 import java.util.ArrayDeque;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,8 +27,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// One evaluation of a program. It reports which keys it needs next, accepts their values, and
-/// produces writes and results. It does no I/O.
+/// Drives one attempt of a program, without I/O. The caller sends each command that [#advance]
+/// returns to the coordinator and hands the rows to [#supply]. When there is no further command, it
+/// sends the [#writes].
 ///
 /// All keys that a list of steps needs are requested together, before its first step runs. A
 /// program therefore takes one round of reads, plus one for each branch that needs further keys.
@@ -40,6 +45,7 @@ final class ProgramRun {
   private final Map<ByteString, @Nullable ProgramValue> written = new LinkedHashMap<>();
   private final Deque<Iterator<OneShotStep>> stack = new ArrayDeque<>();
   private final OneShotResponse.Builder response = OneShotResponse.newBuilder().setSucceeded(true);
+  // The user keys that must be read before the next step runs.
   private Set<ByteString> missing;
   private int resultBytes;
 
@@ -85,26 +91,34 @@ final class ProgramRun {
     }
   }
 
-  /// Returns the user keys that must be read before {@link #advance}.
-  Collection<ByteString> missing() {
-    return missing;
+  /// Accepts the rows of the read that [#advance] returned, in the order of its keys.
+  void supply(List<Row> rows) {
+    int index = 0;
+    for (ByteString key : missing) {
+      read.put(key, valueOf(rows.get(index++)));
+    }
+    missing = Set.of();
   }
 
-  /// Supplies a key's value.
-  void read(ByteString key, @Nullable ProgramValue programValue) {
-    read.put(key, programValue);
+  private static @Nullable ProgramValue valueOf(Row row) {
+    Value value = row.version().value();
+    return value == null
+        ? null
+        : new ProgramValue(
+            UnsafeByteOperations.unsafeWrap(value.bytes()),
+            row.version().timestamp(),
+            value.expiresAtMillis());
   }
 
   /// Runs as far as the values read so far allow.
   ///
-  /// @return whether the program has finished; if not, some keys are {@link #missing}
+  /// @return the read that the program needs next; null if it has finished
   /// @throws HalcyonException if a value is invalid for a step; the program then has no effect
-  boolean advance() {
-    missing = Set.of();
+  TxnCommand.@Nullable Get advance() {
     while (missing.isEmpty()) {
       Iterator<OneShotStep> steps = stack.peek();
       if (steps == null) {
-        return true;
+        return null;
       }
       if (steps.hasNext()) {
         run(steps.next());
@@ -112,7 +126,8 @@ final class ProgramRun {
         stack.pop();
       }
     }
-    return false;
+    return new TxnCommand.Get(
+        missing.stream().map(TxnCommands::key).toList(), TransactionDriver.READ_BYTES_MAX);
   }
 
   private void run(OneShotStep step) {
@@ -241,14 +256,15 @@ final class ProgramRun {
     return response.build();
   }
 
-  /// Returns the last write of each user key; null deletes. Deletions of keys that are known to be
-  /// absent are omitted.
-  Map<ByteString, @Nullable ProgramValue> writes() {
-    Map<ByteString, @Nullable ProgramValue> writes = new LinkedHashMap<>();
-    written.forEach((key, programValue) -> {
-      boolean nothing = programValue == null && read.containsKey(key) && read.get(key) == null;
-      if (!nothing) {
-        writes.put(key, programValue);
+  /// Returns the last write of each key. Deletions of keys that are known to be absent are omitted.
+  List<TxnCommand.Put> writes() {
+    List<TxnCommand.Put> writes = new ArrayList<>(written.size());
+    written.forEach((key, value) -> {
+      if (value != null) {
+        Value stored = new Value(value.value().toByteArray(), value.expiresAtMillis());
+        writes.add(new TxnCommand.Put(TxnCommands.key(key), stored));
+      } else if (!read.containsKey(key) || read.get(key) != null) {
+        writes.add(new TxnCommand.Put(TxnCommands.key(key), null));
       }
     });
     return writes;

@@ -37,16 +37,17 @@ import org.jspecify.annotations.Nullable;
 /// the rest.
 ///
 /// Owned by the session's thread; any thread may call {@link #cancel} and {@link #tick}.
-final class QuerySnapshot implements ReadOnlySnapshot {
+final class QuerySnapshot implements ReadOnlySnapshot, UncoordinatedQuery {
   private static final long UNCOORDINATED_MILLIS_MAX = 1_000;
 
   private final Transactions transactions;
+  private final TxnShardClient shards;
   private final BulkAccess bulk;
   private final RingRouting routing;
   private final SnapshotReader reader;
   private final int session;
   private final @Nullable FanOut fanOut = OpenSession.fanOutOfThread();
-  private final long bornMillis;
+  private final long startMillis;
   private final int staleMillis;
   private boolean registered;
   // Whether a read keeps the snapshot from advancing.
@@ -58,20 +59,21 @@ final class QuerySnapshot implements ReadOnlySnapshot {
   private volatile @Nullable DistributedTransaction coordinated;
 
   /// @param staleMillis the age of its snapshot; 0 for the present
-  QuerySnapshot(Transactions transactions, BulkAccess bulk, int staleMillis) {
+  QuerySnapshot(
+      Transactions transactions, TxnShardClient shards, BulkAccess bulk, int staleMillis) {
     this.session = OpenSession.ownerOfTransaction(transactions::sessionClosed);
     this.staleMillis = staleMillis;
     this.transactions = transactions;
+    this.shards = shards;
     this.bulk = bulk;
-    this.routing = new RingRouting(transactions.view());
+    this.routing = shards.newRouting();
     this.routing.ofSql();
-    this.reader =
-        new SnapshotReader(routing, BeginParameters.staleTimestamp(staleMillis, transactions));
-    this.bornMillis = transactions.millis();
+    this.reader = new SnapshotReader(routing, transactions.staleTimestamp(staleMillis));
+    this.startMillis = transactions.millis();
   }
 
-  /// Returns the id of the SQL session that began the query; 0 for none.
-  int session() {
+  @Override
+  public int session() {
     return session;
   }
 
@@ -153,20 +155,18 @@ final class QuerySnapshot implements ReadOnlySnapshot {
     awaited = done;
     requireNotCancelled();
     for (Effect.Send send : sends) {
-      Pending call = new Pending(open, done, transactions.observer(session).sent(send.request()));
+      Pending call = new Pending(open, done, shards.observer(session).sent(send.request()));
       calls.add(call);
       if (fanOut != null) {
         fanOut.sent(send.shard().value());
       }
-      transactions
-          .calls()
-          .send(
-              send.shard(),
-              routing.epoch(send.request()),
-              send.request(),
-              call,
-              reservation,
-              staleMillis);
+      shards.send(
+          send.shard(),
+          routing.epoch(send.request()),
+          send.request(),
+          call,
+          reservation,
+          staleMillis);
     }
     var _ =
         OpenSession.awaitCancellable(
@@ -225,10 +225,11 @@ final class QuerySnapshot implements ReadOnlySnapshot {
 
   /// Gives a long query a coordinator, which protects its snapshot from garbage collection, bounds
   /// its lifetime and shows it to operators.
-  synchronized void tick() {
+  @Override
+  public synchronized void tick() {
     if (!over
         && reader.readAt() != 0
-        && transactions.millis() - bornMillis > UNCOORDINATED_MILLIS_MAX) {
+        && transactions.millis() - startMillis > UNCOORDINATED_MILLIS_MAX) {
       var _ = coordinated();
     }
   }
@@ -236,7 +237,7 @@ final class QuerySnapshot implements ReadOnlySnapshot {
   /// Returns a full read-only transaction at the same snapshot.
   synchronized DistributedTransaction coordinated() {
     if (over) {
-      throw new HalcyonException(BlockingTxnClient.rolledBack());
+      throw new HalcyonException(TxnFailures.rolledBack());
     }
     DistributedTransaction known = coordinated;
     if (known != null) {
@@ -254,11 +255,9 @@ final class QuerySnapshot implements ReadOnlySnapshot {
                 isolation,
                 reader.readAt()),
             new TransactionMetadata("", "sql", isolation, true, session, staleMillis));
-    driver.markRequestIdInternal();
-    driver.ofSql();
-    driver.setFanOut(fanOut);
     var begun =
-        new DistributedTransaction(transactions, driver, bulk, OpenSession::reservationOfThread);
+        new DistributedTransaction(
+            transactions, driver, bulk, fanOut, OpenSession::reservationOfThread);
     begun.setInitialSnapshot(reader.readAt());
     coordinated = begun;
     transactions.unregister(this);
@@ -300,8 +299,7 @@ final class QuerySnapshot implements ReadOnlySnapshot {
   /// Returns the coordinated transaction, which is still to be ended; null if there is none.
   private synchronized @Nullable DistributedTransaction end(TransactionEvents.End how) {
     if (!over && coordinated == null && registered) {
-      transactions.unregister(this);
-      transactions.events().ended(how);
+      transactions.onQueryEnded(this, how);
     }
     over = true;
     return coordinated;
@@ -329,13 +327,13 @@ final class QuerySnapshot implements ReadOnlySnapshot {
   private void stopWaiting() {
     CompletableFuture<?> round = awaited;
     if (round != null) {
-      round.completeExceptionally(new HalcyonException(BlockingTxnClient.cancellation()));
+      round.completeExceptionally(new HalcyonException(TxnFailures.cancellation()));
     }
   }
 
   private void requireNotCancelled() {
     if (cancelled) {
-      throw new HalcyonException(BlockingTxnClient.cancellation());
+      throw new HalcyonException(TxnFailures.cancellation());
     }
   }
 

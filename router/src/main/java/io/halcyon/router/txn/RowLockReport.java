@@ -1,9 +1,9 @@
 package io.halcyon.router.txn;
 
 import com.google.protobuf.ByteString;
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.proto.internal.v1.TxnLocks;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.store.LeaseStore;
 import io.halcyon.sql.encoding.DecodedKey;
@@ -11,6 +11,7 @@ import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.lock.Blocker;
 import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.record.Key;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -24,21 +25,19 @@ final class RowLockReport {
   private static final int BYTES_MAX = 512 << 10;
   private static final int ENTRY_BYTES = 32;
 
-  private final Transactions transactions;
+  private final PhysicalClock clock;
 
   // Separate, so that held locks cannot crowd out the waits.
   private final AtomicLong heldBytes = new AtomicLong();
   private final AtomicLong awaitedBytes = new AtomicLong();
 
-  private RowLockReport(Transactions transactions) {
-    this.transactions = transactions;
+  private RowLockReport(PhysicalClock clock) {
+    this.clock = clock;
   }
 
-  static CompletableFuture<List<TxnLocks>> of(Transactions transactions) {
-    if (ClusterVersions.of(transactions.view().current().state()) < ClusterVersions.PLACEMENT) {
-      return CompletableFuture.completedFuture(List.of());
-    }
-    return TransactionViews.each(transactions.all(), new RowLockReport(transactions)::locks);
+  static CompletableFuture<List<TxnLocks>> of(
+      Collection<TransactionDriver> drivers, PhysicalClock clock) {
+    return TransactionViews.each(drivers, new RowLockReport(clock)::locks);
   }
 
   private TxnLocks locks(TransactionDriver driver) {
@@ -79,10 +78,8 @@ final class RowLockReport {
       locks.setOmitted(locks.getOmitted() + 1);
       return;
     }
-    long waited = TimeUnit.NANOSECONDS.toMillis(transactions.nanos() - wait.sinceNanos());
-    locks
-        .setAwaited(lock(wait.key(), wait.mode()))
-        .setWaitMillis(transactions.clock().millis() - waited);
+    long waited = TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - wait.sinceNanos());
+    locks.setAwaited(lock(wait.key(), wait.mode())).setWaitMillis(clock.millis() - waited);
     for (Blocker holder : holders) {
       locks.addHolders(
           TxnLocks.Holder.newBuilder()

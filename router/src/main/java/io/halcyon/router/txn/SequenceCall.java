@@ -30,23 +30,26 @@ final class SequenceCall {
   private static final Duration ROUND = Duration.ofMillis(500);
 
   private final Transactions transactions;
+  private final TxnShardClient shards;
   private final Key key;
   private final SequenceSpec spec;
   private final long count;
   private final long deadlineNanos;
 
-  SequenceCall(Transactions transactions, Key key, SequenceSpec spec, long count) {
+  SequenceCall(
+      Transactions transactions, TxnShardClient shards, Key key, SequenceSpec spec, long count) {
     this.transactions = transactions;
+    this.shards = shards;
     this.key = key;
     this.spec = spec;
     this.count = count;
-    this.deadlineNanos = transactions.nanos() + WAIT_MAX.toNanos();
+    this.deadlineNanos = shards.nowNanos() + WAIT_MAX.toNanos();
   }
 
   /// Returns the sequence's state before the values were allocated.
   SequenceState run() {
     Request request = newRequest();
-    while (transactions.nanos() - deadlineNanos < 0) {
+    while (shards.nowNanos() - deadlineNanos < 0) {
       Response response = sendRound(request).orElse(null);
       if (response instanceof Response.Rows rows) {
         return SequenceState.of(
@@ -70,24 +73,23 @@ final class SequenceCall {
   private Optional<Response> sendRound(Request request) {
     CompletableFuture<Optional<Response>> answer = new CompletableFuture<>();
     LockWaitMeter waits = new LockWaitMeter();
-    long sent = transactions.nanos();
+    long sent = shards.nowNanos();
     long roundEndNanos = sent + ROUND.toNanos();
-    Consumer<Response> observed =
-        transactions.observer(OpenSession.processIdOfThread()).sent(request);
+    Consumer<Response> observed = shards.observer(OpenSession.processIdOfThread()).sent(request);
     TxnShardClient.Reply reply =
         new TxnShardClient.Reply() {
           @Override
           public void onResponse(Response response) {
             observed.accept(response);
             if (response instanceof Response.Waiting) {
-              waits.add(sent, transactions.nanos());
+              waits.add(sent, shards.nowNanos());
             }
             answer.complete(Optional.of(response));
           }
 
           @Override
           public void onFailure(Failure failure) {
-            if (AnchorCall.isTransient(failure) && transactions.nanos() - roundEndNanos >= 0) {
+            if (TxnShardClient.isTransient(failure) && shards.nowNanos() - roundEndNanos >= 0) {
               answer.complete(Optional.empty());
             } else {
               // Values that may have been allocated only leave a gap, so the caller's outcome is
@@ -100,9 +102,9 @@ final class SequenceCall {
             }
           }
         };
-    new AnchorCall(transactions, key, request, roundEndNanos, reply).send();
+    shards.sendToAnchor(key, request, roundEndNanos, reply);
     return OpenSession.awaitCancellable(
         () -> RunningStatement.during(Phase.WRITE, waits, () -> BlockingTxnClient.await(answer)),
-        () -> answer.completeExceptionally(new HalcyonException(BlockingTxnClient.cancellation())));
+        () -> answer.completeExceptionally(new HalcyonException(TxnFailures.cancellation())));
   }
 }

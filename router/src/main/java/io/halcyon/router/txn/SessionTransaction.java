@@ -6,7 +6,6 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.core.idempotency.StoredResponse;
 import io.halcyon.proto.v1.Fence;
-import io.halcyon.proto.v1.TxnBegin;
 import io.halcyon.proto.v1.TxnBegun;
 import io.halcyon.proto.v1.TxnCommit;
 import io.halcyon.proto.v1.TxnPut;
@@ -14,6 +13,7 @@ import io.halcyon.proto.v1.TxnRequest;
 import io.halcyon.proto.v1.TxnResponse;
 import io.halcyon.proto.v1.TxnRolledBack;
 import io.halcyon.proto.v1.TxnScan;
+import io.halcyon.rpc.memory.MessageMemoryPool;
 import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.Isolation;
@@ -36,13 +36,12 @@ import org.jspecify.annotations.Nullable;
 /// their results into responses. Owned by the session's strand.
 final class SessionTransaction {
   private static final int SAVEPOINTS_MAX = 10_000;
-  private static final Failure GIVEN_UP = ended("the transaction is rolled back");
-  private static final int WRITE_BYTES = 64;
+  private static final Failure ROLLED_BACK = TxnFailures.rolledBack();
 
   /// A buffered write with a TTL, which counts from the commit.
   private record Expiring(Value buffered, long ttlMillis) {}
 
-  private final Transactions transactions;
+  private final MessageMemoryPool pool;
   private final TransactionDriver driver;
   private final Coordinator coordinator;
   private final long role;
@@ -53,23 +52,13 @@ final class SessionTransaction {
   // The failure returned for all further requests; null while the transaction is open.
   private @Nullable Failure over;
 
-  private SessionTransaction(Transactions transactions, TransactionDriver driver, long role) {
-    this.role = role;
-    this.transactions = transactions;
+  /// @param pool provides the memory for the rows that it reads
+  /// @param role the role that its request id is bound to
+  SessionTransaction(TransactionDriver driver, MessageMemoryPool pool, long role) {
     this.driver = driver;
     this.coordinator = driver.coordinator();
-  }
-
-  /// @param role the role that its request id is bound to
-  /// @throws HalcyonException if the request is invalid or not admitted
-  static SessionTransaction begin(
-      Transactions transactions, Strand strand, TxnBegin begin, String client, long role) {
-    BeginParameters parameters = BeginParameters.of(begin, transactions, client);
-    TransactionDriver driver =
-        transactions.begin(
-            strand, parameters.settings(), parameters.start(), parameters.metadata());
-    driver.setOwnedSpan(transactions.tracing().request("kv transaction", begin.getTraceparent()));
-    return new SessionTransaction(transactions, driver, role);
+    this.pool = pool;
+    this.role = role;
   }
 
   /// Returns why the transaction has ended; null while it is open.
@@ -85,7 +74,7 @@ final class SessionTransaction {
   TxnResponse.Builder begun() {
     TxnBegun.Builder begun =
         TxnBegun.newBuilder()
-            .setTransaction(TxnResponses.name(coordinator))
+            .setTransaction(TransactionNames.of(coordinator))
             .setRequestId(TxnResponses.request(coordinator.id().request()));
     return TxnResponse.newBuilder().setBegun(begun.setAnchor(anchor()));
   }
@@ -100,9 +89,9 @@ final class SessionTransaction {
   /// it has to wait for a lock.
   void abort() {
     if (coordinator.committing()) {
-      driver.detachCommit(GIVEN_UP);
+      driver.detachCommit(ROLLED_BACK);
     } else {
-      var _ = driver.tryAbort(GIVEN_UP);
+      var _ = driver.tryAbort(ROLLED_BACK);
     }
   }
 
@@ -112,7 +101,7 @@ final class SessionTransaction {
   void serve(TxnRequest request, LeaseStatements leases, Consumer<TxnResponse.Builder> reply) {
     Failure why = over();
     if (why != null) {
-      boolean rolledBack = request.hasRollback() && why.equals(GIVEN_UP);
+      boolean rolledBack = request.hasRollback() && why.equals(ROLLED_BACK);
       reply.accept(
           rolledBack
               ? TxnResponse.newBuilder().setRolledBack(TxnRolledBack.getDefaultInstance())
@@ -182,9 +171,7 @@ final class SessionTransaction {
     if (driver.metadata().readOnly() || driver.metadata().isolation() != Isolation.SERIALIZABLE) {
       throw invalid("fences and leases need a serializable transaction that may write");
     }
-    KvTransaction txn =
-        new KvTransaction(
-            driver, new BlockingTxnClient(driver, () -> null), transactions.clock(), false);
+    KvTransaction txn = new KvTransaction(driver, new BlockingTxnClient(driver, () -> null), false);
     Thread.ofVirtual()
         .name("halcyon-kv")
         .start(() -> {
@@ -235,10 +222,7 @@ final class SessionTransaction {
   }
 
   private void write(TxnCommand.Put put, Consumer<TxnResponse.Builder> reply) {
-    Value value = put.value();
-    long bytes =
-        WRITE_BYTES + put.key().bytes().length + (value == null ? 0L : value.bytes().length);
-    Failure full = driver.reserve(bytes);
+    Failure full = driver.reserve(TransactionDriver.writeBytes(put.key(), put.value()));
     if (full != null) {
       throw new HalcyonException(full);
     }
@@ -246,7 +230,7 @@ final class SessionTransaction {
   }
 
   private long expiry(long ttlMillis) {
-    return ttlMillis == 0 ? 0 : transactions.clock().millis() + ttlMillis;
+    return ttlMillis == 0 ? 0 : driver.nowMillis() + ttlMillis;
   }
 
   /// Checks the fences again before the commit. A client that has paused since its fence could
@@ -283,7 +267,8 @@ final class SessionTransaction {
     boolean unseen = coordinator.writes() == 0 && (!remember || coordinator.ref() == null);
     RequestFingerprint fingerprint = TxnFingerprints.ofSession(role, coordinator.anchorOfCommit());
     submit(
-        new TxnCommand.Commit(TxnFingerprints.attach(transactions, fingerprint, answer), remember),
+        new TxnCommand.Commit(
+            TxnFingerprints.attach(driver.clusterVersion(), fingerprint, answer), remember),
         reply,
         result -> committed(result, fingerprint, unseen));
   }
@@ -330,7 +315,7 @@ final class SessionTransaction {
       TxnCommand command,
       Consumer<TxnResponse.Builder> reply,
       Function<TxnResult, TxnResponse.Builder> success) {
-    MessageReservation reservation = transactions.dispatcher().pool().newReservation();
+    MessageReservation reservation = pool.newReservation();
     driver.setReservation(reservation);
     driver.submit(
         command,
@@ -360,16 +345,16 @@ final class SessionTransaction {
         yield success.apply(result);
       }
       case TxnResult.RolledBack _ -> {
-        over = GIVEN_UP;
+        over = ROLLED_BACK;
         yield success.apply(result);
       }
-      case TxnResult.Refused refused -> TxnResponses.failed(TxnResponses.failure(refused), true);
+      case TxnResult.Refused refused -> TxnResponses.failed(TxnFailures.of(refused, false), true);
       case TxnResult.MustRestart restart -> {
         mustRestart = true;
         yield TxnResponses.mustRestart(restart);
       }
       case TxnResult.Failed failed -> {
-        Failure failure = TxnResponses.failure(failed, coordinator.hasEnded());
+        Failure failure = TxnFailures.of(failed, coordinator.hasEnded());
         over = coordinator.hasEnded() ? failure : null;
         yield TxnResponses.failed(failure, over == null);
       }

@@ -48,9 +48,7 @@ final class SpillFiles implements SpillStore, AutoCloseable {
   }
 
   private RuntimeException failed(String operation, IOException cause) {
-    return closed
-        ? new HalcyonException(BlockingTxnClient.rolledBack())
-        : space.failed(operation, cause);
+    return closed ? new HalcyonException(TxnFailures.rolledBack()) : space.failed(operation, cause);
   }
 
   private final class OpenFile implements SpillStore.File {

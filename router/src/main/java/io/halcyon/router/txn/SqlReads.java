@@ -26,7 +26,7 @@ final class SqlReads {
   static TxnCommand.Get get(
       List<byte[]> keys, TxnCommand.Validation validation, @Nullable RowHint hint) {
     return new TxnCommand.Get(
-        Lists.map(keys, Key::new), TxnCommands.READ_BYTES_MAX, validation, join(hint));
+        Lists.map(keys, Key::new), TransactionDriver.READ_BYTES_MAX, validation, join(hint));
   }
 
   static List<byte @Nullable []> values(TxnResult.Rows rows) {
@@ -45,7 +45,7 @@ final class SqlReads {
         span,
         request.limit() + 1,
         request.reverse(),
-        TxnCommands.READ_BYTES_MAX,
+        TransactionDriver.READ_BYTES_MAX,
         validated,
         false,
         join(request.rows()));

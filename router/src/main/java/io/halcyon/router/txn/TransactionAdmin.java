@@ -2,6 +2,7 @@ package io.halcyon.router.txn;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.core.idempotency.StoredResponse;
@@ -14,6 +15,7 @@ import io.halcyon.proto.v1.TxnStatusRequest;
 import io.halcyon.proto.v1.TxnStatusResponse;
 import io.halcyon.proto.v1.TxnUndecided;
 import io.halcyon.router.access.KeyGuard;
+import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.privilege.KeyAccess;
 import io.halcyon.txn.participant.Request;
@@ -40,15 +42,23 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe; never blocks. Callbacks run on an event loop or synchronously.
 public final class TransactionAdmin {
   private final Transactions transactions;
+  private final TxnShardClient shards;
+  private final PhysicalClock clock;
   private final Supplier<String> routerAddress;
   private final Function<byte[], String> keys;
 
   /// @param routerAddress `host:port` of this router
   /// @param keys renders an SQL key; must not block
   public TransactionAdmin(
-      Transactions transactions, Supplier<String> routerAddress, Function<byte[], String> keys) {
+      Transactions transactions,
+      TxnShardClient shards,
+      PhysicalClock clock,
+      Supplier<String> routerAddress,
+      Function<byte[], String> keys) {
     this.keys = keys;
     this.transactions = transactions;
+    this.shards = shards;
+    this.clock = clock;
     this.routerAddress = routerAddress;
   }
 
@@ -125,7 +135,9 @@ public final class TransactionAdmin {
 
   /// Reports the row locks of this router's transactions.
   public CompletableFuture<List<TxnLocks>> rowLocks() {
-    return RowLockReport.of(transactions);
+    return shards.clusterVersion() < ClusterVersions.PLACEMENT
+        ? CompletableFuture.completedFuture(List.of())
+        : RowLockReport.of(transactions.all(), clock);
   }
 
   /// Describes the named transaction if this router coordinates it; otherwise the list is empty.
@@ -293,23 +305,21 @@ public final class TransactionAdmin {
       Key anchor, Request request, long millis, Reply<?> reply, Consumer<Response> onResponse) {
     long most = transactions.config().callTimeout().toMillis();
     long timeoutMillis = millis <= 0 ? most : millis;
-    new AnchorCall(
-            transactions,
-            anchor,
-            request,
-            transactions.nanos() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis),
-            new TxnShardClient.Reply() {
-              @Override
-              public void onResponse(Response response) {
-                onResponse.accept(response);
-              }
+    shards.sendToAnchor(
+        anchor,
+        request,
+        shards.nowNanos() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis),
+        new TxnShardClient.Reply() {
+          @Override
+          public void onResponse(Response response) {
+            onResponse.accept(response);
+          }
 
-              @Override
-              public void onFailure(Failure failure) {
-                reply.onFailure(failure);
-              }
-            })
-        .send();
+          @Override
+          public void onFailure(Failure failure) {
+            reply.onFailure(failure);
+          }
+        });
   }
 
   private static Failure unknown() {

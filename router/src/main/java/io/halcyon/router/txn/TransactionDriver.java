@@ -13,7 +13,9 @@ import io.halcyon.txn.coordinator.TxnCommand;
 import io.halcyon.txn.coordinator.TxnResult;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
+import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
+import io.halcyon.txn.record.Value;
 import io.halcyon.txn.spill.SpillConfig;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +39,14 @@ import org.slf4j.LoggerFactory;
 final class TransactionDriver {
   private static final Logger log = LoggerFactory.getLogger(TransactionDriver.class);
 
+  /// The maximum bytes of keys and values that one command returns.
+  static final int READ_BYTES_MAX = 4 << 20;
+
   /// With more writes and locks than this, a step is too long for an event loop.
   private static final int LOOP_KEYS_MAX = 4_096;
+
+  /// The estimated memory of a buffered write, apart from its key and value.
+  private static final int WRITE_OVERHEAD_BYTES = 64;
 
   /// The callback for a command's result. Called once, on the strand.
   interface ResultCallback {
@@ -59,6 +67,7 @@ final class TransactionDriver {
       };
 
   private final Transactions transactions;
+  private final TxnShardClient shards;
   private final Strand strand;
   private final RingRouting routing;
   private final Coordinator coordinator;
@@ -88,17 +97,25 @@ final class TransactionDriver {
 
   TransactionDriver(
       Transactions transactions,
+      TxnShardClient shards,
       Strand strand,
       RingRouting routing,
       Coordinator coordinator,
       TransactionMetadata metadata) {
     this.transactions = transactions;
+    this.shards = shards;
     this.strand = strand;
     this.routing = routing;
     this.coordinator = coordinator;
     this.metadata = metadata;
     this.timer = new TransactionTimer(transactions.events(), transactions.conflicts());
-    this.latchHolder = new LatchHolder(transactions, strand, coordinator);
+    this.latchHolder =
+        new LatchHolder(
+            transactions.latches(),
+            transactions.clock(),
+            transactions.events(),
+            strand,
+            coordinator);
     this.startMillis = transactions.millis();
     this.lastCommandMillis = startMillis;
   }
@@ -117,6 +134,22 @@ final class TransactionDriver {
 
   LockWaitTracker lockWaits() {
     return lockWaits;
+  }
+
+  /// Describes the transaction for logs and alerts.
+  String describe() {
+    return TransactionNames.describe(
+        TransactionNames.of(coordinator), metadata.session(), metadata.client());
+  }
+
+  /// Returns the router's time, from which TTLs count, in milliseconds since 1970. Callable from
+  /// any thread.
+  long nowMillis() {
+    return transactions.clock().millis();
+  }
+
+  int clusterVersion() {
+    return shards.clusterVersion();
   }
 
   long ageMillis() {
@@ -222,6 +255,11 @@ final class TransactionDriver {
     routing.colocated(span, token);
   }
 
+  /// Returns the memory to [#reserve] for a write.
+  static long writeBytes(Key key, @Nullable Value value) {
+    return WRITE_OVERHEAD_BYTES + key.bytes().length + (value == null ? 0L : value.bytes().length);
+  }
+
   /// Reserves write buffer memory for a write that is about to be submitted.
   ///
   /// @return null on success, otherwise the failure
@@ -314,7 +352,7 @@ final class TransactionDriver {
       if (!coordinator.hasEnded()) {
         transactions
             .protectedTimestamps()
-            .protectSnapshot(coordinator.oldestSnapshot(), () -> TransactionViews.describe(this));
+            .protectSnapshot(coordinator.oldestSnapshot(), this::describe);
         // A transaction whose request id is internal gets a new one when it first locks, commits or
         // writes much.
         if (coordinator.isWriter()
@@ -360,7 +398,7 @@ final class TransactionDriver {
     long sent = nanos();
     timer.onRequest(send.request(), sent);
     lockWaits.onRequest(send.request(), sent);
-    Consumer<Response> observed = transactions.observer(metadata.session()).sent(send.request());
+    Consumer<Response> observed = shards.observer(metadata.session()).sent(send.request());
     TxnShardClient.Reply reply =
         new TxnShardClient.Reply() {
           private long waitedMillis;
@@ -398,15 +436,13 @@ final class TransactionDriver {
             strand.execute(() -> onCallFailed(send, sent, failure));
           }
         };
-    transactions
-        .calls()
-        .send(
-            send.shard(),
-            routing.epoch(send.request()),
-            send.request(),
-            meter == null ? reply : MeteredCalls.counted(send, reply, meter),
-            reservation,
-            metadata.staleMillis());
+    shards.send(
+        send.shard(),
+        routing.epoch(send.request()),
+        send.request(),
+        meter == null ? reply : MeteredCalls.counted(send, reply, meter),
+        reservation,
+        metadata.staleMillis());
   }
 
   private void onCallFailed(Effect.Send send, long sent, Failure failure) {
@@ -416,7 +452,7 @@ final class TransactionDriver {
     lockWaits.onFailure(send.request(), sent);
     if (failure instanceof Failure.NotOwner) {
       if ((send.request() instanceof Request.Release || send.request() instanceof Request.Unlock)
-          && !transactions.view().current().ringShards().contains(send.shard().value())) {
+          && !shards.isInRing(send.shard())) {
         // The shard no longer exists, and neither do its locks.
         stepCoordinator(new Input.ResponseReceived(send.call(), new Response.Done()));
         return;
@@ -564,6 +600,6 @@ final class TransactionDriver {
   }
 
   private long nanos() {
-    return transactions.nanos();
+    return transactions.clock().monotonicNanos();
   }
 }

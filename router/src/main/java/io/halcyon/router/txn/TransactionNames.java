@@ -2,6 +2,7 @@ package io.halcyon.router.txn;
 
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Owner;
 import io.halcyon.txn.record.TxnId;
@@ -38,6 +39,24 @@ final class TransactionNames {
 
   static boolean isBrief(String name) {
     return name.length() == 2 * Long.BYTES && name.chars().allMatch(HexFormat::isHexDigit);
+  }
+
+  /// Describes a transaction to an operator, by a name that `halcyon admin txn abort` takes.
+  ///
+  /// @param session the id of its SQL session; 0 for none
+  /// @param client `host:port`; empty for none
+  static String describe(String name, int session, String client) {
+    // The full name contains the anchor key, which must not get into the audit log.
+    Named named = parse(name);
+    return "transaction "
+        + (named == null ? name : brief(named.id()))
+        + (session == 0 ? "" : " of session " + session)
+        + (client.isEmpty() ? "" : " from " + client);
+  }
+
+  static String of(Coordinator coordinator) {
+    TxnRef txn = coordinator.ref();
+    return of(coordinator.id(), txn == null ? null : txn.anchor());
   }
 
   static String of(TxnRef txn) {

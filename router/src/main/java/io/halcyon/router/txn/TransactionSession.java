@@ -33,7 +33,8 @@ public final class TransactionSession {
   /// @param refusal why it was not admitted
   private record Received(TxnRequest request, int admittedBytes, @Nullable Failure refusal) {}
 
-  private final Transactions transactions;
+  private final TransactionSessions sessions;
+  private final TxnShardClient shards;
   private final SessionSink sink;
   private final String client;
   private final KeyGuard guard;
@@ -52,13 +53,15 @@ public final class TransactionSession {
   private boolean over;
 
   TransactionSession(
-      Transactions transactions,
+      TransactionSessions sessions,
+      TxnShardClient shards,
       SessionSink sink,
       String client,
       KeyGuard guard,
       LeaseStatements leases) {
     this.leases = leases;
-    this.transactions = transactions;
+    this.sessions = sessions;
+    this.shards = shards;
     this.sink = sink;
     this.client = client;
     this.guard = guard;
@@ -74,12 +77,10 @@ public final class TransactionSession {
     Failure early = isRollback || request.hasCommit() ? null : guard.checkRateLimit();
     sentBytes = request.hasBegin() ? 0 : sentBytes;
     // Reject a large write only while little of the transaction's work would be lost.
-    if (early == null && request.hasPut() && sentBytes < bytes) {
-      early = transactions.dispatcher().checkWriteBacklog(bytes);
-    }
+    boolean checkWriteBacklog = request.hasPut() && sentBytes < bytes;
     sentBytes += bytes;
     Failure refusal =
-        isRollback || early != null ? early : transactions.admission().admitInProgress(bytes);
+        isRollback || early != null ? early : sessions.admit(bytes, checkWriteBacklog);
     Received received = new Received(request, isRollback || refusal != null ? 0 : bytes, refusal);
     strand.execute(() -> enqueue(received));
   }
@@ -148,9 +149,9 @@ public final class TransactionSession {
     if (halfClosed) {
       close();
       sink.complete();
-    } else if (transactions.draining() && (txn == null || txn.finished())) {
+    } else if (sessions.draining() && (txn == null || txn.finished())) {
       close();
-      sink.end(new Failure.Unavailable("the router is shutting down"));
+      sink.end(TxnFailures.shuttingDown());
     }
   }
 
@@ -228,7 +229,7 @@ public final class TransactionSession {
           TxnResponses.failed(new Failure.Invalid("a transaction is already in progress"), true));
       return;
     }
-    transactions.whenRingAvailable(
+    shards.whenRingAvailable(
         () -> strand.execute(() -> beginRouted(request)),
         failure -> strand.execute(() -> respond(TxnResponses.failed(failure, false))));
   }
@@ -236,8 +237,7 @@ public final class TransactionSession {
   private void beginRouted(TxnRequest request) {
     TxnResponse.Builder response;
     try {
-      SessionTransaction begun =
-          SessionTransaction.begin(transactions, strand, request.getBegin(), client, guard.role());
+      SessionTransaction begun = sessions.begin(strand, request.getBegin(), client, guard.role());
       transaction = begun;
       response = begun.begun();
     } catch (HalcyonException refused) {
@@ -270,7 +270,7 @@ public final class TransactionSession {
 
   private void release(Received received) {
     if (received.admittedBytes > 0) {
-      transactions.admission().release(received.admittedBytes);
+      sessions.release(received.admittedBytes);
     }
   }
 
@@ -285,7 +285,7 @@ public final class TransactionSession {
 
   private void close() {
     over = true;
-    transactions.closed(this);
+    sessions.onClosed(this);
     abortTransaction();
   }
 

@@ -1,6 +1,5 @@
 package io.halcyon.router.txn;
 
-import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.sequence.SequenceSpec;
 import io.halcyon.core.sequence.SequenceState;
 import io.halcyon.router.activity.LockKind;
@@ -25,7 +24,6 @@ import io.halcyon.txn.coordinator.Isolation;
 import io.halcyon.txn.record.Key;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,21 +32,27 @@ import org.jspecify.annotations.Nullable;
 /// router has a ring.
 public final class TransactionStorage implements Storage {
   private final Transactions transactions;
+  private final TxnShardClient shards;
   private final BulkAccess bulk;
   private final Watches watches;
   private final ClusterPlacement placement;
 
   public TransactionStorage(
-      Transactions transactions, BulkAccess bulk, Watches watches, ClusterPlacement placement) {
+      Transactions transactions,
+      TxnShardClient shards,
+      BulkAccess bulk,
+      Watches watches,
+      ClusterPlacement placement) {
     this.placement = placement;
     this.watches = watches;
     this.transactions = transactions;
+    this.shards = shards;
     this.bulk = bulk;
   }
 
   /// Replaces the observer of SQL sessions' requests.
   public void observe(RequestObserver observer) {
-    transactions.observe(observer);
+    shards.observe(observer);
   }
 
   @Override
@@ -113,31 +117,28 @@ public final class TransactionStorage implements Storage {
       Supplier<@Nullable MessageReservation> reservations) {
     Long asOf = mode.readAt();
     return begin(
-        mode,
-        asOf == null ? 0 : BeginParameters.checkReadTimestamp(asOf, transactions),
-        settings,
-        reservations);
+        mode, asOf == null ? 0 : transactions.checkReadTimestamp(asOf), settings, reservations);
   }
 
   @Override
   public StorageTransaction beginQuery() {
-    awaitRouting();
+    BlockingTxnClient.awaitRing(shards);
     transactions.admit();
-    return new QuerySnapshot(transactions, bulk, 0);
+    return new QuerySnapshot(transactions, shards, bulk, 0);
   }
 
   /// The snapshot's age is half the allowed staleness. The other half allows for commit timestamps
   /// that are ahead of this router's clock.
   @Override
   public @Nullable StorageTransaction beginStale(long maxStalenessMillis, boolean oneQuery) {
-    awaitRouting();
+    BlockingTxnClient.awaitRing(shards);
     long most = transactions.config().stalenessMax().toMillis();
     int ageMillis = Math.clamp(Math.min(maxStalenessMillis, most) / 2, 0, Integer.MAX_VALUE);
     if (ageMillis == 0 || bulk.clusterVersion() < ClusterVersions.PLACEMENT) {
       return null;
     }
     transactions.admit();
-    QuerySnapshot snapshot = new QuerySnapshot(transactions, bulk, ageMillis);
+    QuerySnapshot snapshot = new QuerySnapshot(transactions, shards, bulk, ageMillis);
     return oneQuery ? snapshot : snapshot.coordinated();
   }
 
@@ -167,7 +168,7 @@ public final class TransactionStorage implements Storage {
   public @Nullable SequenceState advanceSequence(byte[] key, SequenceSpec spec, long count) {
     return bulk.clusterVersion() < ClusterVersions.SPLITS
         ? null
-        : new SequenceCall(transactions, new Key(key), spec, count).run();
+        : new SequenceCall(transactions, shards, new Key(key), spec, count).run();
   }
 
   @Override
@@ -195,7 +196,7 @@ public final class TransactionStorage implements Storage {
       long readAt,
       CoordinatorConfig settings,
       Supplier<@Nullable MessageReservation> reservations) {
-    awaitRouting();
+    BlockingTxnClient.awaitRing(shards);
     Isolation isolation = isolation(mode, readAt != 0);
     Coordinator.Start start =
         new Coordinator.Start(
@@ -210,24 +211,14 @@ public final class TransactionStorage implements Storage {
             readOnly,
             OpenSession.ownerOfTransaction(transactions::sessionClosed));
     TransactionDriver driver = transactions.begin(strand, settings, start, metadata);
-    driver.markRequestIdInternal();
-    driver.ofSql();
-    driver.setFanOut(OpenSession.fanOutOfThread());
-    return new DistributedTransaction(transactions, driver, bulk, reservations);
+    return new DistributedTransaction(
+        transactions, driver, bulk, OpenSession.fanOutOfThread(), reservations);
   }
 
   /// The router's internal reads, such as those of the catalog, never wait for memory, because the
   /// requests that hold memory may be waiting for them.
   private static @Nullable MessageReservation noReservation() {
     return null;
-  }
-
-  private void awaitRouting() {
-    CompletableFuture<Void> routed = new CompletableFuture<>();
-    transactions.whenRingAvailable(
-        () -> routed.complete(null),
-        failure -> routed.completeExceptionally(new HalcyonException(failure)));
-    BlockingTxnClient.await(routed);
   }
 
   private static Isolation isolation(TransactionMode mode, boolean past) {

@@ -31,19 +31,10 @@ public final class TransactionViews {
         .thenApply(_ -> views.stream().map(CompletableFuture::join).toList());
   }
 
-  /// Describes a transaction to an operator; to be called on its strand.
-  static String describe(TransactionDriver driver) {
-    return describe(view(driver, "", _ -> ""));
-  }
-
   /// Describes a transaction to an operator, by a name that `halcyon admin txn abort` takes.
   public static String describe(TxnInfo txn) {
-    // The full name contains the anchor key, which must not get into the audit log.
-    TransactionNames.Named named = TransactionNames.parse(txn.getTransaction());
-    return "transaction "
-        + (named == null ? txn.getTransaction() : TransactionNames.brief(named.id()))
-        + (txn.getSession() == 0 ? "" : " of session " + txn.getSession())
-        + (txn.getClientAddress().isEmpty() ? "" : " from " + txn.getClientAddress());
+    return TransactionNames.describe(
+        txn.getTransaction(), txn.getSession(), txn.getClientAddress());
   }
 
   private static TxnInfo view(
@@ -52,7 +43,7 @@ public final class TransactionViews {
     TransactionMetadata metadata = driver.metadata();
     TxnInfo.Builder info =
         TxnInfo.newBuilder()
-            .setTransaction(TxnResponses.name(coordinator))
+            .setTransaction(TransactionNames.of(coordinator))
             .setRequestId(TxnResponses.request(coordinator.id().request()))
             .setIsolation(
                 switch (metadata.isolation()) {

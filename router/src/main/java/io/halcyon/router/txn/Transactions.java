@@ -2,19 +2,14 @@ package io.halcyon.router.txn;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.ClockConfig;
+import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.runtime.Randomness;
-import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.activity.RecentEvents;
-import io.halcyon.router.dispatch.Backoff;
-import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.LoopTimer;
-import io.halcyon.router.dispatch.RetryConfig;
 import io.halcyon.router.history.ProtectedTimestamps;
-import io.halcyon.router.kv.Admission;
-import io.halcyon.router.shardmap.ClusterView;
-import io.halcyon.rpc.trace.Tracing;
 import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.coordinator.Conflict;
 import io.halcyon.txn.coordinator.Coordinator;
@@ -30,7 +25,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The registry of this router's transactions. It begins them, limits their number and write
@@ -62,50 +56,36 @@ public final class Transactions {
 
   private static final Duration RETRY_AFTER = Duration.ofMillis(50);
 
-  /// The backoff before a program restarts after a conflict.
-  private static final RetryConfig RESTARTS =
-      new RetryConfig(Duration.ofMillis(2), Duration.ofMillis(200), Duration.ofSeconds(1), 1);
-
-  private final Dispatcher dispatcher;
-  private final TxnShardClient calls;
+  private final TxnShardClient shards;
   private final ScheduledExecutorService timers;
   private final PhysicalClock clock;
-  private final Admission admission;
   private final TransactionsConfig config;
   private final TransactionEvents events;
   private final RecentEvents<Conflict> conflicts;
   private final ProtectedTimestamps protectedTimestamps;
-  private final Backoff backoff;
   private final Latches latches = new Latches();
   private final long requestIdSession = Randomness.identity();
   private final AtomicLong requestIdSequence = new AtomicLong();
   private final long bufferedBytesMax;
   private final AtomicLong bufferedBytes = new AtomicLong();
   private final ConcurrentMap<Owner, TransactionDriver> open = new ConcurrentHashMap<>();
-  private final Set<TransactionSession> sessions = ConcurrentHashMap.newKeySet();
   // Autocommit queries that have begun to read and have no coordinator.
-  private final Set<QuerySnapshot> queries = ConcurrentHashMap.newKeySet();
+  private final Set<UncoordinatedQuery> queries = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean ticking = new AtomicBoolean();
   private final Object empty = new Object();
   private volatile boolean draining;
-  private volatile Tracing tracing = Tracing.OFF;
-  private volatile RequestObserver observer = RequestObserver.NONE;
   private volatile @Nullable LargeTransactions large;
 
   /// @param timers the event loop
   public Transactions(
-      Dispatcher dispatcher,
+      TxnShardClient shards,
       ScheduledExecutorService timers,
       PhysicalClock clock,
-      Admission admission,
       TransactionsConfig config,
       TransactionEvents events) {
-    this.backoff = new Backoff(RESTARTS);
-    this.dispatcher = dispatcher;
-    this.calls = new TxnShardClient(dispatcher, config.callTimeout());
+    this.shards = shards;
     this.timers = timers;
     this.clock = clock;
-    this.admission = admission;
     this.config = config;
     // The requests sent at commit need the same amount of memory again.
     this.bufferedBytesMax =
@@ -133,40 +113,6 @@ public final class Transactions {
         : Long.MAX_VALUE;
   }
 
-  /// Opens a session.
-  ///
-  /// @param client `host:port` of the client, for operators
-  /// @param guard authorizes the client's key accesses
-  /// @throws HalcyonException if there are too many sessions, or the router is shutting down
-  public TransactionSession open(
-      SessionSink sink, String client, KeyGuard guard, LeaseStatements leases) {
-    if (draining) {
-      throw new HalcyonException(shuttingDown());
-    }
-    if (sessions.size() >= config.sessionsMax()) {
-      throw new HalcyonException(
-          new Failure.Overloaded(
-              "the router has " + config.sessionsMax() + " sessions open", RETRY_AFTER));
-    }
-    TransactionSession session = new TransactionSession(this, sink, client, guard, leases);
-    sessions.add(session);
-    return session;
-  }
-
-  /// Returns how many requests a session may send before the first is answered.
-  public int pipelinedMax() {
-    return config.pipelinedMax();
-  }
-
-  void closed(TransactionSession session) {
-    sessions.remove(session);
-  }
-
-  /// Returns how many sessions are open.
-  public int sessions() {
-    return sessions.size();
-  }
-
   /// Returns the number of open transactions, including those that are being cleaned up.
   public int count() {
     return open.size() + queries.size();
@@ -177,16 +123,10 @@ public final class Transactions {
     return bufferedBytes.get();
   }
 
-  /// Runs `then` as soon as the router has a ring, or calls `failed` on timeout.
-  void whenRingAvailable(Runnable then, Consumer<Failure> failed) {
-    dispatcher.withMap(
-        0, dispatcher.nowNanos() + config.callTimeout().toNanos(), _ -> then.run(), failed);
-  }
-
   /// @throws HalcyonException if no transaction may begin now
   void admit() {
     if (draining) {
-      throw new HalcyonException(shuttingDown());
+      throw new HalcyonException(TxnFailures.shuttingDown());
     }
     if (count() >= config.openMax()) {
       throw new HalcyonException(
@@ -195,16 +135,23 @@ public final class Transactions {
     }
   }
 
-  void register(QuerySnapshot query) {
+  /// Counts a query as an open transaction, and ticks it until it is unregistered.
+  void register(UncoordinatedQuery query) {
     queries.add(query);
     keepTicking();
   }
 
-  void unregister(QuerySnapshot query) {
+  void unregister(UncoordinatedQuery query) {
     queries.remove(query);
     if (draining) {
       signalIfEmpty();
     }
+  }
+
+  /// Unregisters a query that ends without having had a coordinator.
+  void onQueryEnded(UncoordinatedQuery query, TransactionEvents.End how) {
+    unregister(query);
+    events.ended(how);
   }
 
   /// Begins a transaction. The router must have a ring.
@@ -235,7 +182,7 @@ public final class Transactions {
       CoordinatorConfig settings,
       Coordinator.Start start,
       TransactionMetadata metadata) {
-    RingRouting routing = new RingRouting(view());
+    RingRouting routing = shards.newRouting();
     Coordinator coordinator =
         new Coordinator(
             protectsRequests()
@@ -244,7 +191,8 @@ public final class Transactions {
             routing,
             start,
             millis());
-    TransactionDriver driver = new TransactionDriver(this, strand, routing, coordinator, metadata);
+    TransactionDriver driver =
+        new TransactionDriver(this, shards, strand, routing, coordinator, metadata);
     open.put(coordinator.id().owner(), driver);
     keepTicking();
     return driver;
@@ -264,7 +212,7 @@ public final class Transactions {
   }
 
   private boolean protectsRequests() {
-    return ClusterVersions.of(view().current().state()) >= ClusterVersions.FAULT_ISOLATION;
+    return shards.clusterVersion() >= ClusterVersions.FAULT_ISOLATION;
   }
 
   /// Makes the nodes retain a transaction's request id while it runs, and for one retry window
@@ -274,8 +222,7 @@ public final class Transactions {
     long created = driver.coordinator().id().request().createdMillis();
 
     if (now - created > config.retryWindow().toMillis() / PROTECT_DIVISOR && protectsRequests()) {
-      protectedTimestamps.protectRequest(
-          created, config.retryWindow(), TransactionViews.describe(driver));
+      protectedTimestamps.protectRequest(created, config.retryWindow(), driver.describe());
     }
   }
 
@@ -290,6 +237,32 @@ public final class Transactions {
     long number = requestIdSequence.incrementAndGet();
     // Within one millisecond, the session field determines which request is older.
     return new RequestId((number << 48) | (Randomness.identity() >>> 16), number, clock.millis());
+  }
+
+  /// Validates a client's read timestamp. A read far ahead of all clocks would delay the leader's
+  /// writers until that time.
+  ///
+  /// @throws HalcyonException if it is not positive or too far ahead
+  long checkReadTimestamp(long timestamp) {
+    if (timestamp <= 0) {
+      throw new HalcyonException(new Failure.Invalid("a timestamp to read at must be positive"));
+    }
+    long ahead = clock.millis() + ClockConfig.DEFAULT.acceptedLead().toMillis();
+    if (timestamp > HlcTimestamp.packMillis(ahead)) {
+      throw new HalcyonException(
+          new Failure.OutOfRange(
+              "the snapshot at "
+                  + new HlcTimestamp(timestamp)
+                  + " is ahead of the cluster's clocks"));
+    }
+    return timestamp;
+  }
+
+  /// Returns the snapshot timestamp for a staleness bound; 0 for the present. The oldest allowed
+  /// snapshot avoids conflicts with writers.
+  long staleTimestamp(long stalenessMillis) {
+    long age = Math.min(stalenessMillis, config.stalenessMax().toMillis());
+    return age == 0 ? 0 : HlcTimestamp.packMillis(clock.millis() - age);
   }
 
   /// Returns a unique coordinator id.
@@ -315,14 +288,14 @@ public final class Transactions {
 
   /// Rolls back the transactions that an SQL session has left open, however the session ended.
   public void sessionClosed(int session) {
-    for (QuerySnapshot query : queries) {
+    for (UncoordinatedQuery query : queries) {
       if (query.session() == session) {
         query.rollback();
       }
     }
     for (TransactionDriver driver : open.values()) {
       if (driver.metadata().session() == session) {
-        driver.strand().execute(() -> driver.abandon(BlockingTxnClient.rolledBack()));
+        driver.strand().execute(() -> driver.abandon(TxnFailures.rolledBack()));
       }
     }
   }
@@ -369,7 +342,7 @@ public final class Transactions {
   }
 
   private void tick() {
-    queries.forEach(QuerySnapshot::tick);
+    queries.forEach(UncoordinatedQuery::tick);
     open.values().forEach(driver -> driver.strand().execute(driver::tick));
     ticking.set(false);
     if (count() > 0) {
@@ -387,28 +360,6 @@ public final class Transactions {
   /// permanently neither busies the event loop nor floods the log.
   void runAfterRejection(TransactionDriver driver, Runnable task) {
     LoopTimer.after(timers, TimeUnit.SECONDS.toNanos(1), () -> driver.strand().execute(task));
-  }
-
-  /// Sets the tracing for the transactions of key-value sessions.
-  public void traceWith(Tracing traces) {
-    tracing = traces;
-  }
-
-  Tracing tracing() {
-    return tracing;
-  }
-
-  void observe(RequestObserver requests) {
-    observer = requests;
-  }
-
-  /// @param session the number of an SQL session; 0 for other work, which is not observed
-  RequestObserver observer(int session) {
-    return session == 0 ? RequestObserver.NONE : observer;
-  }
-
-  TxnShardClient calls() {
-    return calls;
   }
 
   /// Returns the recent conflicts.
@@ -433,46 +384,18 @@ public final class Transactions {
     return latches;
   }
 
-  Backoff backoff() {
-    return backoff;
-  }
-
-  Admission admission() {
-    return admission;
-  }
-
-  Dispatcher dispatcher() {
-    return dispatcher;
-  }
-
-  ClusterView view() {
-    return dispatcher.view();
-  }
-
-  ScheduledExecutorService timers() {
-    return timers;
-  }
-
   PhysicalClock clock() {
     return clock;
   }
 
+  /// Returns the monotonic time that the ages of transactions refer to.
   long millis() {
     return TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos());
   }
 
-  long nanos() {
-    return clock.monotonicNanos();
-  }
-
-  private static Failure shuttingDown() {
-    return new Failure.Unavailable("the router is shutting down");
-  }
-
-  /// Rejects new transactions from now on. Each session ends with its current transaction.
+  /// Rejects new transactions from now on.
   public void drain() {
     draining = true;
-    sessions.forEach(TransactionSession::drain);
   }
 
   boolean draining() {

@@ -26,9 +26,6 @@ final class TxnCommands {
   /// The maximum size of the response that is stored with a commit.
   static final int ANSWER_BYTES_MAX = 64 << 10;
 
-  /// The maximum bytes of keys and values that one command returns.
-  static final int READ_BYTES_MAX = 4 << 20;
-
   private static final int GET_KEYS_MAX = 10_000;
   private static final int LOCK_KEYS_MAX = 1_000;
   private static final int SCAN_LIMIT_DEFAULT = 1_000;
@@ -88,7 +85,8 @@ final class TxnCommands {
   }
 
   static TxnCommand.Get get(TxnGet get) {
-    return new TxnCommand.Get(keys(get.getKeysList(), GET_KEYS_MAX), READ_BYTES_MAX);
+    return new TxnCommand.Get(
+        keys(get.getKeysList(), GET_KEYS_MAX), TransactionDriver.READ_BYTES_MAX);
   }
 
   static TxnCommand.Lock lock(TxnLockKeys lock) {
@@ -137,7 +135,8 @@ final class TxnCommands {
     // An empty range returns no rows, but takes a snapshot like any other read.
     return range == null
         ? new TxnCommand.Get(List.of())
-        : new TxnCommand.Scan(range, limit + 1, scan.getReverse(), READ_BYTES_MAX);
+        : new TxnCommand.Scan(
+            range, limit + 1, scan.getReverse(), TransactionDriver.READ_BYTES_MAX);
   }
 
   private static Key bound(ByteString user, Key open) {

@@ -30,9 +30,8 @@ final class TxnFingerprints {
 
   /// Returns the response to store with a commit. It includes the fingerprint if the cluster
   /// version allows that, or if the client's own bytes could be mistaken for one.
-  static Value attach(Transactions transactions, RequestFingerprint fingerprint, Value answer) {
-    int level = ClusterVersions.of(transactions.view().current().state());
-    return level >= ClusterVersions.BOUND_REQUEST_IDS
+  static Value attach(int clusterVersion, RequestFingerprint fingerprint, Value answer) {
+    return clusterVersion >= ClusterVersions.BOUND_REQUEST_IDS
             || StoredResponse.hasFingerprint(answer.bytes())
         ? new Value(StoredResponse.encode(fingerprint, answer.bytes()), 0)
         : answer;

@@ -15,8 +15,6 @@ import io.halcyon.proto.v1.TxnMustRestart;
 import io.halcyon.proto.v1.TxnResponse;
 import io.halcyon.proto.v1.TxnRows;
 import io.halcyon.rpc.Failures;
-import io.halcyon.sql.encoding.DecodedKey;
-import io.halcyon.txn.coordinator.Conflict;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.TxnResult;
 import io.halcyon.txn.record.Key;
@@ -110,7 +108,7 @@ final class TxnResponses {
   }
 
   static TxnResponse.Builder mustRestart(TxnResult.MustRestart restart) {
-    Failure failure = new Failure.MustRestart(Conflicts.of(restart.conflict()));
+    Failure failure = TxnFailures.of(restart, false);
     return TxnResponse.newBuilder()
         .setMustRestart(
             TxnMustRestart.newBuilder()
@@ -134,51 +132,7 @@ final class TxnResponses {
             TxnAmbiguous.newBuilder()
                 .setRequestId(request(txn.id().request()))
                 .setAnchor(user(txn.anchor()))
-                .setMessage(ambiguousCommitMessage(txn)));
-  }
-
-  /// Returns the error message for a commit that got no response.
-  static String ambiguousCommitMessage(TxnRef txn) {
-    if (DecodedKey.storageOf(txn.anchor().bytes()) != 0) {
-      // Omit the key: the user may be allowed to change the row but not to read its key.
-      return "a shard did not answer the commit";
-    }
-    return "the shard of key "
-        + new Key(Conflicts.user(txn.anchor()))
-        + " did not answer the commit";
-  }
-
-  static Failure failure(TxnResult.Refused refused) {
-    return new Failure.LockNotAvailable(Conflicts.of(refused.conflict()));
-  }
-
-  /// @param over whether the transaction has ended
-  static Failure failure(TxnResult.Failed failed, boolean over) {
-    Conflict conflict = failed.conflict();
-    return switch (failed.reason()) {
-      case CONFLICT ->
-          conflict == null
-              ? new Failure.TxnEnded(Failure.EndCause.UNKNOWN, failed.detail())
-              : new Failure.Conflicted(Conflicts.of(conflict));
-      case TOO_LARGE -> new Failure.TxnTooLarge(failed.detail());
-      case TIMEOUT -> new Failure.TxnEnded(Failure.EndCause.TIMEOUT, failed.detail());
-      case IDLE -> new Failure.TxnEnded(Failure.EndCause.IDLE, failed.detail());
-      case TOO_OLD -> new Failure.RetryWindowPassed(failed.detail());
-      // If the transaction has ended although the session did not end it, it has exceeded its
-      // lifetime.
-      case INVALID ->
-          over
-              ? new Failure.TxnEnded(
-                  Failure.EndCause.TIMEOUT,
-                  "the transaction exceeded its maximum lifetime (at most router.transactions.lifetime, or"
-                      + " read-lifetime if it only read) and was rolled back")
-              : new Failure.Invalid(failed.detail());
-    };
-  }
-
-  static String name(Coordinator coordinator) {
-    TxnRef txn = coordinator.ref();
-    return TransactionNames.of(coordinator.id(), txn == null ? null : txn.anchor());
+                .setMessage(TxnFailures.ambiguousCommitMessage(txn)));
   }
 
   static io.halcyon.proto.v1.RequestId request(RequestId id) {

@@ -10,15 +10,19 @@ import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.Operation;
 import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.trace.TraceSpan;
+import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
+import io.halcyon.txn.record.Key;
 import io.halcyon.txnwire.TxnCodec;
 import java.time.Duration;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Sends requests of the transaction protocol to shard leaders. The dispatcher finds the leader;
 /// the caller decides what to do if that times out. Thread-safe; never blocks.
-final class TxnShardClient {
+public final class TxnShardClient {
   /// The callback for a request's result. Called once, on an event loop or synchronously.
   interface Reply {
     /// Returns the span of the request.
@@ -36,13 +40,82 @@ final class TxnShardClient {
   }
 
   private final Dispatcher dispatcher;
+  private final ScheduledExecutorService timers;
   private final long timeoutNanos;
   private final ClosedTimestampRequester closedTimestampRequester;
+  private volatile RequestObserver observer = RequestObserver.NONE;
 
-  TxnShardClient(Dispatcher dispatcher, Duration timeout) {
+  /// @param timers the event loop
+  /// @param timeout of one request, and of the wait for a ring
+  public TxnShardClient(Dispatcher dispatcher, ScheduledExecutorService timers, Duration timeout) {
+    this.timers = timers;
     this.dispatcher = dispatcher;
     this.closedTimestampRequester = new ClosedTimestampRequester(dispatcher);
     this.timeoutNanos = timeout.toNanos();
+  }
+
+  /// Runs `then` as soon as the router has a ring, or calls `failed` on timeout.
+  void whenRingAvailable(Runnable then, Consumer<Failure> failed) {
+    dispatcher.withMap(0, nowNanos() + timeoutNanos, _ -> then.run(), failed);
+  }
+
+  /// Returns a new routing on the newest shard map. The router must have a ring.
+  RingRouting newRouting() {
+    return new RingRouting(dispatcher.view());
+  }
+
+  int clusterVersion() {
+    return ClusterVersions.of(dispatcher.view().current().state());
+  }
+
+  boolean isInRing(ShardId shard) {
+    return dispatcher.view().current().ringShards().contains(shard.value());
+  }
+
+  /// Returns the time of the monotonic clock that deadlines refer to.
+  long nowNanos() {
+    return dispatcher.nowNanos();
+  }
+
+  /// Replaces the observer of SQL sessions' requests.
+  void observe(RequestObserver requests) {
+    observer = requests;
+  }
+
+  /// @param session the number of an SQL session; 0 for other work, which is not observed
+  RequestObserver observer(int session) {
+    return session == 0 ? RequestObserver.NONE : observer;
+  }
+
+  /// Sends an idempotent request to the shard that owns an anchor, and retries it after a
+  /// [transient][#isTransient] failure until the deadline.
+  void sendToAnchor(Key anchor, Request request, long deadlineNanos, Reply reply) {
+    new AnchorCall(this, timers, anchor, request, deadlineNanos, reply).send();
+  }
+
+  /// Returns whether a later attempt of a failed request may succeed.
+  static boolean isTransient(Failure failure) {
+    return switch (failure) {
+      case Failure.NotLeader _,
+          Failure.NotOwner _,
+          Failure.Unavailable _,
+          Failure.Blocked _,
+          Failure.Overloaded _,
+          Failure.DeadlineExceeded _,
+          Failure.Ambiguous _,
+          Failure.ClockSkew _,
+          Failure.Corrupted _ ->
+          true;
+      case Failure.RetryWindowPassed _,
+          Failure.Invalid _,
+          Failure.Denied _,
+          Failure.Unsupported _,
+          Failure.WrongValue _,
+          Failure.OutOfRange _,
+          Failure.Internal _,
+          Failure.OfTransaction _ ->
+          false;
+    };
   }
 
   void send(ShardId shard, long epoch, Request request, Reply reply) {
@@ -50,7 +123,7 @@ final class TxnShardClient {
   }
 
   /// @param reservation the memory reservation for returned rows
-  /// @param staleMillis see {@link TransactionMetadata}; if positive, a read goes to the nearest
+  /// @param staleMillis the initial age of the snapshot; if positive, a read goes to the nearest
   ///   replica first
   void send(
       ShardId shard,

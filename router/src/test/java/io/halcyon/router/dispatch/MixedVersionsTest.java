@@ -17,6 +17,7 @@ import io.halcyon.router.fake.TxnHarness;
 import io.halcyon.router.txn.TransactionStorage;
 import io.halcyon.router.txn.Transactions;
 import io.halcyon.router.txn.TransactionsConfig;
+import io.halcyon.router.txn.TxnShardClient;
 import io.halcyon.router.watch.WatchConfig;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.rpc.trace.TraceSpan;
@@ -47,15 +48,18 @@ class MixedVersionsTest {
               },
               new GuardedClock(SystemClock.INSTANCE, ClockConfig.DEFAULT, GuardedClock.STEP_DELAY),
               RouterList::getDefaultInstance);
+      var shards =
+          new TxnShardClient(
+              harness.dispatcher, harness.loop, TransactionsConfig.DEFAULT.callTimeout());
       var storage =
           new TransactionStorage(
               new Transactions(
-                  harness.dispatcher,
+                  shards,
                   harness.loop,
                   SystemClock.INSTANCE,
-                  harness.admission,
                   TransactionsConfig.DEFAULT,
                   new TxnHarness.Counting()),
+              shards,
               new BulkAccess(harness.dispatcher, SystemClock.INSTANCE, 0),
               new Watches(
                   harness.dispatcher,

@@ -24,6 +24,7 @@ import io.halcyon.router.txn.ProgramExecutor;
 import io.halcyon.router.txn.TransactionEvents;
 import io.halcyon.router.txn.Transactions;
 import io.halcyon.router.txn.TransactionsConfig;
+import io.halcyon.router.txn.TxnShardClient;
 import io.halcyon.rpc.memory.MessageMemoryPool;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -65,19 +66,21 @@ public final class Harness implements AutoCloseable {
     dispatcher =
         new Dispatcher(view, links, pool, loop, SystemClock.INSTANCE, RETRY, DispatchEvents.NONE);
     admission = new Admission(admissionConfig);
+    TxnShardClient shardClient =
+        new TxnShardClient(dispatcher, loop, TransactionsConfig.DEFAULT.callTimeout());
     Transactions transactions =
         new Transactions(
-            dispatcher,
+            shardClient,
             loop,
             SystemClock.INSTANCE,
-            admission,
             TransactionsConfig.DEFAULT,
             TransactionEvents.NONE);
     protectedTimestamps = transactions.protectedTimestamps();
     kvHandler =
         new KvRequestHandler(
             dispatcher,
-            new KvPrograms(new ProgramExecutor(transactions)),
+            new KvPrograms(
+                new ProgramExecutor(transactions, shardClient, dispatcher, admission, loop)),
             admission,
             protectedTimestamps,
             SystemClock.INSTANCE,

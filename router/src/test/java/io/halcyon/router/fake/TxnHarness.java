@@ -20,13 +20,17 @@ import io.halcyon.router.kv.KvEvents;
 import io.halcyon.router.kv.KvRequestHandler;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.txn.KvPrograms;
+import io.halcyon.router.txn.KvTransactions;
 import io.halcyon.router.txn.ProgramExecutor;
 import io.halcyon.router.txn.TransactionAdmin;
 import io.halcyon.router.txn.TransactionEvents;
+import io.halcyon.router.txn.TransactionSessions;
 import io.halcyon.router.txn.Transactions;
 import io.halcyon.router.txn.TransactionsConfig;
+import io.halcyon.router.txn.TxnShardClient;
 import io.halcyon.rpc.FrameConnection;
 import io.halcyon.rpc.memory.MessageMemoryPool;
+import io.halcyon.rpc.trace.Tracing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +77,8 @@ public final class TxnHarness {
   public final class VirtualRouter {
     public final Admission admission;
     public final Transactions transactions;
+    public final TransactionSessions sessions;
+    public final KvTransactions kvTransactions;
     public final ProgramExecutor programExecutor;
     public final TransactionAdmin transactionAdmin;
     public final KvRequestHandler kvHandler;
@@ -93,9 +99,13 @@ public final class TxnHarness {
               Harness.RETRY,
               DispatchEvents.NONE);
       admission = new Admission(admissionConfig);
-      transactions = new Transactions(dispatcher, loop, loop, admission, config, events);
-      programExecutor = new ProgramExecutor(transactions);
-      transactionAdmin = new TransactionAdmin(transactions, () -> "router:1", _ -> "");
+      TxnShardClient client = new TxnShardClient(dispatcher, loop, config.callTimeout());
+      transactions = new Transactions(client, loop, loop, config, events);
+      sessions = new TransactionSessions(transactions, client, dispatcher, admission, Tracing.OFF);
+      kvTransactions = new KvTransactions(transactions, client, admission);
+      programExecutor = new ProgramExecutor(transactions, client, dispatcher, admission, loop);
+      transactionAdmin =
+          new TransactionAdmin(transactions, client, loop, () -> "router:1", _ -> "");
       kvHandler =
           new KvRequestHandler(
               dispatcher,
@@ -164,7 +174,7 @@ public final class TxnHarness {
     }
 
     public VirtualSession session() {
-      return VirtualSession.open(loop, transactions);
+      return VirtualSession.open(loop, sessions, kvTransactions);
     }
 
     /// Submits an operation and waits for its end.

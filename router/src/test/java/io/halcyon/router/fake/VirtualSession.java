@@ -19,7 +19,7 @@ import io.halcyon.router.lease.KeyOperations;
 import io.halcyon.router.txn.KvTransactions;
 import io.halcyon.router.txn.SessionSink;
 import io.halcyon.router.txn.TransactionSession;
-import io.halcyon.router.txn.Transactions;
+import io.halcyon.router.txn.TransactionSessions;
 import io.halcyon.rpc.Failures;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,14 +39,11 @@ public final class VirtualSession implements SessionSink {
     this.loop = loop;
   }
 
-  static VirtualSession open(VirtualLoop loop, Transactions transactions) {
+  static VirtualSession open(
+      VirtualLoop loop, TransactionSessions sessions, KvTransactions transactions) {
     VirtualSession virtual = new VirtualSession(loop);
     virtual.session =
-        transactions.open(
-            virtual,
-            "client:1",
-            KeyGuard.OPEN,
-            new KeyOperations(new KvTransactions(transactions)));
+        sessions.open(virtual, "client:1", KeyGuard.OPEN, new KeyOperations(transactions));
     return virtual;
   }
 

@@ -4,6 +4,7 @@ import static io.halcyon.router.fake.VirtualSession.commit;
 import static io.halcyon.router.fake.VirtualSession.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.router.fake.TxnHarness;
 import io.halcyon.router.fake.VirtualSession;
 import io.halcyon.txn.coordinator.Coordinator;
@@ -49,7 +50,7 @@ class AbandonedTransactionTest {
   }
 
   private static Key key(String user) {
-    return TxnCommands.key(TxnHarness.text(user));
+    return new Key(StoredKey.kv(TxnHarness.text(user).toByteArray()));
   }
 
   private void say(TransactionDriver driver, TxnCommand command) {

@@ -418,7 +418,7 @@ class SessionLimitsTest {
     working.say(put(a, "1"));
     VirtualSession idle = router.session();
 
-    router.transactions.drain();
+    router.sessions.drain();
     router.admission.close();
 
     assertThat(idle.ended()).isInstanceOf(Failure.Unavailable.class);

@@ -263,7 +263,7 @@ class SessionTest {
     harness.settle(router);
     assertThat(harness.shards.lockHolders()).isZero();
     assertThat(harness.value(a)).isEqualTo("-");
-    assertThat(router.transactions.sessions()).isZero();
+    assertThat(router.sessions.count()).isZero();
     assertThat(router.admission.operations()).isZero();
     assertThat(router.events.ends).containsExactly(TransactionEvents.End.ROLLED_BACK);
   }
