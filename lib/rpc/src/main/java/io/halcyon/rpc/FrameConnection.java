@@ -2,6 +2,7 @@ package io.halcyon.rpc;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.core.wire.OpKind;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
@@ -12,7 +13,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /// The client side of one batching stream to one address. It reconnects automatically.
@@ -54,13 +54,14 @@ public final class FrameConnection implements AutoCloseable {
   private final Queue<ClientOperation> queue = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean drainScheduled = new AtomicBoolean();
   private final AtomicInteger outstandingOps = new AtomicInteger();
-  private final AtomicLong outstandingBytes = new AtomicLong();
+  private final MemoryPool outstandingMemory;
   private final LongAdder refused = new LongAdder();
 
   private FrameConnection(
       String address, PipelineService hop, FrameConfig config, EventLoops loops, HlcExchange hlc) {
     this.address = address;
     this.config = config;
+    this.outstandingMemory = new MemoryPool(config.outstandingBytesMax());
     this.loop = loops.group().next();
     this.streams =
         new ClientStreams(
@@ -121,9 +122,8 @@ public final class FrameConnection implements AutoCloseable {
       outstandingOps.decrementAndGet();
       return false;
     }
-    if (outstandingBytes.addAndGet(bytes) > config.outstandingBytesMax()) {
+    if (!outstandingMemory.tryReserve(bytes)) {
       outstandingOps.decrementAndGet();
-      outstandingBytes.addAndGet(-bytes);
       return false;
     }
     return true;
@@ -131,7 +131,7 @@ public final class FrameConnection implements AutoCloseable {
 
   private void release(ClientOperation operation) {
     outstandingOps.decrementAndGet();
-    outstandingBytes.addAndGet(-operation.bytes);
+    outstandingMemory.release(operation.bytes);
   }
 
   private void scheduleDrain() {

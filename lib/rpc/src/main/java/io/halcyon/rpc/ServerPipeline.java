@@ -4,6 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.core.wire.FrameReader;
 import io.halcyon.core.wire.FrameWriter;
 import io.halcyon.core.wire.MalformedFrameException;
@@ -20,7 +21,6 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,8 +54,7 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
   private final Queue<ServerOperation> answered = new ConcurrentLinkedQueue<>();
   private final Queue<ServerOperation> answeredLarge = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean flushScheduled = new AtomicBoolean();
-  private final AtomicLong smallBytes = new AtomicLong();
-  private final long smallBytesMax;
+  private final MemoryPool smallResponses;
   private final MessageReservation reservation;
 
   private final AtomicInteger answeredOps = new AtomicInteger();
@@ -78,7 +77,7 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
       Consumer<ServerPipeline> ended) {
     this.config = config;
     this.reservation = pool.newReservation();
-    this.smallBytesMax = Math.min(config.inFlightBytesMax(), pool.bytesMax() / 4);
+    this.smallResponses = new MemoryPool(Math.min(config.inFlightBytesMax(), pool.bytesMax() / 4));
     this.loop = loop;
     this.call = call;
     this.handler = handler;
@@ -212,13 +211,13 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
     } else if (!operation.writes
         && !operation.failed()
         && body.length <= MessageMemoryPool.SMALL_BYTES
-        && smallBytes.get() + body.length > smallBytesMax) {
+        && !smallResponses.fits(body.length)) {
       operation.replace(overloaded("too many bytes of answers wait for this stream's reader"));
     }
     int bytes = operation.body().length;
     boolean large = bytes > MessageMemoryPool.SMALL_BYTES;
     setReserved(operation, large ? bytes : 0);
-    smallBytes.addAndGet(large ? 0 : bytes);
+    smallResponses.forceReserve(large ? 0 : bytes);
     answeredOps.incrementAndGet();
     if (operation.batch != null) {
       operation.batch.onResponse();
@@ -291,7 +290,7 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
       byte[] body = operation.body();
       writer.reply(operation.id, operation.failed(), body, 0, body.length);
       setReserved(operation, 0);
-      smallBytes.addAndGet(body.length > MessageMemoryPool.SMALL_BYTES ? 0 : -body.length);
+      smallResponses.release(body.length > MessageMemoryPool.SMALL_BYTES ? 0 : body.length);
       answeredOps.decrementAndGet();
       openOps--;
       if (operation.admitted) {

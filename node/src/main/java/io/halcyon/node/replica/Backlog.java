@@ -2,6 +2,7 @@ package io.halcyon.node.replica;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.memory.MemoryPool;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,12 +24,13 @@ final class Backlog {
   private final ShardId shard;
   private final ReplicaConfig config;
   private final AtomicInteger ops = new AtomicInteger();
-  private final AtomicInteger bytes = new AtomicInteger();
+  private final MemoryPool memory;
   private final AtomicLong entryNanos = new AtomicLong();
 
   Backlog(ShardId shard, ReplicaConfig config) {
     this.shard = shard;
     this.config = config;
+    this.memory = new MemoryPool(config.queuedBytesMax());
   }
 
   /// Counts a write until {@link #release} is called, or returns why it must not be queued.
@@ -36,8 +38,8 @@ final class Backlog {
   /// @param nanosLeft supplies the time until the write's deadline
   @Nullable Failure admit(int size, LongSupplier nanosLeft) {
     int opsAhead = ops.getAndIncrement();
-    int bytesAhead = bytes.getAndAdd(size);
-    if (opsAhead >= config.queuedOpsMax() || bytesAhead + size > config.queuedBytesMax()) {
+    long bytesAhead = memory.forceReserve(size) - size;
+    if (opsAhead >= config.queuedOpsMax() || bytesAhead + size > memory.bytesMax()) {
       return refuse(size, "too many writes queued");
     }
     long entriesAhead =
@@ -52,7 +54,7 @@ final class Backlog {
   /// Counts a write that is queued regardless of the limits.
   void admitUnconditionally(int size) {
     ops.incrementAndGet();
-    bytes.addAndGet(size);
+    memory.forceReserve(size);
   }
 
   private Failure refuse(int size, String what) {
@@ -62,7 +64,7 @@ final class Backlog {
 
   void release(int size) {
     ops.decrementAndGet();
-    bytes.addAndGet(-size);
+    memory.release(size);
   }
 
   /// Records an entry's latency from its proposal to its outcome.
@@ -75,6 +77,6 @@ final class Backlog {
   }
 
   int bytes() {
-    return bytes.get();
+    return (int) memory.bytes();
   }
 }

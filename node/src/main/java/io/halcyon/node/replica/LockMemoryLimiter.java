@@ -1,12 +1,13 @@
 package io.halcyon.node.replica;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.memory.MemoryPool;
+import io.halcyon.core.memory.MemoryReservation;
 import io.halcyon.txn.lock.LockTable;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Write;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -19,22 +20,23 @@ public final class LockMemoryLimiter {
 
   private static final int HEAP_DIVISOR = 3;
 
-  private final long bytesMax;
-  private final AtomicLong bytes = new AtomicLong();
+  private final MemoryPool pool;
 
   public LockMemoryLimiter(long bytesMax) {
-    this.bytesMax = bytesMax;
+    this(new MemoryPool(bytesMax));
+  }
+
+  private LockMemoryLimiter(MemoryPool pool) {
+    this.pool = pool;
   }
 
   public static LockMemoryLimiter ofHeap() {
-    return new LockMemoryLimiter(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
+    return new LockMemoryLimiter(MemoryPool.ofHeap(HEAP_DIVISOR));
   }
 
-  /// Adds a change in a shard's memory use, in bytes; negative for a decrease.
-  void adjust(long by) {
-    if (by != 0) {
-      bytes.addAndGet(by);
-    }
+  /// Returns a reservation that a shard's leader keeps at the size of its locks and intents.
+  MemoryReservation newReservation() {
+    return pool.newReservation();
   }
 
   /// Returns why a request may not lock or write its keys; null if it may.
@@ -45,13 +47,13 @@ public final class LockMemoryLimiter {
           case Request.Prepare prepare -> bytes(prepare.writes(), Write::key);
           default -> 0;
         };
-    if (wanted < SMALL_BYTES || bytes.get() + wanted <= bytesMax) {
+    if (wanted < SMALL_BYTES || pool.fits(wanted)) {
       return null;
     }
     return new Failure.TxnTooLarge(
         ("open transactions have locked or written more keys than fit in the node's memory"
                 + " limit of %d MiB: change fewer rows at once, or give the nodes more memory")
-            .formatted(bytesMax >> 20));
+            .formatted(pool.bytesMax() >> 20));
   }
 
   private static <T> long bytes(List<T> parts, Function<T, Key> keyOf) {

@@ -3,6 +3,7 @@ package io.halcyon.node.replica;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.memory.MemoryReservation;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.raftstorage.engine.rocks.ReadScope;
 import io.halcyon.raftstorage.entry.EntryWriter;
@@ -56,6 +57,7 @@ final class ParticipantHost {
 
   private final Replica replica;
   private final ReplicaContext context;
+  private final MemoryReservation lockMemory;
   private final LeaderState leader;
   private final ReplicaConfig config;
   private final ParticipantConfig participantConfig;
@@ -86,7 +88,6 @@ final class ParticipantHost {
   private int proposalsInLog;
   private long lastUsedNanos;
   private long closedTimestamp;
-  private long lockMemoryBytes;
   private long deferrableDeadlineNanos;
   // Read by any thread.
   private volatile long closedForWatches;
@@ -115,6 +116,7 @@ final class ParticipantHost {
     this.locks = locks;
     this.replica = replica;
     this.context = context;
+    this.lockMemory = context.lockMemory().newReservation();
     this.config = config;
     this.leader = leader;
     this.ownership = replica.ownership();
@@ -290,18 +292,13 @@ final class ParticipantHost {
       effects.forEach(this::perform);
       pendingInputs.remove();
     }
-    updateLockMemory(participant.lockBytes() + intents.bytes());
+    lockMemory.forceResize(participant.lockBytes() + intents.bytes());
     locked = participant.lockBytes() > 0;
   }
 
   /// Returns whether any transaction holds or awaits a lock here. Callable from any thread.
   boolean hasLocks() {
     return locked;
-  }
-
-  private void updateLockMemory(long bytes) {
-    context.lockMemory().adjust(bytes - lockMemoryBytes);
-    lockMemoryBytes = bytes;
   }
 
   private void perform(Effect effect) {
@@ -529,7 +526,7 @@ final class ParticipantHost {
     ready.clear();
     large.clear();
     deferrable.clear();
-    updateLockMemory(0);
+    lockMemory.releaseAll();
   }
 
   private static Failure ambiguousIfWrite(ParticipantCall call, Failure failure) {

@@ -1,35 +1,22 @@
 package io.halcyon.node.watch;
 
+import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.raftstorage.engine.change.Change;
 import io.halcyon.raftstorage.entry.EffectKind;
 import io.halcyon.raftstorage.entry.EntryReader;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 
 /// An applied change. It is buffered and counted once, however many watches have yet to send it.
 /// Thread-safe.
 final class LiveChange {
-  /// The total size of the changes that a node's watches buffer. Thread-safe.
-  static final class Total {
-    private final long bytesMax;
-    private final AtomicLong bytes = new AtomicLong();
-
-    Total(long bytesMax) {
-      this.bytesMax = bytesMax;
-    }
-
-    boolean isExceeded() {
-      return bytes.get() > bytesMax;
-    }
-  }
-
   final Change change;
-  final Total total;
+  final MemoryPool pool;
   private final AtomicInteger references = new AtomicInteger();
 
   /// @param entry positioned at a put or a deletion
-  LiveChange(EntryReader entry, Total total) {
+  /// @param pool counts the changes that all of a node's watches buffer
+  LiveChange(EntryReader entry, MemoryPool pool) {
     boolean deleted = entry.kind() == EffectKind.DELETE;
     byte[] value =
         deleted
@@ -39,7 +26,7 @@ final class LiveChange {
     this.change =
         new Change(
             entry.key(), entry.timestamp(), deleted, deleted ? 0 : entry.expiresAtMillis(), value);
-    this.total = total;
+    this.pool = pool;
   }
 
   static int size(Change change) {
@@ -48,13 +35,13 @@ final class LiveChange {
 
   void retain() {
     if (references.getAndIncrement() == 0) {
-      total.bytes.addAndGet(size(change));
+      pool.forceReserve(size(change));
     }
   }
 
   void release() {
     if (references.decrementAndGet() == 0) {
-      total.bytes.addAndGet(-size(change));
+      pool.release(size(change));
     }
   }
 }

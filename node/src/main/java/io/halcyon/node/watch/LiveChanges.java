@@ -47,7 +47,7 @@ final class LiveChanges {
     int size = LiveChange.size(live.change);
     if (queue.size() >= COUNT_MAX
         || bytes > BYTES_MAX
-        || (bytes + size > MessageMemoryPool.SMALL_BYTES && live.total.isExceeded())) {
+        || (bytes + size > MessageMemoryPool.SMALL_BYTES && live.pool.isExceeded())) {
       forgetUpTo(timestamp);
     } else if (timestamp > from) {
       queue.add(live);

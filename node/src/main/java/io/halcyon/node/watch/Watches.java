@@ -2,6 +2,7 @@ package io.halcyon.node.watch;
 
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.core.wire.PairReader;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.Replica;
@@ -31,7 +32,7 @@ public final class Watches {
   private final Executor background;
   private final MessageMemoryPool pool;
   private final PhysicalClock clock;
-  private final LiveChange.Total live;
+  private final MemoryPool live;
   private final Map<ShardId, List<ShardWatch>> byShard = new ConcurrentHashMap<>();
 
   /// @param pool the memory pool for pages that are being sent; buffered changes may use half its
@@ -40,7 +41,7 @@ public final class Watches {
     this.background = background;
     this.pool = pool;
     this.clock = clock;
-    this.live = new LiveChange.Total(pool.bytesMax() / 2);
+    this.live = new MemoryPool(pool.bytesMax() / 2);
   }
 
   /// Starts a watch at the shard's leader.

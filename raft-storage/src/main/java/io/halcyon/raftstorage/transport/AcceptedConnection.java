@@ -2,12 +2,12 @@ package io.halcyon.raftstorage.transport;
 
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
+import io.halcyon.core.memory.MemoryPool;
 import io.netty.channel.Channel;
 import io.netty.channel.SingleThreadIoEventLoop;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,7 +29,7 @@ final class AcceptedConnection implements FrameSink {
   private final SingleThreadIoEventLoop loop;
   private final Outbox outbox;
   private final Consumer<NodeId> welcomed;
-  private final AtomicLong inProgressBytes = new AtomicLong();
+  private final MemoryPool requestMemory;
   private @Nullable Incarnation from;
   private long greetingHlc;
   private boolean clockAnswerScheduled;
@@ -43,6 +43,7 @@ final class AcceptedConnection implements FrameSink {
       Consumer<NodeId> welcomed) {
     this.welcomed = welcomed;
     this.context = context;
+    this.requestMemory = new MemoryPool(context.config.inboundBytesMax());
     this.channel = channel;
     this.loop = loop;
     this.outbox = new Outbox(context, loop, _ -> {}, _ -> channel.close());
@@ -152,7 +153,7 @@ final class AcceptedConnection implements FrameSink {
 
   private boolean request(Incarnation peer, int number, long id, byte[] body) {
     long bytes = body.length + (long) Frames.MESSAGE_HEADER_BYTES;
-    if (inProgressBytes.addAndGet(bytes) > context.config.inboundBytesMax()) {
+    if (requestMemory.forceReserve(bytes) > requestMemory.bytesMax()) {
       channel.config().setAutoRead(false);
     }
     var answer = new PendingResponder(number, id, bytes);
@@ -179,9 +180,9 @@ final class AcceptedConnection implements FrameSink {
   }
 
   private void releaseBytes(long bytes) {
-    long before = inProgressBytes.getAndAdd(-bytes);
-    long half = context.config.inboundBytesMax() / 2;
-    if (before > half && before - bytes <= half && !loop.isShuttingDown()) {
+    long after = requestMemory.release(bytes);
+    long half = requestMemory.bytesMax() / 2;
+    if (after <= half && after + bytes > half && !loop.isShuttingDown()) {
       loop.execute(() -> channel.config().setAutoRead(true));
     }
   }

@@ -1,6 +1,7 @@
 package io.halcyon.raftstorage.transport;
 
 import io.halcyon.core.id.NodeId;
+import io.halcyon.core.memory.MemoryPool;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,7 +40,7 @@ final class Outbox {
   private final Consumer<Outgoing> unsendable;
   private final Runnable flush = this::flush;
   private final ConcurrentLinkedQueue<Outgoing> queue = new ConcurrentLinkedQueue<>();
-  private final AtomicLong queuedBytes = new AtomicLong();
+  private final MemoryPool queueMemory;
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final AtomicInteger clockRequests = new AtomicInteger();
   private volatile long clockSent = Long.MIN_VALUE;
@@ -59,6 +59,7 @@ final class Outbox {
       Consumer<Outgoing> sent,
       Consumer<Outgoing> unsendable) {
     this.context = context;
+    this.queueMemory = new MemoryPool(context.config.queueBytesMax());
     this.loop = loop;
     this.sent = sent;
     this.unsendable = unsendable;
@@ -70,8 +71,7 @@ final class Outbox {
   boolean offer(Outgoing message) {
     long bytes = message.size() + (long) Frames.MESSAGE_HEADER_BYTES;
     if (bytes > context.config.frameBytesMax() - Frames.LENGTH_BYTES - Frames.HEADER_BYTES
-        || queuedBytes.addAndGet(bytes) > context.config.queueBytesMax()) {
-      queuedBytes.addAndGet(-bytes);
+        || !queueMemory.tryReserve(bytes)) {
       context.counters.queueFull.increment();
       return false;
     }
@@ -93,7 +93,7 @@ final class Outbox {
   }
 
   long queuedBytes() {
-    return queuedBytes.get();
+    return queueMemory.bytes();
   }
 
   /// Returns the number of frames sent since {@link #attach}.
@@ -131,7 +131,7 @@ final class Outbox {
       Outgoing message = messages.next();
       if (message.deadlineNanos() - nanos < 0) {
         messages.remove();
-        queuedBytes.addAndGet(-message.size() - (long) Frames.MESSAGE_HEADER_BYTES);
+        queueMemory.release(message.size() + (long) Frames.MESSAGE_HEADER_BYTES);
         due.add(message);
       }
     }
@@ -224,7 +224,7 @@ final class Outbox {
   }
 
   private int expectedBytes() {
-    long expected = queuedBytes.get() + FRAME_BYTES_MIN;
+    long expected = queueMemory.bytes() + FRAME_BYTES_MIN;
     return (int) Math.min(expected, context.config.frameBytesTarget());
   }
 
@@ -254,7 +254,7 @@ final class Outbox {
   private @Nullable Outgoing poll() {
     Outgoing message = queue.poll();
     if (message != null) {
-      queuedBytes.addAndGet(-message.size() - (long) Frames.MESSAGE_HEADER_BYTES);
+      queueMemory.release(message.size() + (long) Frames.MESSAGE_HEADER_BYTES);
     }
     return message;
   }

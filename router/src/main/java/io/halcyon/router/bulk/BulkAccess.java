@@ -5,6 +5,8 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.memory.MemoryPool;
+import io.halcyon.core.memory.MemoryReservation;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.internal.v1.Call;
@@ -27,7 +29,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -44,16 +45,15 @@ public final class BulkAccess {
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(1);
 
   /// The approximate size of a page, unless a single row is larger.
-  private static final int PAGE_BYTES = 1 << 20;
+  static final int PAGE_BYTES = 1 << 20;
 
   /// Limits the prefetched pages of all scans to a sixteenth of the heap.
-  private final Semaphore prefetchPermits;
+  private final MemoryPool prefetchMemory = MemoryPool.ofHeap(16);
 
   /// An in-flight batch is held twice: as a request and in encoded form.
-  private static final long BATCH_FOOTPRINT_BYTES = 2L * ShardedLoad.INGESTED_BYTES_MAX;
+  static final long BATCH_FOOTPRINT_BYTES = 2L * ShardedLoad.INGESTED_BYTES_MAX;
 
-  private final int ingestedBatchesMax;
-  private final Semaphore ingestedBatches;
+  private final MemoryPool ingestMemory;
   private final BlockingShardClient calls;
   private final PhysicalClock clock;
   private final long session = Randomness.identity();
@@ -62,11 +62,7 @@ public final class BulkAccess {
   /// @param ingestBytesMax the memory limit for the batches of all loads that are ingested as SST
   ///   files
   public BulkAccess(Dispatcher dispatcher, PhysicalClock clock, long ingestBytesMax) {
-    long ingestBytes = Math.min(ingestBytesMax, Runtime.getRuntime().maxMemory() / 8);
-    this.ingestedBatchesMax = Math.toIntExact(ingestBytes / BATCH_FOOTPRINT_BYTES);
-    this.ingestedBatches = new Semaphore(ingestedBatchesMax);
-    this.prefetchPermits =
-        new Semaphore(Math.toIntExact(Runtime.getRuntime().maxMemory() / 16 / PAGE_BYTES));
+    this.ingestMemory = MemoryPool.ofHeap(8, ingestBytesMax);
     this.calls = new BlockingShardClient(dispatcher, CALL_TIMEOUT);
     this.clock = clock;
   }
@@ -85,16 +81,13 @@ public final class BulkAccess {
 
   /// Returns whether large batches are ingested as SST files.
   public boolean ingests() {
-    return ingestedBatchesMax > 0 && clusterVersion() >= ClusterVersions.SPLITS;
+    return ingestMemory.bytesMax() >= BATCH_FOOTPRINT_BYTES
+        && clusterVersion() >= ClusterVersions.SPLITS;
   }
 
-  /// Tries to reserve the memory for one ingested batch.
-  boolean reserveBatch() {
-    return ingests() && ingestedBatches.tryAcquire();
-  }
-
-  void releaseBatches(int count) {
-    ingestedBatches.release(count);
+  /// Returns a reservation for the batches of one load that are ingested.
+  MemoryReservation newIngestReservation() {
+    return ingestMemory.newReservation();
   }
 
   /// Returns the cluster version.
@@ -192,7 +185,7 @@ public final class BulkAccess {
             ? map.shardsOf(range.start(), range.end())
             : List.of(map.ownerOf(StoredKey.partToken(range.start(), part)));
     return new RunningScan(
-        calls, map, shards, range, fragment, meter, prefetchPermits, reservations, pusher);
+        calls, map, shards, range, fragment, meter, prefetchMemory, reservations, pusher);
   }
 
   /// Removes all keys of a range within one storage id.

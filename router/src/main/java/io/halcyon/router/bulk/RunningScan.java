@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.memory.MemoryPool;
+import io.halcyon.core.memory.MemoryReservation;
 import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.ring.TokenSet;
@@ -37,7 +39,6 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -65,13 +66,12 @@ public final class RunningScan implements ShardScan {
   private final ByteString fragment;
   private final TrafficMeter meter;
   private final BlockingQueue<ShardResponse> responses = new LinkedBlockingQueue<>();
-  private final Semaphore prefetchPermits;
+  private final MemoryReservation prefetched;
   private final Consumer<List<byte[]>> pusher;
   private final Supplier<@Nullable MessageReservation> reservations;
   private final Deque<Part> unrequested = new ArrayDeque<>();
   private final List<Part> parts = new ArrayList<>();
   private int open;
-  private int permits;
   private final @Nullable FanOut fanOut = OpenSession.fanOutOfThread();
   private Consumer<PageCounts> onPage = _ -> {};
 
@@ -110,12 +110,12 @@ public final class RunningScan implements ShardScan {
       BulkAccess.Range range,
       byte[] fragment,
       TrafficMeter meter,
-      Semaphore prefetchPermits,
+      MemoryPool prefetchMemory,
       Supplier<@Nullable MessageReservation> reservations,
       Consumer<List<byte[]>> pusher) {
     this.pusher = pusher;
     this.reservations = reservations;
-    this.prefetchPermits = prefetchPermits;
+    this.prefetched = prefetchMemory.newReservation();
     this.meter = meter;
     this.calls = calls;
     this.end = ByteString.copyFrom(range.end());
@@ -136,8 +136,7 @@ public final class RunningScan implements ShardScan {
     // A prefetched page cannot wait for memory once it has arrived.
     while (!unrequested.isEmpty()
         && (reservation == null || !reservation.isPoolUnderPressure())
-        && prefetchPermits.tryAcquire()) {
-      permits++;
+        && prefetched.tryGrow(BulkAccess.PAGE_BYTES)) {
       requestPage(unrequested.remove(), null);
     }
   }
@@ -220,9 +219,8 @@ public final class RunningScan implements ShardScan {
       }
       ShardResponse answered = RunningStatement.during(Phase.READ, this::take);
       open--;
-      if (permits > open) {
-        permits--;
-        prefetchPermits.release();
+      if (prefetched.bytes() > (long) open * BulkAccess.PAGE_BYTES) {
+        prefetched.shrink(BulkAccess.PAGE_BYTES);
       }
       try {
         Page page = evaluated(answered, reservation);
@@ -350,7 +348,6 @@ public final class RunningScan implements ShardScan {
         part.inFlight.cancel(false);
       }
     }
-    prefetchPermits.release(permits);
-    permits = 0;
+    prefetched.releaseAll();
   }
 }

@@ -3,6 +3,7 @@ package io.halcyon.router.bulk;
 import com.google.protobuf.UnsafeByteOperations;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.memory.MemoryReservation;
 import io.halcyon.core.wire.PairReader;
 import io.halcyon.core.wire.PairWriter;
 import io.halcyon.proto.internal.v1.CallResult;
@@ -45,6 +46,7 @@ final class ShardedLoad implements KeyLoad {
       ShardLoadRequest request, int shard, long epoch, CompletableFuture<CallResult> answer) {}
 
   private final BulkAccess loads;
+  private final MemoryReservation ingestMemory;
   private final LongSupplier notAfter;
   private final boolean visible;
   private final Map<Integer, Batch> gathered = new HashMap<>();
@@ -55,12 +57,12 @@ final class ShardedLoad implements KeyLoad {
 
   private ShardMap map;
   private int refusals;
-  private int reservations;
 
   /// @param visible whether other clients may read and write the keys concurrently
   ShardedLoad(BulkAccess loads, LongSupplier notAfter, boolean visible) {
     this.notAfter = notAfter;
     this.loads = loads;
+    this.ingestMemory = loads.newIngestReservation();
     this.visible = visible;
     this.map = loads.mapAfter(0);
   }
@@ -95,13 +97,12 @@ final class ShardedLoad implements KeyLoad {
 
   /// Waits for this load's own batches to free memory, but never for other loads.
   private boolean reserve() {
-    while (!loads.reserveBatch()) {
+    while (!loads.ingests() || !ingestMemory.tryGrow(BulkAccess.BATCH_FOOTPRINT_BYTES)) {
       if (inFlight.stream().noneMatch(sent -> sent.request.getIngest())) {
         return false;
       }
       settle(inFlight.remove());
     }
-    reservations++;
     return true;
   }
 
@@ -157,8 +158,7 @@ final class ShardedLoad implements KeyLoad {
       refused.add(sent.request.getPairs().toByteArray());
     }
     if (sent.request.getIngest()) {
-      reservations--;
-      loads.releaseBatches(1);
+      ingestMemory.shrink(BulkAccess.BATCH_FOOTPRINT_BYTES);
     }
   }
 
@@ -187,7 +187,6 @@ final class ShardedLoad implements KeyLoad {
     gathered.clear();
     inFlight.clear();
     refused.clear();
-    loads.releaseBatches(reservations);
-    reservations = 0;
+    ingestMemory.releaseAll();
   }
 }

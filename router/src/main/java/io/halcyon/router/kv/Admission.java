@@ -1,6 +1,7 @@
 package io.halcyon.router.kv;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.memory.MemoryPool;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -18,11 +19,12 @@ public final class Admission {
 
   private final AdmissionConfig config;
   private final AtomicLong operations = new AtomicLong();
-  private final AtomicLong bytes = new AtomicLong();
+  private final MemoryPool memory;
   private volatile boolean closed;
 
   public Admission(AdmissionConfig config) {
     this.config = config;
+    this.memory = new MemoryPool(config.bytesMax());
   }
 
   /// Admits a new operation. If it is admitted, the caller must call {@link #release} once with the
@@ -45,8 +47,8 @@ public final class Admission {
     if (operations.get() >= fraction * config.operationsMax()) {
       return overloaded(operations.get() + " operations", size);
     }
-    return bytes.get() >= fraction * config.bytesMax()
-        ? overloaded(bytes.get() + " bytes", size)
+    return memory.bytes() >= fraction * config.bytesMax()
+        ? overloaded(memory.bytes() + " bytes", size)
         : admitInProgress(size);
   }
 
@@ -66,8 +68,8 @@ public final class Admission {
       operations.decrementAndGet();
       return overloaded(config.operationsMax() + " operations", size);
     }
-    if (bytes.addAndGet(size) > config.bytesMax()) {
-      release(size);
+    if (!memory.tryReserve(size)) {
+      operations.decrementAndGet();
       return overloaded(config.bytesMax() + " bytes", size);
     }
     return null;
@@ -75,7 +77,7 @@ public final class Admission {
 
   /// Releases the capacity of an admitted operation.
   public void release(int size) {
-    bytes.addAndGet(-size);
+    memory.release(size);
     operations.decrementAndGet();
   }
 
@@ -91,6 +93,6 @@ public final class Admission {
 
   /// Returns how many bytes of requests are in flight.
   public long bytes() {
-    return bytes.get();
+    return memory.bytes();
   }
 }

@@ -6,6 +6,7 @@ import io.halcyon.core.hlc.ClockConfig;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.RequestId;
+import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.router.activity.RecentEvents;
 import io.halcyon.router.dispatch.LoopTimer;
@@ -66,8 +67,7 @@ public final class Transactions {
   private final Latches latches = new Latches();
   private final long requestIdSession = Randomness.identity();
   private final AtomicLong requestIdSequence = new AtomicLong();
-  private final long bufferedBytesMax;
-  private final AtomicLong bufferedBytes = new AtomicLong();
+  private final MemoryPool writeBuffers;
   private final ConcurrentMap<Owner, TransactionDriver> open = new ConcurrentHashMap<>();
   // Autocommit queries that have begun to read and have no coordinator.
   private final Set<UncoordinatedQuery> queries = ConcurrentHashMap.newKeySet();
@@ -88,8 +88,7 @@ public final class Transactions {
     this.clock = clock;
     this.config = config;
     // The requests sent at commit need the same amount of memory again.
-    this.bufferedBytesMax =
-        Math.min(config.bufferedBytesMax(), Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
+    this.writeBuffers = MemoryPool.ofHeap(HEAP_DIVISOR, config.bufferedBytesMax());
     this.events = events;
     this.conflicts = new RecentEvents<>(clock);
     this.protectedTimestamps = new ProtectedTimestamps(clock, config.holdAfter());
@@ -109,7 +108,7 @@ public final class Transactions {
   long spillBytes() {
     LargeTransactions resources = large;
     return resources != null && resources.space().isEnabled()
-        ? Math.min(SPILL_BYTES_MAX, bufferedBytesMax / SPILL_DIVISOR)
+        ? Math.min(SPILL_BYTES_MAX, writeBuffers.bytesMax() / SPILL_DIVISOR)
         : Long.MAX_VALUE;
   }
 
@@ -120,7 +119,7 @@ public final class Transactions {
 
   /// Returns how many bytes of writes are buffered.
   public long bufferedBytes() {
-    return bufferedBytes.get();
+    return writeBuffers.bytes();
   }
 
   /// @throws HalcyonException if no transaction may begin now
@@ -318,11 +317,10 @@ public final class Transactions {
   ///
   /// @return null on success, otherwise the failure
   @Nullable Failure reserve(long bytes) {
-    if (bufferedBytes.addAndGet(bytes) > bufferedBytesMax) {
-      bufferedBytes.addAndGet(-bytes);
+    if (!writeBuffers.tryReserve(bytes)) {
       return new Failure.Overloaded(
           "the router's transaction write buffers have reached their limit of "
-              + bufferedBytesMax
+              + writeBuffers.bytesMax()
               + " bytes: split large ones, or give the router more memory",
           RETRY_AFTER);
     }
@@ -331,7 +329,7 @@ public final class Transactions {
 
   /// Releases reserved write buffer memory.
   void free(long bytes) {
-    bufferedBytes.addAndGet(-bytes);
+    writeBuffers.release(bytes);
   }
 
   private void keepTicking() {

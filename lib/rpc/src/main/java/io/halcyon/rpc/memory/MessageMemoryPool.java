@@ -2,6 +2,7 @@ package io.halcyon.rpc.memory;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.memory.MemoryPool;
 import io.netty.util.internal.PlatformDependent;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A memory pool for large messages. Each request or stream that uses it holds a {@link
-/// MessageReservation}.
+/// Adds waiting and eviction to a {@link MemoryPool}, for large messages. Each request or stream
+/// that uses it holds a {@link MessageReservation}.
 ///
 /// | requester | is granted more memory |
 /// |---|---|
@@ -46,7 +47,8 @@ public final class MessageMemoryPool {
   /// A request is small if it is at most the pool's size divided by this number.
   private static final int SMALL_REQUEST_DIVISOR = 256;
 
-  private final long bytesMax;
+  // Changed only under the lock, so that a check and the reservation that follows it are atomic.
+  private final MemoryPool memory;
   private final PhysicalClock clock;
   private final ScheduledExecutorService timer;
 
@@ -63,9 +65,6 @@ public final class MessageMemoryPool {
   private final Set<MessageReservation> large = new LinkedHashSet<>();
 
   @GuardedBy("this")
-  private long bytes;
-
-  @GuardedBy("this")
   private @Nullable MessageReservation overdrawing;
 
   @GuardedBy("this")
@@ -76,7 +75,7 @@ public final class MessageMemoryPool {
 
   /// @param timer runs the callbacks, which do not block
   public MessageMemoryPool(long bytesMax, PhysicalClock clock, ScheduledExecutorService timer) {
-    this.bytesMax = bytesMax;
+    this.memory = new MemoryPool(bytesMax);
     this.clock = clock;
     this.timer = timer;
   }
@@ -97,12 +96,12 @@ public final class MessageMemoryPool {
   }
 
   public long bytesMax() {
-    return bytesMax;
+    return memory.bytesMax();
   }
 
   /// Returns how many bytes are held.
   public synchronized long bytes() {
-    return bytes;
+    return memory.bytes();
   }
 
   /// Returns the number of waiting reservations.
@@ -117,7 +116,7 @@ public final class MessageMemoryPool {
 
   /// Returns whether new large requests would have to wait.
   public synchronized boolean isUnderPressure() {
-    return bytes >= bytesMax / 2;
+    return memory.bytes() >= bytesMax() / 2;
   }
 
   long nowNanos() {
@@ -138,7 +137,7 @@ public final class MessageMemoryPool {
   }
 
   synchronized boolean tryReserveUnqueued(MessageReservation reservation, long count) {
-    if (bytes > 0 && bytes + reservation.shortfall(count) > bytesMax) {
+    if (memory.bytes() > 0 && !memory.fits(reservation.shortfall(count))) {
       scheduleSweep();
       return false;
     }
@@ -151,10 +150,10 @@ public final class MessageMemoryPool {
     reservation.used += count;
     if (shortfall > 0) {
       reservation.held += shortfall;
-      bytes += shortfall;
+      memory.forceReserve(shortfall);
       holders.add(reservation);
     }
-    if (bytes > bytesMax && overdrawing == null) {
+    if (memory.isExceeded() && overdrawing == null) {
       scheduleSweep();
     }
   }
@@ -186,12 +185,12 @@ public final class MessageMemoryPool {
     if (reservation.held <= heldMax) {
       return;
     }
-    bytes -= reservation.held - heldMax;
+    memory.release(reservation.held - heldMax);
     reservation.held = heldMax;
     if (heldMax == 0) {
       holders.remove(reservation);
     }
-    if (bytes <= bytesMax || (heldMax == 0 && reservation.equals(overdrawing))) {
+    if (!memory.isExceeded() || (heldMax == 0 && reservation.equals(overdrawing))) {
       overdrawing = null;
     }
     grant();
@@ -208,17 +207,17 @@ public final class MessageMemoryPool {
     if (reservation.held > 0 || reservation.isAwaited()) {
       return growing;
     }
-    return shortfall <= bytesMax / SMALL_REQUEST_DIVISOR ? small : large;
+    return shortfall <= bytesMax() / SMALL_REQUEST_DIVISOR ? small : large;
   }
 
   /// Returns whether a reservation at the head of its queue may grow. If necessary, makes it the
   /// one that may exceed the limit.
   @GuardedBy("this")
   private boolean admits(MessageReservation reservation, long shortfall) {
-    boolean fits = bytes + shortfall <= bytesMax;
+    boolean fits = memory.fits(shortfall);
     boolean isNew =
         reservation.held == 0 && !reservation.isAwaited() && !growing.contains(reservation);
-    if (isNew && shortfall <= bytesMax / SMALL_REQUEST_DIVISOR) {
+    if (isNew && shortfall <= bytesMax() / SMALL_REQUEST_DIVISOR) {
       return fits;
     }
     if (isNew && (isUnderPressure() || !growing.isEmpty())) {
@@ -296,7 +295,7 @@ public final class MessageMemoryPool {
             .toList();
     long held = stalled.stream().mapToLong(reservation -> reservation.held).sum();
     for (MessageReservation reservation : stalled) {
-      if (held >= bytesMax / 4 || reservation.equals(overdrawing)) {
+      if (held >= bytesMax() / 4 || reservation.equals(overdrawing)) {
         evictions++;
         schedule(reservation::evict, Duration.ZERO);
       }
@@ -317,7 +316,7 @@ public final class MessageMemoryPool {
     try {
       task.run();
     } catch (RuntimeException e) {
-      log.atError().setCause(e).log("a task of the room for large messages failed");
+      log.atError().setCause(e).log("a task of the pool for large messages failed");
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.memory.MemoryReservation;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.error.SqlError;
@@ -28,8 +29,9 @@ final class TemporaryRows {
   private final List<UndoRecord> undo = new ArrayList<>();
   private final Savepoints<Integer> savepoints = new Savepoints<>();
   private final ProcessMemory memory;
-  private long bytes;
-  // The part of `bytes` that table definitions use, and the part of that for committed definitions.
+  private final MemoryReservation reservation;
+  // The part of the reservation that table definitions use, and the part of that for committed
+  // definitions.
   private long definitions;
   private long committedDefinitions;
 
@@ -39,6 +41,7 @@ final class TemporaryRows {
   /// All tables and one transaction's undo log together may use as much memory as a statement.
   TemporaryRows(ProcessMemory memory) {
     this.memory = memory;
+    this.reservation = memory.newTemporaryReservation();
   }
 
   /// Returns whether a key belongs to a temporary table.
@@ -94,7 +97,7 @@ final class TemporaryRows {
   void put(byte[] key, byte @Nullable [] value) {
     // The previous value stays in the undo log, so its memory is not released.
     long more = size(key, value);
-    if (bytes + more > memory.statementBytesMax()) {
+    if (reservation.bytes() + more > memory.statementBytesMax()) {
       throw new SqlError(SqlState.OUT_OF_MEMORY, "temporary tables take too much memory")
           .withDetail("The limit per session is %d bytes.".formatted(memory.statementBytesMax()));
     }
@@ -123,10 +126,7 @@ final class TemporaryRows {
   }
 
   private void change(long count) {
-    if (count != 0) {
-      memory.changeTemporary(count, bytes);
-      bytes += count;
-    }
+    memory.resizeTemporary(reservation, reservation.bytes() + count);
   }
 
   private byte @Nullable [] set(byte[] key, byte @Nullable [] value) {
@@ -175,6 +175,6 @@ final class TemporaryRows {
     committedDefinitions = 0;
     rollback();
     rows.clear();
-    change(-bytes);
+    reservation.releaseAll();
   }
 }

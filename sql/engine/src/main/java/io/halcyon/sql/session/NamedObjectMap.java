@@ -1,5 +1,6 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.memory.MemoryReservation;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.memory.PreparedMemory;
 import java.util.HashMap;
@@ -20,10 +21,11 @@ public final class NamedObjectMap<T> {
 
   private final PreparedMemory memory;
   private final Map<String, SizedEntry<T>> entries = new HashMap<>();
-  private long bytes;
+  private final MemoryReservation reservation;
 
   NamedObjectMap(PreparedMemory memory) {
     this.memory = memory;
+    this.reservation = memory.newReservation();
   }
 
   public @Nullable T get(String name) {
@@ -38,7 +40,7 @@ public final class NamedObjectMap<T> {
   ///   no entry
   public void put(String name, T value, long size) {
     var _ = remove(name);
-    resize(size);
+    memory.resize(reservation, reservation.bytes() + size, PreparedMemory.Use.STATEMENTS);
     entries.put(name, new SizedEntry<>(value, size));
   }
 
@@ -50,10 +52,11 @@ public final class NamedObjectMap<T> {
     return extra -> {
       SizedEntry<T> now = entries.get(name);
       long size = first.bytes + extra;
-      if (now == null || now.value != first.value || !memory.tryChange(size - now.bytes, bytes)) {
+      if (now == null
+          || now.value != first.value
+          || !memory.tryResize(reservation, reservation.bytes() + size - now.bytes)) {
         return false;
       }
-      bytes += size - now.bytes;
       entries.put(name, new SizedEntry<>(now.value, size));
       return true;
     };
@@ -70,7 +73,7 @@ public final class NamedObjectMap<T> {
     if (gone == null) {
       return null;
     }
-    resize(-gone.bytes);
+    reservation.shrink(gone.bytes);
     return gone.value;
   }
 
@@ -78,7 +81,7 @@ public final class NamedObjectMap<T> {
   public List<T> clear() {
     List<T> all = Lists.map(List.copyOf(entries.values()), SizedEntry::value);
     entries.clear();
-    resize(-bytes);
+    reservation.releaseAll();
     return all;
   }
 
@@ -105,12 +108,5 @@ public final class NamedObjectMap<T> {
   /// Removes all entries except the unnamed one.
   void removeNamed() {
     List.copyOf(entries.keySet()).stream().filter(name -> !name.isEmpty()).forEach(this::remove);
-  }
-
-  private void resize(long count) {
-    if (count != 0) {
-      memory.change(count, bytes, PreparedMemory.Use.STATEMENTS);
-      bytes += count;
-    }
   }
 }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.settings;
 
+import io.halcyon.core.memory.MemoryReservation;
 import io.halcyon.sql.memory.PreparedMemory;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -22,8 +23,8 @@ public final class SettingMemory {
 
   private final LongSupplier count;
   private @Nullable PreparedMemory memory;
+  private @Nullable MemoryReservation reservation;
   private long upperBoundBytes;
-  private long reserved;
 
   /// @param count measures the current size in bytes
   SettingMemory(LongSupplier count) {
@@ -58,6 +59,7 @@ public final class SettingMemory {
   /// @throws SqlError 53200 if the pool cannot hold the current settings
   public void reserveFrom(PreparedMemory shared) {
     memory = shared;
+    reservation = shared.newReservation();
     recount(0);
   }
 
@@ -65,7 +67,7 @@ public final class SettingMemory {
   ///
   /// @throws SqlError 53200 if the pool is exhausted
   void grow(long bytes) {
-    if (upperBoundBytes + bytes <= FREE_BYTES + reserved) {
+    if (upperBoundBytes + bytes <= FREE_BYTES + reserved()) {
       upperBoundBytes += bytes;
     } else {
       recount(bytes);
@@ -74,9 +76,9 @@ public final class SettingMemory {
 
   /// Releases the part of the reservation that is no longer needed.
   void shrink() {
-    if (reserved > 0) {
+    if (reserved() > 0) {
       upperBoundBytes = count.getAsLong();
-      reserve(Math.min(reserved, reservationFor(upperBoundBytes)));
+      reserve(Math.min(reserved(), reservationFor(upperBoundBytes)));
     }
   }
 
@@ -91,10 +93,13 @@ public final class SettingMemory {
     return Math.max(0, bytes + bytes / 4 - FREE_BYTES);
   }
 
+  private long reserved() {
+    return reservation == null ? 0 : reservation.bytes();
+  }
+
   private void reserve(long bytes) {
-    if (memory != null) {
-      memory.change(bytes - reserved, reserved, PreparedMemory.Use.SETTINGS);
-      reserved = bytes;
+    if (memory != null && reservation != null) {
+      memory.resize(reservation, bytes, PreparedMemory.Use.SETTINGS);
     }
   }
 

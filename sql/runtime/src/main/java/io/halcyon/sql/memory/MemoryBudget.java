@@ -1,5 +1,6 @@
 package io.halcyon.sql.memory;
 
+import io.halcyon.core.memory.MemoryReservation;
 import io.halcyon.core.runtime.Maps;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -8,61 +9,62 @@ import io.halcyon.sql.value.Batch;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// What one statement keeps: rows in memory, and temporary files. All of it is given back when this
-/// is closed, whatever the operators have done. Owned by the statement's thread; others may look at
-/// how much it holds, and revoke it.
+/// The memory and temporary files of one statement. Closing it releases all of them, whatever state
+/// its operators are in.
+///
+/// Owned by the statement's thread; other threads may read its size and revoke it.
 public final class MemoryBudget implements ExpressionMemory, AutoCloseable {
-  /// An operator that can go to disk may have this part of a statement's memory whatever the other
-  /// operators hold, so that these do not make it write a file for each few rows.
-  private static final int FLOOR_PART = 16;
+  /// An operator that can spill may use the statement's limit divided by this, whatever the other
+  /// operators hold. Otherwise it might write a file for every few rows.
+  private static final int OPERATOR_FLOOR_DIVISOR = 16;
 
-  /// Such operators leave this part to what cannot go to disk, and comes after them.
-  private static final int SPARED_PART = 4;
+  /// Operators that can spill leave the limit divided by this to later operators that cannot.
+  private static final int UNSPILLABLE_DIVISOR = 4;
 
-  /// An operator has this much even if the process has no more. Small, as many statements may do so
-  /// at once.
-  private static final long LEAST_BYTES = 256 << 10;
+  /// An operator gets this much even if the pool is full. It is small, because many statements may
+  /// do so at once.
+  private static final long GUARANTEED_BYTES = 256 << 10;
 
   private static final SpillSpace NO_DISK = new SpillSpace(SpillSpace.systemDirectory(), 0);
 
   private final ProcessMemory process;
   private final BooleanSupplier cancelled;
-  private final AtomicLong held = new AtomicLong();
+  private final MemoryReservation reservation;
   private final Set<SpillFile> files = Collections.newSetFromMap(Maps.fewByIdentity());
   private @Nullable Runnable onClose;
   private volatile boolean revoked;
   private boolean closed;
 
-  // The rows that expressions were evaluated for last, and the bytes of what these made.
+  // The batch that expressions were last evaluated for, and the size of their results.
   private @Nullable Batch evaluated;
-  private long passing;
-  private long overdrawn;
-  private long heldByAStep;
+  private long computedBytes;
+  private long overdrawnBytes;
+  private long largestBatchBytes;
   private boolean countsPages;
 
   MemoryBudget(ProcessMemory process, BooleanSupplier cancelled) {
     this.process = process;
+    this.reservation = process.rows().newReservation();
     this.cancelled = cancelled;
   }
 
-  /// Returns a budget beside that of the process, without disk space.
+  /// Returns a budget with a pool of its own, which cannot spill.
   public static MemoryBudget alone(long bytesMax) {
     return new ProcessMemory(bytesMax, bytesMax, NO_DISK).statement(() -> false);
   }
 
-  /// Returns how many bytes of rows the statement may keep if no other wants any.
+  /// Returns how many bytes of rows the statement may keep if it runs alone.
   public long bytesMax() {
-    return Math.min(process.statementBytesMax(), process.bytesMax());
+    return Math.min(process.statementBytesMax(), process.rows().bytesMax());
   }
 
-  /// Fails if the statement is to end.
+  /// Fails if the statement must stop.
   ///
-  /// @throws SqlError 57014 if it was cancelled, 53200 if others need its memory
+  /// @throws SqlError 57014 if it was cancelled, 53200 if other statements need its memory
   @Override
   public void checkNotCancelled() {
     if (cancelled.getAsBoolean()) {
@@ -74,33 +76,33 @@ public final class MemoryBudget implements ExpressionMemory, AutoCloseable {
   }
 
   @Override
-  @SuppressWarnings("ReferenceEquality") // the very rows, for another of their columns
+  @SuppressWarnings("ReferenceEquality") // the same batch, for another of its columns
   public void beforeEvaluation(Batch rows) {
     if (rows != evaluated) {
       evaluated = rows;
-      passed();
+      releaseComputed();
     }
   }
 
-  /// That room is apart from the one of rows that are kept, which a sort may use up with good
-  /// reason.
+  /// Computed values have their own pool, because a sort fills the pool for rows before it spills.
   @Override
   public void onAllocated(long bytes) {
     if (!closed) {
-      process.reserveTransient(bytes);
-      passing += bytes;
+      process.reserveComputed(bytes);
+      computedBytes += bytes;
     }
   }
 
   @Override
   public void onRowsHeld(long bytes) {
-    if (bytes > heldByAStep) {
-      heldByAStep += reserve(bytes - heldByAStep);
+    if (bytes > largestBatchBytes) {
+      largestBatchBytes += reserve(bytes - largestBatchBytes);
     }
   }
 
-  /// Makes it answer for the pages of its scans, too. Those of one statement of each session have
-  /// room elsewhere (docs/internals/admission-control.md#large-messages).
+  /// Also counts the pages of the statement's scans. By default they are in the reservation of the
+  /// session's request (docs/internals/admission-control.md#large-messages), which covers one
+  /// statement.
   public void countPages() {
     countsPages = true;
   }
@@ -112,84 +114,87 @@ public final class MemoryBudget implements ExpressionMemory, AutoCloseable {
     }
   }
 
-  private void passed() {
-    if (passing > 0) {
-      process.releaseTransient(passing);
-      passing = 0;
+  private void releaseComputed() {
+    if (computedBytes > 0) {
+      process.releaseComputed(computedBytes);
+      computedBytes = 0;
     }
   }
 
-  /// Reserves room for rows that are kept until the statement ends.
+  /// Reserves memory for rows that are kept until the statement ends.
   ///
-  /// @return how much
-  /// @throws SqlError 53200 if there is none
+  /// @return the reserved bytes
+  /// @throws SqlError 53200 if the memory is not available
   public long reserve(Batch rows) {
     return reserve(SizeEstimator.of(rows));
   }
 
-  /// The same for so many bytes.
+  /// Like {@link #reserve(Batch)}, for a number of bytes.
   public long reserve(long bytes) {
     if (closed) {
       return bytes;
     }
-    if (held.get() + bytes > process.statementBytesMax()) {
+    if (reservation.bytes() + bytes > process.statementBytesMax()) {
       throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for this statement")
           .withDetail(
               "The statement would hold more than %d bytes of rows."
                   .formatted(process.statementBytesMax()))
           .withHint("Read fewer rows or columns, or raise router.sql.statement-bytes-max.");
     }
-    process.require(this, bytes);
-    held.addAndGet(bytes);
+    if (!reservation.tryGrow(bytes)) {
+      process.cancelLargest(this, bytes);
+      reservation.forceGrow(bytes);
+    }
+    process.addHolder(this);
     return bytes;
   }
 
-  /// Reserves room if there is some.
+  /// Reserves memory for an operator that can spill, and returns whether it did.
   ///
-  /// @param has what the operator has already
-  boolean offer(long bytes, long has) {
+  /// @param operatorBytes the bytes that the operator already holds
+  boolean offer(long bytes, long operatorBytes) {
     if (closed) {
       return true;
     }
-    long floor = process.statementBytesMax() / FLOOR_PART;
-    if (has + bytes > floor && held.get() + bytes > bytesMax() - bytesMax() / SPARED_PART) {
+    long floor = process.statementBytesMax() / OPERATOR_FLOOR_DIVISOR;
+    if (operatorBytes + bytes > floor
+        && reservation.bytes() + bytes > bytesMax() - bytesMax() / UNSPILLABLE_DIVISOR) {
       return false;
     }
-    if (!process.tryReserve(this, bytes)) {
-      if (has + bytes > Math.min(floor, LEAST_BYTES)) {
+    if (!reservation.tryGrow(bytes)) {
+      if (operatorBytes + bytes > Math.min(floor, GUARANTEED_BYTES)) {
         return false;
       }
-      process.grant(this, bytes);
+      reservation.forceGrow(bytes);
     }
-    held.addAndGet(bytes);
+    process.addHolder(this);
     return true;
   }
 
-  /// See {@link ProcessMemory#overdraw}.
+  /// Reserves memory in {@link ProcessMemory#overdrafts}, and returns whether it did.
   boolean overdraw(long bytes) {
-    boolean room = !closed && process.overdraw(bytes);
-    overdrawn += room ? bytes : 0;
-    return room;
+    boolean reserved = !closed && process.overdrafts().tryReserve(bytes);
+    overdrawnBytes += reserved ? bytes : 0;
+    return reserved;
   }
 
   void repay(long bytes) {
     if (!closed && bytes > 0) {
-      overdrawn -= bytes;
-      process.repay(bytes);
+      overdrawnBytes -= bytes;
+      process.overdrafts().release(bytes);
     }
   }
 
-  /// Gives back what was reserved.
+  /// Releases reserved bytes.
   public void release(long bytes) {
     if (!closed) {
-      held.addAndGet(-bytes);
-      process.release(bytes);
+      reservation.shrink(bytes);
     }
   }
 
-  /// Returns what an operator that can go to disk keeps its rows in.
+  /// Returns the memory of one operator that can spill.
   ///
-  /// @param spilled told of bytes that are written
+  /// @param spilled called with the number of bytes of each write to disk
   public OperatorMemory operator(LongConsumer spilled) {
     return new OperatorMemory(this, spilled, 0);
   }
@@ -211,9 +216,9 @@ public final class MemoryBudget implements ExpressionMemory, AutoCloseable {
     files.remove(file);
   }
 
-  /// Returns how much is held. Any thread.
+  /// Returns the reserved bytes of rows. Any thread.
   long held() {
-    return held.get();
+    return reservation.bytes();
   }
 
   /// Makes the statement fail at its next batch. Any thread.
@@ -225,7 +230,7 @@ public final class MemoryBudget implements ExpressionMemory, AutoCloseable {
     return revoked;
   }
 
-  /// Has an action run when the statement ends, for what no single operator owns.
+  /// Runs an action when the statement ends, to free what no single operator owns.
   public void onClose(Runnable action) {
     Runnable earlier = onClose;
     onClose =
@@ -246,17 +251,17 @@ public final class MemoryBudget implements ExpressionMemory, AutoCloseable {
         action.run();
       }
     } finally {
-      giveBackAll();
+      releaseAll();
     }
   }
 
-  private void giveBackAll() {
+  private void releaseAll() {
     if (!closed) {
-      repay(overdrawn);
+      repay(overdrawnBytes);
       closed = true;
-      passed();
-      process.release(held.getAndSet(0));
-      process.ended(this);
+      releaseComputed();
+      reservation.releaseAll();
+      process.removeHolder(this);
       List.copyOf(files).forEach(SpillFile::close);
     }
   }

@@ -8,18 +8,19 @@ import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// What one operator keeps that can go to disk: rows in memory as long as there is room, then
-/// files. Owned by the statement's thread; usable again after it was closed.
+/// The memory and spill files of one operator. It reserves small sizes from the statement's {@link
+/// MemoryBudget} in chunks, so that most rows cost no atomic operation. Owned by the statement's
+/// thread; reusable after it is closed.
 public final class OperatorMemory implements AutoCloseable {
-  private static final int AHEAD_BYTES = 4 << 10;
+  private static final int CHUNK_BYTES = 4 << 10;
 
   private final MemoryBudget budget;
   private final LongConsumer spilled;
   private final int level;
   private final List<SpillFile> files = new ArrayList<>();
   private long held;
-  // Of what is held: what is not used yet.
-  private long ahead;
+  // The part of `held` that is not used yet.
+  private long unused;
   private long overdrawn;
 
   OperatorMemory(MemoryBudget budget, LongConsumer spilled, int level) {
@@ -28,84 +29,83 @@ public final class OperatorMemory implements AutoCloseable {
     this.level = level;
   }
 
-  /// Returns how often the rows were parted that this is for ({@link SpillPartitions}).
+  /// Returns how many times the rows have been partitioned ({@link SpillPartitions}).
   public int level() {
     return level;
   }
 
-  /// Returns the memory for rows that were parted once more.
+  /// Returns the memory for a partition of the rows.
   public OperatorMemory ofPart(int atLevel) {
     return new OperatorMemory(budget, spilled, atLevel);
   }
 
-  /// Returns the memory for other rows of the same operator, which come and go by themselves.
+  /// Returns the memory for other rows of the same operator, which are released separately.
   public OperatorMemory another() {
     return ofPart(level);
   }
 
-  /// Returns whether rows of such columns can go to disk.
+  /// Returns whether rows of these column types can spill.
   public boolean canSpill(List<SqlType> types) {
     return budget.hasDisk() && types.stream().allMatch(ValueCodec::writes);
   }
 
-  /// Reserves room for rows, if there is some.
+  /// Reserves memory for rows, and returns whether it did.
   ///
   /// @param more bytes that are kept for each row besides its values
   public boolean offer(Batch rows, int more) {
     long bytes = SizeEstimator.of(rows) + (long) more * rows.size();
-    boolean room = budget.offer(bytes, held);
-    held += room ? bytes : 0;
-    return room;
+    boolean reserved = budget.offer(bytes, held);
+    held += reserved ? bytes : 0;
+    return reserved;
   }
 
-  /// Reserves room for one of many small things, if there is some. Asks the statement only now and
-  /// then.
+  /// Reserves memory for one row or group, and returns whether it did.
   ///
-  /// @param more bytes that it takes besides the values
+  /// @param more its size without the values
   public boolean offer(@Nullable Object[] values, int more) {
     return offer(SizeEstimator.of(values) + more);
   }
 
-  /// The same for so many bytes.
+  /// Reserves a number of bytes, and returns whether it did.
   public boolean offer(long bytes) {
-    if (ahead < bytes) {
-      long wanted = Math.max(bytes, AHEAD_BYTES);
+    if (unused < bytes) {
+      long wanted = Math.max(bytes, CHUNK_BYTES);
       if (!budget.offer(wanted, held)) {
         return false;
       }
       held += wanted;
-      ahead += wanted;
+      unused += wanted;
     }
-    ahead -= bytes;
+    unused -= bytes;
     return true;
   }
 
-  /// Reserves room for rows that cannot go to disk.
+  /// Reserves memory for rows that cannot spill.
   ///
-  /// @throws io.halcyon.sql.error.SqlError 53200 if there is none
+  /// @throws io.halcyon.sql.error.SqlError 53200 if the memory is not available
   public void keep(Batch rows) {
     held += budget.reserve(rows);
   }
 
-  /// Reserves room for one of many small things that cannot go to disk.
+  /// Reserves memory for one row or group that cannot spill.
   ///
-  /// @throws io.halcyon.sql.error.SqlError 53200 if there is none
+  /// @throws io.halcyon.sql.error.SqlError 53200 if the memory is not available
   public void keep(@Nullable Object[] values, int more) {
     keep(SizeEstimator.of(values) + more);
   }
 
-  /// The same for so many bytes.
+  /// Reserves a number of bytes that cannot spill.
   public void keep(long bytes) {
     if (!offer(bytes)) {
       held += budget.reserve(bytes);
     }
   }
 
-  /// Reserves room for a state that grows and cannot go to disk, after {@link #offer} has refused.
-  /// What can go to disk may have all the room, and for these very values; so the states of a
-  /// process may together take as much more as one value may.
+  /// Reserves memory for a growing state that cannot spill, after {@link #offer} has refused.
+  /// Operators that can spill may hold the whole pool, even for the same values, so such states
+  /// have a small pool of their own.
   ///
-  /// @throws io.halcyon.sql.error.SqlError 53200 if there is none
+  /// @throws io.halcyon.sql.error.SqlError 53200 if the memory is not available
   public void overdraw(long bytes) {
     if (budget.overdraw(bytes)) {
       overdrawn += bytes;
@@ -114,16 +114,16 @@ public final class OperatorMemory implements AutoCloseable {
     }
   }
 
-  /// Gives back the memory, not the files.
+  /// Releases the memory, but keeps the files.
   public void release() {
     budget.release(held);
     budget.repay(overdrawn);
     held = 0;
     overdrawn = 0;
-    ahead = 0;
+    unused = 0;
   }
 
-  /// Opens a file for rows; closed with this at the latest.
+  /// Opens a spill file. Closing this object also closes it.
   public SpillFile file(List<SqlType> types) {
     SpillFile file = budget.file(types, spilled);
     files.add(file);

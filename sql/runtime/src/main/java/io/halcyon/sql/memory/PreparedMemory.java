@@ -1,27 +1,27 @@
 package io.halcyon.sql.memory;
 
+import io.halcyon.core.memory.MemoryPool;
+import io.halcyon.core.memory.MemoryReservation;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import java.util.concurrent.atomic.AtomicLong;
 
 /// The memory for what the sessions of a process keep between requests: prepared statements,
 /// portals, settings and savepoints. Thread-safe.
 public final class PreparedMemory {
-  /// So much a session has in any case: others that never let go must not keep it from working.
-  private static final long LEAST_BYTES = 64 << 10;
+  /// A reservation gets this much even if the pool is full.
+  private static final long GUARANTEED_BYTES = 64 << 10;
 
   private static final int STATEMENT_BYTES = 1 << 10;
 
-  /// Of the syntax tree and the bound one.
+  /// The cost of a word in the syntax tree and the bound tree.
   private static final int WORD_BYTES = 80;
 
-  /// The text, and its literals in both trees.
+  /// The cost of a character in the text, and in the literals of both trees.
   private static final int CHARACTER_BYTES = 3;
 
-  private final long bytesMax;
-  private final AtomicLong bytes = new AtomicLong();
+  private final MemoryPool pool;
 
-  /// What memory is taken for.
+  /// What a reservation is for, as its error message names it.
   public enum Use {
     STATEMENTS(
         "prepared statements and cursors", "DEALLOCATE or CLOSE some, let the driver cache fewer"),
@@ -37,15 +37,19 @@ public final class PreparedMemory {
   }
 
   public PreparedMemory(long bytesMax) {
-    this.bytesMax = bytesMax;
+    this(new MemoryPool(bytesMax));
   }
 
-  /// Returns one of a quarter of the heap.
+  private PreparedMemory(MemoryPool pool) {
+    this.pool = pool;
+  }
+
+  /// Returns a pool of a quarter of the heap.
   public static PreparedMemory ofHeap() {
-    return new PreparedMemory(Runtime.getRuntime().maxMemory() / 4);
+    return new PreparedMemory(MemoryPool.ofHeap(4));
   }
 
-  /// Returns about what a statement takes when it is prepared, but for views and `*`.
+  /// Estimates the size of a prepared statement, without the expansion of views and `*`.
   public static long estimate(String sql) {
     long words = 0;
     boolean quoted = false;
@@ -60,31 +64,31 @@ public final class PreparedMemory {
     return STATEMENT_BYTES + WORD_BYTES * words + (long) CHARACTER_BYTES * sql.length();
   }
 
-  /// Returns how many bytes are kept now.
+  /// Returns how many bytes are reserved.
   public long bytes() {
-    return bytes.get();
+    return pool.bytes();
   }
 
-  /// Takes memory, or gives it back if the count is negative.
+  /// Returns an empty reservation, to be changed with {@link #resize}.
+  public MemoryReservation newReservation() {
+    return pool.newReservation();
+  }
+
+  /// Grows or shrinks a reservation to `size` bytes.
   ///
-  /// @param has what the taker has already
-  /// @throws SqlError 53200 if there is none
-  public void change(long count, long has, Use use) {
-    if (!tryChange(count, has)) {
+  /// @throws SqlError 53200 if the pool is full
+  public void resize(MemoryReservation reservation, long size, Use use) {
+    if (!tryResize(reservation, size)) {
       throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for " + use.what)
           .withDetail(
               "Prepared statements, settings and savepoints of all sessions of this router may take %d bytes; this session's %s take %d."
-                  .formatted(bytesMax, use.what, has))
+                  .formatted(pool.bytesMax(), use.what, reservation.bytes()))
           .withHint(use.remedy + ", or increase the router's heap: they may use a quarter of it.");
     }
   }
 
-  /// As {@link #change}, but returns whether there was memory.
-  public boolean tryChange(long count, long has) {
-    if (bytes.addAndGet(count) > bytesMax && count > 0 && has + count > LEAST_BYTES) {
-      bytes.addAndGet(-count);
-      return false;
-    }
-    return true;
+  /// Like {@link #resize}, but returns false if the pool is full.
+  public boolean tryResize(MemoryReservation reservation, long size) {
+    return reservation.tryResize(size, GUARANTEED_BYTES);
   }
 }

@@ -1,42 +1,41 @@
 package io.halcyon.sql.memory;
 
+import io.halcyon.core.memory.MemoryPool;
+import io.halcyon.core.memory.MemoryReservation;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The memory pool for the rows of all statements of the process. Thread-safe.
+/// The memory pools of all statements of the process. Thread-safe.
 ///
-/// When the pool is exhausted, operators that can spill are refused and spill to disk. For
+/// When the pool for rows is full, operators that can spill are refused and spill to disk. For
 /// operators that cannot, the statement that holds the most memory is cancelled. Its memory counts
-/// as free from then on, although the statement only stops at its next batch. To bound the
-/// overcommitment until then, the pool lends at most half of its budget.
+/// as free from then on, although the statement only stops at its next batch. Until then, the pool
+/// may exceed its limit by at most half.
 public final class ProcessMemory {
-  private static final long TRANSIENT_BYTES_MAX = 2 * ValueLimit.BYTES_MAX;
-
   /// Every session gets this much for temporary tables, so that sessions that never release memory
   /// cannot starve it.
   private static final long TEMPORARY_BYTES_MIN = 16 << 10;
 
-  private final long bytesMax;
+  private final MemoryPool rows;
+  private final MemoryPool temporaryTables;
+  private final MemoryPool computedValues = new MemoryPool(2 * ValueLimit.BYTES_MAX);
+  private final MemoryPool overdrafts = new MemoryPool(ValueLimit.BYTES_MAX);
   private final long statementBytesMax;
   private final SpillSpace space;
-  private final AtomicLong bytes = new AtomicLong();
-  private final AtomicLong temporary = new AtomicLong();
-  private final AtomicLong transientBytes = new AtomicLong();
-  private final AtomicLong overdrawn = new AtomicLong();
   private final Set<MemoryBudget> holders = ConcurrentHashMap.newKeySet();
 
   /// @param bytesMax the limit for all statements together
   /// @param statementBytesMax the limit for one statement
   /// @param space the disk space for spilled rows
   public ProcessMemory(long bytesMax, long statementBytesMax, SpillSpace space) {
-    this.bytesMax = bytesMax;
+    this.rows = new MemoryPool(bytesMax);
+    this.temporaryTables = rows.newSubpool(bytesMax / 2);
     this.statementBytesMax = statementBytesMax;
     this.space = space;
   }
@@ -50,57 +49,48 @@ public final class ProcessMemory {
 
   /// Returns how many bytes are reserved.
   public long bytes() {
-    return bytes.get();
+    return rows.bytes();
   }
 
   public SpillSpace space() {
     return space;
   }
 
-  long bytesMax() {
-    return bytesMax;
+  /// Returns the pool for the rows that operators retain.
+  MemoryPool rows() {
+    return rows;
+  }
+
+  /// Returns the pool for aggregate states that cannot spill and get no memory from {@link #rows}.
+  MemoryPool overdrafts() {
+    return overdrafts;
   }
 
   public long statementBytesMax() {
     return statementBytesMax;
   }
 
-  /// Reserves memory if it is available.
-  boolean tryReserve(MemoryBudget to, long count) {
-    if (bytes.addAndGet(count) > bytesMax) {
-      bytes.addAndGet(-count);
-      return false;
-    }
-    holders.add(to);
-    return true;
+  /// Makes a statement that holds rows a candidate for cancellation.
+  void addHolder(MemoryBudget statement) {
+    holders.add(statement);
   }
 
-  /// Reserves a small amount unconditionally, so that a statement can make progress.
-  void grant(MemoryBudget to, long count) {
-    bytes.addAndGet(count);
-    holders.add(to);
+  void removeHolder(MemoryBudget statement) {
+    holders.remove(statement);
   }
 
-  /// Reserves memory for a statement that cannot spill, cancelling the largest statement if
-  /// necessary.
+  /// Cancels the largest statements until `count` more bytes fit once they have ended.
   ///
   /// @throws SqlError 53200 if the requesting statement is the largest
-  void require(MemoryBudget by, long count) {
-    if (!tryReserve(by, count)) {
-      cancelLargest(by, count);
-      grant(by, count);
-    }
-  }
-
-  private synchronized void cancelLargest(MemoryBudget by, long count) {
-    if (bytes.get() + count > bytesMax + bytesMax / 2) {
+  synchronized void cancelLargest(MemoryBudget requester, long count) {
+    if (rows.bytes() + count > rows.bytesMax() + rows.bytesMax() / 2) {
       throw exhausted();
     }
     long ending =
         holders.stream().filter(MemoryBudget::revoked).mapToLong(MemoryBudget::held).sum();
-    while (bytes.get() + count - ending > bytesMax) {
+    while (!rows.fits(count - ending)) {
       MemoryBudget largest = largest();
-      if (largest == null || largest == by || largest.held() <= by.held() + count) {
+      if (largest == null || largest == requester || largest.held() <= requester.held() + count) {
         throw exhausted();
       }
       ending += largest.held();
@@ -120,72 +110,50 @@ public final class ProcessMemory {
     return new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for the statements of this router")
         .withDetail(
             "All statements together may hold %d bytes of rows; the largest is canceled."
-                .formatted(bytesMax))
+                .formatted(rows.bytesMax()))
         .withHint(
             "Retry with fewer concurrent statements, read fewer rows, or raise "
                 + "router.sql.memory-bytes-max.");
   }
 
-  /// Reserves memory for temporary tables, or releases it if the count is negative. They outlive
-  /// their statements, so they may use only half of the pool.
+  /// Returns an empty reservation for a session's temporary tables. They outlive their statements,
+  /// so they may use only half of the pool for rows.
+  public MemoryReservation newTemporaryReservation() {
+    return temporaryTables.newReservation();
+  }
+
+  /// Grows or shrinks a reservation for temporary tables to `size` bytes.
   ///
-  /// @param has the bytes that the session's temporary tables already use
   /// @throws SqlError 53200 if the memory is not available
-  public void changeTemporary(long count, long has) {
-    if (temporary.addAndGet(count) > bytesMax / 2
-        && count > 0
-        && has + count > TEMPORARY_BYTES_MIN) {
-      temporary.addAndGet(-count);
+  public void resizeTemporary(MemoryReservation reservation, long size) {
+    if (!reservation.tryResize(size, TEMPORARY_BYTES_MIN)) {
       throw new SqlError(SqlState.OUT_OF_MEMORY, "temporary tables take too much memory")
           .withDetail(
               ("Temporary tables of all sessions of this router may use %d bytes; this session's"
                       + " use %d.")
-                  .formatted(bytesMax / 2, has))
+                  .formatted(temporaryTables.bytesMax(), reservation.bytes()))
           .withHint(
               "Use a regular table, or increase the router's heap: temporary tables may use one"
                   + " eighth of it.");
     }
-    bytes.addAndGet(count);
   }
 
   /// Reserves memory for short-lived expression values.
   ///
   /// @throws SqlError 53200 if the memory is not available
-  void reserveTransient(long count) {
-    if (transientBytes.addAndGet(count) > TRANSIENT_BYTES_MAX) {
-      releaseTransient(count);
+  void reserveComputed(long count) {
+    if (!computedValues.tryReserve(count)) {
       throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for the values of expressions")
           .withDetail(
-              "Values being computed may use %d bytes in total.".formatted(TRANSIENT_BYTES_MAX))
+              "Values being computed may use %d bytes in total."
+                  .formatted(computedValues.bytesMax()))
           .withHint(
               "Compute smaller values, retry with fewer concurrent statements, or increase the "
                   + "servers' heap.");
     }
   }
 
-  void releaseTransient(long count) {
-    transientBytes.addAndGet(-count);
-  }
-
-  /// Reserves memory beyond the budget if possible. All overdrafts together are limited to the
-  /// maximum size of one value.
-  boolean overdraw(long count) {
-    if (overdrawn.addAndGet(count) > ValueLimit.BYTES_MAX) {
-      repay(count);
-      return false;
-    }
-    return true;
-  }
-
-  void repay(long count) {
-    overdrawn.addAndGet(-count);
-  }
-
-  void release(long count) {
-    bytes.addAndGet(-count);
-  }
-
-  void ended(MemoryBudget statement) {
-    holders.remove(statement);
+  void releaseComputed(long count) {
+    computedValues.release(count);
   }
 }

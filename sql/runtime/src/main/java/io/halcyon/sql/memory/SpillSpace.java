@@ -1,6 +1,7 @@
 package io.halcyon.sql.memory;
 
 import io.halcyon.core.file.StrictFiles;
+import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.io.IOException;
@@ -18,8 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// the process exits. There is nothing to clean up after a crash.
 public final class SpillSpace {
   private final Path directory;
-  private final long bytesMax;
-  private final AtomicLong bytes = new AtomicLong();
+  private final MemoryPool pool;
   private final AtomicLong written = new AtomicLong();
 
   /// @param directory the directory for the files; created on first use, accessible only to its
@@ -27,7 +27,7 @@ public final class SpillSpace {
   /// @param bytesMax the limit on the total size of the files; 0 disables spilling
   public SpillSpace(Path directory, long bytesMax) {
     this.directory = directory;
-    this.bytesMax = bytesMax;
+    this.pool = new MemoryPool(bytesMax);
   }
 
   /// Returns the system's directory for temporary files.
@@ -37,12 +37,12 @@ public final class SpillSpace {
 
   /// Returns whether spilling is enabled.
   public boolean isEnabled() {
-    return bytesMax > 0;
+    return pool.bytesMax() > 0;
   }
 
   /// Returns how many bytes are in use.
   public long bytes() {
-    return bytes.get();
+    return pool.bytes();
   }
 
   /// Returns how many bytes have been written since the process began.
@@ -81,18 +81,17 @@ public final class SpillSpace {
   ///
   /// @throws SqlError 53100 if the space is exhausted
   public void reserve(long count) {
-    if (bytes.addAndGet(count) > bytesMax) {
-      bytes.addAndGet(-count);
+    if (!pool.tryReserve(count)) {
       throw new SqlError(SqlState.DISK_FULL, "temporary files take too much disk space")
           .withDetail(
-              "All statements of this router may use %d bytes together.".formatted(bytesMax))
+              "All statements of this router may use %d bytes together.".formatted(pool.bytesMax()))
           .withHint("Read fewer rows or columns, or raise router.sql.spill-bytes-max.");
     }
     written.addAndGet(count);
   }
 
   public void release(long count) {
-    bytes.addAndGet(-count);
+    pool.release(count);
   }
 
   /// Converts an I/O failure to the error for the client.

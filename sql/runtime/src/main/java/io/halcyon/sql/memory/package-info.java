@@ -1,6 +1,6 @@
-/// Where statements keep rows: memory, of which the process has one budget, and temporary files for
-/// what has no room there. It knows nothing of queries. Start with {@link
-/// io.halcyon.sql.memory.ProcessMemory}; operators meet {@link
+/// The memory of statements and sessions, and the files to which operators spill. It knows nothing
+/// of queries. A process has one {@link io.halcyon.sql.memory.ProcessMemory}, a statement one
+/// {@link io.halcyon.sql.memory.MemoryBudget}, and an operator one {@link
 /// io.halcyon.sql.memory.OperatorMemory}.
 @NullMarked
 package io.halcyon.sql.memory;
