@@ -22,9 +22,11 @@ import io.halcyon.node.membership.SystemLeaderCalls;
 import io.halcyon.node.rebalance.TokenSteps;
 import io.halcyon.node.repair.ReplicaComparisons;
 import io.halcyon.node.repair.Scrubber;
+import io.halcyon.node.replica.Lease;
 import io.halcyon.node.replica.LockMemoryLimiter;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaContext;
+import io.halcyon.node.replica.ReplicaListener;
 import io.halcyon.node.replica.ReplicaSet;
 import io.halcyon.node.sharding.AutoSharder;
 import io.halcyon.node.sharding.MachineSampler;
@@ -299,7 +301,7 @@ final class ActiveNode implements AutoCloseable {
     return timestampLeases;
   }
 
-  ReplicaContext.Lease servingLease() {
+  Lease servingLease() {
     return new ServingLease(lease, timestampLeases);
   }
 
@@ -458,8 +460,8 @@ final class ActiveNode implements AutoCloseable {
     }
 
     @Override
-    public Replica.Listener listener() {
-      return new ReplicaListener();
+    public ReplicaListener listener() {
+      return new ReplicaObserver();
     }
 
     @Override
@@ -495,7 +497,7 @@ final class ActiveNode implements AutoCloseable {
   }
 
   /// Handles the events of this node's replicas.
-  private final class ReplicaListener implements Replica.Listener {
+  private final class ReplicaObserver implements ReplicaListener {
     @Override
     public ClusterState cluster() {
       return resources.view().current();

@@ -53,8 +53,8 @@ final class ChildStores {
   }
 
   /// Writes the child's checkpoint if the store is at a split entry; see
-  /// `Replica.Listener.storeReached`. The store does not advance until this succeeds, so the call
-  /// is repeated after a crash or a full disk.
+  /// `ReplicaListener.storeReached`. The store does not advance until this succeeds, so the call is
+  /// repeated after a crash or a full disk.
   void onStoreReached(ShardId parent, ShardStore store, long epoch) {
     store.splits().child().ifPresent(child -> write(store, child));
     passedEpochs.put(parent, epoch);

@@ -83,7 +83,7 @@ final class Leadership {
     if (first && (minHlc == 0 || resources.clock().merge(minHlc))) {
       // Other shards may have changed since. The next run checks whether the entry was committed.
       var _ =
-          replica.internalWrites().putOwnership(state.getRing().toBuilder().setEpoch(1).build());
+          replica.tokenOwnership().putOwnership(state.getRing().toBuilder().setEpoch(1).build());
     }
   }
 

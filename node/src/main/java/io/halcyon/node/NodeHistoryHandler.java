@@ -4,7 +4,6 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaConfig;
-import io.halcyon.node.replica.ReplicaErasure;
 import io.halcyon.node.rpc.NodeHistoryService;
 import io.halcyon.node.system.HistoryRecords;
 import io.halcyon.proto.internal.v1.EraseRecordsRequest;
@@ -52,7 +51,9 @@ final class NodeHistoryHandler implements NodeHistoryService.Host {
 
   @Override
   public EraseRecordsResponse eraseRecords(EraseRecordsRequest request) {
-    return new ReplicaErasure(replicas.apply(request.getShard()))
+    return replicas
+        .apply(request.getShard())
+        .erasure()
         .step(request, node.nowMillis() - config.retryWindow().toMillis());
   }
 

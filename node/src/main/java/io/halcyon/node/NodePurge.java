@@ -53,7 +53,7 @@ final class NodePurge {
       }
       try {
         ShardStore store = replica.store();
-        new ReplicaErasure(replica).announce(generation);
+        replica.erasure().announce(generation);
         obstacle(node.raft(), store, generation, due)
             .ifPresentOrElse(
                 why -> obstacles.add(replica.shard() + ": " + why),

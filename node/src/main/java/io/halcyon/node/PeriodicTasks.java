@@ -14,8 +14,6 @@ import io.halcyon.node.rebalance.Purger;
 import io.halcyon.node.rebalance.ShardSplitter;
 import io.halcyon.node.rebalance.TokenMover;
 import io.halcyon.node.repair.ReplicaSteps;
-import io.halcyon.node.replica.Expirer;
-import io.halcyon.node.replica.IntentSweeper;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.rpc.LeaderCalls;
@@ -171,10 +169,13 @@ final class PeriodicTasks implements AutoCloseable {
         Collections.min(List.of(CLOCK_RETRY_PERIOD, tenth)), node.timestampLeases()::tick);
     nonOverlapping(
         CLOCK_RETRY_PERIOD, this::isGrantorChangeDue, () -> node.systemLeader().advanceGrantors());
-    Expirer expirer = new Expirer(resources.clock().physical(), resources.background());
+
     nonOverlapping(
         EXPIRY_PERIOD,
-        () -> node.replicas().all().stream().filter(Replica::isLeading).forEach(expirer::run));
+        () ->
+            node.replicas().all().stream()
+                .filter(Replica::isLeading)
+                .forEach(replica -> replica.expirer().run(resources.background())));
     nonOverlapping(
         Collections.min(List.of(GC_PERIOD, resources.config().replica().gcWindow())),
         this::collectGarbage);
@@ -320,14 +321,14 @@ final class PeriodicTasks implements AutoCloseable {
   }
 
   private boolean needsSweep(Replica replica) {
-    return IntentSweeper.isNeeded(replica, resources.clock().physical().monotonicNanos());
+    return replica.intentSweeper().isNeeded(resources.clock().physical().monotonicNanos());
   }
 
   private void sweepIntents() {
     long now = resources.clock().physical().monotonicNanos();
     try (var leaders =
         new LeaderCalls(resources.view().current(), resources.loops(), resources.clock())) {
-      node.replicas().all().forEach(replica -> IntentSweeper.sweep(replica, leaders, now));
+      node.replicas().all().forEach(replica -> replica.intentSweeper().sweep(leaders, now));
     }
   }
 

@@ -9,6 +9,7 @@ import io.halcyon.node.placement.LabelChanges;
 import io.halcyon.node.replica.EvaluationExecutors;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaContext;
+import io.halcyon.node.replica.ReplicaListener;
 import io.halcyon.node.replica.ReplicaMetrics;
 import io.halcyon.node.replica.ReplicaSet;
 import io.halcyon.proto.v1.ClusterState;
@@ -36,7 +37,7 @@ final class ReplicaReconciler {
   interface Callbacks {
     ReplicaContext context();
 
-    Replica.Listener listener();
+    ReplicaListener listener();
 
     ReplicaRepairManager repairs();
 

@@ -5,7 +5,7 @@ import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.node.membership.ClusterView;
 import io.halcyon.node.membership.SystemLeaderCalls;
-import io.halcyon.node.replica.ReplicaContext;
+import io.halcyon.node.replica.Lease;
 import io.halcyon.proto.internal.v1.RenewLeaseRequest;
 import io.halcyon.proto.internal.v1.RenewLeaseResponse;
 import io.halcyon.proto.v1.ClusterState;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /// reports whether it is valid.
 ///
 /// Thread-safe. {@link #renew} blocks; a timer starts each call on a separate thread.
-public final class LeaseKeeper implements ReplicaContext.Lease {
+public final class LeaseKeeper implements Lease {
   private static final Logger log = LoggerFactory.getLogger(LeaseKeeper.class);
 
   private final HlcClock clock;

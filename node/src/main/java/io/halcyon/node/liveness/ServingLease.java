@@ -2,7 +2,7 @@ package io.halcyon.node.liveness;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.node.floor.TimestampLeases;
-import io.halcyon.node.replica.ReplicaContext;
+import io.halcyon.node.replica.Lease;
 import io.halcyon.txn.floor.Grantors;
 import java.time.Duration;
 
@@ -10,8 +10,7 @@ import java.time.Duration;
 /// it needs the liveness lease instead (C3), and during the upgrade both.
 ///
 /// Thread-safe.
-public record ServingLease(ReplicaContext.Lease liveness, TimestampLeases timestamps)
-    implements ReplicaContext.Lease {
+public record ServingLease(Lease liveness, TimestampLeases timestamps) implements Lease {
   /// The session of an operation that began under the timestamp lease alone, and so needs no check
   /// at its end. Liveness sessions are positive.
   private static final long NO_SESSION = -1;

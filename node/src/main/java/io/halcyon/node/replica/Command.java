@@ -154,9 +154,7 @@ sealed interface Command {
 
   /// Changes the shard's ownership or its import session. Evaluated only when no entry is in
   /// flight.
-  ///
-  /// @param locksSaved whether it is evaluated while the shard is suspended and its locks are saved
-  record ChangeOwnership(OwnershipChange change, boolean locksSaved) implements Keyless {}
+  record ChangeOwnership(OwnershipChange change) implements Keyless {}
 
   /// Writes raw records of moving tokens, as copied from another store, or removes them.
   ///

@@ -5,6 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.halcyon.core.backup.RecordWriter;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.internal.v1.ShardExportRequest;
@@ -17,6 +18,7 @@ import io.halcyon.txn.record.Intent;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Serves pages of backups at a shard's leader. It reads the store directly, so writers are not
 /// blocked.
@@ -32,12 +34,26 @@ final class Exports {
   private static final int PAGE_BYTES_MAX = 4 << 20;
   static final int BLOCKING_MAX = 64;
 
-  private final Replica replica;
-  private final ReplicaContext context;
+  private final ReplicaRole role;
+  private final ReplicaData data;
+  private final HlcClock clock;
+  private final Lease lease;
+  private final LeaderModes modes;
+  private final ResolvedTimestamps resolvedTimestamps;
 
-  Exports(Replica replica, ReplicaContext context) {
-    this.replica = replica;
-    this.context = context;
+  Exports(
+      ReplicaRole role,
+      ReplicaData data,
+      HlcClock clock,
+      Lease lease,
+      LeaderModes modes,
+      ResolvedTimestamps resolvedTimestamps) {
+    this.role = role;
+    this.data = data;
+    this.clock = clock;
+    this.lease = lease;
+    this.modes = modes;
+    this.resolvedTimestamps = resolvedTimestamps;
   }
 
   /// @param epoch see {@link Ownership#checkRange}
@@ -47,9 +63,9 @@ final class Exports {
       body = CallResult.newBuilder().setShardExport(page(request, epoch)).build().toByteArray();
     } catch (HalcyonException e) {
       if (e.failure() instanceof Failure.Corrupted) {
-        replica.onStoreFailure(e.failure());
+        role.onStoreFailure(e.failure());
         // Redirect the caller to a replica whose data is undamaged.
-        reply.fail(replica.notLeader());
+        reply.fail(role.notLeader());
       } else {
         reply.fail(e.failure());
       }
@@ -63,37 +79,42 @@ final class Exports {
     byte[] end = request.getEnd().toByteArray();
     long readAt = request.getReadTimestamp();
     check(request, start, end);
-    Failure leaseFailure = replica.preconditions().checkLease();
+    Failure leaseFailure = role.checkLease();
     if (leaseFailure != null) {
       throw failed(leaseFailure);
     }
-    long session = context.lease().session();
-    Ownership ownership = replica.ownership();
+    long session = lease.session();
+    Ownership ownership = data.ownership();
     Failure refused = ownership.checkRange(epoch);
     if (refused != null) {
       throw failed(refused);
     }
-    if (!context.clock().merge(readAt)) {
+    if (!clock.merge(readAt)) {
       throw failed(
           new Failure.OutOfRange("timestamp " + readAt + " is too far in the future to be read"));
     }
-    long resolved = replica.servingTerm() == 0 ? -1 : replica.resolvedTimestamp();
+    long resolved = role.servingTerm() == 0 ? -1 : resolvedTimestamps.ofShard();
     if (resolved < 0) {
-      throw failed(replica.notLeader());
+      throw failed(role.notLeader());
     }
     long since = request.getSinceTimestamp();
     // Checks the whole shard: an intent outside the range also holds back the resolved timestamp.
     List<ByteString> blocking =
-        blocking(replica, new byte[] {StoredKey.KV}, new byte[] {StoredKey.SQL + 1}, readAt);
+        blocking(
+            data,
+            modes.current().intentIndex(),
+            new byte[] {StoredKey.KV},
+            new byte[] {StoredKey.SQL + 1},
+            readAt);
     if (resolved < readAt || !blocking.isEmpty()) {
       return ShardExportResponse.newBuilder().addAllBlocking(blocking).build();
     }
     ShardExportResponse page =
         read(request, new ExportRange(start, end, since, readAt, limit(request), ownership::owns));
-    if (replica.ownership() != ownership) {
-      throw failed(new Failure.NotOwner(replica.shard(), replica.ownership().epoch()));
+    if (data.ownership() != ownership) {
+      throw failed(new Failure.NotOwner(role.shard(), data.ownership().epoch()));
     }
-    if (!context.mayRespond(session)) {
+    if (!lease.holds(session)) {
       throw failed(new Failure.Unavailable("the node lost its liveness lease during the read"));
     }
     return page;
@@ -101,9 +122,9 @@ final class Exports {
 
   private ShardExportResponse read(ShardExportRequest request, ExportRange range) {
     if (!request.getAllVersions()) {
-      return exported(replica.store().export(range)).build();
+      return exported(data.store().export(range)).build();
     }
-    VersionPage versions = replica.store().exportVersions(range, request.getResumeTimestamp());
+    VersionPage versions = data.store().exportVersions(range, request.getResumeTimestamp());
     return exported(versions.page()).setResumeTimestamp(versions.resumeTs()).build();
   }
 
@@ -128,16 +149,16 @@ final class Exports {
   }
 
   /// Returns a limited number of keys whose intents may commit at or below a timestamp.
-  static List<ByteString> blocking(Replica replica, byte[] start, byte[] end, long readAt) {
+  static List<ByteString> blocking(
+      ReplicaData data, @Nullable IntentIndex index, byte[] start, byte[] end, long readAt) {
     Span range = new Span(new Key(start), new Key(end));
-    IntentIndex index = replica.intentIndex();
+
     // The index avoids a scan over the tombstones of resolved intents.
     Span span = index == null ? range : index.narrow(range, readAt, null);
-    if (span == null || !replica.mayHoldIntents()) {
+    if (span == null || !data.mayHoldIntents()) {
       return List.of();
     }
-    return replica
-        .shardState()
+    return data.shardState()
         .intents(span, false)
         .filter(intent -> intent.preparedAt() <= readAt)
         .filter(intent -> index == null || !index.isPushedAbove(intent.txn().id(), readAt))

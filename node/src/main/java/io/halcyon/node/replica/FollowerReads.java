@@ -2,8 +2,10 @@ package io.halcyon.node.replica;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.wire.OpRequest;
+import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.transaction.StoredShardState;
 import io.halcyon.txn.participant.ClosedReader;
@@ -23,16 +25,37 @@ import org.slf4j.LoggerFactory;
 final class FollowerReads {
   private static final Logger log = LoggerFactory.getLogger(FollowerReads.class);
 
-  private final Replica replica;
-  private final ReplicaContext context;
+  private final ReplicaRole role;
+  private final ReplicaData data;
+  private final HlcClock clock;
+  private final FloorKeeper floor;
+  private final Lease lease;
+  private final ReplicaMetrics metrics;
+  private final ParticipantCallQueue callQueue;
+  private final InternalWrites internalWrites;
   private final EvaluationExecutors executors;
   private final Semaphore queue;
 
   /// @param queuedMax the maximum number of reads that wait for the read pool
   FollowerReads(
-      Replica replica, ReplicaContext context, EvaluationExecutors executors, int queuedMax) {
-    this.replica = replica;
-    this.context = context;
+      ReplicaRole role,
+      ReplicaData data,
+      HlcClock clock,
+      FloorKeeper floor,
+      Lease lease,
+      ReplicaMetrics metrics,
+      ParticipantCallQueue callQueue,
+      InternalWrites internalWrites,
+      EvaluationExecutors executors,
+      int queuedMax) {
+    this.role = role;
+    this.data = data;
+    this.clock = clock;
+    this.floor = floor;
+    this.lease = lease;
+    this.metrics = metrics;
+    this.callQueue = callQueue;
+    this.internalWrites = internalWrites;
     this.executors = executors;
     this.queue = new Semaphore(queuedMax);
   }
@@ -40,40 +63,39 @@ final class FollowerReads {
   /// Returns the timestamp up to which a replica may read without its leader; 0 if it may not.
   /// Check the ownership after this call: a later closed timestamp does not cover keys that have
   /// moved away.
-  static long readableTimestamp(Replica replica, ReplicaContext context) {
-    return replica.problem() == null && context.lease().validForFollower()
-        ? replica.closedTimestamp()
-        : 0;
+  static long readableTimestamp(ReplicaRole role, ReplicaData data, Lease lease) {
+    return role.problem() == null && lease.validForFollower() ? data.closedTimestamp() : 0;
   }
 
   void serve(OpRequest request, Reply reply) {
     OpRequest call = request.txnCall();
-    LeaderState leader = replica.leader();
+    LeaderState leader = role.leader();
     if (leader != null) {
       if (leader.closedTimestampPolicy.requestFollowerReads(
-          request.snapshotAgeMillis(), context.nowNanos())) {
+          request.snapshotAgeMillis(), clock.physical().monotonicNanos())) {
         publish(leader);
       }
       if (call.bodyLength() == 0) {
         reply.ok(new byte[0]);
       } else {
-        replica.transact(call, reply);
+        callQueue.transact(call, reply);
       }
     } else if (call.bodyLength() > 0 && queue.tryAcquire()) {
       executors.reads().execute(() -> serveAsFollower(call, reply));
     } else {
-      reply.fail(replica.notLeader());
+      reply.fail(role.notLeader());
     }
   }
 
   /// Commits empty entries, because a closed timestamp reaches followers only in the log.
   private void publish(LeaderState leader) {
-    long intervalNanos = leader.closedTimestampPolicy.nextPublication(context.nowNanos());
-    if (intervalNanos > 0 && replica.leader() == leader) {
+    long intervalNanos =
+        leader.closedTimestampPolicy.nextPublication(clock.physical().monotonicNanos());
+    if (intervalNanos > 0 && role.leader() == leader) {
       // Nothing above the floor is closed, and in an idle cluster the floor advances only on
       // request.
-      context.floor().onTimestampAssigned(replica.shard(), context.clock().tick());
-      var _ = replica.internalWrites().renewBound();
+      floor.onTimestampAssigned(role.shard(), clock.tick());
+      var _ = internalWrites.renewBound();
       executors.scheduler().schedule(() -> publish(leader), intervalNanos);
     }
   }
@@ -82,19 +104,19 @@ final class FollowerReads {
     try {
       Response.Rows rows = read(call);
       if (rows == null) {
-        reply.fail(replica.notLeader());
+        reply.fail(role.notLeader());
       } else if (reply.reserve(rows.rowBytes())) {
-        replica.metrics().followerRead();
+        metrics.followerRead();
         reply.ok(TxnCodec.encode(rows));
       }
     } catch (HalcyonException e) {
       if (e.failure() instanceof Failure.Corrupted) {
-        replica.onStoreFailure(e.failure());
+        role.onStoreFailure(e.failure());
       }
       // The leader will report the failure, unless only this replica has it.
-      reply.fail(replica.notLeader());
+      reply.fail(role.notLeader());
     } catch (RuntimeException e) {
-      log.atError().setCause(e).addKeyValue("shard", replica.shard()).log("a read failed");
+      log.atError().setCause(e).addKeyValue("shard", role.shard()).log("a read failed");
       reply.fail(new Failure.Internal("the node failed at a read; its log says more: " + e));
     } finally {
       queue.release();
@@ -102,9 +124,9 @@ final class FollowerReads {
   }
 
   private Response.@Nullable Rows read(OpRequest call) {
-    ShardStore store = replica.store();
-    long closed = readableTimestamp(replica, context);
-    Ownership ownership = replica.ownership();
+    ShardStore store = data.store();
+    long closed = readableTimestamp(role, data, lease);
+    Ownership ownership = data.ownership();
     if (!(TxnCodec.decodeRequest(call.buffer(), call.bodyOffset(), call.bodyLength())
             instanceof Request.Read read)
         || ParticipantPreconditions.checkSpans(
@@ -115,6 +137,6 @@ final class FollowerReads {
     var state = new StoredShardState(store, StoredKey::token, ownership::owns);
     Optional<Response.Rows> rows =
         store.onSnapshot(() -> Optional.ofNullable(ClosedReader.read(state, closed, read)));
-    return replica.ownership() == ownership && replica.store() == store ? rows.orElse(null) : null;
+    return data.ownership() == ownership && data.store() == store ? rows.orElse(null) : null;
   }
 }

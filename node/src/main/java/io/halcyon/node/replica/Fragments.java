@@ -4,9 +4,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.internal.v1.ShardFragmentRequest;
 import io.halcyon.proto.internal.v1.ShardFragmentResponse;
@@ -57,12 +59,32 @@ final class Fragments {
   /// arbitrarily expensive.
   private static final Duration SLICE = Duration.ofMillis(200);
 
-  private final Replica replica;
-  private final ReplicaContext context;
+  private final ReplicaRole role;
+  private final ReplicaData data;
+  private final HlcClock clock;
+  private final FloorKeeper floor;
+  private final Lease lease;
+  private final ReplicaMetrics metrics;
+  private final InternalWrites internalWrites;
+  private final LeaderModes modes;
 
-  Fragments(Replica replica, ReplicaContext context) {
-    this.replica = replica;
-    this.context = context;
+  Fragments(
+      ReplicaRole role,
+      ReplicaData data,
+      HlcClock clock,
+      FloorKeeper floor,
+      Lease lease,
+      ReplicaMetrics metrics,
+      InternalWrites internalWrites,
+      LeaderModes modes) {
+    this.role = role;
+    this.data = data;
+    this.clock = clock;
+    this.floor = floor;
+    this.lease = lease;
+    this.metrics = metrics;
+    this.internalWrites = internalWrites;
+    this.modes = modes;
   }
 
   /// @param epoch the epoch of the shard's last ownership change, as the caller knows it
@@ -71,12 +93,12 @@ final class Fragments {
       respond(request, epoch, reply, deadlineNanos);
     } catch (HalcyonException e) {
       if (e.failure() instanceof Failure.Corrupted) {
-        replica.onStoreFailure(e.failure());
+        role.onStoreFailure(e.failure());
         // Redirect the caller to a replica whose data is undamaged.
-        reply.fail(replica.notLeader());
-      } else if (request.getFollowerRead() && replica.leader() == null) {
+        reply.fail(role.notLeader());
+      } else if (request.getFollowerRead() && role.leader() == null) {
         // The leader will report the failure, unless only this replica has it.
-        reply.fail(replica.notLeader());
+        reply.fail(role.notLeader());
       } else {
         reply.fail(e.failure());
       }
@@ -95,26 +117,26 @@ final class Fragments {
       throw failed(new Failure.Invalid("a fragment needs a range of stored keys and a timestamp"));
     }
     if (request.getFollowerRead()) {
-      LeaderState leader = replica.leader();
+      LeaderState leader = role.leader();
       if (leader == null) {
         respondAsFollower(request, epoch, reply, deadlineNanos);
         return;
       }
-      if (replica.store().closedTs() < readAt) {
+      if (data.store().closedTs() < readAt) {
         awaitEntriesInFlight(leader, deadlineNanos);
       }
     }
-    Failure leaseFailure = replica.preconditions().checkLease();
+    Failure leaseFailure = role.checkLease();
     if (leaseFailure != null) {
       throw failed(leaseFailure);
     }
-    long session = context.lease().session();
-    Ownership ownership = replica.ownership();
+    long session = lease.session();
+    Ownership ownership = data.ownership();
     Failure refused = ownership.checkRange(epoch);
     if (refused != null) {
       throw failed(refused);
     }
-    if (!context.clock().merge(readAt)) {
+    if (!clock.merge(readAt)) {
       throw failed(
           new Failure.OutOfRange("timestamp " + readAt + " is too far in the future to be read"));
     }
@@ -123,30 +145,27 @@ final class Fragments {
     if (!reply.reserve(evaluated.body.length)) {
       return;
     }
-    context
-        .floor()
-        .whenPassed(
-            evaluated.shown,
-            () -> {
-              if (context.mayRespond(session)) {
-                reply.ok(evaluated.body);
-              } else {
-                reply.fail(
-                    new Failure.Unavailable("the node lost its liveness lease during the read"));
-              }
-            });
+    floor.whenPassed(
+        evaluated.shown,
+        () -> {
+          if (lease.holds(session)) {
+            reply.ok(evaluated.body);
+          } else {
+            reply.fail(new Failure.Unavailable("the node lost its liveness lease during the read"));
+          }
+        });
   }
 
   private void respondAsFollower(
       ShardFragmentRequest request, long epoch, Reply reply, long deadlineNanos) {
-    long closed = FollowerReads.readableTimestamp(replica, context);
-    Ownership ownership = replica.ownership();
+    long closed = FollowerReads.readableTimestamp(role, data, lease);
+    Ownership ownership = data.ownership();
     if (closed < request.getReadTimestamp() || ownership.checkRange(epoch) != null) {
-      throw failed(replica.notLeader());
+      throw failed(role.notLeader());
     }
     Evaluated evaluated = evaluateOwned(request, ownership, deadlineNanos);
     if (reply.reserve(evaluated.body.length)) {
-      replica.metrics().followerRead();
+      metrics.followerRead();
       reply.ok(evaluated.body);
     }
   }
@@ -160,10 +179,11 @@ final class Fragments {
     }
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     newest.whenDone(() -> done.complete(true));
-    if (!done.completeOnTimeout(false, deadlineNanos - context.nowNanos(), TimeUnit.NANOSECONDS)
+    if (!done.completeOnTimeout(
+                false, deadlineNanos - clock.physical().monotonicNanos(), TimeUnit.NANOSECONDS)
             .join()
-        || replica.leader() != leader) {
-      throw failed(replica.notLeader());
+        || role.leader() != leader) {
+      throw failed(role.notLeader());
     }
   }
 
@@ -174,8 +194,8 @@ final class Fragments {
             ? null
             : RingCodec.tokens(request.getFirstsList(), request.getLastsList());
     Evaluated evaluated = evaluate(request, new OwnedKeyFilter(ownership, tokens), deadlineNanos);
-    if (replica.ownership() != ownership) {
-      throw failed(new Failure.NotOwner(replica.shard(), replica.ownership().epoch()));
+    if (data.ownership() != ownership) {
+      throw failed(new Failure.NotOwner(role.shard(), data.ownership().epoch()));
     }
     return evaluated;
   }
@@ -183,12 +203,12 @@ final class Fragments {
   /// Enforces rule C1. The leader that served the transaction's read, and every later leader, has a
   /// bound that covers it. A leader that was deposed earlier may lack rows.
   private void requireCovered(long readAt) {
-    long term = replica.servingTerm();
+    long term = role.servingTerm();
     if (term == 0) {
-      throw failed(replica.notLeader());
+      throw failed(role.notLeader());
     }
-    if (!replica.bound().covers(term, readAt)) {
-      var _ = replica.internalWrites().renewBound();
+    if (!role.boundCovers(term, readAt)) {
+      var _ = internalWrites.renewBound();
       throw failed(new Failure.Unavailable("the replica has not confirmed its leadership yet"));
     }
   }
@@ -210,9 +230,9 @@ final class Fragments {
       Walk walk = walk(from, to, readAt);
       List<ByteString> blocking = new ArrayList<>(walk.blocking);
       run.forEachColocatedRange((start, end) -> blocking.addAll(colocated.blocking(start, end)));
-      if (!blocking.isEmpty() && replica.leader() == null) {
+      if (!blocking.isEmpty() && role.leader() == null) {
         // Only the leader knows which transactions were pushed.
-        throw failed(replica.notLeader());
+        throw failed(role.notLeader());
       }
       if (!blocking.isEmpty()) {
         return new Evaluated(
@@ -222,14 +242,16 @@ final class Fragments {
                         blocking.stream().distinct().limit(Exports.BLOCKING_MAX).toList())),
             0);
       }
-      long begun = context.nowNanos();
+      long begun = clock.physical().monotonicNanos();
       BatchScanResult scanned =
           walk.over.apply(
               requested.ranges(),
               new Rows(
                   run,
                   keyFilter,
-                  batch -> run.take(batch) && context.nowNanos() - begun < SLICE.toNanos(),
+                  batch ->
+                      run.take(batch)
+                          && clock.physical().monotonicNanos() - begun < SLICE.toNanos(),
                   new AtomicBoolean()));
       PageCounts counts = run.counts();
       ShardFragmentResponse.Builder response =
@@ -265,7 +287,7 @@ final class Fragments {
         return new BatchScanResult(range.start(), shown);
       }
       BatchScanResult end =
-          replica.store().scanBatches(range.start(), range.toBefore(), readAt, EXAMINED_MAX, rows);
+          data.store().scanBatches(range.start(), range.toBefore(), readAt, EXAMINED_MAX, rows);
       shown = Math.max(shown, end.shown());
       if (end.resumeKey() != null) {
         return new BatchScanResult(end.resumeKey(), shown);
@@ -282,13 +304,14 @@ final class Fragments {
       BiFunction<List<KeyRange>, Rows, BatchScanResult> over) {}
 
   private Walk walk(byte[] start, byte[] end, long readAt) {
-    List<ByteString> blocking = Exports.blocking(replica, start, end, readAt);
+    List<ByteString> blocking =
+        Exports.blocking(data, modes.current().intentIndex(), start, end, readAt);
     Span span = new Span(new Key(start), new Key(end));
-    IntentIndex index = replica.intentIndex();
+    IntentIndex index = modes.current().intentIndex();
     if (blocking.isEmpty() || index == null || !index.isResolving(span)) {
       return new Walk(blocking, false, (ranges, rows) -> walk(ranges, readAt, rows));
     }
-    IntentMergingScan merged = new IntentMergingScan(replica, index, span, readAt);
+    IntentMergingScan merged = new IntentMergingScan(data, index, span, readAt);
     return new Walk(
         Lists.map(merged.blocking(), key -> ByteString.copyFrom(key.bytes())),
         true,
@@ -340,7 +363,7 @@ final class Fragments {
   }
 
   private void requireBefore(long deadlineNanos) {
-    if (context.nowNanos() - deadlineNanos > 0) {
+    if (clock.physical().monotonicNanos() - deadlineNanos > 0) {
       throw failed(new Failure.DeadlineExceeded("a batch of rows was not evaluated in time"));
     }
   }

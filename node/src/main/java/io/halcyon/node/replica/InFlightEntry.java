@@ -3,6 +3,7 @@ package io.halcyon.node.replica;
 import io.halcyon.raftstorage.log.ReplicatedLog;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /// One log entry from the start of its evaluation until it is applied or known to be lost, with its
@@ -19,8 +20,9 @@ final class InFlightEntry {
   /// The number of those proposals that a caller waits for.
   int awaitedCount;
 
-  /// The host of the participant that made the proposals; null in plain mode.
-  @Nullable ParticipantHost host;
+  /// The queue in which the participant that made the proposals receives this entry once it has
+  /// completed; null in plain mode.
+  @Nullable Queue<InFlightEntry> completionQueue;
 
   final long session;
 

@@ -22,15 +22,15 @@ import org.jspecify.annotations.Nullable;
 final class IntentMergingScan {
   private static final int PAGES_MAX = 16;
 
-  private final Replica replica;
+  private final ReplicaData data;
   private final IntentIndex index;
   private final long readAt;
   private Span span;
   private MergedScan.Page page;
 
   /// Reads the first page.
-  IntentMergingScan(Replica replica, IntentIndex index, Span span, long readAt) {
-    this.replica = replica;
+  IntentMergingScan(ReplicaData data, IntentIndex index, Span span, long readAt) {
+    this.data = data;
     this.index = index;
     this.readAt = readAt;
     this.span = span;
@@ -39,8 +39,8 @@ final class IntentMergingScan {
 
   private MergedScan.Page read(Span rest) {
     MergedScan scan = new MergedScan(index, rest, readAt);
-    ShardStore store = replica.store();
-    ShardState state = new StoredShardState(store, StoredKey::token, replica.ownership()::owns);
+    ShardStore store = data.store();
+    ShardState state = new StoredShardState(store, StoredKey::token, data.ownership()::owns);
     return store.onSnapshot(() -> scan.read(state));
   }
 

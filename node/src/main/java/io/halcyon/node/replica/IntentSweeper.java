@@ -1,6 +1,7 @@
 package io.halcyon.node.replica;
 
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.participant.IntentHolder;
 import io.halcyon.txn.participant.IntentIndex;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /// coordinator is silent, and resolves the intents once the outcome is known. The push moves no
 /// timestamp, so a live transaction does not notice it.
 ///
-/// Stateless; {@link #sweep} blocks.
+/// Thread-safe; {@link #sweep} blocks.
 public final class IntentSweeper {
   private static final Logger log = LoggerFactory.getLogger(IntentSweeper.class);
 
@@ -44,28 +45,34 @@ public final class IntentSweeper {
     Response send(Key key, Request request);
   }
 
-  private IntentSweeper() {}
+  private final ShardId shard;
+  private final LeaderModes modes;
 
-  /// Returns whether a replica leads and has intents of a silent coordinator; cheap.
-  public static boolean isNeeded(Replica replica, long nowNanos) {
-    return !silent(replica, nowNanos).isEmpty();
+  IntentSweeper(ShardId shard, LeaderModes modes) {
+    this.shard = shard;
+    this.modes = modes;
   }
 
-  private static List<IntentHolder> silent(Replica replica, long nowNanos) {
+  /// Returns whether the replica leads and has intents of a silent coordinator; cheap.
+  public boolean isNeeded(long nowNanos) {
+    return !silent(nowNanos).isEmpty();
+  }
+
+  private List<IntentHolder> silent(long nowNanos) {
     return Lists.filter(
-        replica.intentHolders(),
+        modes.current().intentHolders(),
         holder -> nowNanos / 1_000_000 - holder.heartbeatMillis() >= SILENCE.toMillis());
   }
 
   /// Resolves the intents of silent coordinators whose transactions have ended. Failures are left
   /// to the next call.
-  public static void sweep(Replica replica, Leaders leaders, long nowNanos) {
+  public void sweep(Leaders leaders, long nowNanos) {
     try {
 
-      for (IntentHolder holder : silent(replica, nowNanos)) {
+      for (IntentHolder holder : silent(nowNanos)) {
         TxnOutcome outcome = outcome(leaders, holder.txn());
         if (outcome != null) {
-          resolve(replica, leaders, holder, outcome);
+          resolve(leaders, holder, outcome);
         }
       }
 
@@ -93,9 +100,8 @@ public final class IntentSweeper {
 
   /// Resolves a transaction's intents. One request suffices for a bulk transaction: the participant
   /// resolves the rest in pages.
-  private static void resolve(
-      Replica replica, Leaders leaders, IntentHolder holder, TxnOutcome outcome) {
-    IntentIndex index = replica.intentIndex();
+  private void resolve(Leaders leaders, IntentHolder holder, TxnOutcome outcome) {
+    IntentIndex index = modes.current().intentIndex();
     List<Key> keys = index == null ? List.of() : index.keysToResolve(holder.txn().id());
     int from = 0;
     int bytes = 0;
@@ -112,7 +118,7 @@ public final class IntentSweeper {
     }
     if (!keys.isEmpty()) {
       log.atInfo()
-          .addKeyValue("shard", replica.shard())
+          .addKeyValue("shard", shard)
           .addKeyValue("txn", holder.txn().id())
           .addKeyValue("intents", holder.intents())
           .log("resolving abandoned intents");

@@ -3,12 +3,12 @@ package io.halcyon.node.replica;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.CallResult;
-import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.rpc.Failures;
 import io.halcyon.txn.bound.LogBound;
 import io.halcyon.txn.movement.MoveSession;
@@ -25,15 +25,17 @@ public final class InternalWrites {
   private static final int COMMAND_BYTES = 64;
   private static final int TIMEOUT_MILLIS = 10_000;
 
-  private final Replica replica;
-  private final ReplicaContext context;
+  private final HlcClock clock;
+  private final ShardExecutor executor;
+  private final WriteQueue writeQueue;
   private final Object renewalLock = new Object();
   // Guarded by renewalLock.
   private @Nullable CompletableFuture<Boolean> renewal;
 
-  InternalWrites(Replica replica, ReplicaContext context) {
-    this.replica = replica;
-    this.context = context;
+  InternalWrites(HlcClock clock, ShardExecutor executor, WriteQueue writeQueue) {
+    this.clock = clock;
+    this.executor = executor;
+    this.writeQueue = writeQueue;
   }
 
   /// Commits a no-op entry, which proves that this replica was the leader meanwhile.
@@ -48,11 +50,6 @@ public final class InternalWrites {
     return submitCommand(new Command.Meta(name, value));
   }
 
-  /// Installs the shard's ownership of its part of a ring (rule R1).
-  public CompletableFuture<Boolean> putOwnership(RingRecord ring) {
-    return changeOwnership((tokenOwnership, entry) -> tokenOwnership.writeOwnership(ring, entry));
-  }
-
   /// Writes or removes records of moving tokens.
   ///
   /// @param session the session in which they are imported; null to remove the leftovers of moved
@@ -63,25 +60,9 @@ public final class InternalWrites {
     return submitCommand(new Command.Records(session, tokens, effects, false), effects.length);
   }
 
-  /// See {@link Purge#remove}.
+  /// Removes records that a split has left behind, unless some of their tokens have returned.
   CompletableFuture<Boolean> purge(TokenSet tokens, byte[] effects) {
     return submitCommand(new Command.Records(null, tokens, effects, true), effects.length);
-  }
-
-  /// Changes the shard's ownership or its import session.
-  ///
-  /// @return whether the change was allowed and committed
-  CompletableFuture<Boolean> changeOwnership(OwnershipChange change) {
-    return submitCommand(new Command.ChangeOwnership(change, false));
-  }
-
-  /// Like {@link #changeOwnership}, but in an entry at which all of the shard's locks are saved in
-  /// the store.
-  CompletableFuture<Boolean> changeOwnershipWithSavedLocks(OwnershipChange change) {
-    return replica
-        .proposer()
-        .handovers()
-        .whileSuspended(() -> submitCommand(new Command.ChangeOwnership(change, true)));
   }
 
   /// Deletes versions whose TTL has passed. Must be called on the leader.
@@ -146,6 +127,18 @@ public final class InternalWrites {
 
   private CompletableFuture<Boolean> submitCommand(Command command, int bytes) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
+    submit(newWrite(command, bytes, done));
+    return done;
+  }
+
+  /// Returns an internal write for the caller to queue.
+  ///
+  /// @param done completes with whether the write was committed
+  PendingWrite newWrite(Command command, CompletableFuture<Boolean> done) {
+    return newWrite(command, COMMAND_BYTES, done);
+  }
+
+  private PendingWrite newWrite(Command command, int bytes, CompletableFuture<Boolean> done) {
     Reply reply =
         new Reply() {
           @Override
@@ -158,8 +151,7 @@ public final class InternalWrites {
             done.complete(false);
           }
         };
-    submit(new PendingWrite(command, bytes, reply, deadline(TIMEOUT_MILLIS)));
-    return done;
+    return new PendingWrite(command, bytes, reply, deadline(TIMEOUT_MILLIS));
   }
 
   /// Advances the deduplication horizon on every replica, so that the outcomes of older requests
@@ -169,11 +161,11 @@ public final class InternalWrites {
   }
 
   private void submit(PendingWrite write) {
-    replica.submit(write);
-    replica.proposer().schedule();
+    writeQueue.submit(write);
+    executor.schedule();
   }
 
   private long deadline(int millis) {
-    return context.nowNanos() + millis * 1_000_000L;
+    return clock.physical().monotonicNanos() + millis * 1_000_000L;
   }
 }

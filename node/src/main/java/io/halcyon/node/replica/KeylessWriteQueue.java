@@ -9,13 +9,13 @@ import java.util.Deque;
 ///
 /// Owned by the shard's executor.
 final class KeylessWriteQueue {
-  private final TokenOwnership tokenOwnership;
+  private final RecordsCheck recordsCheck;
   private final int entryBytesMax;
   private final Deque<PendingWrite> waiting = new ArrayDeque<>();
   private boolean filledLast;
 
-  KeylessWriteQueue(TokenOwnership tokenOwnership, int entryBytesMax) {
-    this.tokenOwnership = tokenOwnership;
+  KeylessWriteQueue(RecordsCheck recordsCheck, int entryBytesMax) {
+    this.recordsCheck = recordsCheck;
     this.entryBytesMax = entryBytesMax;
   }
 
@@ -39,9 +39,7 @@ final class KeylessWriteQueue {
       PendingWrite write = waiting.remove();
       // Checked only now, because ownership changes overtake the writes in this queue.
       Failure refused =
-          write.command() instanceof Command.Records records
-              ? tokenOwnership.checkRecords(records)
-              : null;
+          write.command() instanceof Command.Records records ? recordsCheck.check(records) : null;
       if (refused == null) {
         write.setResult(0, Evaluator.keyless((Command.Keyless) write.command(), writer));
         entry.add(write);

@@ -1,6 +1,8 @@
 package io.halcyon.node.replica;
 
 import com.google.protobuf.ByteString;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.raftstorage.engine.ShardStore;
@@ -18,7 +20,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,23 +40,17 @@ final class LockHandoverDriver {
 
   private static final long RETRY_NANOS = 10_000_000;
 
-  /// The proposer's operations that a handover uses.
-  interface ProposerCallbacks {
-    /// Stops the participant and returns its locks; an empty table if there is no participant.
-    LockTable end();
-
-    void begin(LeaderState leader, LockTable locks);
-
-    /// Called when all locks are saved and no entry is in flight.
-    void onSuspended(LeaderState leader);
-
-    void propose(LeaderState leader, InFlightEntry entry, Consumer<EntryWriter> effects);
-  }
-
-  private final Replica replica;
-  private final ReplicaContext context;
+  private final ReplicaRole role;
+  private final ReplicaData data;
+  private final LogHandle logHandle;
+  private final HlcClock clock;
+  private final IntSupplier clusterVersion;
+  private final ShardExecutor executor;
+  private final EntryProposer entries;
+  private final LeaderModes modes;
   private final EvaluationExecutors executors;
-  private final ProposerCallbacks callbacks;
+  // The changes that are evaluated while all locks are saved.
+  private final OwnershipChanges suspendedChanges;
   private final AtomicInteger suspensions = new AtomicInteger();
   private final Queue<CompletableFuture<Void>> awaitingSave = new ConcurrentLinkedQueue<>();
   private volatile boolean hasSavedLocks;
@@ -63,14 +59,26 @@ final class LockHandoverDriver {
   private @Nullable InFlightEntry proposed;
 
   LockHandoverDriver(
-      Replica replica,
-      ReplicaContext context,
+      ReplicaRole role,
+      ReplicaData data,
+      LogHandle logHandle,
+      HlcClock clock,
+      IntSupplier clusterVersion,
+      ShardExecutor executor,
+      EntryProposer entries,
+      LeaderModes modes,
       EvaluationExecutors executors,
-      ProposerCallbacks callbacks) {
-    this.replica = replica;
-    this.context = context;
+      OwnershipChanges suspendedChanges) {
+    this.role = role;
+    this.data = data;
+    this.logHandle = logHandle;
+    this.clock = clock;
+    this.clusterVersion = clusterVersion;
+    this.executor = executor;
+    this.entries = entries;
+    this.modes = modes;
     this.executors = executors;
-    this.callbacks = callbacks;
+    this.suspendedChanges = suspendedChanges;
   }
 
   private static byte[] pageName(int page) {
@@ -80,28 +88,40 @@ final class LockHandoverDriver {
   /// Returns whether the cluster version allows saving locks. An older release would neither
   /// respect nor remove them. Callable from any thread.
   boolean isEnabled() {
-    return !replica.isSystem()
-        && ClusterVersions.of(replica.cluster()) >= ClusterVersions.FAULT_ISOLATION;
+    return !role.isSystem() && clusterVersion.getAsInt() >= ClusterVersions.FAULT_ISOLATION;
   }
 
   /// Saves the locks, then transfers leadership. Resumes serving if that fails. Callable from any
   /// thread.
   CompletableFuture<Void> transfer(NodeId target) {
-    ReplicatedLog log = replica.log();
-    if (!isEnabled() || replica.leader() == null) {
+    ReplicatedLog log = logHandle.get();
+    if (!isEnabled() || role.leader() == null) {
       return log.transferLeadership(target);
     }
     return whileSuspended(() -> log.transferLeadership(target));
   }
 
+  /// Commits an ownership change in an entry at which all of the shard's locks are saved in the
+  /// store. Callable from any thread.
+  ///
+  /// @return whether the change was allowed and committed
+  CompletableFuture<Boolean> changeOwnershipWithSavedLocks(OwnershipChange change) {
+    return whileSuspended(() -> suspendedChanges.submit(change));
+  }
+
+  /// Fails the ownership changes that wait for the locks to be saved.
+  void failAll(Failure failure) {
+    suspendedChanges.failAll(failure);
+  }
+
   /// Saves the locks, runs `action`, and resumes serving when it has completed. Callable from any
   /// thread.
-  <T> CompletableFuture<T> whileSuspended(Supplier<CompletableFuture<T>> action) {
+  private <T> CompletableFuture<T> whileSuspended(Supplier<CompletableFuture<T>> action) {
     return suspend()
         .thenComposeAsync(_ -> action.get(), executors.pool())
         .whenComplete((_, _) -> {
           suspensions.decrementAndGet();
-          replica.proposer().schedule();
+          executor.schedule();
         });
   }
 
@@ -112,7 +132,7 @@ final class LockHandoverDriver {
     var saved = new CompletableFuture<Void>();
     suspensions.incrementAndGet();
     awaitingSave.add(saved);
-    replica.proposer().schedule();
+    executor.schedule();
     return saved;
   }
 
@@ -142,17 +162,18 @@ final class LockHandoverDriver {
 
   /// Returns whether {@link #step} must run before any evaluation.
   boolean isPending() {
-    ParticipantHost host = replica.proposer().participantHost();
     return running != null
         || hasSavedLocks
         || suspensions.get() > 0
-        || (host == null ? isDeposed() : !host.isCurrent(term));
+        || (modes.current() instanceof ParticipantMode participant
+            ? !participant.isCurrent(term)
+            : isDeposed());
   }
 
   /// Returns whether a successor may have taken the saved locks (rule H4). Call this after checking
   /// for pages: the successor's first entry is applied before it removes them.
   private boolean isDeposed() {
-    return term != null && replica.store().appliedTerm() > term.term && isEnabled();
+    return term != null && data.store().appliedTerm() > term.term && isEnabled();
   }
 
   /// Executes one step, and returns whether to continue. The term's first entry must be applied,
@@ -162,8 +183,8 @@ final class LockHandoverDriver {
     if (handover == null) {
       handover =
           new LockHandover(
-              callbacks.end(),
-              page -> replica.store().meta(pageName(page)),
+              modes.beginHandover(),
+              page -> data.store().meta(pageName(page)),
               Randomness::identity,
               PAGE_BYTES);
       running = handover;
@@ -171,18 +192,18 @@ final class LockHandoverDriver {
     InFlightEntry last = proposed;
     proposed = null;
     if (last != null && !(last.outcome instanceof ReplicatedLog.Outcome.Applied)) {
-      executors.scheduler().schedule(replica.proposer()::schedule, RETRY_NANOS);
+      executors.scheduler().schedule(executor::schedule, RETRY_NANOS);
       return false;
     }
     if (last != null) {
       handover.applied();
     }
-    switch (handover.next(suspensions.get() > 0, key -> replica.owns(key.bytes()), millis())) {
+    switch (handover.next(suspensions.get() > 0, key -> data.owns(key.bytes()), millis())) {
       case LockHandover.Write write -> propose(leader, write);
       case LockHandover.Continue _ -> {}
       case LockHandover.Suspended _ -> {
         reportSaved();
-        callbacks.onSuspended(leader);
+        var _ = suspendedChanges.proposeNext(leader);
         return false;
       }
       case LockHandover.Serve(LockTable locks) -> {
@@ -190,28 +211,25 @@ final class LockHandoverDriver {
           return false;
         }
         running = null;
-        callbacks.begin(leader, locks);
+        modes.endHandover(leader, locks);
       }
     }
     return true;
   }
 
   private void propose(LeaderState leader, LockHandover.Write write) {
-    var entry = new InFlightEntry(context.lease().session(), context.clock().peek());
+    InFlightEntry entry = entries.beginEntry(leader);
     proposed = entry;
-    callbacks.propose(
-        leader,
-        entry,
-        writer -> {
-          switch (write) {
-            case LockHandover.Save save -> writer.meta(pageName(save.page()), save.locks().bytes());
-            case LockHandover.Remove(int pages) -> {
-              for (int page = 0; page < pages; page++) {
-                writer.meta(pageName(page), new byte[0]);
-              }
-            }
-          }
-        });
+    EntryWriter writer = entries.beginEffects(leader);
+    switch (write) {
+      case LockHandover.Save save -> writer.meta(pageName(save.page()), save.locks().bytes());
+      case LockHandover.Remove(int pages) -> {
+        for (int page = 0; page < pages; page++) {
+          writer.meta(pageName(page), new byte[0]);
+        }
+      }
+    }
+    entries.propose(leader, entry, modes.current());
   }
 
   private void reportSaved() {
@@ -225,12 +243,13 @@ final class LockHandoverDriver {
   /// being evaluated; empty if there are none. Locks that do not fit are lost, those of the largest
   /// owners first.
   ByteString exportLocks(Ownership next) {
-    ParticipantHost host = replica.proposer().participantHost();
-    if (host == null || !isEnabled()) {
+    if (!(modes.current() instanceof ParticipantMode participant) || !isEnabled()) {
       return ByteString.EMPTY;
     }
     Iterator<SavedLock> locks =
-        host.locks().save(key -> replica.owns(key.bytes()) && !next.owns(key.bytes()), millis());
+        participant
+            .locks()
+            .save(key -> data.owns(key.bytes()) && !next.owns(key.bytes()), millis());
     return locks.hasNext()
         ? ByteString.copyFrom(LockPages.encode(locks, MOVING_BYTES_MAX))
         : ByteString.EMPTY;
@@ -245,6 +264,6 @@ final class LockHandoverDriver {
   }
 
   private long millis() {
-    return context.nowNanos() / 1_000_000;
+    return clock.physical().monotonicNanos() / 1_000_000;
   }
 }

@@ -10,5 +10,5 @@ interface OwnershipChange {
   /// Writes the change into a dedicated entry.
   ///
   /// @return why the change is rejected, or null; a rejected change is not proposed
-  @Nullable Failure write(TokenOwnership tokenOwnership, EntryWriter entry);
+  @Nullable Failure write(EntryWriter entry);
 }

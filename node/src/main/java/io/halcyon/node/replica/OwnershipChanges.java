@@ -2,65 +2,84 @@ package io.halcyon.node.replica;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.raftstorage.entry.EntryWriter;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Queues a shard's ownership changes, and evaluates each in isolation. Everything that was
 /// evaluated under the old ownership is applied first, and nothing else is evaluated until the
 /// change is applied.
 ///
-/// Owned by the shard's executor, except for {@link #add}.
+/// Owned by the shard's executor, except for {@link #submit}.
 final class OwnershipChanges {
-  private final Replica replica;
-  private final ReplicaContext context;
+  private final ReplicaRole role;
+  private final ShardExecutor executor;
+  private final InternalWrites internalWrites;
   private final WritePreconditions preconditions;
+  private final EntryProposer entries;
+  private final LeaderModes modes;
+
   private final ConcurrentLinkedQueue<PendingWrite> queue = new ConcurrentLinkedQueue<>();
   private @Nullable InFlightEntry proposed;
 
-  OwnershipChanges(Replica replica, ReplicaContext context, WritePreconditions preconditions) {
-    this.replica = replica;
-    this.context = context;
+  OwnershipChanges(
+      ReplicaRole role,
+      ShardExecutor executor,
+      InternalWrites internalWrites,
+      WritePreconditions preconditions,
+      EntryProposer entries,
+      LeaderModes modes) {
+    this.role = role;
+    this.executor = executor;
+    this.internalWrites = internalWrites;
     this.preconditions = preconditions;
+    this.entries = entries;
+    this.modes = modes;
   }
 
-  /// Queues a change. The caller then schedules a run. Callable from any thread.
-  void add(PendingWrite write) {
-    queue.add(write);
+  /// Queues a change of the shard's ownership or its import session. Callable from any thread.
+  ///
+  /// @return whether the change was allowed and committed
+  CompletableFuture<Boolean> submit(OwnershipChange change) {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    PendingWrite write = internalWrites.newWrite(new Command.ChangeOwnership(change), done);
+    if (role.problem() == null) {
+      queue.add(write);
+    } else {
+      write.fail(role.notLeader());
+    }
+    executor.schedule();
+    return done;
   }
 
   /// Proposes the next queued change, if no entry is in flight.
   ///
   /// @return whether all other evaluation must wait; the completion of an entry in flight triggers
   ///   the next call
-  boolean proposeNext(
-      LeaderState leader, EntryWriter writer, BiConsumer<LeaderState, InFlightEntry> propose) {
+  boolean proposeNext(LeaderState leader) {
     InFlightEntry before = proposed;
     if (before != null && before.outcome == null && leader.inFlightCount() > 0) {
       return true;
     }
     proposed = null;
     PendingWrite write;
-    while ((write = queue.peek()) != null && replica.bound().isReady()) {
+    while ((write = queue.peek()) != null && role.isBoundReady()) {
       if (leader.inFlightCount() > 0) {
         return true;
       }
       queue.remove();
-      writer.begin(leader.term);
+      EntryWriter writer = entries.beginEffects(leader);
       Failure refused = preconditions.checkQueued(write, leader.term);
       if (refused == null) {
-        refused =
-            ((Command.ChangeOwnership) write.command())
-                .change()
-                .write(replica.tokenOwnership(), writer);
+        refused = ((Command.ChangeOwnership) write.command()).change().write(writer);
       }
       if (refused == null) {
-        InFlightEntry entry = new InFlightEntry(context.lease().session(), context.clock().peek());
+        InFlightEntry entry = entries.newEntry();
         write.setResult(0, Evaluator.NOTHING);
         entry.add(write);
         proposed = entry;
         leader.begin(entry);
-        propose.accept(leader, entry);
+        entries.propose(leader, entry, modes.current());
         return true;
       }
       write.fail(refused);

@@ -1,15 +1,14 @@
 package io.halcyon.node.replica;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.RequestId;
-import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.memory.MemoryReservation;
-import io.halcyon.core.runtime.Lists;
+import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.raftstorage.engine.rocks.ReadScope;
 import io.halcyon.raftstorage.entry.EntryWriter;
-import io.halcyon.raftstorage.transaction.ChangeWriter;
 import io.halcyon.raftstorage.transaction.StoredShardState;
-import io.halcyon.rpc.trace.TraceSpan;
+import io.halcyon.txn.bound.LogBound;
 import io.halcyon.txn.cache.TimestampCache;
 import io.halcyon.txn.lock.LockTable;
 import io.halcyon.txn.participant.Effect;
@@ -20,7 +19,6 @@ import io.halcyon.txn.participant.ParticipantConfig;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.StepTime;
 import io.halcyon.txn.participant.TermBound;
-import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Span;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -32,6 +30,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the participant state machine (`io.halcyon.txn.participant`) at a shard's leader: feeds it
@@ -43,11 +42,20 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owned by the shard's executor, unless a member states otherwise.
 final class ParticipantHost {
+  /// The services of the replica that the participant's effects and ticks need.
+  interface Environment {
+    /// Runs a read on a thread that may wait for the disk, and then starts a run.
+    void readInBackground(Runnable read);
+
+    /// Starts an entry that advances the bound (C1). It completes like any other entry.
+    void renewBound();
+
+    /// Returns the creation time from which request outcomes must be retained.
+    long protectedRequestsFrom();
+  }
+
   private static final int CACHE_SLOTS = 1 << 16;
   private static final int CACHE_RANGES = 256;
-  private static final int LARGE_CHANGES = 512;
-  private static final long FORGET_DELAY_NANOS = 200_000_000L;
-  private static final long RESOLVE_DELAY_NANOS = 5_000_000L;
   private static final long IDLE_NANOS = 10_000_000_000L;
   private static final long IDLE_TICK_MILLIS = 1_000;
 
@@ -55,30 +63,27 @@ final class ParticipantHost {
   /// to advance its closed timestamp.
   static final long CLOSING_LAG_MAX = 2 * ClosedTimestampPolicy.PROMPT_LAG;
 
-  private final Replica replica;
-  private final ReplicaContext context;
-  private final MemoryReservation lockMemory;
+  private final ReplicaRole role;
+  private final ReplicaData data;
+  private final HlcClock clock;
+  private final FloorKeeper floor;
   private final LeaderState leader;
   private final ReplicaConfig config;
   private final ParticipantConfig participantConfig;
-  private final ChangeWriter changes = new ChangeWriter(StoredKey::token);
   private final Participant participant;
   private final LockTable locks;
+  private final LockMemoryLimiter lockMemory;
+  private final MemoryReservation lockReservation;
   private final ParticipantResponder responder;
+  private final ProposalQueue proposals;
+  private final Environment environment;
+  private final Consumer<ParticipantCall.Write> retry = this::retry;
   private final Ownership ownership;
   private final Map<Long, ParticipantCall> calls = new HashMap<>();
   private final StoredShardState state;
   private final Set<Long> inFlight = new HashSet<>();
   // Filled by the read pool.
   private final Queue<Input.ReadDone> readsDone = new ConcurrentLinkedQueue<>();
-  private final Deque<Effect.Propose> ready = new ArrayDeque<>();
-  // Proposals that no caller waits for. They share an entry with other proposals, or are proposed
-  // after a delay.
-  private final Deque<Effect.Propose> deferrable = new ArrayDeque<>();
-  // Large proposals. An entry takes only one, so that small proposals do not queue behind them all.
-  private final Deque<Effect.Propose> large = new ArrayDeque<>();
-  private final KeylessWriteQueue keylessWrites;
-  private final StagedLoads loads;
   private final Deque<Input> pendingInputs = new ArrayDeque<>();
   private final IntentIndex intents;
   // The entry whose completion is being processed. Calls that get their response meanwhile have
@@ -88,59 +93,56 @@ final class ParticipantHost {
   private int proposalsInLog;
   private long lastUsedNanos;
   private long closedTimestamp;
-  private long deferrableDeadlineNanos;
   // Read by any thread.
   private volatile long closedForWatches;
   private volatile boolean locked;
 
-  /// Creates a host. No entry may be in flight.
-  ///
-  /// The timestamp cache's low-water mark is taken after the leader has announced the participant
-  /// to readers. A plain-mode read that missed the announcement took its timestamp earlier.
-  static ParticipantHost begin(
-      Replica replica,
-      ReplicaContext context,
+  /// Creates a host. No entry may be in flight, and the leader must have announced the participant
+  /// to readers: the timestamp cache's low-water mark is taken here, so a plain-mode read that
+  /// missed the announcement took its timestamp earlier.
+  ParticipantHost(
+      ReplicaRole role,
+      ReplicaData data,
+      LogBound bound,
+      HlcClock clock,
+      FloorKeeper floor,
       ReplicaConfig config,
+      LockMemoryLimiter lockMemory,
+      ParticipantResponder responder,
+      ProposalQueue proposals,
+      Environment environment,
       LeaderState leader,
       LockTable locks) {
-    leader.setParticipantActive(true);
-    return new ParticipantHost(replica, context, config, leader, locks);
-  }
-
-  private ParticipantHost(
-      Replica replica,
-      ReplicaContext context,
-      ReplicaConfig config,
-      LeaderState leader,
-      LockTable locks) {
-    this.locks = locks;
-    this.replica = replica;
-    this.context = context;
-    this.lockMemory = context.lockMemory().newReservation();
+    this.role = role;
+    this.data = data;
+    this.clock = clock;
+    this.floor = floor;
     this.config = config;
+    this.lockMemory = lockMemory;
+    this.lockReservation = lockMemory.newReservation();
+    this.responder = responder;
+    this.proposals = proposals;
+    this.environment = environment;
     this.leader = leader;
-    this.ownership = replica.ownership();
-
-    this.keylessWrites = new KeylessWriteQueue(replica.tokenOwnership(), config.entryBytesMax());
-    this.loads = new StagedLoads(replica);
+    this.locks = locks;
+    this.ownership = data.ownership();
     this.participantConfig = participantConfig(config);
     // Acknowledged writes also took their timestamps from this clock.
-    long startTimestamp = context.clock().now();
-    TermBound bound = TermBound.of(replica.bound(), leader.term);
-    long lowWater = Math.max(startTimestamp, replica.store().closedTs());
-    this.state = replica.shardState();
+    long startTimestamp = clock.now();
+    TermBound termBound = TermBound.of(bound, leader.term);
+    long lowWater = Math.max(startTimestamp, data.store().closedTs());
+    this.state = data.shardState();
     this.participant =
         new Participant(
             participantConfig,
-            new RaisedBound(bound, lowWater),
+            new RaisedBound(termBound, lowWater),
             state,
             new TimestampCache(CACHE_SLOTS, CACHE_RANGES, lowWater),
             new RowPatcher(),
             new OwnedRows(ownership),
             locks);
-    this.responder = new ParticipantResponder(replica, context, this::retry);
     this.intents = participant.intents();
-    lastUsedNanos = context.nowNanos();
+    lastUsedNanos = clock.physical().monotonicNanos();
   }
 
   private static ParticipantConfig participantConfig(ReplicaConfig config) {
@@ -184,14 +186,14 @@ final class ParticipantHost {
       ParticipantResponder.fail(
           call,
           new Failure.Overloaded(
-              "shard " + replica.shard() + " has too many calls waiting", Duration.ofMillis(20)));
+              "shard " + role.shard() + " has too many calls waiting", Duration.ofMillis(20)));
       return;
     }
     switch (call) {
       case ParticipantCall.Remote remote -> {
-        lastUsedNanos = context.nowNanos();
+        lastUsedNanos = clock.physical().monotonicNanos();
 
-        Failure full = context.lockMemory().check(remote.request());
+        Failure full = lockMemory.check(remote.request());
         if (full == null) {
           submit(call, remote.request(), Long.MAX_VALUE);
         } else {
@@ -213,21 +215,21 @@ final class ParticipantHost {
     Command command = write.write().command();
     return command.isClientRequest()
         ? command.id()
-        : new RequestId(-leader.term, context.clock().now(), context.clock().physical().millis());
+        : new RequestId(-leader.term, clock.now(), clock.physical().millis());
   }
 
   private void submit(ParticipantCall call, Request request, long untilMillis) {
     lastCall++;
     calls.put(lastCall, call);
-    if (loads.register(lastCall, call)) {
-      lastUsedNanos = context.nowNanos();
+    if (proposals.registerLoad(lastCall, call)) {
+      lastUsedNanos = clock.physical().monotonicNanos();
     }
     step(new Input.RequestReceived(lastCall, request, untilMillis));
   }
 
   /// Queues a write whose command is keyless.
   void submitKeyless(PendingWrite write) {
-    keylessWrites.add(write);
+    proposals.addKeyless(write);
   }
 
   /// Retries a write whose attempt was aborted by another transaction.
@@ -273,7 +275,7 @@ final class ParticipantHost {
   }
 
   void tick() {
-    participant.protectRequestsFrom(replica.protectedRequestsFrom());
+    participant.protectRequestsFrom(environment.protectedRequestsFrom());
     step(new Input.Tick());
   }
 
@@ -285,14 +287,14 @@ final class ParticipantHost {
       return;
     }
     while (!pendingInputs.isEmpty()) {
-      long millis = context.nowNanos() / 1_000_000;
-      StepTime now = new StepTime(context.clock().now(), millis);
+      long millis = clock.physical().monotonicNanos() / 1_000_000;
+      StepTime now = new StepTime(clock.now(), millis);
       List<Effect> effects =
           ReadScope.cacheOnly(() -> participant.step(pendingInputs.element(), now));
       effects.forEach(this::perform);
       pendingInputs.remove();
     }
-    lockMemory.forceResize(participant.lockBytes() + intents.bytes());
+    lockReservation.forceResize(participant.lockBytes() + intents.bytes());
     locked = participant.lockBytes() > 0;
   }
 
@@ -305,41 +307,25 @@ final class ParticipantHost {
     switch (effect) {
       case Effect.Propose propose -> propose(propose);
       case Effect.Reply reply -> {
-        loads.unregister(reply.call());
+        proposals.unregisterLoad(reply.call());
         ParticipantCall call = calls.remove(reply.call());
         if (call != null) {
-          trace(call.span(), reply);
-          responder.respond(call, reply.response(), reply.shown(), reply.lockWaitMillis());
+          responder.respond(call, reply, completing, retry);
         }
       }
       case Effect.Read(var read) ->
-          replica
-              .proposer()
-              .readPool()
-              .execute(() -> {
-                state.run(read);
-                readsDone.add(new Input.ReadDone(read));
-                replica.flush();
-              });
-      case Effect.Drop drop -> fail(drop.call(), replica.notLeader());
+          environment.readInBackground(() -> {
+            state.run(read);
+            readsDone.add(new Input.ReadDone(read));
+          });
+      case Effect.Drop drop -> fail(drop.call(), role.notLeader());
       case Effect.Refuse refuse -> fail(refuse.call(), refuse.failure());
-      case Effect.RenewBound _ -> {
-        replica.metrics().boundRenewal();
-        // The entry completes like any other, and advances the bound.
-        var _ = replica.internalWrites().renewBound();
-      }
-    }
-  }
-
-  private void trace(TraceSpan span, Effect.Reply reply) {
-    span.set("halcyon.lock_wait_millis", reply.lockWaitMillis());
-    if (completing != null) {
-      replica.replicationSpans().record(span, completing);
+      case Effect.RenewBound _ -> environment.renewBound();
     }
   }
 
   private void fail(long call, Failure failure) {
-    loads.unregister(call);
+    proposals.unregisterLoad(call);
     ParticipantCall waiting = calls.remove(call);
     if (waiting != null) {
       ParticipantResponder.fail(waiting, failure);
@@ -347,115 +333,47 @@ final class ParticipantHost {
   }
 
   private void propose(Effect.Propose propose) {
-    if (!context.clock().merge(propose.latest())) {
+    if (!clock.merge(propose.latest())) {
       pendingInputs.add(new Input.ProposalCompleted(propose.proposal(), false));
       return;
     }
     inFlight.add(propose.proposal());
-    if (loads.tryStage(propose)) {
-      return;
-    }
-    if (propose.changes().size() >= LARGE_CHANGES) {
-      large.add(propose);
-      return;
-    }
-    long delayNanos = maxDelayNanos(propose.changes());
-    if (delayNanos == 0) {
-      ready.add(propose);
-      return;
-    }
-    long until = context.nowNanos() + delayNanos;
-    deferrableDeadlineNanos =
-        deferrable.isEmpty() ? until : Math.min(deferrableDeadlineNanos, until);
-    deferrable.add(propose);
+    proposals.add(propose);
   }
 
-  /// Returns how long changes may wait to share an entry with others. Only cleanup waits, because
-  /// its transaction has already had its response.
-  private static long maxDelayNanos(List<Change> changes) {
-    long delayNanos = FORGET_DELAY_NANOS;
-    for (Change change : changes) {
-      long changeDelayNanos =
-          switch (change) {
-            case Change.RemoveRecord _ -> FORGET_DELAY_NANOS;
-            case Change.RemoveIntent _, Change.RememberResolved _, Change.PutVersion _ ->
-                RESOLVE_DELAY_NANOS;
-            case Change.PutIntent _,
-                Change.PutRecord _,
-                Change.RememberRequest _,
-                Change.ForgetBefore _,
-                Change.Load _ ->
-                0;
-          };
-      delayNanos = Math.min(delayNanos, changeDelayNanos);
-    }
-    return delayNanos;
-  }
-
+  /// Returns whether there is something to propose now.
   boolean hasProposals() {
-    return readyCount() > 0
-        || !keylessWrites.isEmpty()
-        || (!deferrable.isEmpty() && isDeferrableDue());
-  }
-
-  private boolean isDeferrableDue() {
-    return context.nowNanos() - deferrableDeadlineNanos >= 0 || participant.awaitsProposal();
+    return proposals.readyCount() > 0
+        || proposals.hasKeyless()
+        || (proposals.hasDeferrable()
+            && (proposals.deferrableNanosLeft() <= 0 || participant.awaitsProposal()));
   }
 
   /// Returns the number of proposals that a caller waits for.
   int readyCount() {
-    return ready.size() + large.size() + loads.readyCount();
+    return proposals.readyCount();
   }
 
   /// Returns whether the next entry is large enough without waiting for more.
   boolean hasLargeProposal() {
-    return !large.isEmpty() || loads.readyCount() > 0;
+    return proposals.hasLargeProposal();
   }
 
-  /// Moves ready proposals into an entry until it is full.
+  /// Moves proposals into a new entry until it is full.
   void fillEntry(EntryWriter writer, InFlightEntry entry) {
-    long latest = 0;
-    Effect.Propose load = loads.begin(writer, large::add);
-    if (load != null) {
-      entry.awaitedCount++;
-      latest = write(load, writer, entry);
+    try {
+      proposals.fillEntry(writer, entry);
+    } finally {
+      proposalsInLog += entry.proposals.size();
     }
-    keylessWrites.fill(writer, entry, readyCount() > 0 || !deferrable.isEmpty());
-    if (!large.isEmpty()
-        && !Lists.any(ready, propose -> propose.changes().size() >= LARGE_CHANGES)) {
-      ready.add(large.remove());
-    }
-    while (!(ready.isEmpty() && deferrable.isEmpty())
-        && (writer.count() == 0 || writer.bytes() < config.entryBytesMax())) {
-      boolean awaited = !ready.isEmpty();
-      Effect.Propose propose = awaited ? ready.remove() : deferrable.remove();
-      entry.awaitedCount += awaited ? 1 : 0;
-      latest = Math.max(latest, write(propose, writer, entry));
-    }
-    if (!entry.proposals.isEmpty() && replica.store().forgottenBeforeMillis() == 0) {
-      // Without a deduplication horizon each replica drops outcomes by its own clock, and a long
-      // transaction could miss that its request has committed.
-      writer.forgetBefore(1);
-    }
-    if (latest > 0) {
-      context.floor().onTimestampAssigned(replica.shard(), latest);
-    }
-  }
-
-  /// Writes a proposal into the entry, and returns its greatest timestamp.
-  private long write(Effect.Propose propose, EntryWriter writer, InFlightEntry entry) {
-    changes.write(propose.changes(), writer);
-    entry.proposals.add(propose.proposal());
-    proposalsInLog++;
-    return propose.latest();
   }
 
   /// Advances the closed timestamp, at or below which nothing more is written, and returns it. It
   /// lags behind the clock, because closing pushes the transactions in progress.
   long advanceClosedTimestamp() {
-    boolean prompt = leader.closedTimestampPolicy.isPrompt(context.nowNanos());
+    boolean prompt = leader.closedTimestampPolicy.isPrompt(clock.physical().monotonicNanos());
     long lag = prompt ? ClosedTimestampPolicy.PROMPT_LAG : leader.closedTimestampPolicy.lag();
-    long wanted = Math.min(context.clock().tick() - lag, context.floor().floor());
+    long wanted = Math.min(clock.tick() - lag, floor.floor());
     long closable = participant.maxClosableTimestamp(wanted);
     if (closable > closedTimestamp) {
       participant.closeTimestamp(closable);
@@ -484,31 +402,27 @@ final class ParticipantHost {
     if (participant.hasWaiters()) {
       return participantConfig.tickMillis();
     }
-    long left = (deferrableDeadlineNanos - context.nowNanos()) / 1_000_000;
-    return deferrable.isEmpty() ? IDLE_TICK_MILLIS : Math.clamp(left, 1, IDLE_TICK_MILLIS);
+    return proposals.hasDeferrable()
+        ? Math.clamp(proposals.deferrableNanosLeft() / 1_000_000, 1, IDLE_TICK_MILLIS)
+        : IDLE_TICK_MILLIS;
   }
 
   LockTable locks() {
     return locks;
   }
 
-  /// Returns whether this host belongs to the leader's term.
-  boolean belongsTo(@Nullable LeaderState current) {
-    return current == leader;
-  }
-
   /// Returns whether this host belongs to the leader's term and the shard's current ownership.
   boolean isCurrent(@Nullable LeaderState current) {
-    return current == leader && ownership == replica.ownership();
+    return current == leader && ownership == data.ownership();
   }
 
   /// Returns whether the shard has no transactional state, and has had no transactional request for
   /// a while.
   boolean isIdle() {
-    return context.nowNanos() - lastUsedNanos > IDLE_NANOS
+    return clock.physical().monotonicNanos() - lastUsedNanos > IDLE_NANOS
         && calls.isEmpty()
         && inFlight.isEmpty()
-        && keylessWrites.isEmpty()
+        && !proposals.hasKeyless()
         && intents.isEmpty()
         && !participant.hasSequenceValues()
         && participant.lockHolders().isEmpty();
@@ -519,14 +433,11 @@ final class ParticipantHost {
   void stop(Failure failure) {
     List<ParticipantCall> left = List.copyOf(calls.values());
     calls.clear();
-    boolean withoutEffect = isCurrent(replica.leader()) && !awaitsLog();
+    boolean withoutEffect = isCurrent(role.leader()) && !awaitsLog();
     left.forEach(call ->
         ParticipantResponder.fail(call, withoutEffect ? failure : ambiguousIfWrite(call, failure)));
-    keylessWrites.failAll(failure);
-    ready.clear();
-    large.clear();
-    deferrable.clear();
-    lockMemory.releaseAll();
+    proposals.failAll(failure);
+    lockReservation.releaseAll();
   }
 
   private static Failure ambiguousIfWrite(ParticipantCall call, Failure failure) {

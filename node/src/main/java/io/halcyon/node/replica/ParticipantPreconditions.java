@@ -8,6 +8,7 @@ import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.Write;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The checks that a coordinator's request must pass before it reaches the participant. Stateless.
@@ -18,19 +19,22 @@ final class ParticipantPreconditions {
   ///
   /// @param epoch see {@link Ownership#checkRange}
   static @Nullable Failure check(
-      Replica replica, Ownership ownership, Request request, long epoch) {
-    if (replica.isSystem()) {
+      ReplicaRole role,
+      IntSupplier clusterVersion,
+      Ownership ownership,
+      Request request,
+      long epoch) {
+    if (role.isSystem()) {
       return new Failure.Invalid("the system shard takes no part in transactions");
     }
-    Failure leaseFailure = replica.preconditions().checkLease();
+    Failure leaseFailure = role.checkLease();
     if (leaseFailure != null) {
       return leaseFailure;
     }
-    if (replica.leader() == null) {
-      return replica.notLeader();
+    if (role.leader() == null) {
+      return role.notLeader();
     }
-    if (request.fencedByEpoch()
-        && ClusterVersions.of(replica.cluster()) >= ClusterVersions.SPLITS) {
+    if (request.fencedByEpoch() && clusterVersion.getAsInt() >= ClusterVersions.SPLITS) {
       Failure stale = ownership.checkRange(epoch);
       if (stale != null) {
         return stale;

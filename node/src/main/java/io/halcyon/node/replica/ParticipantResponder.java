@@ -2,12 +2,17 @@ package io.halcyon.node.replica;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.node.floor.FloorKeeper;
+import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.rpc.version.ClusterVersions;
+import io.halcyon.txn.participant.Effect;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txnwire.TxnCodec;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Delivers the participant's responses to their callers, once the floor has passed the timestamps
 /// that they expose (C2). A call that began under the liveness lease, as it does below cluster
@@ -16,20 +21,43 @@ import java.util.function.Consumer;
 /// Used by the shard's executor. A response that waits for the floor is sent by the thread that
 /// advances the floor.
 final class ParticipantResponder {
-  private final Replica replica;
-  private final ReplicaContext context;
-  private final Consumer<ParticipantCall.Write> retry;
+  private final FloorKeeper floor;
+  private final Lease lease;
+  private final IntSupplier clusterVersion;
+  private final ReplicationSpans replicationSpans;
+  private final WritePreconditions preconditions;
+  private final WriteResponder writeResponder;
 
-  /// @param retry retries a write whose attempt was aborted by another transaction
   ParticipantResponder(
-      Replica replica, ReplicaContext context, Consumer<ParticipantCall.Write> retry) {
-    this.replica = replica;
-    this.context = context;
-    this.retry = retry;
+      FloorKeeper floor,
+      Lease lease,
+      IntSupplier clusterVersion,
+      ReplicationSpans replicationSpans,
+      WritePreconditions preconditions,
+      WriteResponder writeResponder) {
+    this.floor = floor;
+    this.lease = lease;
+    this.clusterVersion = clusterVersion;
+    this.replicationSpans = replicationSpans;
+    this.preconditions = preconditions;
+    this.writeResponder = writeResponder;
   }
 
-  /// @param shown the greatest timestamp that the response depends on
-  void respond(ParticipantCall call, Response response, long shown, long lockWaitMillis) {
+  /// @param entry the entry that the call has waited for; null if there is none
+  /// @param retry retries a write whose attempt was aborted by another transaction
+  void respond(
+      ParticipantCall call,
+      Effect.Reply reply,
+      @Nullable InFlightEntry entry,
+      Consumer<ParticipantCall.Write> retry) {
+    Response response = reply.response();
+    long shown = reply.shown();
+    long lockWaitMillis = reply.lockWaitMillis();
+    TraceSpan span = call.span();
+    span.set("halcyon.lock_wait_millis", lockWaitMillis);
+    if (entry != null) {
+      replicationSpans.record(span, entry);
+    }
     switch (call) {
       case ParticipantCall.Remote remote -> {
         if (remote.reply().reserve(response.rowBytes())) {
@@ -52,17 +80,18 @@ final class ParticipantResponder {
           default -> throw unexpected(response);
         }
       }
-      case ParticipantCall.Write write -> respondToWrite(write, response);
+      case ParticipantCall.Write write -> respondToWrite(write, response, retry);
     }
   }
 
-  private void respondToWrite(ParticipantCall.Write write, Response response) {
+  private void respondToWrite(
+      ParticipantCall.Write write, Response response, Consumer<ParticipantCall.Write> retry) {
     switch (response) {
       case Response.Ended(var _, TxnOutcome.Committed committed, var answer)
           when answer != null -> {
         PendingWrite pending = write.write();
         pending.setResult(committed.at(), SingleWrite.result(pending, answer, committed.at()));
-        replica.respondAfterFloor(committed.at(), write.session(), List.of(pending));
+        writeResponder.respondAfterFloor(committed.at(), write.session(), List.of(pending));
       }
       case Response.Ended _ -> retry.accept(write);
       case Response.Waiting waiting ->
@@ -76,7 +105,7 @@ final class ParticipantResponder {
                           + "; waited "
                           + waiting.waitedMillis()
                           + " ms so far"));
-      case Response.TooOld _ -> write.write().fail(replica.preconditions().retryWindowPassed());
+      case Response.TooOld _ -> write.write().fail(preconditions.retryWindowPassed());
       default -> throw unexpected(response);
     }
   }
@@ -90,15 +119,15 @@ final class ParticipantResponder {
   }
 
   private void afterFloor(ParticipantCall call, long shown, Runnable answer) {
-    if (shown == 0 || context.floor().passed(shown)) {
+    if (shown == 0 || floor.passed(shown)) {
       respondIfLeaseHeld(call, answer);
     } else {
-      context.floor().whenPassed(shown, () -> respondIfLeaseHeld(call, answer));
+      floor.whenPassed(shown, () -> respondIfLeaseHeld(call, answer));
     }
   }
 
   private void respondIfLeaseHeld(ParticipantCall call, Runnable answer) {
-    if (context.mayRespond(call.session())) {
+    if (lease.holds(call.session())) {
       answer.run();
     } else {
       fail(
@@ -107,8 +136,7 @@ final class ParticipantResponder {
   }
 
   private void send(ParticipantCall.Remote call, Response response, long lockWaitMillis) {
-    boolean timed =
-        lockWaitMillis > 0 && ClusterVersions.of(replica.cluster()) >= ClusterVersions.PLACEMENT;
+    boolean timed = lockWaitMillis > 0 && clusterVersion.getAsInt() >= ClusterVersions.PLACEMENT;
     byte[] body;
     try {
       body =

@@ -1,11 +1,13 @@
 package io.halcyon.node.replica;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.rocks.ReadScope;
 import io.halcyon.raftstorage.entry.EntryWriter;
+import io.halcyon.txn.bound.LogBound;
 import io.halcyon.txn.participant.WouldBlockException;
 import io.halcyon.txn.record.RequestOutcome;
 import java.util.List;
@@ -25,9 +27,13 @@ final class PlainModeBatch {
     DEFERRED
   }
 
-  private final Replica replica;
-  private final ReplicaContext context;
+  private final ReplicaRole role;
+  private final ReplicaData data;
+  private final LogBound bound;
+  private final HlcClock clock;
   private final WritePreconditions preconditions;
+  private final WriteResponder writeResponder;
+
   private final WritePrefetches prefetches;
   private final EntryWriter writer;
   private final LeaderState leader;
@@ -37,20 +43,28 @@ final class PlainModeBatch {
   private final Evaluator evaluator;
 
   PlainModeBatch(
-      Replica replica,
-      ReplicaContext context,
+      ReplicaRole role,
+      ReplicaData data,
+      LogBound bound,
+      HlcClock clock,
+      WritePreconditions preconditions,
+      WriteResponder writeResponder,
       WritePrefetches prefetches,
       EntryWriter writer,
       LeaderState leader,
       InFlightEntry entry) {
-    this.replica = replica;
-    this.context = context;
-    this.preconditions = replica.preconditions();
+    this.role = role;
+    this.data = data;
+    this.bound = bound;
+    this.clock = clock;
+    this.preconditions = preconditions;
+    this.writeResponder = writeResponder;
+
     this.prefetches = prefetches;
     this.writer = writer;
     this.leader = leader;
     this.entry = entry;
-    this.store = replica.store();
+    this.store = data.store();
     this.overlay = new Overlay(store::newest);
     this.evaluator = new Evaluator(Evaluator.into(writer), overlay);
   }
@@ -76,7 +90,7 @@ final class PlainModeBatch {
     }
     // Only the participant respects intents, and whether there are any is known only once the
     // term's first entry is applied.
-    if (command.isClientRequest() && (!replica.bound().isReady() || replica.mayHoldIntents())) {
+    if (command.isClientRequest() && (!role.isBoundReady() || data.mayHoldIntents())) {
       return Step.DEFERRED;
     }
     Failure denied = preconditions.checkCommand(command, store.forgottenBeforeMillis());
@@ -123,7 +137,7 @@ final class PlainModeBatch {
         // The first attempt has had its response but has not completed. This term cannot know
         // whether it will be applied.
         leader.writesById.put(id, first);
-        write.fail(replica.notLeader());
+        write.fail(role.notLeader());
         return true;
       }
     }
@@ -133,7 +147,7 @@ final class PlainModeBatch {
     }
     leader.writesById.remove(id, write);
     write.setResult(known.at(), SingleWrite.result(write, known.answer(), known.at()));
-    replica.respondAfterFloor(known.at(), entry.session, List.of(write));
+    writeResponder.respondAfterFloor(known.at(), entry.session, List.of(write));
     return true;
   }
 
@@ -168,7 +182,7 @@ final class PlainModeBatch {
     write.setStripes(stripes);
     long timestamp = commitTimestamp();
     if (timestamp < 0) {
-      return refuse(write, replica.notLeader());
+      return refuse(write, role.notLeader());
     }
     Evaluator.Result result = evaluator.evaluate(command, timestamp);
     write.setResult(timestamp, result);
@@ -185,14 +199,14 @@ final class PlainModeBatch {
   /// Returns a timestamp above all that this clock has issued or merged, and above the term's
   /// low-water mark (C1); -1 if this replica is no longer the leader.
   private long commitTimestamp() {
-    long timestamp = context.clock().now();
-    long lowWater = replica.bound().lowWater(leader.term);
+    long timestamp = clock.now();
+    long lowWater = bound.lowWater(leader.term);
     if (timestamp > lowWater) {
       return timestamp;
     }
-    if (lowWater == Long.MAX_VALUE || !context.clock().merge(lowWater)) {
+    if (lowWater == Long.MAX_VALUE || !clock.merge(lowWater)) {
       return -1;
     }
-    return context.clock().now();
+    return clock.now();
   }
 }

@@ -23,12 +23,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class Purge {
   private static final byte[] META = "purge".getBytes(StandardCharsets.UTF_8);
 
-  private final Replica replica;
+  private final ReplicaData data;
+  private final InternalWrites internalWrites;
+  private final OwnershipChanges ownershipChanges;
   private final AtomicInteger compactionsDue = new AtomicInteger();
   private volatile TokenSet tokens = TokenSet.EMPTY;
 
-  Purge(Replica replica) {
-    this.replica = replica;
+  Purge(ReplicaData data, InternalWrites internalWrites, OwnershipChanges ownershipChanges) {
+    this.data = data;
+    this.internalWrites = internalWrites;
+    this.ownershipChanges = ownershipChanges;
   }
 
   /// Returns the tokens that remain to be purged.
@@ -49,26 +53,24 @@ public final class Purge {
   /// Frees the space of the purged records. Blocks for a long time; one thread at a time.
   public void compact() {
     int due = compactionsDue.get();
-    replica.store().splits().compact();
+    data.store().splits().compact();
     compactionsDue.addAndGet(-due);
   }
 
   /// Replicates effects that were planned for `planned`, unless some of these tokens have returned.
   public CompletableFuture<Boolean> remove(TokenSet planned, byte[] effects) {
-    return replica.internalWrites().purge(planned, effects);
+    return internalWrites.purge(planned, effects);
   }
 
   /// Records that a pass over the store has purged `planned`, unless the shard's ownership has
   /// changed since `epoch`, at which the pass began.
   public CompletableFuture<Boolean> finish(TokenSet planned, long epoch) {
-    return replica
-        .internalWrites()
-        .changeOwnership((_, entry) -> {
-          if (replica.ownedEpoch() == epoch) {
-            exclude(planned, entry);
-          }
-          return null;
-        });
+    return ownershipChanges.submit(entry -> {
+      if (data.ownedEpoch() == epoch) {
+        exclude(planned, entry);
+      }
+      return null;
+    });
   }
 
   boolean covers(TokenSet planned) {
@@ -82,22 +84,22 @@ public final class Purge {
     if (foreign.isEmpty()) {
       return 1;
     }
-    double owned = replica.ownership().tokens().fraction();
+    double owned = data.ownership().tokens().fraction();
     return owned / (owned + foreign.fraction());
   }
 
   /// Removes tokens from the set, in the entry of an ownership change.
   void exclude(TokenSet excluded, EntryWriter entry) {
     if (!tokens.isEmpty()) {
-      entry.meta(META, encode(replica.shard(), tokens.minus(excluded)));
+      entry.meta(META, encode(data.shard(), tokens.minus(excluded)));
     }
   }
 
   /// Writes into a split entry the tokens that each half must purge, including the leftovers of
   /// earlier splits.
   void split(Ring ring, ShardId child, EntryWriter entry) {
-    byte[] ofParent = encode(replica.shard(), tokens.union(ring.tokensOf(child)));
-    byte[] ofChild = encode(child, tokens.union(ring.tokensOf(replica.shard())));
+    byte[] ofParent = encode(data.shard(), tokens.union(ring.tokensOf(child)));
+    byte[] ofChild = encode(child, tokens.union(ring.tokensOf(data.shard())));
     entry.meta(
         META,
         ByteBuffer.allocate(ofParent.length + ofChild.length).put(ofParent).put(ofChild).array());
@@ -129,10 +131,10 @@ public final class Purge {
     for (ByteBuffer bytes = ByteBuffer.wrap(record); bytes.hasRemaining(); ) {
       int shard = bytes.getInt();
       TokenSet foreign = TokenSet.decode(bytes);
-      if (shard == replica.shard().value()) {
+      if (shard == data.shard().value()) {
         return foreign;
       }
     }
-    throw new InvariantViolation("the purge record does not name shard " + replica.shard());
+    throw new InvariantViolation("the purge record does not name shard " + data.shard());
   }
 }

@@ -41,7 +41,7 @@ final class Queries {
   private Queries() {}
 
   /// A single key: the fast path.
-  static final class Get implements Reads.Query {
+  static final class Get implements Query {
     private final OpRequest request;
     private final int keyOffset;
     private final int keyLength;
@@ -62,7 +62,7 @@ final class Queries {
     }
 
     @Override
-    public Reads.ReadResult read(ShardStore store, long readAt, @Nullable PendingKeys keys) {
+    public ReadResult read(ShardStore store, long readAt, @Nullable PendingKeys keys) {
       Version version;
       if (request.readAt() == 0 && keys != null) {
         version = store.newest(request.buffer(), keyOffset, keyLength);
@@ -78,9 +78,9 @@ final class Queries {
       long at = version == null ? readAt : Math.max(readAt, version.timestamp());
       if (version == null || Expiry.expired(version.expiresAtMillis(), at)) {
         long depends = version == null ? lastWrite(keys, stripe(), readAt) : version.timestamp();
-        return new Reads.ReadResult(OpBodyCodec.getResult(at, 0, 0, NO_VALUE), depends);
+        return new ReadResult(OpBodyCodec.getResult(at, 0, 0, NO_VALUE), depends);
       }
-      return new Reads.ReadResult(
+      return new ReadResult(
           OpBodyCodec.getResult(
               at, version.timestamp(), version.expiresAtMillis(), version.value()),
           version.timestamp());
@@ -143,7 +143,7 @@ final class Queries {
     return keys == null ? readAt : Math.min(readAt, keys.lastApplied(stripe));
   }
 
-  static Reads.Query multiGet(ShardMultiGetRequest request) {
+  static Query multiGet(ShardMultiGetRequest request) {
     if (request.getKeysCount() == 0 || request.getKeysCount() > Command.PARTS_MAX) {
       throw new HalcyonException(
           new Failure.Invalid(
@@ -159,14 +159,14 @@ final class Queries {
   }
 
   private record MultiGet(List<byte[]> keys, long readAt, long maxStalenessMillis)
-      implements Reads.Query {
+      implements Query {
     @Override
     public boolean hasPendingWrite(PendingKeys pending) {
       return keys.stream().anyMatch(key -> pending.isInFlight(PendingKeys.stripe(key)));
     }
 
     @Override
-    public Reads.ReadResult read(ShardStore store, long at, @Nullable PendingKeys pending) {
+    public ReadResult read(ShardStore store, long at, @Nullable PendingKeys pending) {
       MultiGetResponse.Builder response = MultiGetResponse.newBuilder().setReadTimestamp(at);
       int bytes = 0;
       for (byte[] key : keys) {
@@ -179,7 +179,7 @@ final class Queries {
         }
         response.addResults(one);
       }
-      return new Reads.ReadResult(
+      return new ReadResult(
           CallResult.newBuilder().setMultiGet(response).build().toByteArray(),
           Math.min(at, store.maxTimestamp()));
     }
@@ -225,9 +225,9 @@ final class Queries {
 
   /// Returns the response with the stored size of some prefixes. The size is not as of any
   /// timestamp, and only the leader serves it: a follower may have less data.
-  static byte[] size(ShardSizeRequest request, Replica replica) {
-    if (replica.servingTerm() == 0) {
-      throw new HalcyonException(replica.notLeader());
+  static byte[] size(ShardSizeRequest request, ReplicaRole role, ReplicaData data, Purge purge) {
+    if (role.servingTerm() == 0) {
+      throw new HalcyonException(role.notLeader());
     }
     long bytes = 0;
     for (ByteString prefix : request.getPrefixesList()) {
@@ -238,9 +238,9 @@ final class Queries {
             new Failure.Invalid(
                 "a size is of at most " + PREFIXES_MAX + " prefixes of stored keys"));
       }
-      bytes += replica.store().bytesOf(start, end);
+      bytes += data.store().bytesOf(start, end);
     }
-    long owned = Math.round(bytes * replica.tokenOwnership().purge().ownedFraction());
+    long owned = Math.round(bytes * purge.ownedFraction());
     return CallResult.newBuilder().setShardSize(owned).build().toByteArray();
   }
 
@@ -260,7 +260,7 @@ final class Queries {
   }
 
   /// @param epoch see {@link Ownership#checkRange}
-  static Reads.Query scan(ShardScanRequest request, long epoch, Replica replica) {
+  static Query scan(ShardScanRequest request, long epoch, ReplicaData data) {
     byte[] start = request.getStart().toByteArray();
     byte[] end = request.getEnd().toByteArray();
     if (start.length == 0
@@ -268,12 +268,12 @@ final class Queries {
         || end.length > StoredKey.KEY_BYTES_MAX + 2) {
       throw new HalcyonException(new Failure.Invalid("a scan's bounds must be stored keys"));
     }
-    return new Scan(request, start, end.length == 0 ? null : end, epoch, replica);
+    return new Scan(request, start, end.length == 0 ? null : end, epoch, data);
   }
 
   private record Scan(
-      ShardScanRequest request, byte[] start, byte @Nullable [] end, long epoch, Replica replica)
-      implements Reads.Query {
+      ShardScanRequest request, byte[] start, byte @Nullable [] end, long epoch, ReplicaData data)
+      implements Query {
     @Override
     public boolean hasPendingWrite(PendingKeys pending) {
       // Any write in flight may fall into the range; waiting for the newest entry covers them all.
@@ -281,8 +281,8 @@ final class Queries {
     }
 
     @Override
-    public Reads.ReadResult read(ShardStore store, long at, @Nullable PendingKeys pending) {
-      Ownership ownership = replica.ownership();
+    public ReadResult read(ShardStore store, long at, @Nullable PendingKeys pending) {
+      Ownership ownership = data.ownership();
       ScanPage page =
           store.scan(
               new ScanRange(
@@ -301,7 +301,7 @@ final class Queries {
                   pair(
                       item.key(),
                       new Version(item.timestamp(), item.expiresAtMillis(), item.value()))));
-      return new Reads.ReadResult(
+      return new ReadResult(
           scanned(response, page.resumeKey()), Math.min(at, store.maxTimestamp()));
     }
 

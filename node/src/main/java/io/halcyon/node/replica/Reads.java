@@ -1,22 +1,15 @@
 package io.halcyon.node.replica;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.hlc.HlcTimestamp;
-import io.halcyon.core.wire.OpKind;
-import io.halcyon.core.wire.OpRequest;
-import io.halcyon.proto.internal.v1.Call;
+import io.halcyon.node.floor.FloorKeeper;
+import io.halcyon.node.replica.Query.ReadResult;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.rocks.ReadScope;
-import io.halcyon.raftstorage.transaction.StoredShardState;
-import io.halcyon.txn.participant.Request;
-import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.participant.WouldBlockException;
-import io.halcyon.txn.record.Row;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
@@ -27,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /// Serves reads under C1, C2 and C4, normally without a log write.
 ///
-/// The leader takes these steps in order:
+/// In plain mode the leader takes these steps in order:
 ///
 /// 1. It checks its lease (C4), and takes the timestamp r. That advances the clock, so later writes
 ///    are above r.
@@ -39,120 +32,54 @@ import org.slf4j.LoggerFactory;
 /// 6. It responds. A read that began under the liveness lease, below cluster version 12, first
 ///    checks that this lease has not lapsed (C3).
 ///
+/// In participant mode it continues after step 1 with a {@link ParticipantRead}.
+///
 /// A follower checks its liveness lease, and reads at a closed timestamp that is recent enough.
 ///
 /// The store is read from memory on the calling thread if possible, otherwise on the read pool.
 final class Reads {
   private static final Logger log = LoggerFactory.getLogger(Reads.class);
 
-  /// A read that can be executed once its timestamp is chosen.
-  interface Query {
-    /// Returns whether a write on these keys is pending.
-    boolean hasPendingWrite(PendingKeys keys);
-
-    /// Reads at `readAt`, or a little later if that is the newest state and nothing forbids it.
-    ReadResult read(ShardStore store, long readAt, @Nullable PendingKeys keys);
-
-    /// Returns why the shard must not serve this read, or null.
-    @Nullable Failure checkOwnership(Ownership ownership);
-
-    /// Returns the requested timestamp; 0 for now.
-    long readAt();
-
-    long maxStalenessMillis();
-
-    /// Returns this read as a request to the participant.
-    Request.Read toParticipantRead(long readAt);
-
-    /// Encodes the participant's rows as the response body.
-    byte[] encodeResponse(Response.Rows rows);
-
-    /// Returns whether the keys have an intent at or below `readAt`. Only the leader can then serve
-    /// the read.
-    boolean hasIntents(StoredShardState state, long readAt);
-  }
-
-  /// A response and the greatest timestamp that it depends on.
-  record ReadResult(byte[] body, long timestamp) {}
-
-  private final Replica replica;
-  private final ReplicaContext context;
+  private final ReplicaRole role;
+  private final ReplicaData data;
+  private final HlcClock clock;
+  private final FloorKeeper floor;
+  private final Lease lease;
+  private final ReplicaMetrics metrics;
+  private final ParticipantCallQueue callQueue;
+  private final InternalWrites internalWrites;
+  private final LeaderModes modes;
   private final EvaluationExecutors executors;
   private final Semaphore diskQueue;
-  private final Exports exports;
-  private final Fragments fragments;
 
   /// @param queuedMax the maximum number of reads that wait for the disk
-  Reads(Replica replica, ReplicaContext context, EvaluationExecutors executors, int queuedMax) {
-    this.replica = replica;
-    this.context = context;
+  Reads(
+      ReplicaRole role,
+      ReplicaData data,
+      HlcClock clock,
+      FloorKeeper floor,
+      Lease lease,
+      ReplicaMetrics metrics,
+      ParticipantCallQueue callQueue,
+      InternalWrites internalWrites,
+      LeaderModes modes,
+      EvaluationExecutors executors,
+      int queuedMax) {
+    this.role = role;
+    this.data = data;
+    this.clock = clock;
+    this.floor = floor;
+    this.lease = lease;
+    this.metrics = metrics;
+    this.callQueue = callQueue;
+    this.internalWrites = internalWrites;
+    this.modes = modes;
     this.executors = executors;
     this.diskQueue = new Semaphore(queuedMax);
-    this.exports = new Exports(replica, context);
-    this.fragments = new Fragments(replica, context);
   }
 
-  void read(OpRequest request, Reply reply, long deadlineNanos) {
-    Query query;
-    try {
-      if (request.kind() == OpKind.READ_CALL) {
-        Call call = parse(request);
-        if (call.hasShardExport()) {
-          exports.serve(call.getShardExport(), request.epoch(), reply);
-          return;
-        }
-        if (call.hasShardFragment()) {
-          fragments.serve(call.getShardFragment(), request.epoch(), reply, deadlineNanos);
-          return;
-        }
-        if (call.hasShardSize()) {
-          reply.ok(Queries.size(call.getShardSize(), replica));
-          return;
-        }
-        query = query(call, request.epoch());
-      } else {
-        query = point(request);
-      }
-    } catch (HalcyonException e) {
-      reply.fail(e.failure());
-      return;
-    }
+  void serve(Query query, Reply reply, long deadlineNanos) {
     new Attempt(query, reply, deadlineNanos).run();
-  }
-
-  private static Call parse(OpRequest request) {
-    try {
-      return Call.parser().parseFrom(request.buffer(), request.bodyOffset(), request.bodyLength());
-    } catch (InvalidProtocolBufferException e) {
-      throw new HalcyonException(new Failure.Invalid("malformed call: " + e.getMessage()));
-    }
-  }
-
-  private static Query point(OpRequest request) {
-    if (request.kind() != OpKind.GET) {
-      throw new HalcyonException(new Failure.Invalid(request.kind() + " is not a read"));
-    }
-    return new Queries.Get(request);
-  }
-
-  private Query query(Call call, long epoch) {
-    return switch (call.getKindCase()) {
-      case SHARD_SCAN -> Queries.scan(call.getShardScan(), epoch, replica);
-      case SHARD_MULTI_GET -> Queries.multiGet(call.getShardMultiGet());
-      case INCREMENT,
-          MULTI_GET,
-          BATCH,
-          CONDITIONAL,
-          SCAN,
-          SHARD_EXPORT,
-          SHARD_LOAD,
-          SHARD_DROP,
-          SHARD_FRAGMENT,
-          SHARD_SIZE,
-          KIND_NOT_SET ->
-          throw new HalcyonException(
-              new Failure.Invalid("call " + call.getKindCase() + " is not a read of one shard"));
-    };
   }
 
   /// One read from its arrival to its response. Each step runs once, on one thread at a time.
@@ -163,7 +90,6 @@ final class Reads {
     private long session;
     private long readAt;
     private @Nullable Ownership checked;
-    private long rowBytes;
 
     Attempt(Query query, Reply reply, long deadlineNanos) {
       this.query = query;
@@ -174,24 +100,22 @@ final class Reads {
     @Override
     public void run() {
       try {
-        LeaderState leader = replica.leader();
+        LeaderState leader = role.leader();
         Failure leaseFailure =
-            leader == null && context.lease().validForFollower()
-                ? null
-                : replica.preconditions().checkLease();
+            leader == null && lease.validForFollower() ? null : role.checkLease();
         if (leaseFailure != null) {
           reply.fail(leaseFailure);
           return;
         }
-        session = context.lease().session();
-        Ownership ownership = replica.ownership();
+        session = lease.session();
+        Ownership ownership = data.ownership();
         checked = ownership;
         Failure refused = query.checkOwnership(ownership);
         if (refused != null) {
           reply.fail(refused);
         } else if (query.readAt() < 0) {
           reply.fail(tooFar(query.readAt()));
-        } else if (leader != null && replica.bound().isReady()) {
+        } else if (leader != null && role.isBoundReady()) {
           begin(leader);
         } else {
           readAsFollower();
@@ -202,22 +126,22 @@ final class Reads {
     }
 
     private void readAsFollower() {
-      ShardStore store = replica.store();
-      long closed = replica.closedTimestamp();
+      ShardStore store = data.store();
+      long closed = data.closedTimestamp();
       long wanted = query.readAt();
       if (wanted == 0 && query.maxStalenessMillis() > 0) {
-        long oldest = context.clock().physical().millis() - query.maxStalenessMillis();
+        long oldest = clock.physical().millis() - query.maxStalenessMillis();
         wanted = closed >= HlcTimestamp.packMillis(oldest) ? closed : 0;
       }
       if (wanted == 0 || wanted > closed) {
-        reply.fail(replica.notLeader());
+        reply.fail(role.notLeader());
         return;
       }
       readAt = wanted;
       fromStore(
           () -> readClosed(store),
           result -> {
-            replica.metrics().followerRead();
+            metrics.followerRead();
             if (recheckOwnership() && reply.reserve(result.body().length)) {
               respond(result.body());
             }
@@ -226,8 +150,8 @@ final class Reads {
 
     private ReadResult readClosed(ShardStore store) {
       // Check intents first: an intent that is resolved in between has left its version.
-      if (replica.mayHoldIntents() && query.hasIntents(replica.shardState(), readAt)) {
-        throw new HalcyonException(replica.notLeader());
+      if (data.mayHoldIntents() && query.hasIntents(data.shardState(), readAt)) {
+        throw new HalcyonException(role.notLeader());
       }
       return query.read(store, readAt, null);
     }
@@ -242,7 +166,7 @@ final class Reads {
         } else {
           reply.fail(
               new Failure.Overloaded(
-                  "shard " + replica.shard() + " has too many reads waiting for the disk",
+                  "shard " + role.shard() + " has too many reads waiting for the disk",
                   Duration.ofMillis(20)));
         }
         return;
@@ -252,7 +176,7 @@ final class Reads {
 
     private void fromDisk(Supplier<ReadResult> read, Consumer<ReadResult> then) {
       try {
-        if (context.nowNanos() - deadlineNanos > 0) {
+        if (clock.physical().monotonicNanos() - deadlineNanos > 0) {
           reply.fail(new Failure.DeadlineExceeded("the read timed out waiting for the disk"));
         } else {
           then.accept(read.get());
@@ -260,7 +184,7 @@ final class Reads {
       } catch (HalcyonException e) {
         failed(e);
       } catch (RuntimeException e) {
-        log.atError().setCause(e).addKeyValue("shard", replica.shard()).log("a read failed");
+        log.atError().setCause(e).addKeyValue("shard", role.shard()).log("a read failed");
         reply.fail(new Failure.Internal("the node failed at a read; its log says more: " + e));
       } finally {
         diskQueue.release();
@@ -269,7 +193,7 @@ final class Reads {
 
     /// Fails the read if its keys have moved while it waited (rule R1).
     private boolean recheckOwnership() {
-      Ownership now = replica.ownership();
+      Ownership now = data.ownership();
       Failure refused = now == checked ? null : query.checkOwnership(now);
       if (refused != null) {
         reply.fail(refused);
@@ -280,79 +204,29 @@ final class Reads {
     private void begin(LeaderState leader) {
       if (query.maxStalenessMillis() > 0) {
         // Close timestamps promptly, so that followers can serve the next such reads.
-        leader.closedTimestampPolicy.requestPrompt(context.nowNanos());
+        leader.closedTimestampPolicy.requestPrompt(clock.physical().monotonicNanos());
       }
       long wanted = query.readAt();
       if (wanted == 0) {
-        readAt = context.clock().tick();
+        readAt = clock.tick();
       } else {
-        if (!context.clock().merge(wanted)) {
+        if (!clock.merge(wanted)) {
           reply.fail(tooFar(wanted));
           return;
         }
         readAt = wanted;
       }
-      // After the timestamp was taken: see LeaderState.participating.
-      if (needsParticipant(leader)) {
-        readThroughParticipant(query.toParticipantRead(readAt), List.of());
-      } else {
+      // Checked only after the timestamp was taken.
+      if (modes.allowsPlainRead(leader)) {
         awaitBoundAndWrites(leader);
+      } else {
+        readThroughParticipant();
       }
     }
 
-    /// Returns whether the participant must serve the read. Intents can exist before the
-    /// participant has started: at the start of a term, and after an ownership change.
-    private boolean needsParticipant(LeaderState leader) {
-      return replica.mayHoldIntents() || leader.isParticipantActive();
-    }
-
-    /// Reads through the participant, in several requests if the result is large.
-    private void readThroughParticipant(Request.Read read, List<Row> before) {
-      replica.submitCall(
-          new ParticipantCall.Read(
-              read,
-              new ParticipantCall.RowsReply() {
-                @Override
-                public void rows(Response.Rows found) {
-                  List<Row> all = new ArrayList<>(before);
-                  all.addAll(found.rows());
-                  boolean points = read.spans().getFirst().isPoint();
-                  if (points && !found.rest().isEmpty()) {
-                    Request.Read rest =
-                        new Request.Read(
-                            null, found.readAt(), found.rest(), 0, read.reverse(), read.known());
-                    readThroughParticipant(rest, all);
-                    return;
-                  }
-                  serve(new Response.Rows(found.readAt(), all, found.rest()));
-                }
-
-                @Override
-                public boolean reserve(long bytes) {
-                  rowBytes += bytes;
-                  Failure tooMany = Queries.checkResponseSize(rowBytes);
-                  if (tooMany != null) {
-                    reply.fail(tooMany);
-                  }
-                  return tooMany == null && reply.reserve(rowBytes);
-                }
-
-                @Override
-                public void fail(Failure failure) {
-                  reply.fail(failure);
-                }
-              },
-              session,
-              Objects.requireNonNull(checked)));
-      replica.flush();
-    }
-
-    private void serve(Response.Rows rows) {
-      try {
-        reply.ok(query.encodeResponse(rows));
-      } catch (HalcyonException e) {
-        reply.fail(e.failure());
-      }
+    private void readThroughParticipant() {
+      new ParticipantRead(callQueue, query, reply, session, Objects.requireNonNull(checked), readAt)
+          .submit();
     }
 
     private static Failure tooFar(long timestamp) {
@@ -363,7 +237,7 @@ final class Reads {
     }
 
     private void awaitBoundAndWrites(LeaderState leader) {
-      if (replica.bound().covers(leader.term, readAt)) {
+      if (role.boundCovers(leader.term, readAt)) {
         // Pending writes are looked up after the timestamp was taken: see PendingKeys.
         InFlightEntry newest = query.hasPendingWrite(leader.pending) ? leader.newest() : null;
         if (newest == null) {
@@ -373,20 +247,19 @@ final class Reads {
         }
         return;
       }
-      if (context.nowNanos() - deadlineNanos > 0) {
+      if (clock.physical().monotonicNanos() - deadlineNanos > 0) {
         reply.fail(new Failure.DeadlineExceeded("the read waited past its deadline"));
         return;
       }
-      replica.metrics().boundRenewal();
+      metrics.boundRenewal();
       var _ =
-          replica
-              .internalWrites()
+          internalWrites
               .renewBound()
               .thenAccept(renewed -> {
                 if (renewed) {
                   continueOnPool(leader, this::awaitBoundAndWrites);
                 } else {
-                  reply.fail(replica.notLeader());
+                  reply.fail(role.notLeader());
                 }
               });
     }
@@ -397,11 +270,11 @@ final class Reads {
           .pool()
           .execute(() -> {
             try {
-              if (replica.leader() == leader) {
+              if (role.leader() == leader) {
                 step.accept(leader);
               } else {
                 // A read that began in another term must be retried (rule C1).
-                reply.fail(replica.notLeader());
+                reply.fail(role.notLeader());
               }
             } catch (HalcyonException e) {
               failed(e);
@@ -411,34 +284,33 @@ final class Reads {
 
     private void serve(LeaderState leader) {
       fromStore(
-          () -> query.read(replica.store(), readAt, leader.pending),
-          result -> serve(leader, result));
+          () -> query.read(data.store(), readAt, leader.pending), result -> serve(leader, result));
     }
 
     private void serve(LeaderState leader, ReadResult result) {
-      if (replica.leader() != leader) {
-        reply.fail(replica.notLeader());
+      if (role.leader() != leader) {
+        reply.fail(role.notLeader());
         return;
       }
 
-      if (needsParticipant(leader)) {
+      if (!modes.allowsPlainRead(leader)) {
         // The read may have seen the participant's writes, which the pending keys do not track.
-        readThroughParticipant(query.toParticipantRead(readAt), List.of());
+        readThroughParticipant();
         return;
       }
       if (!recheckOwnership() || !reply.reserve(result.body().length)) {
         return;
       }
-      if (context.floor().passed(result.timestamp())) {
+      if (floor.passed(result.timestamp())) {
         respond(result.body());
       } else {
-        replica.metrics().floorWait();
-        context.floor().whenPassed(result.timestamp(), () -> respond(result.body()));
+        metrics.floorWait();
+        floor.whenPassed(result.timestamp(), () -> respond(result.body()));
       }
     }
 
     private void respond(byte[] body) {
-      if (replica.isSystem() || context.mayRespond(session)) {
+      if (role.isSystem() || lease.holds(session)) {
         reply.ok(body);
       } else {
         reply.fail(new Failure.Unavailable("the node lost its liveness lease during the read"));
@@ -447,9 +319,9 @@ final class Reads {
 
     private void failed(HalcyonException e) {
       if (e.failure() instanceof Failure.Corrupted) {
-        replica.onStoreFailure(e.failure());
+        role.onStoreFailure(e.failure());
         // Redirect the caller to a replica whose data is undamaged.
-        reply.fail(new Failure.NotLeader(replica.shard(), null));
+        reply.fail(new Failure.NotLeader(role.shard(), null));
       } else {
         reply.fail(e.failure());
       }

@@ -1,47 +1,11 @@
 package io.halcyon.node.replica;
 
-import io.halcyon.core.failure.Failure;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.node.floor.FloorKeeper;
 
-/// The state that all replicas of a node share for serving requests: the clock, the floor, the
-/// serving lease, and the memory limit for locks.
+/// The services that all replicas of a node share: the clock, the floor, the serving lease, and the
+/// memory limit for locks. {@link Replica} passes each to the parts that use it.
 ///
 /// @param lease decides whether this node may serve now
 public record ReplicaContext(
-    HlcClock clock, FloorKeeper floor, Lease lease, LockMemoryLimiter lockMemory) {
-  /// The node's right to serve. A leader needs the timestamp lease (C4) or, below cluster version
-  /// 12, the liveness lease (C3). A follower needs the liveness lease. Thread-safe.
-  public interface Lease {
-    /// Returns whether a leader may begin an operation now. It takes its timestamp afterwards.
-    boolean valid();
-
-    /// Returns whether a follower may begin a read at a closed timestamp now. This is the liveness
-    /// lease, which also keeps the view of the cluster fresh.
-    default boolean validForFollower() {
-      return valid();
-    }
-
-    /// Returns the failure for an operation that a leader cannot begin.
-    default Failure refusal() {
-      return new Failure.Unavailable("the node holds no liveness lease at the moment");
-    }
-
-    /// Returns the lease session, which an operation records at its start for {@link #holds}.
-    long session();
-
-    /// Returns whether an operation that began in `session` may respond. Only an operation that
-    /// began under the liveness lease can fail this check.
-    default boolean holds(long session) {
-      return valid() && session() == session;
-    }
-  }
-
-  boolean mayRespond(long session) {
-    return lease.holds(session);
-  }
-
-  long nowNanos() {
-    return clock.physical().monotonicNanos();
-  }
-}
+    HlcClock clock, FloorKeeper floor, Lease lease, LockMemoryLimiter lockMemory) {}

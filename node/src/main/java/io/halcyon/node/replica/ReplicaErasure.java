@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /// A shard's replicated part of an erasure (docs/internals/erasure.md). Everything goes through the
 /// log, so replicas stay equal and a new leader continues at the same cursor.
@@ -38,10 +39,28 @@ public final class ReplicaErasure {
                   new byte[0], new Failure.RetryWindowPassed("the response was erased")))
           .encodeResponse();
 
-  private final Replica replica;
+  private final ReplicaRole role;
+  private final ReplicaData data;
+  private final InternalWrites internalWrites;
+  private final OwnershipChanges ownershipChanges;
+  private final Purge purge;
+  private final LongSupplier protectedRequestsFrom;
 
-  public ReplicaErasure(Replica replica) {
-    this.replica = replica;
+  /// @param protectedRequestsFrom supplies the creation time from which request outcomes must be
+  ///   retained
+  ReplicaErasure(
+      ReplicaRole role,
+      ReplicaData data,
+      InternalWrites internalWrites,
+      OwnershipChanges ownershipChanges,
+      Purge purge,
+      LongSupplier protectedRequestsFrom) {
+    this.role = role;
+    this.data = data;
+    this.internalWrites = internalWrites;
+    this.ownershipChanges = ownershipChanges;
+    this.purge = purge;
+    this.protectedRequestsFrom = protectedRequestsFrom;
   }
 
   /// Handles an applied metadata record. Called by the apply thread.
@@ -65,26 +84,26 @@ public final class ReplicaErasure {
   ///   deduplication horizon is raised that far too
   public EraseRecordsResponse step(EraseRecordsRequest request, long retryWindowStart) {
     // Proves that the store has everything that was committed before the call.
-    commit(replica.internalWrites().confirmLeadership());
-    ShardStore store = replica.store();
+    commit(internalWrites.confirmLeadership());
+    ShardStore store = data.store();
     var page = new ErasurePage(store, request.getHorizon());
     long millis = HlcTimestamp.millisOf(request.getHorizon());
     var response = EraseRecordsResponse.newBuilder();
     byte[] cursor = request.getCursor().toByteArray();
-    if (!replica.tokenOwnership().purge().tokens().isEmpty()) {
+    if (!purge.tokens().isEmpty()) {
       return response.setObstacle("the other half of a split is being purged").build();
     }
     switch (request.getStep()) {
       case SURVEY -> {
         cursor = page.survey(cursor);
-        if (!store.expired(millis, 1, replica::owns).isEmpty()) {
+        if (!store.expired(millis, 1, data::owns).isEmpty()) {
           response.setObstacle("expired keys are being deleted");
         }
       }
       case FENCE -> {
         if (cursor.length == 0) {
           refuseRequestsBefore(
-              Math.max(millis, Math.min(retryWindowStart, replica.protectedRequestsFrom())));
+              Math.max(millis, Math.min(retryWindowStart, protectedRequestsFrom.getAsLong())));
         }
         cursor = page.intents(cursor);
         if (page.hasOldIntents()) {
@@ -105,12 +124,10 @@ public final class ReplicaErasure {
   /// can follow it.
   private void refuseRequestsBefore(long millis) {
     commit(
-        replica
-            .internalWrites()
-            .changeOwnership((_, entry) -> {
-              entry.forgetBefore(millis);
-              return null;
-            }));
+        ownershipChanges.submit(entry -> {
+          entry.forgetBefore(millis);
+          return null;
+        }));
   }
 
   private byte[] sweep(ShardStore store, ErasurePage page, byte[] cursor, long horizon) {
@@ -134,7 +151,7 @@ public final class ReplicaErasure {
 
   private void replicate(EntryWriter effects) {
     if (effects.count() > 0) {
-      commit(replica.internalWrites().purge(TokenSet.EMPTY, effects.finish(0, 0)));
+      commit(internalWrites.purge(TokenSet.EMPTY, effects.finish(0, 0)));
     }
   }
 
@@ -147,18 +164,17 @@ public final class ReplicaErasure {
   /// Proposes a generation if this replica leads, without waiting. Repeating it gives sealed logs
   /// the entry that starts their next segment.
   public void announce(long generation) {
-    if (replica.isLeading()) {
-      long newest = Math.max(generation, generation(replica.store()));
+    if (role.isLeading()) {
+      long newest = Math.max(generation, generation(data.store()));
       var _ =
-          replica
-              .internalWrites()
-              .putMeta(GENERATION, ByteBuffer.allocate(Long.BYTES).putLong(newest).array());
+          internalWrites.putMeta(
+              GENERATION, ByteBuffer.allocate(Long.BYTES).putLong(newest).array());
     }
   }
 
   private void commit(CompletableFuture<Boolean> entry) {
     if (!entry.completeOnTimeout(false, COMMIT_SECONDS_MAX, TimeUnit.SECONDS).join()) {
-      throw new HalcyonException(replica.notLeader());
+      throw new HalcyonException(role.notLeader());
     }
   }
 }

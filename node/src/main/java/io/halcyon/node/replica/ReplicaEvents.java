@@ -1,11 +1,13 @@
 package io.halcyon.node.replica;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.entry.EffectKind;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.log.LogListener;
+import io.halcyon.txn.bound.LogBound;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -22,9 +24,18 @@ final class ReplicaEvents implements LogListener {
 
   private static final byte[] FIRST_KEY = {0};
 
-  private final Replica replica;
-  private final ReplicaContext context;
-  private final Replica.Listener listener;
+  private final ReplicaRole role;
+  private final ReplicaData data;
+  private final LogBound bound;
+  private final HlcClock clock;
+  private final ReplicaMetrics metrics;
+  private final ReplicationSpans replicationSpans;
+  private final ShardExecutor executor;
+  private final InternalWrites internalWrites;
+  private final LockHandoverDriver handovers;
+  private final TokenOwnership tokenOwnership;
+  private final ReplicaHashes hashes;
+  private final ReplicaListener listener;
   private final CompletableFuture<Void> started;
   // Set by the log before any entry is applied.
   private volatile @Nullable ShardStore store;
@@ -32,49 +43,66 @@ final class ReplicaEvents implements LogListener {
 
   /// @param started completes when the replica may propose
   ReplicaEvents(
-      Replica replica,
-      ReplicaContext context,
-      Replica.Listener listener,
+      ReplicaRole role,
+      ReplicaData data,
+      LogBound bound,
+      HlcClock clock,
+      ReplicaMetrics metrics,
+      ReplicationSpans replicationSpans,
+      ShardExecutor executor,
+      InternalWrites internalWrites,
+      LockHandoverDriver handovers,
+      TokenOwnership tokenOwnership,
+      ReplicaHashes hashes,
+      ReplicaListener listener,
       CompletableFuture<Void> started) {
-    this.replica = replica;
-    this.context = context;
+    this.role = role;
+    this.data = data;
+    this.bound = bound;
+    this.clock = clock;
+    this.metrics = metrics;
+    this.replicationSpans = replicationSpans;
+    this.executor = executor;
+    this.internalWrites = internalWrites;
+    this.handovers = handovers;
+    this.tokenOwnership = tokenOwnership;
+    this.hashes = hashes;
     this.listener = listener;
     this.started = started;
   }
 
   @Override
   public void applied(long term, long index, EntryReader entry) {
-    replica.bound().applied(entry.evaluatedTerm(), entry.bound());
+    bound.applied(entry.evaluatedTerm(), entry.bound());
     while (entry.next()) {
       if (entry.kind() == EffectKind.META && Arrays.equals(entry.key(), Ownership.META)) {
-        installOwnership(Ownership.parse(replica.shard(), value(entry), replica.hotKeySampler()));
+        installOwnership(data.parseOwnership(value(entry)));
       } else if (entry.kind() == EffectKind.META) {
-        replica.proposer().handovers().onMetadataApplied(entry.key(), entry.valueLength());
-        replica
-            .tokenOwnership()
-            .onMetadataApplied(entry.key(), value(entry), Objects.requireNonNull(store));
-        replica.hashes().applied(index, entry.key(), value(entry), Objects.requireNonNull(store));
+        handovers.onMetadataApplied(entry.key(), entry.valueLength());
+        tokenOwnership.onMetadataApplied(entry.key(), value(entry), Objects.requireNonNull(store));
+        ReplicaErasure.applied(entry.key(), Objects.requireNonNull(store));
+        hashes.applied(index, entry.key(), value(entry), Objects.requireNonNull(store));
       } else if (entry.kind() == EffectKind.SPLIT) {
-        listener.storeReached(replica.shard(), Objects.requireNonNull(store), replica.ownedEpoch());
+        listener.storeReached(role.shard(), Objects.requireNonNull(store), data.ownedEpoch());
       } else if (entry.kind() == EffectKind.INTENT_PUT) {
-        replica.intents().recordArrival();
+        data.recordIntentArrival();
       }
     }
     entry.rewind();
-    listener.applied(replica.shard(), entry);
+    listener.applied(role.shard(), entry);
   }
 
   /// Installs a new ownership. New tokens bring versions and intents whose writes this replica has
   /// not tracked.
   private void installOwnership(Ownership owned) {
-    LeaderState leader = replica.leader();
+    LeaderState leader = role.leader();
     if (leader != null) {
-      leader.pending.recordUntrackedWrites(context.clock().now());
+      leader.pending.recordUntrackedWrites(clock.now());
     }
     if (holdsIntents(Objects.requireNonNull(store))) {
-      replica.intents().recordArrival();
+      data.recordIntentArrival();
     }
-    replica.owns(owned);
+    data.setOwnership(owned);
   }
 
   private static boolean holdsIntents(ShardStore store) {
@@ -84,37 +112,31 @@ final class ReplicaEvents implements LogListener {
   @Override
   public void restored(ShardStore opened) {
     store = opened;
-    replica.bound().restored(opened.bound());
-    replica.tokenOwnership().onStoreRestored(opened);
-    replica.proposer().handovers().onStoreRestored(opened);
-    replica.hashes().restored(opened);
-    byte[] record = opened.meta(Ownership.META);
-    replica.owns(
-        record == null
-            ? Ownership.none(replica.shard(), replica.hotKeySampler())
-            : Ownership.parse(replica.shard(), record, replica.hotKeySampler()));
-    replica.intents().recordArrival();
-    replica.intents().recheck(() -> holdsIntents(opened));
-    replica.restored(opened);
-    listener.storeReached(replica.shard(), opened, replica.ownedEpoch());
+    bound.restored(opened.bound());
+    tokenOwnership.onStoreRestored(opened);
+    ReplicaErasure.restored(opened);
+    handovers.onStoreRestored(opened);
+    hashes.restored(opened);
+    data.setOwnership(data.parseOwnership(opened.meta(Ownership.META)));
+    data.recordIntentArrival();
+    data.recheckIntents(() -> holdsIntents(opened));
+    data.markRestored(opened);
+    listener.storeReached(role.shard(), opened, data.ownedEpoch());
   }
 
   @Override
   public boolean inheritsData() {
-    return replica.cluster().getShardsList().stream()
-        .anyMatch(shard -> shard.getId() == replica.shard().value() && shard.getSplitFrom() != 0);
+    return listener.cluster().getShardsList().stream()
+        .anyMatch(shard -> shard.getId() == role.shard().value() && shard.getSplitFrom() != 0);
   }
 
   @Override
   public void leaderReady(long term) {
-    replica.bound().elected(term);
+    bound.elected(term);
     // Writes from before this term may not have been exposed yet. This timestamp bounds them.
     LeaderState state = new LeaderState(term, Objects.requireNonNull(store).maxTimestamp());
-    replica.setLeaderState(state);
-    log.atInfo()
-        .addKeyValue("shard", replica.shard())
-        .addKeyValue("term", term)
-        .log("leader elected");
+    role.setLeaderState(state);
+    log.atInfo().addKeyValue("shard", role.shard()).addKeyValue("term", term).log("leader elected");
     // A single-replica group may elect its leader before the replica has received its log.
     var _ = started.thenRun(() -> startTerm(state));
   }
@@ -122,61 +144,60 @@ final class ReplicaEvents implements LogListener {
   /// Commits the term's first entry, after which the low-water mark is known.
   private void startTerm(LeaderState state) {
     var _ =
-        replica
-            .internalWrites()
+        internalWrites
             .confirmLeadership()
             .thenAccept(committed -> {
-              if (committed && replica.leader() == state && replica.bound().isReady()) {
+              if (committed && role.leader() == state && bound.isReady()) {
                 onTermStarted(state);
-              } else if (replica.leader() == state) {
-                replica.abandonTerm(state);
+              } else if (role.leader() == state) {
+                role.abandonTerm(state);
               }
             });
   }
 
   private void onTermStarted(LeaderState state) {
-    if (!context.clock().merge(replica.bound().lowWater(state.term))) {
+    if (!clock.merge(bound.lowWater(state.term))) {
       log.atError()
-          .addKeyValue("shard", replica.shard())
+          .addKeyValue("shard", role.shard())
           .addKeyValue("term", state.term)
           .log(
               "this node's physical clock is too far behind its predecessor's: giving up the term");
-      replica.abandonTerm(state);
+      role.abandonTerm(state);
       return;
     }
-    listener.leading(replica.shard(), state.term);
-    replica.proposer().schedule();
+    listener.leading(role.shard(), state.term);
+    executor.schedule();
   }
 
   @Override
   public void leadershipLost() {
-    boolean led = replica.leader() != null;
-    replica.setLeaderState(null);
-    replica.bound().lostLeadership();
-    replica.proposer().schedule();
+    boolean led = role.leader() != null;
+    role.setLeaderState(null);
+    bound.lostLeadership();
+    executor.schedule();
     if (led) {
-      log.atInfo().addKeyValue("shard", replica.shard()).log("leadership lost");
-      listener.notLeading(replica.shard());
+      log.atInfo().addKeyValue("shard", role.shard()).log("leadership lost");
+      listener.notLeading(role.shard());
     }
   }
 
   @Override
   public void leaderChanged(@Nullable NodeId newLeader, long term) {
-    replica.setLeaderHint(newLeader);
+    role.setLeaderHint(newLeader);
     if (newLeader != null) {
-      listener.ledBy(replica.shard(), newLeader);
+      listener.ledBy(role.shard(), newLeader);
     }
   }
 
   @Override
   public void synced(long nanos) {
-    replica.metrics().synced(nanos);
-    replica.replicationSpans().synced(nanos);
+    metrics.synced(nanos);
+    replicationSpans.synced(nanos);
   }
 
   @Override
   public void failed(Failure failure) {
-    replica.onStoreFailure(failure);
+    role.onStoreFailure(failure);
   }
 
   private byte[] value(EntryReader entry) {

@@ -1,6 +1,7 @@
 package io.halcyon.node.replica;
 
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.proto.internal.v1.HashReplicaResponse;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.maintenance.StoreHash;
@@ -48,15 +49,24 @@ public final class ReplicaHashes {
     }
   }
 
-  private final Replica replica;
-  private final ReplicaContext context;
+  private final ReplicaRole role;
+  private final LogHandle logHandle;
+  private final HlcClock clock;
+  private final InternalWrites internalWrites;
   private final Duration retryWindow;
   private final AtomicReference<@Nullable Job> latest = new AtomicReference<>();
   private volatile String divergence = "";
 
-  ReplicaHashes(Replica replica, ReplicaContext context, Duration retryWindow) {
-    this.replica = replica;
-    this.context = context;
+  ReplicaHashes(
+      ReplicaRole role,
+      LogHandle logHandle,
+      HlcClock clock,
+      InternalWrites internalWrites,
+      Duration retryWindow) {
+    this.role = role;
+    this.logHandle = logHandle;
+    this.clock = clock;
+    this.internalWrites = internalWrites;
     this.retryWindow = retryWindow;
   }
 
@@ -64,9 +74,8 @@ public final class ReplicaHashes {
   /// applied.
   void applied(long index, byte[] name, byte[] value, ShardStore store) {
     if (Arrays.equals(name, REQUEST)) {
-      StoreHasher hasher =
-          store.hasher(() -> context.clock().physical().millis() - retryWindow.toMillis());
-      Job replaced = latest.getAndSet(new Job(index, hasher, context.nowNanos()));
+      StoreHasher hasher = store.hasher(() -> clock.physical().millis() - retryWindow.toMillis());
+      Job replaced = latest.getAndSet(new Job(index, hasher, clock.physical().monotonicNanos()));
       if (replaced != null) {
         // Closing waits for a step in progress.
         Thread.startVirtualThread(replaced.hasher::close);
@@ -91,7 +100,7 @@ public final class ReplicaHashes {
     commit(REQUEST, PRESENT);
     Job job = latest.get();
     if (job == null) {
-      throw new HalcyonException(replica.notLeader());
+      throw new HalcyonException(role.notLeader());
     }
     return job.index;
   }
@@ -111,12 +120,11 @@ public final class ReplicaHashes {
   }
 
   private void commit(byte[] name, byte[] value) {
-    if (!replica
-        .internalWrites()
+    if (!internalWrites
         .putMeta(name, value)
         .completeOnTimeout(false, COMMIT_SECONDS_MAX, TimeUnit.SECONDS)
         .join()) {
-      throw new HalcyonException(replica.notLeader());
+      throw new HalcyonException(role.notLeader());
     }
   }
 
@@ -125,15 +133,17 @@ public final class ReplicaHashes {
   /// @throws HalcyonException if the store cannot be read
   public HashReplicaResponse advance(long index, long bytesPerSecond) {
     // Read in this order: an entry counts as applied only after its snapshot has been taken.
-    boolean applied = replica.status().appliedIndex() >= index;
+    boolean applied = logHandle.get().status().appliedIndex() >= index;
     Job job = latest.get();
     if (job == null || job.index != index) {
       return state(applied ? HashReplicaResponse.State.MISSED : HashReplicaResponse.State.BEHIND);
     }
-    long now = context.nowNanos();
+    long now = clock.physical().monotonicNanos();
     long end = now + CALL_NANOS;
     job.usedAtNanos = now;
-    for (; job.hasher.result().isEmpty() && now - end < 0; now = context.nowNanos()) {
+    for (;
+        job.hasher.result().isEmpty() && now - end < 0;
+        now = clock.physical().monotonicNanos()) {
       if (job.dueNanos - now > 0) {
         LockSupport.parkNanos(Math.min(job.dueNanos - now, end - now));
       } else {
@@ -150,7 +160,7 @@ public final class ReplicaHashes {
   public void releaseIdle() {
     Job job = latest.get();
     if (job != null
-        && context.nowNanos() - job.usedAtNanos > IDLE_NANOS_MAX
+        && clock.physical().monotonicNanos() - job.usedAtNanos > IDLE_NANOS_MAX
         && latest.compareAndSet(job, null)) {
       job.hasher.close();
     }

@@ -1,5 +1,6 @@
 package io.halcyon.node.replica;
 
+import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.proto.v1.CompareReplicasResponse;
@@ -25,6 +26,23 @@ import org.jspecify.annotations.Nullable;
 
 /// The metrics of one replica. Thread-safe.
 public final class ReplicaMetrics {
+  /// The values that the gauges read. A replica that is starting or closed may throw {@link
+  /// HalcyonException}.
+  public interface Source {
+    @Nullable Failure problem();
+
+    boolean isLeading();
+
+    LogStatus status();
+
+    /// Returns whether the shard's replicas differed at their last comparison.
+    boolean hasDiverged();
+
+    int queuedWrites();
+
+    IntentStats intentStats();
+  }
+
   private final MeterRegistry registry;
   private final Tags tags;
   private final Timer logSync;
@@ -41,7 +59,7 @@ public final class ReplicaMetrics {
   private final Map<CompareReplicasResponse.Result, Counter> comparisons =
       new EnumMap<>(CompareReplicasResponse.Result.class);
   // The most recently opened replica; a repair replaces it.
-  private final AtomicReference<@Nullable Replica> current = new AtomicReference<>();
+  private final AtomicReference<@Nullable Source> current = new AtomicReference<>();
 
   // Also true of a replica that could not be opened.
   private final AtomicBoolean stopped = new AtomicBoolean();
@@ -183,7 +201,7 @@ public final class ReplicaMetrics {
   }
 
   /// Points the gauges at `replica`, in place of its predecessor.
-  public void watch(Replica replica) {
+  public void watch(Source replica) {
     stopped.set(false);
     if (replica.problem() != null) {
       stopped.set(true);
@@ -195,10 +213,7 @@ public final class ReplicaMetrics {
     gauge(
         "halcyon.replica.diverged",
         "1 when the shard's replicas differed at their last comparison",
-        r ->
-            r.status().role() == LogStatus.Role.STOPPED || r.hashes().divergence().isEmpty()
-                ? 0
-                : 1);
+        r -> r.status().role() == LogStatus.Role.STOPPED || !r.hasDiverged() ? 0 : 1);
     gauge("halcyon.replica.term", "Raft term", r -> r.status().term());
     gauge(
         "halcyon.replica.applied.index",
@@ -209,7 +224,7 @@ public final class ReplicaMetrics {
         "Entries committed and not yet applied",
         r -> Math.max(0, r.status().commitIndex() - r.status().appliedIndex()));
     gauge("halcyon.replica.log.bytes", "Size of the Raft log", r -> r.status().logBytes());
-    gauge("halcyon.replica.queue.writes", "Writes waiting for evaluation", Replica::queuedWrites);
+    gauge("halcyon.replica.queue.writes", "Writes waiting for evaluation", Source::queuedWrites);
     gauge(
         "halcyon.replica.intents",
         "Unresolved intents, at the leader",
@@ -220,14 +235,14 @@ public final class ReplicaMetrics {
         r -> r.intentStats().oldest().toMillis() / 1000.0);
   }
 
-  private void gauge(String name, String description, ToDoubleFunction<Replica> value) {
+  private void gauge(String name, String description, ToDoubleFunction<Source> value) {
     Gauge.builder(name, current, open -> read(open.get(), value))
         .description(description)
         .tags(tags)
         .register(registry);
   }
 
-  private static double read(@Nullable Replica replica, ToDoubleFunction<Replica> value) {
+  private static double read(@Nullable Source replica, ToDoubleFunction<Source> value) {
     try {
       return replica == null ? 0 : value.applyAsDouble(replica);
     } catch (HalcyonException _) {

@@ -1,6 +1,7 @@
 package io.halcyon.node.replica;
 
 import io.halcyon.core.id.RequestId;
+import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.raftstorage.entry.Ingestion;
@@ -13,7 +14,9 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,29 +36,45 @@ final class StagedLoads {
   /// @param ingestion null if the proposal carries the data itself
   private record Ready(Effect.Propose proposal, @Nullable Ingestion ingestion) {}
 
-  private final Replica replica;
+  private final ReplicaData data;
+  private final LogHandle logHandle;
+  private final IntSupplier clusterVersion;
+  private final ReplicaMetrics metrics;
+  private final ShardExecutor executor;
+  private final Executor readPool;
   private final Map<Long, Command.Load> byCall = new HashMap<>();
 
   /// Filled by any thread.
   private final Queue<Ready> ready = new ConcurrentLinkedQueue<>();
 
-  StagedLoads(Replica replica) {
-    this.replica = replica;
+  StagedLoads(
+      ReplicaData data,
+      LogHandle logHandle,
+      IntSupplier clusterVersion,
+      ReplicaMetrics metrics,
+      ShardExecutor executor,
+      Executor readPool) {
+    this.data = data;
+    this.logHandle = logHandle;
+    this.clusterVersion = clusterVersion;
+    this.metrics = metrics;
+    this.executor = executor;
+    this.readPool = readPool;
   }
 
   /// Returns whether a command is a load to be staged.
-  static boolean appliesTo(Command command, Replica replica) {
+  static boolean appliesTo(Command command, ShardId shard, IntSupplier clusterVersion) {
     return command instanceof Command.Load load
         && load.ingest()
-        && !replica.isSystem()
-        && ClusterVersions.of(replica.cluster()) >= ClusterVersions.SPLITS;
+        && !shard.equals(ShardId.SYSTEM)
+        && clusterVersion.getAsInt() >= ClusterVersions.SPLITS;
   }
 
   /// Registers a call to the participant, and returns whether it is a load to be staged.
   boolean register(long number, ParticipantCall call) {
     if (call instanceof ParticipantCall.Write hosted
         && hosted.write().command() instanceof Command.Load load
-        && appliesTo(load, replica)) {
+        && appliesTo(load, data.shard(), clusterVersion)) {
       byCall.put(number, load);
       return true;
     }
@@ -82,18 +101,18 @@ final class StagedLoads {
     }
     var _ =
         CompletableFuture.completedFuture(decided.outcome().at())
-            .thenComposeAsync(at -> stage(proposal, load, at), replica.proposer().readPool())
+            .thenComposeAsync(at -> stage(proposal, load, at), readPool)
             .exceptionally(cause -> {
-              replica.metrics().stagingFailed();
+              metrics.stagingFailed();
               log.atInfo()
-                  .addKeyValue("shard", replica.shard())
+                  .addKeyValue("shard", data.shard())
                   .addKeyValue("failure", cause.toString())
                   .log("a load could not be staged; it goes through the log");
               return new Ready(proposal, null);
             })
             .thenAccept(staged -> {
               ready.add(staged);
-              replica.proposer().schedule();
+              executor.schedule();
             });
     return true;
   }
@@ -108,13 +127,13 @@ final class StagedLoads {
   private CompletableFuture<Ready> stage(
       Effect.Propose proposal, Command.Load load, long timestamp) {
     // The keys are in flight, so this stays true until the entry is applied.
-    if (load.visible() && replica.store().holdsAnyOf(load.pairs())) {
+    if (load.visible() && data.store().holdsAnyOf(load.pairs())) {
       return CompletableFuture.completedFuture(new Ready(proposal, null));
     }
     List<Change> others = proposal.changes().stream().filter(change -> !isData(change)).toList();
     var withoutData = new Effect.Propose(proposal.proposal(), others, proposal.latest());
-    return replica
-        .log()
+    return logHandle
+        .get()
         .stage(load.pairs(), timestamp)
         .thenApply(ingestion -> new Ready(withoutData, ingestion));
   }
@@ -136,7 +155,7 @@ final class StagedLoads {
       Ingestion ingestion = next.ingestion();
       if (ingestion != null) {
         entry.ingest(ingestion);
-        replica.metrics().ingested(ingestion.file().bytes());
+        metrics.ingested(ingestion.file().bytes());
         return next.proposal();
       }
       unstaged.accept(next.proposal());

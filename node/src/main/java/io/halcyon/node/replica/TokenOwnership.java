@@ -3,6 +3,7 @@ package io.halcyon.node.replica;
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.proto.v1.RingRecord;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -42,15 +44,27 @@ public final class TokenOwnership {
   public record HandoverState(
       long bound, long forgottenBefore, long historyFrom, ByteString locks) {}
 
-  private final Replica replica;
-  private final ReplicaContext context;
+  private final ReplicaRole role;
+  private final ReplicaData data;
+  private final HlcClock clock;
+  private final OwnershipChanges ownershipChanges;
+  private final LockHandoverDriver handovers;
   private final Purge purge;
   private volatile OwnershipFence admitted = OwnershipFence.FIRST;
 
-  TokenOwnership(Replica replica, ReplicaContext context) {
-    this.replica = replica;
-    this.context = context;
-    this.purge = new Purge(replica);
+  TokenOwnership(
+      ReplicaRole role,
+      ReplicaData data,
+      HlcClock clock,
+      OwnershipChanges ownershipChanges,
+      LockHandoverDriver handovers,
+      Purge purge) {
+    this.role = role;
+    this.data = data;
+    this.clock = clock;
+    this.ownershipChanges = ownershipChanges;
+    this.handovers = handovers;
+    this.purge = purge;
   }
 
   public Purge purge() {
@@ -59,13 +73,13 @@ public final class TokenOwnership {
 
   private OwnershipFence fence() {
     OwnershipFence now = admitted;
-    return new OwnershipFence(replica.ownedEpoch(), now.latest(), now.open());
+    return new OwnershipFence(data.ownedEpoch(), now.latest(), now.open());
   }
 
   /// Handles an applied metadata record.
   void onMetadataApplied(byte[] name, byte[] value, ShardStore store) {
     purge.onMetadataApplied(name, value);
-    ReplicaErasure.applied(name, store);
+
     if (Arrays.equals(name, SESSION)) {
       ByteBuffer record = ByteBuffer.wrap(value);
       MoveSession latest = new MoveSession(record.getLong(), record.getInt());
@@ -90,7 +104,6 @@ public final class TokenOwnership {
     if (history != null) {
       onMetadataApplied(HISTORY, history, store);
     }
-    ReplicaErasure.restored(store);
   }
 
   /// Returns why records must not be written or removed, or null. Called by the shard's executor.
@@ -101,7 +114,7 @@ public final class TokenOwnership {
     MoveSession session = records.session();
     boolean allowed =
         session == null
-            ? fence().mayClean(replica.ownership().ownsAny(records.tokens()))
+            ? fence().mayClean(data.ownership().ownsAny(records.tokens()))
             : fence().mayWrite(session);
     return allowed ? null : superseded();
   }
@@ -114,25 +127,30 @@ public final class TokenOwnership {
   ///
   /// @return whether the shard already owns any of the tokens; nothing is admitted then
   public boolean admit(MoveSession session, TokenSet tokens) {
-    boolean[] owned = new boolean[1];
-    await(
-        replica
-            .internalWrites()
-            .changeOwnership((_, entry) -> {
-              owned[0] = replica.ownership().ownsAny(tokens);
-              if (owned[0]) {
-                return null;
-              }
-              // The mover clears these tokens itself, and the purge must not remove its copies.
-              purge.exclude(tokens, entry);
-              return writeAdmission(session, entry);
-            }));
-    return owned[0];
+    var owned = new AtomicBoolean();
+    await(submitAdmission(session, tokens, owned));
+    return owned.get();
+  }
+
+  /// Starts {@link #admit} without blocking, and returns whether its entry was committed.
+  ///
+  /// @param owned is set to whether the shard already owns any of the tokens
+  CompletableFuture<Boolean> submitAdmission(
+      MoveSession session, TokenSet tokens, AtomicBoolean owned) {
+    return ownershipChanges.submit(entry -> {
+      owned.set(data.ownership().ownsAny(tokens));
+      if (owned.get()) {
+        return null;
+      }
+      // The mover clears these tokens itself, and the purge must not remove its copies.
+      purge.exclude(tokens, entry);
+      return writeAdmission(session, entry);
+    });
   }
 
   /// Writes the admission of a session for tokens that the shard does not own, or returns why it is
   /// rejected.
-  @Nullable Failure writeAdmission(MoveSession session, EntryWriter entry) {
+  private @Nullable Failure writeAdmission(MoveSession session, EntryWriter entry) {
     if (!fence().mayAdmit(session, false)) {
       return superseded();
     }
@@ -150,9 +168,16 @@ public final class TokenOwnership {
             .array());
   }
 
+  /// Installs the shard's ownership of its part of a ring (rule R1), without blocking.
+  ///
+  /// @return whether the ownership was allowed and committed
+  public CompletableFuture<Boolean> putOwnership(RingRecord ring) {
+    return ownershipChanges.submit(entry -> writeOwnership(ring, entry));
+  }
+
   /// Writes the shard's ownership of its part of a ring, or returns why it is rejected. Does
   /// nothing if the shard already has that epoch.
-  @Nullable Failure writeOwnership(RingRecord ring, EntryWriter entry) {
+  private @Nullable Failure writeOwnership(RingRecord ring, EntryWriter entry) {
     if (ring.getEpoch() == fence().epoch()) {
       return null;
     }
@@ -163,22 +188,20 @@ public final class TokenOwnership {
       write(fence().withEpoch(ring.getEpoch()), entry);
     }
     entry.meta(
-        Ownership.META, RingCodec.ownedPart(ring, Set.of(replica.shard().value())).toByteArray());
+        Ownership.META, RingCodec.ownedPart(ring, Set.of(data.shard().value())).toByteArray());
     return null;
   }
 
   /// Makes the shard own its part of a ring, which may lack tokens that it has served so far.
   public HandoverState adoptRing(RingRecord ring) {
-    Ownership next = Ownership.parse(replica.shard(), ring.toByteArray(), replica.hotKeySampler());
+    Ownership next = data.parseOwnership(ring.toByteArray());
     var locks = new AtomicReference<>(ByteString.EMPTY);
     await(
-        replica
-            .internalWrites()
-            .changeOwnership((_, entry) -> {
-              locks.set(replica.proposer().handovers().exportLocks(next));
-              return writeOwnership(ring, entry);
-            }));
-    ShardStore store = replica.store();
+        ownershipChanges.submit(entry -> {
+          locks.set(handovers.exportLocks(next));
+          return writeOwnership(ring, entry);
+        }));
+    ShardStore store = data.store();
     return new HandoverState(
         store.bound(), store.forgottenBeforeMillis(), store.gcHorizon(), locks.get());
   }
@@ -188,48 +211,44 @@ public final class TokenOwnership {
   /// The clock is merged first. This leader then writes above everything that the source has
   /// served. The entry's bound is above that too, and every later leader writes above the bound.
   public void install(RingRecord ring, MoveSession session, HandoverState terms) {
-    if (!context.clock().merge(terms.bound())) {
+    if (!clock.merge(terms.bound())) {
       throw new HalcyonException(
           new Failure.ClockSkew("this node's clock is too far behind that of the tokens' shard"));
     }
     await(
-        replica
-            .internalWrites()
-            .changeOwnership((_, entry) -> {
-              if (ring.getEpoch() == fence().epoch()) {
-                return null;
-              }
-              if (!fence().mayWrite(session)) {
-                return superseded();
-              }
-              entry.forgetBefore(terms.forgottenBefore());
-              raiseGcHorizon(terms.historyFrom(), entry);
-              LockHandoverDriver.importLocks(terms.locks(), entry);
-              // Last: the tokens are served from then on.
-              return writeOwnership(ring, entry);
-            }));
+        ownershipChanges.submit(entry -> {
+          if (ring.getEpoch() == fence().epoch()) {
+            return null;
+          }
+          if (!fence().mayWrite(session)) {
+            return superseded();
+          }
+          entry.forgetBefore(terms.forgottenBefore());
+          raiseGcHorizon(terms.historyFrom(), entry);
+          LockHandoverDriver.importLocks(terms.locks(), entry);
+          // Last: the tokens are served from then on.
+          return writeOwnership(ring, entry);
+        }));
   }
 
   /// Splits off `child`, which owns its part of the ring, unless that has been done. The child
   /// inherits everything through the store: ownership record, bound and saved locks.
   public void split(RingRecord ring, ShardId child) {
-    if (replica.ownedEpoch() == 0) {
+    if (data.ownedEpoch() == 0) {
       throw new HalcyonException(
-          new Failure.Unavailable("shard " + replica.shard() + " owns no tokens yet"));
+          new Failure.Unavailable("shard " + data.shard() + " owns no tokens yet"));
     }
     if (fence().mayOwn(ring.getEpoch())) {
       await(
-          replica
-              .internalWrites()
-              .changeOwnershipWithSavedLocks((_, entry) -> {
-                if (fence().mayOwn(ring.getEpoch())) {
-                  write(fence().withEpoch(ring.getEpoch()), entry);
-                  purge.split(RingCodec.parse(ring), child, entry);
-                  entry.meta(Ownership.META, ring.toByteArray());
-                  entry.split(child);
-                }
-                return null;
-              }));
+          handovers.changeOwnershipWithSavedLocks(entry -> {
+            if (fence().mayOwn(ring.getEpoch())) {
+              write(fence().withEpoch(ring.getEpoch()), entry);
+              purge.split(RingCodec.parse(ring), child, entry);
+              entry.meta(Ownership.META, ring.toByteArray());
+              entry.split(child);
+            }
+            return null;
+          }));
     }
   }
 
@@ -244,7 +263,7 @@ public final class TokenOwnership {
       throw new HalcyonException(new Failure.Ambiguous("no answer from the log in time"));
     }
     if (!done) {
-      throw new HalcyonException(replica.notLeader());
+      throw new HalcyonException(role.notLeader());
     }
   }
 }

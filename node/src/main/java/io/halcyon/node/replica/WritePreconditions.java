@@ -1,6 +1,7 @@
 package io.halcyon.node.replica;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.wire.PairReader;
 import java.time.Duration;
@@ -9,27 +10,44 @@ import org.jspecify.annotations.Nullable;
 /// The checks that a single write must pass before it is evaluated, in plain mode or by the
 /// participant: deadline, lease (C4), ownership (R1) and the age of its request id. Immutable.
 final class WritePreconditions {
-  private final Replica replica;
-  private final ReplicaContext context;
+  private final ReplicaRole role;
+  private final ReplicaData data;
+  private final HlcClock clock;
+  private final RecordsCheck recordsCheck;
   private final Duration retryWindow;
 
-  WritePreconditions(Replica replica, ReplicaContext context, Duration retryWindow) {
-    this.replica = replica;
-    this.context = context;
+  WritePreconditions(
+      ReplicaRole role,
+      ReplicaData data,
+      HlcClock clock,
+      RecordsCheck recordsCheck,
+      Duration retryWindow) {
+    this.role = role;
+    this.data = data;
+    this.clock = clock;
+    this.recordsCheck = recordsCheck;
     this.retryWindow = retryWindow;
+  }
+
+  /// Runs {@link #checkQueued} and then {@link #checkCommand}.
+  @Nullable Failure check(PendingWrite write, long term) {
+    Failure refused = checkQueued(write, term);
+    return refused == null
+        ? checkCommand(write.command(), data.store().forgottenBeforeMillis())
+        : refused;
   }
 
   /// Returns why a queued write must not be evaluated in `term`, or null.
   @Nullable Failure checkQueued(PendingWrite write, long term) {
-    if (write.isExpired(context.nowNanos())) {
+    if (write.isExpired(clock.physical().monotonicNanos())) {
       return new Failure.DeadlineExceeded("the write waited past its deadline in the queue");
     }
     if (write.command() instanceof Command.Drop drop
         && drop.readUntil() > 0
-        && drop.readUntil() >= replica.store().gcHorizon()) {
+        && drop.readUntil() >= data.store().gcHorizon()) {
       return new Failure.OutOfRange("what is to be removed may still be read");
     }
-    return write.isAllowedIn(term) ? null : replica.notLeader();
+    return write.isAllowedIn(term) ? null : role.notLeader();
   }
 
   /// Returns why this replica must not serve a command, or null.
@@ -38,17 +56,17 @@ final class WritePreconditions {
   ///   io.halcyon.raftstorage.engine.ShardStore#forgottenBeforeMillis}
   @Nullable Failure checkCommand(Command command, long forgottenBeforeMillis) {
     if (command instanceof Command.Records records) {
-      return replica.tokenOwnership().checkRecords(records);
+      return recordsCheck.check(records);
     }
     if (!command.isClientRequest()) {
       return null;
     }
-    Failure unleased = checkLease();
+    Failure unleased = role.checkLease();
     if (unleased != null) {
       return unleased;
     }
     for (byte[] key : command.keys()) {
-      Failure refused = replica.ownership().check(key);
+      Failure refused = data.ownership().check(key);
       if (refused != null) {
         return refused;
       }
@@ -63,7 +81,7 @@ final class WritePreconditions {
   }
 
   private @Nullable Failure checkCommand(byte[] pairs) {
-    Ownership ownership = replica.ownership();
+    Ownership ownership = data.ownership();
     PairReader reader = new PairReader(pairs);
     Failure refused = null;
     while (refused == null && reader.next()) {
@@ -72,21 +90,14 @@ final class WritePreconditions {
     return refused;
   }
 
-  @Nullable Failure checkLease() {
-    if (context.lease().valid() || replica.isSystem()) {
-      return null;
-    }
-    return replica.leader() == null ? replica.notLeader() : context.lease().refusal();
-  }
-
   private @Nullable Failure checkRequestAge(RequestId id, long forgottenBeforeMillis) {
-    long now = context.clock().physical().millis();
+    long now = clock.physical().millis();
     long oldest = Math.max(now - retryWindow.toMillis(), forgottenBeforeMillis);
     if (id.createdMillis() < oldest) {
       return retryWindowPassed();
     }
     if (id.createdMillis() > now + retryWindow.toMillis()
-        && id.createdMillis() > context.clock().physical().wallMillis() + retryWindow.toMillis()) {
+        && id.createdMillis() > clock.physical().wallMillis() + retryWindow.toMillis()) {
       // Its outcome would be retained until that future date.
       return new Failure.Invalid(
           "the request id is dated further ahead than the retry window of "

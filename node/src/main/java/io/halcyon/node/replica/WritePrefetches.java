@@ -25,8 +25,9 @@ final class WritePrefetches {
   /// Values beyond this total size are not retained, but read again when the write is evaluated.
   private static final int RETAINED_BYTES_MAX = 16 << 20;
 
-  private final Replica replica;
+  private final ReplicaData data;
   private final Executor reads;
+  private final Runnable flush;
   private final Map<PendingWrite, CompletableFuture<Optional<RequestOutcome>>> outcomes =
       new HashMap<>();
   private final Map<PendingWrite, CompletableFuture<Map<Key, Overlay.Slot>>> versions =
@@ -35,18 +36,20 @@ final class WritePrefetches {
   private @Nullable LeaderState leader;
   private @Nullable Ownership ownership;
 
-  WritePrefetches(Replica replica, Executor reads) {
-    this.replica = replica;
+  /// @param flush starts a run of the shard's executor
+  WritePrefetches(ReplicaData data, Executor reads, Runnable flush) {
+    this.data = data;
     this.reads = reads;
+    this.flush = flush;
   }
 
   /// Discards the prefetches of another term or ownership.
   ///
   /// @param current the current leader state; null if plain mode has ended
   void retainOnly(@Nullable LeaderState current) {
-    if (current != leader || ownership != replica.ownership()) {
+    if (current != leader || ownership != data.ownership()) {
       leader = current;
-      ownership = replica.ownership();
+      ownership = data.ownership();
       outcomes.clear();
       versions.clear();
       latches.clear();
@@ -74,7 +77,7 @@ final class WritePrefetches {
   /// @throws WouldBlockException if a prefetch has been started
   @Nullable RequestOutcome outcome(PendingWrite write) {
     RequestId id = write.command().id();
-    return read(outcomes, write, () -> Optional.ofNullable(replica.shardState().outcome(id)))
+    return read(outcomes, write, () -> Optional.ofNullable(data.shardState().outcome(id)))
         .orElse(null);
   }
 
@@ -111,7 +114,7 @@ final class WritePrefetches {
     Map<Key, Overlay.Slot> found = new HashMap<>();
     long bytes = 0;
     for (byte[] key : keys) {
-      var version = replica.store().newest(key);
+      var version = data.store().newest(key);
       bytes += version == null ? 0 : version.value().length;
       if (version == null || bytes <= RETAINED_BYTES_MAX) {
         found.put(new Key(key), new Overlay.Slot(version));
@@ -128,7 +131,7 @@ final class WritePrefetches {
     } catch (WouldBlockException e) {
       CompletableFuture<T> running = CompletableFuture.supplyAsync(read, reads);
       started.put(write, running);
-      var _ = running.whenComplete((_, _) -> replica.flush());
+      var _ = running.whenComplete((_, _) -> flush.run());
       throw e;
     } catch (CompletionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : e;

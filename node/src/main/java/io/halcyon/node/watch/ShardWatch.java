@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.node.floor.FloorKeeper;
+import io.halcyon.node.replica.Lease;
 import io.halcyon.node.replica.Replica;
-import io.halcyon.node.replica.ReplicaContext;
 import io.halcyon.proto.v1.WatchEvent;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.raftstorage.engine.change.Change;
@@ -34,7 +34,7 @@ public final class ShardWatch {
   private static final int MESSAGE_BYTES = 1 << 20;
 
   private final Replica replica;
-  private final ReplicaContext.Lease lease;
+  private final Lease lease;
   private final FloorKeeper floor;
   private final WatchedKeys watched;
   private final List<Span> spans;
@@ -60,7 +60,7 @@ public final class ShardWatch {
 
   ShardWatch(
       Replica replica,
-      ReplicaContext.Lease lease,
+      Lease lease,
       FloorKeeper floor,
       WatchedKeys watched,
       WatchSink sink,

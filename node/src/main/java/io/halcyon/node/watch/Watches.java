@@ -5,8 +5,8 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.core.wire.PairReader;
 import io.halcyon.node.floor.FloorKeeper;
+import io.halcyon.node.replica.Lease;
 import io.halcyon.node.replica.Replica;
-import io.halcyon.node.replica.ReplicaContext;
 import io.halcyon.raftstorage.entry.EffectKind;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.Ingestion;
@@ -50,7 +50,7 @@ public final class Watches {
   /// @return a task that cancels the watch
   public Runnable watch(
       Replica replica,
-      ReplicaContext.Lease lease,
+      Lease lease,
       FloorKeeper floor,
       WatchedKeys watched,
       long afterTimestamp,

@@ -102,7 +102,7 @@ class BulkTransactionTest {
 
     resolveOneKey(1);
 
-    assertThat(shard.replica(1).shardState().allIntents()).isEmpty();
+    assertThat(ReplicaInternals.data(shard.replica(1)).shardState().allIntents()).isEmpty();
     assertThat(shard.replica(1).intentStats().count()).isZero();
     assertThat(shard.node(1).store().appliedIndex() - before).isBetween((long) PAGES, PAGES + 2L);
     assertThat(shard.read(1, Requests.get(row(ROWS - 1))).value()).isEqualTo("v");
@@ -128,13 +128,18 @@ class BulkTransactionTest {
   void aPushedDownScanSeesEachRowOnceWhileTheIntentsAreResolved() {
     shard.holdDisk();
     resolveOneKey(1);
-    IntentIndex index = Objects.requireNonNull(shard.replica(1).intentIndex());
+    IntentIndex index =
+        Objects.requireNonNull(ReplicaInternals.modes(shard.replica(1)).current().intentIndex());
     KeyCollector seen = new KeyCollector(new ArrayList<>());
 
     for (byte[] start = TABLE.start().bytes(); start != null; ) {
       assertThat(index.isResolving(TABLE)).isTrue();
       IntentMergingScan walk =
-          new IntentMergingScan(shard.replica(1), index, new Span(new Key(start), TABLE.end()), at);
+          new IntentMergingScan(
+              ReplicaInternals.data(shard.replica(1)),
+              index,
+              new Span(new Key(start), TABLE.end()),
+              at);
       shard.finishDiskRead();
       shard.settle();
       start = walk.walk(seen).resumeKey();
@@ -218,7 +223,7 @@ class BulkTransactionTest {
     assertThat(shard.replica(2).intentStats().count()).isEqualTo(ROWS);
     resolveOneKey(2);
     finishReads();
-    assertThat(shard.replica(2).shardState().allIntents()).isEmpty();
+    assertThat(ReplicaInternals.data(shard.replica(2)).shardState().allIntents()).isEmpty();
   }
 
   @Test

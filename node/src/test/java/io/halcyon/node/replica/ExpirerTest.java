@@ -27,7 +27,7 @@ class ExpirerTest {
       List<Integer> entryBytes = new ArrayList<>();
       shard.node(1).onApplied(entry -> entryBytes.add(entry.buffer().length));
 
-      new Expirer(shard.node(1).time(), Runnable::run).run(shard.replica(1));
+      shard.replica(1).expirer().run(Runnable::run);
       shard.settle();
 
       assertThat(entryBytes)

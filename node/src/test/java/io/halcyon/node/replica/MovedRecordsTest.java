@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,9 +61,8 @@ class MovedRecordsTest {
     CompletableFuture<Boolean> admitted =
         shard
             .replica(1)
-            .internalWrites()
-            .changeOwnership((tokenOwnership, entry) ->
-                tokenOwnership.writeAdmission(new MoveSession(1, 2), entry));
+            .tokenOwnership()
+            .submitAdmission(new MoveSession(1, 2), TokenSet.EMPTY, new AtomicBoolean());
     shard.settle();
 
     assertThat(admitted).isCompletedWithValue(true);

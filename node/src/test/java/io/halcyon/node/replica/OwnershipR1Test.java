@@ -106,7 +106,7 @@ class OwnershipR1Test {
       shard.submit(1, put(moved, "1"));
       shard.evaluate();
       Answer read = shard.begin(1, get(moved));
-      var installed = shard.replica(1).internalWrites().putOwnership(SHARED);
+      var installed = shard.replica(1).tokenOwnership().putOwnership(SHARED);
       shard.settle();
       assertThat(installed).isCompletedWithValue(true);
       assertThat(read.value()).isEqualTo("1");
@@ -120,7 +120,7 @@ class OwnershipR1Test {
       String moved = keyOf(OTHER);
       Answer before = shard.submit(1, put(moved, "1"));
       shard.evaluate();
-      var installed = shard.replica(1).internalWrites().putOwnership(SHARED);
+      var installed = shard.replica(1).tokenOwnership().putOwnership(SHARED);
       Answer after = shard.submit(1, put(moved, "2"));
       shard.settle();
       assertThat(before.timestamp()).isPositive();
@@ -133,7 +133,7 @@ class OwnershipR1Test {
   void anOlderRecordDoesNotReplaceANewerOne() throws IOException {
     try (TestShard shard = TestShard.led(directory, 1)) {
       shard.own(1, SHARED);
-      var late = shard.replica(1).internalWrites().putOwnership(TestShard.ring(TestShard.SHARD));
+      var late = shard.replica(1).tokenOwnership().putOwnership(TestShard.ring(TestShard.SHARD));
       shard.settle();
       assertThat(late).isCompletedWithValue(false);
       assertThat(shard.replica(1).ownedEpoch()).isEqualTo(2);

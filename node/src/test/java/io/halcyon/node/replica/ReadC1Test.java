@@ -136,7 +136,7 @@ class ReadC1Test {
       shard.node(2).time().jumpTo(shard.node(2).time().millis() - 60_000);
       assertThat(shard.log().elect(shard.node(2).id())).isTrue();
       shard.settle();
-      assertThat(shard.replica(2).leader()).isNull();
+      assertThat(ReplicaInternals.role(shard.replica(2)).leader()).isNull();
       assertThat(shard.replica(2).hasAbandonedTerm()).isFalse();
       assertThat(write.answered()).isFalse();
     }
@@ -219,8 +219,9 @@ class ReadC1Test {
       // The read has its timestamp and has seen nothing in flight.
       Answer deleted = shard.write(1, delete("a"));
       assertThat(deleted.timestamp()).isGreaterThan(readAt);
-      PendingKeys pending = Objects.requireNonNull(shard.replica(1).leader()).pending;
-      Reads.ReadResult result =
+      PendingKeys pending =
+          Objects.requireNonNull(ReplicaInternals.role(shard.replica(1)).leader()).pending;
+      Query.ReadResult result =
           new Queries.Get(get("a")).read(shard.node(1).store(), readAt, pending);
       Answer answer = new Answer();
       answer.ok(result.body());

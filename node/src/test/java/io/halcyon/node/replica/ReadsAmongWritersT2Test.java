@@ -106,7 +106,7 @@ class ReadsAmongWritersT2Test {
         shard.tick(IDLE_MILLIS);
       } else if (choice < 198) {
         var _ =
-            shard.replica(leader).internalWrites().putOwnership(TestShard.ring(TestShard.SHARD));
+            shard.replica(leader).tokenOwnership().putOwnership(TestShard.ring(TestShard.SHARD));
       } else {
         int candidate = 1 + random.nextInt(NODES);
         leader = shard.log().elect(shard.node(candidate).id()) ? candidate : leader;

@@ -226,20 +226,20 @@ class RetryT3Test {
   void aRetryWhoseFirstTryIsUncertainIsNotEvaluatedInTheSameTerm() throws IOException {
     try (TestShard shard = TestShard.led(directory, 3)) {
       OpRequest request = increment("n", 5);
-      LeaderState term = shard.replica(1).leader();
+      LeaderState term = ReplicaInternals.role(shard.replica(1)).leader();
       shard.node(1).loseOutcomes(true);
       Answer first = shard.submit(1, request);
       shard.evaluate();
       assertThat(first.failure()).isInstanceOf(Failure.Ambiguous.class);
-      assertThat(shard.replica(1).leader()).isNull();
+      assertThat(ReplicaInternals.role(shard.replica(1)).leader()).isNull();
       assertThat(shard.replica(1).hasAbandonedTerm()).isTrue();
       // A turn that began before the failure still has the old term.
-      shard.replica(1).setLeaderState(term);
+      ReplicaInternals.role(shard.replica(1)).setLeaderState(term);
       Answer retry = shard.submit(1, request);
       shard.evaluate();
       assertThat(retry.failure()).isInstanceOf(Failure.NotLeader.class);
 
-      shard.replica(1).setLeaderState(null);
+      ReplicaInternals.role(shard.replica(1)).setLeaderState(null);
       shard.node(1).loseOutcomes(false);
       shard.settle();
       shard.lead(1);

@@ -1,10 +1,10 @@
 package io.halcyon.node.testing;
 
-import io.halcyon.node.replica.ReplicaContext;
+import io.halcyon.node.replica.Lease;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// A liveness lease under a test's control; valid at first.
-public final class FakeLease implements ReplicaContext.Lease {
+public final class FakeLease implements Lease {
   private volatile boolean valid = true;
   private volatile boolean leads = true;
   private final AtomicLong session = new AtomicLong(1);

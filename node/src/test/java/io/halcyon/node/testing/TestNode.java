@@ -11,6 +11,7 @@ import io.halcyon.node.replica.EvaluationExecutors;
 import io.halcyon.node.replica.LockMemoryLimiter;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaContext;
+import io.halcyon.node.replica.ReplicaListener;
 import io.halcyon.node.replica.ReplicaMetrics;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.raftstorage.engine.ShardStore;
@@ -218,7 +219,7 @@ public final class TestNode implements AutoCloseable {
     replica().close();
   }
 
-  private final class Events implements Replica.Listener {
+  private final class Events implements ReplicaListener {
     @Override
     public ClusterState cluster() {
       return shard.cluster;

@@ -154,7 +154,7 @@ public final class TestShard implements AutoCloseable {
 
   /// Installs the ownership record.
   public void own(int leader, RingRecord ring) {
-    var done = replica(leader).internalWrites().putOwnership(ring);
+    var done = replica(leader).tokenOwnership().putOwnership(ring);
     settle();
     assertThat(done).isCompletedWithValue(true);
   }

@@ -21,10 +21,12 @@ import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.EvaluationExecutors;
+import io.halcyon.node.replica.Lease;
 import io.halcyon.node.replica.LockMemoryLimiter;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.replica.ReplicaContext;
+import io.halcyon.node.replica.ReplicaListener;
 import io.halcyon.node.replica.ReplicaMetrics;
 import io.halcyon.node.replica.Reply;
 import io.halcyon.node.replica.RingCodec;
@@ -119,7 +121,7 @@ public class LeaderBenchmark {
     news[0].leaderReady(InstantLog.TERM);
     var owned =
         leader
-            .internalWrites()
+            .tokenOwnership()
             .putOwnership(RingCodec.toRecord(Ring.initial(new TreeMap<>(Map.of(SHARD, 128)))));
     if (!owned.join()) {
       throw new IllegalStateException("the shard owns nothing");
@@ -215,7 +217,7 @@ public class LeaderBenchmark {
     }
   }
 
-  private static final class Held implements ReplicaContext.Lease {
+  private static final class Held implements Lease {
     @Override
     public boolean valid() {
       return true;
@@ -227,7 +229,7 @@ public class LeaderBenchmark {
     }
   }
 
-  private static final class ReplicaNews implements Replica.Listener {
+  private static final class ReplicaNews implements ReplicaListener {
     @Override
     public void leading(ShardId shard, long term) {}
 
