@@ -6,7 +6,7 @@ import io.halcyon.proto.internal.v1.RouterAnswer;
 import io.halcyon.proto.internal.v1.RouterQuestion;
 import io.halcyon.proto.v1.HistoryHold;
 import io.halcyon.router.peers.PeerRouters;
-import io.halcyon.router.txn.TransactionViews;
+import io.halcyon.router.txn.admin.TransactionViews;
 import java.util.List;
 import java.util.Optional;
 

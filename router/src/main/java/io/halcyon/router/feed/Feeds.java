@@ -10,7 +10,7 @@ import io.halcyon.proto.v1.ProtectFeedRequest;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
 import io.halcyon.router.history.ProtectedTimestamps;
-import io.halcyon.router.txn.TransactionStorage;
+import io.halcyon.router.txn.sql.TransactionStorage;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.Client.ClientGone;

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.internal.v1.StoredLease;
-import io.halcyon.router.txn.KvTransaction;
+import io.halcyon.router.txn.kv.KvTransaction;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Value;

@@ -11,10 +11,10 @@ import io.halcyon.proto.v1.RevokeLeaseRequest;
 import io.halcyon.proto.v1.RevokeLeaseResponse;
 import io.halcyon.proto.v1.TimeToLiveRequest;
 import io.halcyon.router.kv.UserKeys;
-import io.halcyon.router.txn.KvTransactions;
-import io.halcyon.router.txn.KvTransactions.IdentifiedRequest;
-import io.halcyon.router.txn.KvTransactions.Outcome;
-import io.halcyon.router.txn.KvTransactions.Requester;
+import io.halcyon.router.txn.kv.KvTransactions;
+import io.halcyon.router.txn.kv.KvTransactions.IdentifiedRequest;
+import io.halcyon.router.txn.kv.KvTransactions.Outcome;
+import io.halcyon.router.txn.kv.KvTransactions.Requester;
 import io.halcyon.rpc.version.ClusterVersions;
 import java.time.Duration;
 

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.halcyon.proto.internal.v1.StoredLease;
 import io.halcyon.proto.internal.v1.StoredLock;
 import io.halcyon.proto.v1.Fence;
-import io.halcyon.router.txn.KvTransaction;
+import io.halcyon.router.txn.kv.KvTransaction;
 import io.halcyon.txn.record.Value;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.halcyon.router.peers;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.router.txn.TransactionAdmin;
+import io.halcyon.router.txn.admin.TransactionAdmin;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

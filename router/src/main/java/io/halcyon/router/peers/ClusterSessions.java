@@ -7,7 +7,7 @@ import io.halcyon.proto.internal.v1.RouterQuestion.ListSessions;
 import io.halcyon.proto.internal.v1.RouterQuestion.SignalSession;
 import io.halcyon.proto.internal.v1.SessionInfo;
 import io.halcyon.proto.internal.v1.TxnLocks;
-import io.halcyon.router.txn.TransactionLists;
+import io.halcyon.router.txn.admin.TransactionLists;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.context.ClusterLocks;
 import io.halcyon.sql.context.Sessions;

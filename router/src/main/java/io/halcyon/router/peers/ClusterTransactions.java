@@ -9,8 +9,8 @@ import io.halcyon.proto.v1.GetTransactionResponse;
 import io.halcyon.proto.v1.ListTransactionsRequest;
 import io.halcyon.proto.v1.ListTransactionsResponse;
 import io.halcyon.proto.v1.TxnInfo;
-import io.halcyon.router.txn.TransactionAdmin;
-import io.halcyon.router.txn.TransactionLists;
+import io.halcyon.router.txn.admin.TransactionAdmin;
+import io.halcyon.router.txn.admin.TransactionLists;
 import java.util.List;
 
 /// Lists, describes and aborts the transactions of all routers, for operators. If a transaction's

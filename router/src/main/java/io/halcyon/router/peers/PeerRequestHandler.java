@@ -11,7 +11,7 @@ import io.halcyon.proto.internal.v1.SessionInfo;
 import io.halcyon.proto.v1.AbortTransactionResponse;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.OpenSessions;
-import io.halcyon.router.txn.TransactionAdmin;
+import io.halcyon.router.txn.admin.TransactionAdmin;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;

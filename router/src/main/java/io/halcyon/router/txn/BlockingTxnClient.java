@@ -7,6 +7,7 @@ import io.halcyon.router.activity.LockWaitMeter;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.Phase;
 import io.halcyon.router.activity.RunningStatement;
+import io.halcyon.router.txn.shard.TxnShardClient;
 import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.trace.CurrentSpan;
 import io.halcyon.rpc.trace.TraceSpan;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// submits commands on the driver's strand, blocks the calling thread until the result arrives or
 /// the command is cancelled, and throws a `HalcyonException` for a result that the caller does not
 /// expect. Owned by that thread; any thread may call {@link #cancel}.
-final class BlockingTxnClient {
+public final class BlockingTxnClient {
   private static final int COMMIT_GRACE_SECONDS = 5;
 
   private final TransactionDriver driver;
@@ -49,7 +50,8 @@ final class BlockingTxnClient {
 
   /// @param reservations supplies, on the owning thread, the memory reservation for the next rows
   ///   read
-  BlockingTxnClient(TransactionDriver driver, Supplier<@Nullable MessageReservation> reservations) {
+  public BlockingTxnClient(
+      TransactionDriver driver, Supplier<@Nullable MessageReservation> reservations) {
     this.reservations = reservations;
     this.driver = driver;
     this.coordinator = driver.coordinator();
@@ -57,7 +59,7 @@ final class BlockingTxnClient {
 
   /// Makes commands fail until {@link #resume}. A commit in progress fails only if it has to wait
   /// for a lock.
-  void cancel() {
+  public void cancel() {
     cancelled = true;
     driver.strand().execute(this::stopWaiting);
   }
@@ -79,55 +81,55 @@ final class BlockingTxnClient {
     }
   }
 
-  void lockTimeout(LongSupplier millis) {
+  public void lockTimeout(LongSupplier millis) {
     lockTimeoutMillis = millis;
   }
 
-  void resume() {
+  public void resume() {
     cancelled = false;
   }
 
-  void rollback() {
+  public void rollback() {
     runOnStrand(() -> driver.abandon(TxnFailures.rolledBack()));
   }
 
-  <T> T callOnStrand(Supplier<T> task) {
+  public <T> T callOnStrand(Supplier<T> task) {
     return await(CompletableFuture.supplyAsync(task, driver.strand()::execute));
   }
 
-  void runOnStrand(Runnable task) {
+  public void runOnStrand(Runnable task) {
     await(CompletableFuture.runAsync(task, driver.strand()::execute));
   }
 
   /// Buffers a write synchronously if possible. Otherwise returns false, and the caller must use
   /// [#execute].
-  boolean tryBuffer(TxnCommand.Put put) {
+  public boolean tryBuffer(TxnCommand.Put put) {
     return !cancelled && driver.strand().tryRun(() -> driver.tryBuffer(put));
   }
 
   /// Declares, for later commands, that all possible keys in a span have one token.
-  void colocated(Span span, long token) {
+  public void colocated(Span span, long token) {
     driver.strand().execute(() -> driver.colocated(span, token));
   }
 
   /// Runs a command that returns nothing.
   ///
   /// @throws HalcyonException if it does not succeed
-  void run(TxnCommand command) {
+  public void run(TxnCommand command) {
     var _ = expect(execute(command), TxnResult.Done.class);
   }
 
   /// Runs a command that returns rows.
   ///
   /// @throws HalcyonException if it does not succeed
-  TxnResult.Rows read(TxnCommand command) {
+  public TxnResult.Rows read(TxnCommand command) {
     return expect(execute(command), TxnResult.Rows.class);
   }
 
   /// Returns the result of the last command as the expected type.
   ///
   /// @throws HalcyonException if the command did not succeed
-  <R extends TxnResult> R expect(TxnResult result, Class<R> type) {
+  public <R extends TxnResult> R expect(TxnResult result, Class<R> type) {
     if (type.isInstance(result)) {
       return type.cast(result);
     }
@@ -135,12 +137,12 @@ final class BlockingTxnClient {
   }
 
   /// Returns why the last command did not succeed.
-  Failure failure(TxnResult result) {
+  public Failure failure(TxnResult result) {
     return TxnFailures.of(result, endedAtResult);
   }
 
   /// Returns whether the last command was rejected as invalid, and the transaction can continue.
-  boolean isRejection(TxnResult result) {
+  public boolean isRejection(TxnResult result) {
     return result instanceof TxnResult.Failed failed
         && failed.reason() == TxnResult.Reason.INVALID
         && !endedAtResult;
@@ -150,7 +152,7 @@ final class BlockingTxnClient {
   ///
   /// @throws HalcyonException if the command is cancelled or the transaction is aborted from
   ///   outside
-  TxnResult execute(TxnCommand command) {
+  public TxnResult execute(TxnCommand command) {
     CompletableFuture<TxnResult> future = new CompletableFuture<>();
     MessageReservation reservation = reservations.get();
     if (command instanceof TxnCommand.Lock || command instanceof TxnCommand.Commit) {
@@ -268,7 +270,7 @@ final class BlockingTxnClient {
   /// Blocks until the router has a ring.
   ///
   /// @throws HalcyonException on timeout
-  static void awaitRing(TxnShardClient shards) {
+  public static void awaitRing(TxnShardClient shards) {
     CompletableFuture<Void> available = new CompletableFuture<>();
     shards.whenRingAvailable(
         () -> available.complete(null),
@@ -276,7 +278,7 @@ final class BlockingTxnClient {
     await(available);
   }
 
-  static <T> T await(CompletableFuture<T> future) {
+  public static <T> T await(CompletableFuture<T> future) {
     try {
       return future.get();
     } catch (InterruptedException e) {

@@ -22,7 +22,7 @@ public final class Conflicts {
   }
 
   /// Returns the user's part of a key; empty without one.
-  static byte[] user(@Nullable Key key) {
+  public static byte[] user(@Nullable Key key) {
     return key == null || key.bytes().length == 0 ? new byte[0] : StoredKey.userKey(key.bytes());
   }
 

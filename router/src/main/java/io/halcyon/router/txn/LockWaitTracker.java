@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Tracks a transaction's lock waits from the responses of shards. Times are monotonic nanoseconds.
 /// Owned by the transaction's strand.
-final class LockWaitTracker {
+public final class LockWaitTracker {
   /// A wait for a row lock.
-  record Wait(Key key, LockMode mode, List<Blocker> blockers, long sinceNanos) {}
+  public record Wait(Key key, LockMode mode, List<Blocker> blockers, long sinceNanos) {}
 
   private LockWaitMeter meter = new LockWaitMeter();
   private @Nullable Wait current;
@@ -27,7 +27,7 @@ final class LockWaitTracker {
     meter = next;
   }
 
-  @Nullable Wait current() {
+  public @Nullable Wait current() {
     return current;
   }
 

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /// The temporary files of one transaction, in the space that statements spill to. Failures are
 /// [io.halcyon.sql.error.SqlError]s. Each file has one user at a time; any thread may close them.
-final class SpillFiles implements SpillStore, AutoCloseable {
+public final class SpillFiles implements SpillStore, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SpillFiles.class);
 
   private final SpillSpace space;

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Its users bound the queue: one task for each in-flight response and each admitted request.
 /// Thread-safe; never blocks.
-final class Strand {
+public final class Strand {
   private static final Logger log = LoggerFactory.getLogger(Strand.class);
 
   private final Object lock = new Object();
@@ -36,7 +36,7 @@ final class Strand {
     workers = to;
   }
 
-  void execute(Runnable task) {
+  public void execute(Runnable task) {
     synchronized (lock) {
       if (running) {
         tasks.add(task);

@@ -3,6 +3,9 @@ package io.halcyon.router.txn;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.router.activity.TrafficMeter;
+import io.halcyon.router.txn.shard.MeteredCalls;
+import io.halcyon.router.txn.shard.RingRouting;
+import io.halcyon.router.txn.shard.TxnShardClient;
 import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.sql.monitor.FanOut;
@@ -36,11 +39,11 @@ import org.slf4j.LoggerFactory;
 /// abandoned only while it waits for a lock.
 ///
 /// Owned by its strand: every method except {@link #strand} is called on it.
-final class TransactionDriver {
+public final class TransactionDriver {
   private static final Logger log = LoggerFactory.getLogger(TransactionDriver.class);
 
   /// The maximum bytes of keys and values that one command returns.
-  static final int READ_BYTES_MAX = 4 << 20;
+  public static final int READ_BYTES_MAX = 4 << 20;
 
   /// With more writes and locks than this, a step is too long for an event loop.
   private static final int LOOP_KEYS_MAX = 4_096;
@@ -49,7 +52,7 @@ final class TransactionDriver {
   private static final int WRITE_OVERHEAD_BYTES = 64;
 
   /// The callback for a command's result. Called once, on the strand.
-  interface ResultCallback {
+  public interface ResultCallback {
     void onResult(TxnResult result);
 
     /// The transaction was rolled back from outside its coordinator.
@@ -57,7 +60,7 @@ final class TransactionDriver {
   }
 
   /// A callback that ignores the result.
-  static final ResultCallback IGNORE_RESULT =
+  public static final ResultCallback IGNORE_RESULT =
       new ResultCallback() {
         @Override
         public void onResult(TxnResult result) {}
@@ -120,19 +123,19 @@ final class TransactionDriver {
     this.lastCommandMillis = startMillis;
   }
 
-  Strand strand() {
+  public Strand strand() {
     return strand;
   }
 
-  Coordinator coordinator() {
+  public Coordinator coordinator() {
     return coordinator;
   }
 
-  TransactionMetadata metadata() {
+  public TransactionMetadata metadata() {
     return metadata;
   }
 
-  LockWaitTracker lockWaits() {
+  public LockWaitTracker lockWaits() {
     return lockWaits;
   }
 
@@ -144,34 +147,34 @@ final class TransactionDriver {
 
   /// Returns the router's time, from which TTLs count, in milliseconds since 1970. Callable from
   /// any thread.
-  long nowMillis() {
+  public long nowMillis() {
     return transactions.clock().millis();
   }
 
-  int clusterVersion() {
+  public int clusterVersion() {
     return shards.clusterVersion();
   }
 
-  long ageMillis() {
+  public long ageMillis() {
     return transactions.millis() - startMillis;
   }
 
-  long idleMillis() {
+  public long idleMillis() {
     return transactions.millis() - lastCommandMillis;
   }
 
-  boolean isBusy() {
+  public boolean isBusy() {
     return pendingCallback != null;
   }
 
   /// Returns why the transaction was ended from outside; null if it was not.
-  @Nullable Failure abortReason() {
+  public @Nullable Failure abortReason() {
     return abortReason;
   }
 
   /// Submits a command. No other command may be in progress. The callback may run before this
   /// method returns.
-  void submit(TxnCommand command, ResultCallback callback) {
+  public void submit(TxnCommand command, ResultCallback callback) {
     if (pendingCallback != null) {
       throw new IllegalStateException("a statement is in progress");
     }
@@ -214,38 +217,38 @@ final class TransactionDriver {
 
   /// Declares that no client knows the request id, so that the id can be replaced and the lifetime
   /// can start later. Callable from any thread, before the first command.
-  void markRequestIdInternal() {
+  public void markRequestIdInternal() {
     nameless = true;
   }
 
   /// See {@link RingRouting#ofSql}.
-  void ofSql() {
+  public void ofSql() {
     routing.ofSql();
   }
 
   /// Sets the session's counter of shard requests. Callable from any thread, before the first
   /// command.
-  void setFanOut(@Nullable FanOut counter) {
+  public void setFanOut(@Nullable FanOut counter) {
     fanOut = counter;
   }
 
   /// Sets the meter that counts later read and lock requests.
-  void meter(TrafficMeter by) {
+  public void meter(TrafficMeter by) {
     meter = by;
   }
 
   /// Sets the memory reservation for later large responses; null for none.
-  void setReservation(@Nullable MessageReservation by) {
+  public void setReservation(@Nullable MessageReservation by) {
     reservation = by;
   }
 
   /// Sets the parent span of later requests.
-  void setParentSpan(TraceSpan parent) {
+  public void setParentSpan(TraceSpan parent) {
     span = parent;
   }
 
   /// Like {@link #setParentSpan}, for a span that ends with the transaction.
-  void setOwnedSpan(TraceSpan own) {
+  public void setOwnedSpan(TraceSpan own) {
     span = own;
     ownsSpan = true;
   }
@@ -256,14 +259,14 @@ final class TransactionDriver {
   }
 
   /// Returns the memory to [#reserve] for a write.
-  static long writeBytes(Key key, @Nullable Value value) {
+  public static long writeBytes(Key key, @Nullable Value value) {
     return WRITE_OVERHEAD_BYTES + key.bytes().length + (value == null ? 0L : value.bytes().length);
   }
 
   /// Reserves write buffer memory for a write that is about to be submitted.
   ///
   /// @return null on success, otherwise the failure
-  @Nullable Failure reserve(long bytes) {
+  public @Nullable Failure reserve(long bytes) {
     Failure full = transactions.reserve(bytes);
     if (full == null) {
       bufferedBytes += bytes;
@@ -281,7 +284,7 @@ final class TransactionDriver {
 
   /// Returns the transaction's temporary files; null if it has finished, or the router has no spill
   /// space. Later tasks of the strand run on threads that may wait for the disk.
-  @Nullable SpillFiles files() {
+  public @Nullable SpillFiles files() {
     LargeTransactions large = transactions.large();
     if (files == null && large != null && large.space().isEnabled() && !finished) {
       files = new SpillFiles(large.space());
@@ -294,7 +297,7 @@ final class TransactionDriver {
   ///
   /// @throws io.halcyon.sql.error.SqlError if the disk fails or is full; the writes then stay
   ///   buffered
-  void spill() {
+  public void spill() {
     SpillFiles store = files;
     if (store == null || finished || coordinator.hasEnded()) {
       return;
@@ -312,7 +315,7 @@ final class TransactionDriver {
   /// ended continues its cleanup.
   ///
   /// @return whether this call rolled it back
-  boolean tryAbort(Failure why) {
+  public boolean tryAbort(Failure why) {
     if (finished || coordinator.hasEnded()) {
       return false;
     }
@@ -331,14 +334,14 @@ final class TransactionDriver {
   /// Ends the transaction for an owner that will not use it again. A commit that may have happened
   /// continues. If that commit is refused, the transaction is rolled back, because no owner would
   /// restart it.
-  void abandon(Failure why) {
+  public void abandon(Failure why) {
     abandonReason = why;
     var _ = tryAbort(why);
   }
 
   /// Lets the commit in progress continue unless it has to wait for a lock. In that case the
   /// transaction is rolled back, and the commit fails with `why`.
-  void detachCommit(Failure why) {
+  public void detachCommit(Failure why) {
     if (!finished && coordinator.committing()) {
       detachReason = why;
       stepCoordinator(new Input.ClientAbandoned());

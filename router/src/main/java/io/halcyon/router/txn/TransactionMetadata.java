@@ -8,19 +8,19 @@ import io.halcyon.txn.coordinator.Isolation;
 /// @param label the label that the client set
 /// @param session the SQL session's id; 0 for none
 /// @param staleMillis the initial age of its snapshot, if followers may serve it; otherwise 0
-record TransactionMetadata(
+public record TransactionMetadata(
     String client,
     String label,
     Isolation isolation,
     boolean readOnly,
     int session,
     int staleMillis) {
-  TransactionMetadata(
+  public TransactionMetadata(
       String client, String label, Isolation isolation, boolean readOnly, int session) {
     this(client, label, isolation, readOnly, session, 0);
   }
 
-  TransactionMetadata(String client, String label, Isolation isolation, boolean readOnly) {
+  public TransactionMetadata(String client, String label, Isolation isolation, boolean readOnly) {
     this(client, label, isolation, readOnly, 0);
   }
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// A client that knows a request id can use up the ids of that session's next requests. Full names
 /// are therefore shown only to the owner and to operators. Other clients get a *brief* name, the
 /// coordinator id in hexadecimal, which identifies the transaction while its router has it.
-final class TransactionNames {
+public final class TransactionNames {
   private static final byte VERSION = 1;
   private static final int HEADER = 1 + RequestId.BYTES + Long.BYTES + Integer.BYTES;
   private static final int TEXT_MAX = 20 * 1024;
@@ -29,15 +29,15 @@ final class TransactionNames {
   /// A decoded name.
   ///
   /// @param anchor null if the transaction had none when it was named
-  record Named(TxnId id, @Nullable Key anchor) {}
+  public record Named(TxnId id, @Nullable Key anchor) {}
 
   private TransactionNames() {}
 
-  static String brief(TxnId id) {
+  public static String brief(TxnId id) {
     return HexFormat.of().toHexDigits(id.coordinator());
   }
 
-  static boolean isBrief(String name) {
+  public static boolean isBrief(String name) {
     return name.length() == 2 * Long.BYTES && name.chars().allMatch(HexFormat::isHexDigit);
   }
 
@@ -45,7 +45,7 @@ final class TransactionNames {
   ///
   /// @param session the id of its SQL session; 0 for none
   /// @param client `host:port`; empty for none
-  static String describe(String name, int session, String client) {
+  public static String describe(String name, int session, String client) {
     // The full name contains the anchor key, which must not get into the audit log.
     Named named = parse(name);
     return "transaction "
@@ -54,16 +54,16 @@ final class TransactionNames {
         + (client.isEmpty() ? "" : " from " + client);
   }
 
-  static String of(Coordinator coordinator) {
+  public static String of(Coordinator coordinator) {
     TxnRef txn = coordinator.ref();
     return of(coordinator.id(), txn == null ? null : txn.anchor());
   }
 
-  static String of(TxnRef txn) {
+  public static String of(TxnRef txn) {
     return of(txn.id(), txn.anchor());
   }
 
-  static String of(TxnId id, @Nullable Key anchor) {
+  public static String of(TxnId id, @Nullable Key anchor) {
     byte[] at = anchor == null ? new byte[0] : anchor.bytes();
     RequestId request = id.request();
     byte[] bytes =
@@ -80,13 +80,13 @@ final class TransactionNames {
   }
 
   /// Returns the transaction's identity without attempt and anchor; null if the name is malformed.
-  static @Nullable Owner owner(String name) {
+  public static @Nullable Owner owner(String name) {
     Named named = read(name);
     return named == null ? null : named.id().owner();
   }
 
   /// Decodes a name; null if it is malformed or its anchor is not a user key.
-  static @Nullable Named parse(String name) {
+  public static @Nullable Named parse(String name) {
     Named named = read(name);
     Key anchor = named == null ? null : named.anchor();
     return anchor == null || StoredKey.isUser(anchor.bytes(), 0, anchor.bytes().length)

@@ -11,6 +11,8 @@ import io.halcyon.core.runtime.Randomness;
 import io.halcyon.router.activity.RecentEvents;
 import io.halcyon.router.dispatch.LoopTimer;
 import io.halcyon.router.history.ProtectedTimestamps;
+import io.halcyon.router.txn.shard.RingRouting;
+import io.halcyon.router.txn.shard.TxnShardClient;
 import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.coordinator.Conflict;
 import io.halcyon.txn.coordinator.Coordinator;
@@ -105,7 +107,7 @@ public final class Transactions {
 
   /// Returns how many bytes of writes an SQL transaction buffers before it spills them;
   /// `Long.MAX_VALUE` if it cannot.
-  long spillBytes() {
+  public long spillBytes() {
     LargeTransactions resources = large;
     return resources != null && resources.space().isEnabled()
         ? Math.min(SPILL_BYTES_MAX, writeBuffers.bytesMax() / SPILL_DIVISOR)
@@ -123,7 +125,7 @@ public final class Transactions {
   }
 
   /// @throws HalcyonException if no transaction may begin now
-  void admit() {
+  public void admit() {
     if (draining) {
       throw new HalcyonException(TxnFailures.shuttingDown());
     }
@@ -135,12 +137,12 @@ public final class Transactions {
   }
 
   /// Counts a query as an open transaction, and ticks it until it is unregistered.
-  void register(UncoordinatedQuery query) {
+  public void register(UncoordinatedQuery query) {
     queries.add(query);
     keepTicking();
   }
 
-  void unregister(UncoordinatedQuery query) {
+  public void unregister(UncoordinatedQuery query) {
     queries.remove(query);
     if (draining) {
       signalIfEmpty();
@@ -148,7 +150,7 @@ public final class Transactions {
   }
 
   /// Unregisters a query that ends without having had a coordinator.
-  void onQueryEnded(UncoordinatedQuery query, TransactionEvents.End how) {
+  public void onQueryEnded(UncoordinatedQuery query, TransactionEvents.End how) {
     unregister(query);
     events.ended(how);
   }
@@ -156,7 +158,7 @@ public final class Transactions {
   /// Begins a transaction. The router must have a ring.
   ///
   /// @throws HalcyonException if the transaction is rejected
-  TransactionDriver begin(
+  public TransactionDriver begin(
       Strand strand,
       CoordinatorConfig settings,
       Coordinator.Start start,
@@ -176,7 +178,7 @@ public final class Transactions {
   }
 
   /// Starts the coordinator of a transaction that was [admitted][#admit] before.
-  TransactionDriver beginAdmitted(
+  public TransactionDriver beginAdmitted(
       Strand strand,
       CoordinatorConfig settings,
       Coordinator.Start start,
@@ -226,13 +228,13 @@ public final class Transactions {
   }
 
   /// Returns an id for a request whose client sent none.
-  RequestId nextRequestId() {
+  public RequestId nextRequestId() {
     return new RequestId(requestIdSession, requestIdSequence.incrementAndGet(), clock.millis());
   }
 
   /// Returns a request id that can be shown to the client, because no other id can be guessed from
   /// it.
-  RequestId nextPublicRequestId() {
+  public RequestId nextPublicRequestId() {
     long number = requestIdSequence.incrementAndGet();
     // Within one millisecond, the session field determines which request is older.
     return new RequestId((number << 48) | (Randomness.identity() >>> 16), number, clock.millis());
@@ -242,7 +244,7 @@ public final class Transactions {
   /// writers until that time.
   ///
   /// @throws HalcyonException if it is not positive or too far ahead
-  long checkReadTimestamp(long timestamp) {
+  public long checkReadTimestamp(long timestamp) {
     if (timestamp <= 0) {
       throw new HalcyonException(new Failure.Invalid("a timestamp to read at must be positive"));
     }
@@ -259,21 +261,21 @@ public final class Transactions {
 
   /// Returns the snapshot timestamp for a staleness bound; 0 for the present. The oldest allowed
   /// snapshot avoids conflicts with writers.
-  long staleTimestamp(long stalenessMillis) {
+  public long staleTimestamp(long stalenessMillis) {
     long age = Math.min(stalenessMillis, config.stalenessMax().toMillis());
     return age == 0 ? 0 : HlcTimestamp.packMillis(clock.millis() - age);
   }
 
   /// Returns a unique coordinator id.
-  static long nextCoordinator() {
+  public static long nextCoordinator() {
     return COORDINATORS.incrementAndGet();
   }
 
-  @Nullable TransactionDriver find(Owner owner) {
+  public @Nullable TransactionDriver find(Owner owner) {
     return open.get(owner);
   }
 
-  @Nullable TransactionDriver ofCoordinator(long coordinator) {
+  public @Nullable TransactionDriver ofCoordinator(long coordinator) {
     return open.keySet().stream()
         .filter(owner -> owner.coordinator() == coordinator)
         .findAny()
@@ -281,7 +283,7 @@ public final class Transactions {
         .orElse(null);
   }
 
-  Collection<TransactionDriver> all() {
+  public Collection<TransactionDriver> all() {
     return List.copyOf(open.values());
   }
 
@@ -374,7 +376,7 @@ public final class Transactions {
     return events;
   }
 
-  TransactionsConfig config() {
+  public TransactionsConfig config() {
     return config;
   }
 
@@ -387,7 +389,7 @@ public final class Transactions {
   }
 
   /// Returns the monotonic time that the ages of transactions refer to.
-  long millis() {
+  public long millis() {
     return TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos());
   }
 
@@ -396,7 +398,7 @@ public final class Transactions {
     draining = true;
   }
 
-  boolean draining() {
+  public boolean draining() {
     return draining;
   }
 

@@ -132,13 +132,13 @@ public record TransactionsConfig(
   /// Returns the settings of one transaction.
   ///
   /// @param idleMillis 0, or more than allowed: as configured; likewise `lifeMillis`
-  CoordinatorConfig coordinator(long lockMillis, long idleMillis, long lifeMillis) {
+  public CoordinatorConfig coordinator(long lockMillis, long idleMillis, long lifeMillis) {
     return settings(lockMillis, limited(idleMillis, idleTimeout), lifeMillis);
   }
 
   /// Returns the settings of an SQL session's transaction. It has no idle timeout: only the session
   /// knows whether it is idle, and enforces `idle_in_transaction_session_timeout`.
-  CoordinatorConfig ofSession(long lockMillis) {
+  public CoordinatorConfig ofSession(long lockMillis) {
     return settings(lockMillis, Long.MAX_VALUE, 0);
   }
 

@@ -9,14 +9,14 @@ import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnRef;
 
 /// Maps a coordinator's results to the failures that callers see, for every API. Stateless.
-final class TxnFailures {
+public final class TxnFailures {
   private TxnFailures() {}
 
   /// Returns the failure of a command that did not succeed.
   ///
   /// @param ended whether the transaction had ended when the result was delivered
   /// @throws InvariantViolation if the result is a success
-  static Failure of(TxnResult result, boolean ended) {
+  public static Failure of(TxnResult result, boolean ended) {
     return switch (result) {
       case TxnResult.Refused refused ->
           new Failure.LockNotAvailable(Conflicts.of(refused.conflict()));
@@ -57,14 +57,14 @@ final class TxnFailures {
   /// Converts a transaction's timeout into a missed deadline, and returns any other failure
   /// unchanged. For a transaction that the router runs for one request, whose client knows only of
   /// the request's deadline.
-  static Failure timeoutAsDeadline(Failure failure, String detail) {
+  public static Failure timeoutAsDeadline(Failure failure, String detail) {
     return failure instanceof Failure.TxnEnded ended && ended.cause() == Failure.EndCause.TIMEOUT
         ? new Failure.DeadlineExceeded(detail)
         : failure;
   }
 
   /// Returns the error message for a commit that got no response.
-  static String ambiguousCommitMessage(TxnRef txn) {
+  public static String ambiguousCommitMessage(TxnRef txn) {
     if (DecodedKey.storageOf(txn.anchor().bytes()) != 0) {
       // Omit the key: the user may be allowed to change the row but not to read its key.
       return "a shard did not answer the commit";
@@ -74,15 +74,15 @@ final class TxnFailures {
         + " did not answer the commit";
   }
 
-  static Failure cancellation() {
+  public static Failure cancellation() {
     return new Failure.Unavailable("the statement was cancelled");
   }
 
-  static Failure rolledBack() {
+  public static Failure rolledBack() {
     return new Failure.TxnEnded(Failure.EndCause.UNKNOWN, "the transaction is rolled back");
   }
 
-  static Failure shuttingDown() {
+  public static Failure shuttingDown() {
     return new Failure.Unavailable("the router is shutting down");
   }
 }

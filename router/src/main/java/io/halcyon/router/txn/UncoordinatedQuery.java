@@ -2,7 +2,7 @@ package io.halcyon.router.txn;
 
 /// A query that reads without a coordinator. It counts as an open transaction while it is
 /// [registered][Transactions#register]. Its methods may be called from any thread.
-interface UncoordinatedQuery {
+public interface UncoordinatedQuery {
   /// Returns the id of the SQL session that began the query; 0 for none.
   int session();
 

@@ -1,10 +1,12 @@
-/// Transactions at the router: the I/O shell around `io.halcyon.txn.coordinator`, the sessions and
-/// one-shot programs on top of it, and the operators' view of them.
+/// The I/O shell around `io.halcyon.txn.coordinator`, which all of the router's APIs share. It
+/// depends on none of them: `sql`, `kv` and `admin` build on this package, and it sends its
+/// requests through `shard`.
 ///
-/// Start with {@link io.halcyon.router.txn.Transactions}; one transaction is a {@link
-/// io.halcyon.router.txn.TransactionDriver}. The package does not depend on gRPC. Each transaction
-/// is owned by a {@link io.halcyon.router.txn.Strand}. Only the front ends for SQL and for the
-/// router's own requests block, on the caller's thread.
+/// Start with [io.halcyon.router.txn.Transactions], the registry. One transaction is a
+/// [io.halcyon.router.txn.TransactionDriver], which a [io.halcyon.router.txn.Strand] owns. Callers
+/// either submit commands to the driver with a callback, or block in a
+/// [io.halcyon.router.txn.BlockingTxnClient]. [io.halcyon.router.txn.TxnFailures] maps the results
+/// to failures.
 @NullMarked
 package io.halcyon.router.txn;
 

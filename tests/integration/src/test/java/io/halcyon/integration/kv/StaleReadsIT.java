@@ -13,7 +13,7 @@ import io.halcyon.integration.Eventually;
 import io.halcyon.integration.Pages;
 import io.halcyon.integration.PrometheusText;
 import io.halcyon.proto.v1.TransferLeaderRequest;
-import io.halcyon.router.txn.RequestObserver;
+import io.halcyon.router.txn.shard.RequestObserver;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.io.IOException;

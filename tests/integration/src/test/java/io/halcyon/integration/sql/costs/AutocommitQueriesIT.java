@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.halcyon.core.config.ConfigLoader;
-import io.halcyon.router.txn.RequestObserver;
+import io.halcyon.router.txn.shard.RequestObserver;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.txn.participant.Request;

@@ -2,7 +2,7 @@ package io.halcyon.integration.sql.costs;
 
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.router.Router;
-import io.halcyon.router.txn.RequestObserver;
+import io.halcyon.router.txn.shard.RequestObserver;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.testkit.EmbeddedCluster;

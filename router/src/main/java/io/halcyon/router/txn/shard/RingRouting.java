@@ -1,0 +1,172 @@
+package io.halcyon.router.txn.shard;
+
+import io.halcyon.core.id.ShardId;
+import io.halcyon.router.shardmap.ClusterView;
+import io.halcyon.router.shardmap.ShardMap;
+import io.halcyon.rpc.version.ClusterVersions;
+import io.halcyon.txn.coordinator.Routing;
+import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Span;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Maps a transaction's keys to shards, using the router's newest shard map.
+///
+/// Keys are looked up again in each step. All reads of one command use the map that was current
+/// when the command began, and carry that map's epoch. If the ring changed between two parts of one
+/// scan, keys could be missed silently, so the shard rejects the old epoch instead.
+///
+/// A span that is declared {@link #colocated}, and any part of it, maps to one shard.
+///
+/// Owned by the transaction's strand.
+public final class RingRouting implements Routing {
+  private static final int COLOCATED_MAX = 10_000;
+
+  private final ClusterView view;
+  // Spans on one shard, by their start, with the token of all their keys.
+  private final NavigableMap<Key, Colocated> colocated = new TreeMap<>();
+  private ShardMap commandMap;
+  private ShardMap stepMap;
+  private volatile boolean ofSql;
+
+  /// The keys up to `end` have `token`.
+  private record Colocated(@Nullable Key end, long token) {}
+
+  /// @param view must have a ring
+  RingRouting(ClusterView view) {
+    this.view = view;
+    this.commandMap = view.current();
+    this.stepMap = commandMap;
+  }
+
+  /// Starts a coordinator step. All requests of the step use the same map.
+  public void beginStep() {
+    stepMap = view.current();
+  }
+
+  /// Starts a command, and fixes the map for its reads.
+  public void beginCommand() {
+    commandMap = view.current();
+    stepMap = commandMap;
+  }
+
+  @Override
+  public ShardId shardOf(Key key) {
+    return new ShardId(stepMap.locate(key.bytes()));
+  }
+
+  @Override
+  public List<ShardId> shardsOf(Span span) {
+    if (span.isPoint()) {
+      return List.of(shardOf(span.start()));
+    }
+    Map.Entry<Key, Colocated> known = colocated.floorEntry(span.start());
+    if (known != null && within(span, known.getValue().end())) {
+      return List.of(new ShardId(commandMap.ownerOf(known.getValue().token())));
+    }
+    Key end = span.end();
+    return commandMap.shardsOf(span.start().bytes(), end == null ? null : end.bytes()).stream()
+        .map(ShardId::new)
+        .toList();
+  }
+
+  private static boolean within(Span span, @Nullable Key end) {
+    Key last = span.end();
+    return end == null || (last != null && last.compareTo(end) <= 0);
+  }
+
+  /// Declares that all possible keys in a span have one token. If too many spans are declared, the
+  /// earlier ones are dropped and map to all shards again.
+  public void colocated(Span span, long token) {
+    if (colocated.size() >= COLOCATED_MAX) {
+      colocated.clear();
+    }
+    colocated.put(span.start(), new Colocated(span.end(), token));
+  }
+
+  /// Returns the epoch to send a request under.
+  public long epoch(Request request) {
+    return reads(request) ? commandMap.epoch() : stepMap.epoch();
+  }
+
+  /// Handles a `NotOwner` response. If the ring has changed under the command's reads, they are
+  /// repeated with the newest map.
+  public void onNotOwner(Request request) {
+    if (reads(request) || request instanceof Request.CommitOnePhase) {
+      commandMap = view.current();
+    }
+  }
+
+  /// Declares that the keys belong to SQL, whose rows do not expire. Callable from any thread,
+  /// before the first command.
+  public void ofSql() {
+    ofSql = true;
+  }
+
+  @Override
+  public boolean readsInOneRound() {
+    return ofSql && ClusterVersions.of(commandMap.state()) >= ClusterVersions.SPLITS;
+  }
+
+  @Override
+  public boolean writesWithDecision() {
+    return ClusterVersions.of(stepMap.state()) >= ClusterVersions.WRITES_WITH_DECISION;
+  }
+
+  @Override
+  public boolean boundsRanges() {
+    return ClusterVersions.of(stepMap.state()) >= ClusterVersions.BOUNDED_RANGES;
+  }
+
+  @Override
+  public boolean hasLockModes() {
+    return ClusterVersions.of(stepMap.state()) >= ClusterVersions.ROW_LOCK_MODES;
+  }
+
+  @Override
+  public boolean fencesByEpoch() {
+    return ClusterVersions.of(stepMap.state()) >= ClusterVersions.SPLITS;
+  }
+
+  @Override
+  public boolean cachesRows() {
+    return ClusterVersions.of(stepMap.state()) >= ClusterVersions.SPLITS;
+  }
+
+  @Override
+  public long ringEpoch() {
+    return stepMap.epoch();
+  }
+
+  @Override
+  public long version() {
+    return commandMap.epoch();
+  }
+
+  private static boolean reads(Request request) {
+    return switch (request) {
+      case Request.Read _, Request.Refresh _ -> true;
+      case Request.CommitOnePhase commit ->
+          commit.checks().stream().anyMatch(check -> !check.span().isPoint());
+      case Request.Lock _,
+          Request.Prepare _,
+          Request.Apply _,
+          Request.NextValues _,
+          Request.Push _,
+          Request.Commit _,
+          Request.Abort _,
+          Request.Heartbeat _,
+          Request.Touch _,
+          Request.Resolve _,
+          Request.Forget _,
+          Request.Release _,
+          Request.Unlock _,
+          Request.Status _ ->
+          false;
+    };
+  }
+}

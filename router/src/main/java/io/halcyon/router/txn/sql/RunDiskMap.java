@@ -1,0 +1,64 @@
+package io.halcyon.router.txn.sql;
+
+import io.halcyon.sql.storage.DiskMap;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Span;
+import io.halcyon.txn.record.Value;
+import io.halcyon.txn.spill.BufferedWrite;
+import io.halcyon.txn.spill.SpillConfig;
+import io.halcyon.txn.spill.SpillStore;
+import io.halcyon.txn.spill.SpilledWrites;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// A [DiskMap] in the sorted runs that also hold spilled writes.
+final class RunDiskMap implements DiskMap {
+  private final SpilledWrites runs;
+
+  RunDiskMap(SpillStore store) {
+    this.runs = new SpilledWrites(store, SpillConfig.DEFAULT);
+  }
+
+  @Override
+  public void putAll(SortedMap<byte[], byte[]> entries) {
+    runs.add(writes(entries), Collections.emptyNavigableSet());
+  }
+
+  @Override
+  public byte @Nullable [] get(byte[] key) {
+    BufferedWrite write = runs.last(new Key(key));
+    return write == null ? null : value(write);
+  }
+
+  @Override
+  public void forEach(
+      byte[] start,
+      byte @Nullable [] end,
+      SortedMap<byte[], byte[]> newer,
+      BiConsumer<byte[], byte[]> visitor) {
+    Span span = new Span(new Key(start), end == null ? null : new Key(end));
+    runs.within(span, false, writes(newer).iterator())
+        .forEachRemaining(write -> visitor.accept(write.key().bytes(), value(write)));
+  }
+
+  @Override
+  public void close() {
+    runs.rollbackTo(0);
+  }
+
+  private static List<BufferedWrite> writes(SortedMap<byte[], byte[]> entries) {
+    List<BufferedWrite> writes = new ArrayList<>();
+    entries.forEach((key, value) ->
+        writes.add(new BufferedWrite(new Key(key), new Value(value, 0), 0, false, 0, null)));
+    return writes;
+  }
+
+  private static byte[] value(BufferedWrite write) {
+    return Objects.requireNonNull(write.value()).bytes();
+  }
+}

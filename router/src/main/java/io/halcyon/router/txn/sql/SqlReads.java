@@ -1,0 +1,68 @@
+package io.halcyon.router.txn.sql;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.router.txn.TransactionDriver;
+import io.halcyon.sql.storage.StorageTransaction.RowHint;
+import io.halcyon.sql.storage.StorageTransaction.ScanPage;
+import io.halcyon.sql.storage.StorageTransaction.ScanRequest;
+import io.halcyon.txn.coordinator.TxnCommand;
+import io.halcyon.txn.coordinator.TxnResult;
+import io.halcyon.txn.participant.IndexJoin;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Row;
+import io.halcyon.txn.record.Span;
+import io.halcyon.txn.record.Value;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Converts SQL reads into transaction commands, and their results back. Stateless.
+final class SqlReads {
+  private SqlReads() {}
+
+  static @Nullable IndexJoin join(@Nullable RowHint hint) {
+    return hint == null ? null : new IndexJoin(new Value(hint.mapping(), 0), hint.rowsMax());
+  }
+
+  static TxnCommand.Get get(
+      List<byte[]> keys, TxnCommand.Validation validation, @Nullable RowHint hint) {
+    return new TxnCommand.Get(
+        Lists.map(keys, Key::new), TransactionDriver.READ_BYTES_MAX, validation, join(hint));
+  }
+
+  static List<byte @Nullable []> values(TxnResult.Rows rows) {
+    List<byte @Nullable []> values = new ArrayList<>(rows.rows().size());
+    for (Row row : rows.rows()) {
+      Value value = row.version().value();
+      values.add(value == null ? null : value.bytes());
+    }
+    return values;
+  }
+
+  /// Requests one extra row to detect whether there are more.
+  static TxnCommand.Scan scan(ScanRequest request, boolean validated) {
+    Span span = new Span(new Key(request.start()), new Key(request.end()));
+    return new TxnCommand.Scan(
+        span,
+        request.limit() + 1,
+        request.reverse(),
+        TransactionDriver.READ_BYTES_MAX,
+        validated,
+        false,
+        join(request.rows()));
+  }
+
+  static ScanPage page(ScanRequest request, TxnResult.Rows rows) {
+    boolean more = rows.rows().size() > request.limit();
+    List<byte[]> keys = new ArrayList<>(rows.rows().size());
+    List<byte[]> values = new ArrayList<>(rows.rows().size());
+    for (Row row : more ? rows.rows().subList(0, request.limit()) : rows.rows()) {
+      Value value = row.version().value();
+      if (value != null) {
+        keys.add(row.key().bytes());
+        values.add(value.bytes());
+      }
+    }
+    return new ScanPage(keys, values, more || rows.truncated());
+  }
+}
