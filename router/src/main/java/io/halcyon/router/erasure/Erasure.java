@@ -19,7 +19,6 @@ import io.halcyon.router.access.Caller;
 import io.halcyon.router.admin.ClusterAdmin;
 import io.halcyon.router.peers.PeerRouters;
 import io.halcyon.sql.engine.DistributedSqlEngine;
-import io.halcyon.sql.engine.SqlErasure;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -131,7 +130,7 @@ public final class Erasure {
         () -> cluster.change(HistoryChange.newBuilder().setErasureRequested(requestedAt)));
     retryLoop.await(cluster::nodesDown);
 
-    var sql = new SqlErasure(engine, retryLoop);
+    var sql = engine.erasure(retryLoop);
     retryLoop.await(() ->
         obstacleIf(
             sql.hasEarlierShadowStorage(),

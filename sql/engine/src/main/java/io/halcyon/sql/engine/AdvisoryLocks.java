@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /// session lives, so the locks of a dead process become free when their leases expire. A session
 /// that could not renew in time may have lost its locks, and all its further statements fail. The
 /// session may notice that too late, so the leases also bound its commit timestamps (see {@link
-/// #commit}).
+/// #commitDeadline}).
 ///
 /// Owned by the session's thread. Renewal runs on a separate thread.
 final class AdvisoryLocks implements AutoCloseable {
@@ -119,21 +119,17 @@ final class AdvisoryLocks implements AutoCloseable {
     }
   }
 
-  /// Commits at a timestamp at which the session still holds all its locks, and returns that
-  /// timestamp. A session that takes over an expired lock does so at a later timestamp, and
-  /// therefore sees the writes.
-  long commit(EngineTransaction transaction) {
-    if (leaseExpiries.isEmpty()) {
-      return transaction.commit(Long.MAX_VALUE);
-    }
-    long until = Collections.min(leaseExpiries.values());
-    try {
-      return transaction.commit(until);
-    } catch (HalcyonException e) {
-      if (e.failure() instanceof Failure.Ambiguous) {
-        ambiguousCommitUntil = Math.max(ambiguousCommitUntil, until);
-      }
-      throw e;
+  /// Returns the latest timestamp at which the session still holds all its locks. The session must
+  /// not commit after it. A session that takes over an expired lock does so at a later timestamp,
+  /// and therefore sees the writes.
+  long commitDeadline() {
+    return leaseExpiries.isEmpty() ? Long.MAX_VALUE : Collections.min(leaseExpiries.values());
+  }
+
+  /// Records that a commit with a {@link #commitDeadline} has failed.
+  void onCommitFailed(long deadline, Failure failure) {
+    if (deadline != Long.MAX_VALUE && failure instanceof Failure.Ambiguous) {
+      ambiguousCommitUntil = Math.max(ambiguousCommitUntil, deadline);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.MaintenanceStatement;
 import io.halcyon.sql.ast.Option;
@@ -19,9 +20,11 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.monitor.DatabaseCounters;
+import io.halcyon.sql.monitor.LocalStatistics;
 import io.halcyon.sql.statement.Outcome;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.statistics.Sample;
+import io.halcyon.sql.storage.Storage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -34,46 +37,64 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs `ANALYZE`. Reads the tables in a snapshot of committed data and writes the statistics in a
 /// separate transaction. Neither uses the session's transaction, so the full scan causes no
-/// serialization failures.
+/// serialization failures. Thread-safe.
 final class AnalyzeRunner {
-  private final DistributedSqlEngine engine;
-  private final SessionContext context;
-  private final BooleanSupplier cancelled;
-  private long sampledAt = Long.MAX_VALUE;
+  private final Storage storage;
+  private final CatalogCache catalogs;
+  private final TransactionFactory transactions;
+  private final StatisticsCache statistics;
+  private final LocalStatistics localStatistics;
+  private final VectorRetraining retraining;
+  private final PhysicalClock clock;
 
-  AnalyzeRunner(DistributedSqlEngine engine, SessionContext context, BooleanSupplier cancelled) {
-    this.engine = engine;
-    this.context = context;
-    this.cancelled = cancelled;
+  AnalyzeRunner(
+      Storage storage,
+      CatalogCache catalogs,
+      TransactionFactory transactions,
+      StatisticsCache statistics,
+      LocalStatistics localStatistics,
+      VectorRetraining retraining,
+      PhysicalClock clock) {
+    this.storage = storage;
+    this.catalogs = catalogs;
+    this.transactions = transactions;
+    this.statistics = statistics;
+    this.localStatistics = localStatistics;
+    this.retraining = retraining;
+    this.clock = clock;
   }
 
   /// Auto-analyzes one table. Does nothing if the table was dropped.
   void run(int id) {
-    CatalogSnapshot catalog = engine.catalog();
+    CatalogSnapshot catalog = catalogs.current();
     Descriptor known = catalog.find(id);
     if (known == null) {
       return;
     }
-    Map<Integer, TableStatistics> found = new LinkedHashMap<>();
-    EngineTransaction reader = engine.beginReadOnly(catalog.databaseOf(known));
+    Samples samples = new Samples(SessionContext.FOR_TEXTS, () -> false);
+    EngineTransaction reader = transactions.beginReadOnly(catalog.databaseOf(known));
     try {
       if (reader.snapshot().find(id) instanceof TableDescriptor table) {
-        found.put(id, analyze(table, visible(table), reader));
+        samples.add(table, visible(table), reader);
         reader.catalogCheck().verifyIfUnconfirmed();
       }
     } finally {
       reader.storage().rollback();
     }
-    write(found, reader.snapshot(), false);
+    write(samples, reader.snapshot(), false);
     count(
         catalog.databaseOf(known),
-        found.keySet(),
+        samples.found.keySet(),
         Counter.AUTO_ANALYZES,
         Counter.AUTO_ANALYZED_MILLIS);
   }
 
   /// @param transaction the transaction that contains the statement
-  Rows run(MaintenanceStatement.Vacuum statement, EngineTransaction transaction) {
+  Rows run(
+      MaintenanceStatement.Vacuum statement,
+      EngineTransaction transaction,
+      SessionContext context,
+      BooleanSupplier cancelled) {
     if (statement.analyze()) {
       refuse(statement.options());
     }
@@ -85,20 +106,20 @@ final class AnalyzeRunner {
                 !(sessionView.find(each.name().parts()) instanceof TableDescriptor table
                     && table.temporary()));
     if (stored.size() < statement.relations().size()) {
-      notice("temporary tables have no statistics");
+      notice(context, "temporary tables have no statistics");
     }
     boolean all = statement.relations().isEmpty();
-    Map<Integer, TableStatistics> found = new LinkedHashMap<>();
+    Samples samples = new Samples(context, cancelled);
     List<TableDescriptor> later = new ArrayList<>();
     boolean ownSchema = transaction.edit().hasChanges();
-    EngineTransaction reader = engine.beginReadOnly(transaction.snapshot().database().id());
+    EngineTransaction reader = transactions.beginReadOnly(transaction.snapshot().database().id());
     try {
       wanted(all ? null : stored, ownSchema ? sessionView : reader.view(context))
           .forEach((table, columns) -> {
             if (ownSchema || transaction.tableModifier().modifiedTables().contains(table.id())) {
               later.add(table);
             } else {
-              found.put(table.id(), analyze(table, columns, reader));
+              samples.add(table, columns, reader);
             }
           });
       reader.catalogCheck().verifyIfUnconfirmed();
@@ -108,28 +129,30 @@ final class AnalyzeRunner {
     // Statistics expose values, so statistics of uncommitted rows must not be written.
     for (TableDescriptor table : later) {
       transaction.tableModifier().markFullyModified(table.id());
-      notice("\"%s\" will be analyzed in the background after the commit".formatted(table.name()));
+      notice(
+          context,
+          "\"%s\" will be analyzed in the background after the commit".formatted(table.name()));
     }
-    write(found, reader.snapshot(), all && later.isEmpty());
+    write(samples, reader.snapshot(), all && later.isEmpty());
     count(
         transaction.snapshot().database().id(),
-        found.keySet(),
+        samples.found.keySet(),
         Counter.ANALYZES,
         Counter.ANALYZED_MILLIS);
     return Outcome.of(statement.analyze() ? "ANALYZE" : "VACUUM");
   }
 
   private void count(int database, Set<Integer> tables, Counter runs, Counter time) {
-    DatabaseCounters counters = engine.counters().database(database);
+    DatabaseCounters counters = localStatistics.database(database);
     if (counters != null) {
       for (int table : tables) {
         counters.of(table).add(runs, 1);
-        counters.of(table).add(time, engine.clock().millis());
+        counters.of(table).add(time, clock.millis());
       }
     }
   }
 
-  private void notice(String message) {
+  private static void notice(SessionContext context, String message) {
     context.services().notice(new SqlError(SqlState.SUCCESSFUL_COMPLETION, message));
   }
 
@@ -214,56 +237,35 @@ final class AnalyzeRunner {
     return named;
   }
 
-  private TableStatistics analyze(
-      TableDescriptor table, List<Integer> columns, EngineTransaction reader) {
-    RelationDescriptor relation = table.relation(reader.snapshot().schemaName(table.schema()));
-    Sample sample =
-        new TableSampler(reader.tables(), context, cancelled)
-            .sample(
-                relation,
-                columns,
-                engine.storage().clusterVersion() >= TableSampler.AT_SHARDS_LEVEL);
-    sampledAt = Math.min(sampledAt, reader.storage().readTimestamp());
-    Map<Integer, ColumnStatistics> found = new HashMap<>();
-    for (int i = 0; i < columns.size(); i++) {
-      int ordinal = columns.get(i);
-      found.put(
-          table.columns().get(ordinal).id(), sample.column(i, relation.columns().get(ordinal)));
-    }
-    return new TableStatistics(sample.seen(), found);
-  }
-
   /// @param sampled the catalog under which the rows were read
   /// @param all whether to also remove the statistics of dropped tables
-  private void write(Map<Integer, TableStatistics> found, CatalogSnapshot sampled, boolean all) {
-    StatisticsCache statistics = engine.statistics();
+  private void write(Samples samples, CatalogSnapshot sampled, boolean all) {
+    Map<Integer, TableStatistics> found = samples.found;
     Map<Long, TableStatistics> gone = new HashMap<>();
     if (all) {
       statistics.read();
       gone.putAll(statistics.all());
-      CatalogSnapshot catalog = engine.catalog();
+      CatalogSnapshot catalog = catalogs.current();
       gone.keySet().removeIf(table -> catalog.find(table.intValue()) != null);
     }
-    engine
-        .storage()
-        .update(transaction -> {
-          List<Long> tables = new ArrayList<>(gone.keySet());
-          found.keySet().forEach(table -> tables.add((long) table));
-          StatisticsStore.logChange(transaction, engine.storage().clusterVersion(), tables);
-          StatisticsStore.requireRecent(transaction, sampledAt);
-          // Moving a table to another tablespace needs the lock that was just acquired.
-          CatalogSnapshot current = engine.catalog();
-          found.forEach((id, each) -> {
-            if (current.find(id) instanceof TableDescriptor table) {
-              boolean resident = mayHoldValues(table, sampled) && mayHoldValues(table, current);
-              StatisticsStore.write(transaction, table, resident ? each : each.withoutValues());
-            }
-          });
-          gone.forEach((table, each) -> StatisticsStore.remove(transaction, table, each));
-        });
+    storage.update(transaction -> {
+      List<Long> tables = new ArrayList<>(gone.keySet());
+      found.keySet().forEach(table -> tables.add((long) table));
+      StatisticsStore.logChange(transaction, storage.clusterVersion(), tables);
+      StatisticsStore.requireRecent(transaction, samples.sampledAt);
+      // Moving a table to another tablespace needs the lock that was just acquired.
+      CatalogSnapshot current = catalogs.current();
+      found.forEach((id, each) -> {
+        if (current.find(id) instanceof TableDescriptor table) {
+          boolean resident = mayHoldValues(table, sampled) && mayHoldValues(table, current);
+          StatisticsStore.write(transaction, table, resident ? each : each.withoutValues());
+        }
+      });
+      gone.forEach((table, each) -> StatisticsStore.remove(transaction, table, each));
+    });
     statistics.read();
     found.keySet().forEach(table -> statistics.readValues(table));
-    new VectorRetraining(engine).check(found);
+    retraining.check(found);
   }
 
   /// Returns whether the catalog pins none of the table's rows to a placement group other than the
@@ -271,5 +273,33 @@ final class AnalyzeRunner {
   private static boolean mayHoldValues(TableDescriptor table, CatalogSnapshot catalog) {
     return Set.of(table.group())
         .containsAll(catalog.tablespaces().groupsBehind(List.of(table.id())));
+  }
+
+  /// The statistics that one run has sampled and not yet written.
+  private final class Samples {
+    private final SessionContext context;
+    private final BooleanSupplier cancelled;
+    private final Map<Integer, TableStatistics> found = new LinkedHashMap<>();
+    private long sampledAt = Long.MAX_VALUE;
+
+    Samples(SessionContext context, BooleanSupplier cancelled) {
+      this.context = context;
+      this.cancelled = cancelled;
+    }
+
+    void add(TableDescriptor table, List<Integer> columns, EngineTransaction reader) {
+      RelationDescriptor relation = table.relation(reader.snapshot().schemaName(table.schema()));
+      Sample sample =
+          new TableSampler(reader.tables(), context, cancelled)
+              .sample(relation, columns, storage.clusterVersion() >= TableSampler.AT_SHARDS_LEVEL);
+      sampledAt = Math.min(sampledAt, reader.storage().readTimestamp());
+      Map<Integer, ColumnStatistics> ofColumns = new HashMap<>();
+      for (int i = 0; i < columns.size(); i++) {
+        int ordinal = columns.get(i);
+        ofColumns.put(
+            table.columns().get(ordinal).id(), sample.column(i, relation.columns().get(ordinal)));
+      }
+      found.put(table.id(), new TableStatistics(sample.seen(), ofColumns));
+    }
   }
 }

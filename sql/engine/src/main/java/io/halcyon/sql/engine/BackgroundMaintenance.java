@@ -7,11 +7,12 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.TableStatistics;
+import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.catalog.store.StorageIdAllocator.UnreferencedStorage;
 import io.halcyon.sql.catalog.store.TablespaceRules;
-import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.monitor.LocalStatistics;
 import io.halcyon.sql.storage.ClusterPlacement;
 import io.halcyon.sql.storage.Storage;
 import java.time.Duration;
@@ -20,7 +21,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntPredicate;
 import org.slf4j.Logger;
@@ -38,18 +38,31 @@ final class BackgroundMaintenance {
 
   private static final double CHANGED_SHARE = 0.1;
 
-  private final DistributedSqlEngine engine;
   private final Storage storage;
+  private final CatalogCache catalogs;
+  private final StatisticsCache statistics;
+  private final LocalStatistics counters;
+  private final ModificationCounts modifications;
+  private final AnalyzeRunner analyzer;
   private final PhysicalClock clock;
-  // By table id, the number of rows modified through this process since the last `ANALYZE`.
-  private final Map<Integer, Long> changes = new ConcurrentHashMap<>();
   private final AtomicBoolean inProgress = new AtomicBoolean();
   private volatile long dueNanos;
 
-  BackgroundMaintenance(DistributedSqlEngine engine) {
-    this.engine = engine;
-    this.storage = engine.storage();
-    this.clock = engine.clock();
+  BackgroundMaintenance(
+      Storage storage,
+      CatalogCache catalogs,
+      StatisticsCache statistics,
+      LocalStatistics counters,
+      ModificationCounts modifications,
+      AnalyzeRunner analyzer,
+      PhysicalClock clock) {
+    this.storage = storage;
+    this.catalogs = catalogs;
+    this.statistics = statistics;
+    this.counters = counters;
+    this.modifications = modifications;
+    this.analyzer = analyzer;
+    this.clock = clock;
     this.dueNanos = clock.monotonicNanos() + PAUSE.toNanos();
   }
 
@@ -76,7 +89,7 @@ final class BackgroundMaintenance {
 
   private void run() {
     try {
-      engine.counters().prune(this::existingIds);
+      counters.prune(this::existingIds);
       reconcileTablespaces();
       removeUnused();
       analyzeChanged();
@@ -89,14 +102,14 @@ final class BackgroundMaintenance {
   }
 
   private IntPredicate existingIds() {
-    CatalogSnapshot catalog = engine.catalog();
+    CatalogSnapshot catalog = catalogs.current();
     return id -> catalog.find(id) != null || !catalog.withPart(id).isEmpty();
   }
 
   void reconcileTablespaces() {
     for (ClusterPlacement.Rule rule : storage.placement().rules()) {
       try {
-        new TablespaceRules(storage).reconcile(rule, engine::snapshot);
+        new TablespaceRules(storage).reconcile(rule, catalogs::snapshot);
       } catch (HalcyonException | SqlError e) {
         log.atWarn()
             .addKeyValue("problem", e.getMessage())
@@ -105,25 +118,18 @@ final class BackgroundMaintenance {
     }
   }
 
-  /// Records inserted, updated or deleted rows.
-  ///
-  /// @param counts the number of rows by table id
-  void recordChanges(Map<Integer, Long> counts) {
-    counts.forEach((table, count) -> changes.merge(table, count, Long::sum));
-  }
-
   /// Analyzes the tables that have changed enough to affect plans.
   ///
   /// @return the number of tables analyzed
   int analyzeChanged() {
     int analyzed = 0;
-    for (Map.Entry<Integer, Long> change : Map.copyOf(changes).entrySet()) {
+    for (Map.Entry<Integer, Long> change : modifications.snapshot().entrySet()) {
       int table = change.getKey();
-      TableStatistics known = engine.statistics().of(table);
+      TableStatistics known = statistics.of(table);
       double rows = known == null ? 0 : known.rows();
       if (change.getValue() > CHANGES_MIN + CHANGED_SHARE * rows) {
-        changes.remove(table);
-        new AnalyzeRunner(engine, SessionContext.FOR_TEXTS, () -> false).run(table);
+        modifications.reset(table);
+        analyzer.run(table);
         analyzed++;
       }
     }

@@ -2,34 +2,32 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.bound.BoundDml;
-import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.catalog.store.Job;
-import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
-import io.halcyon.sql.ddl.DdlExecutor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.monitor.DatabaseCounters;
+import io.halcyon.sql.monitor.LocalStatistics;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.settings.SettingValues;
 import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.RowSink;
 import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.TransactionMode;
-import io.halcyon.sql.table.BackfillPlan;
-import io.halcyon.sql.text.PosixZone;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,37 +36,56 @@ import org.slf4j.LoggerFactory;
 
 /// The engine's side of one connection: binds and runs its statements on the cluster, and manages
 /// its transaction.
-final class DistributedEngineSession implements EngineSession {
+final class DistributedEngineSession implements EngineSession, StatementScope {
   private static final Logger log = LoggerFactory.getLogger(DistributedEngineSession.class);
 
-  private final DistributedSqlEngine engine;
   private final int database;
-  private TransactionMode mode = TransactionMode.DEFAULT;
-  private boolean begun;
-  private boolean implicit;
-  private boolean autocommit;
-  private boolean commitAfterNextStatement;
-  private final RetryEscalation retryEscalation;
+  private final TransactionFactory transactions;
+  private final ModificationCounts modifications;
   private final @Nullable DatabaseCounters counters;
+  private final RetryEscalation retryEscalation;
   private final BlindWritePolicy blindWritePolicy;
-  private volatile @Nullable EngineTransaction currentTransaction;
-  private volatile boolean cancelled;
   private final DistributedSessionServices services;
   private final TemporaryTables temporary;
+  private final DdlRunner ddl;
+  private final StatementDispatcher dispatcher;
   private final OpenStatements openStatements = new OpenStatements();
-  // Whether the transaction has read and done nothing yet, so that it can be restarted at a later
-  // snapshot.
-  private boolean restartable;
+  private TransactionState state = TransactionState.initial();
+  // The mode of the current transaction, or else of the previous one.
+  private TransactionMode mode = TransactionMode.DEFAULT;
+  // Null until a statement needs a storage transaction.
+  private volatile @Nullable EngineTransaction currentTransaction;
+  private volatile boolean cancelled;
   private int depth;
 
-  DistributedEngineSession(DistributedSqlEngine engine, int database) {
-    this.engine = engine;
+  /// @param openServices creates the session's services, given whether the session is cancelled
+  DistributedEngineSession(
+      int database,
+      Storage storage,
+      TransactionFactory transactions,
+      Function<BooleanSupplier, DistributedSessionServices> openServices,
+      Backfills backfills,
+      Jobs jobs,
+      JobControl jobControl,
+      AnalyzeRunner analyzer,
+      ModificationCounts modifications,
+      LocalStatistics statistics,
+      ProcessMemory memory,
+      PhysicalClock clock) {
     this.database = database;
-    this.counters = engine.counters().database(database);
-    this.retryEscalation = new RetryEscalation(engine.clock());
-    this.blindWritePolicy = new BlindWritePolicy(engine.storage());
-    this.temporary = new TemporaryTables(engine.memory());
-    this.services = new DistributedSessionServices(engine, database, this::isCancelled);
+    this.transactions = transactions;
+    this.modifications = modifications;
+    this.counters = statistics.database(database);
+    this.retryEscalation = new RetryEscalation(clock);
+    this.blindWritePolicy = new BlindWritePolicy(storage);
+    this.temporary = new TemporaryTables(memory);
+    this.services = openServices.apply(this::isCancelled);
+    this.ddl =
+        new DdlRunner(
+            backfills, jobs, database, () -> state, this::discardTransaction, this::isCancelled);
+    this.dispatcher =
+        new StatementDispatcher(
+            this, ddl, analyzer, jobControl, transactions, statistics, clock, this::isCancelled);
   }
 
   @Override
@@ -78,7 +95,7 @@ final class DistributedEngineSession implements EngineSession {
             withCatalog(transaction -> prepare(statement, declared, context, transaction)));
     // The description sent to the client must still be valid at execution, so take the metadata
     // locks now.
-    return begun && hasRead()
+    return state.hasBegun() && hasRead()
         ? new CachedStatement(
             translatingErrors(() -> bindAndLockTables(prepared, currentTransaction(), context)))
         : prepared;
@@ -112,7 +129,7 @@ final class DistributedEngineSession implements EngineSession {
   /// Runs a catalog lookup in the current transaction, or in a temporary one if there is none.
   private <T> T withCatalog(Function<EngineTransaction, T> lookup) {
     return translatingErrors(() -> {
-      if (autocommit && currentTransaction == null && mode.readAt() == null) {
+      if (state.isAutocommit() && currentTransaction == null && mode.readAt() == null) {
         // Only the bound statement shows which kind of transaction it needs.
         try {
           return retryWithNewestCatalog(beginQuery(), lookup);
@@ -120,11 +137,11 @@ final class DistributedEngineSession implements EngineSession {
           discardTransaction();
         }
       }
-      if (begun) {
+      if (state.hasBegun()) {
         return retryWithNewestCatalog(currentTransaction(), lookup);
       }
       EngineTransaction transaction =
-          engine.beginQuery(
+          transactions.beginQuery(
               database, TransactionMode.READ_ONLY_SNAPSHOT, temporary, services::timeout);
       try {
         return retryWithNewestCatalog(transaction, lookup);
@@ -165,13 +182,13 @@ final class DistributedEngineSession implements EngineSession {
     return new StatementPreparer(types, withServices(sessionContext, transaction), transaction);
   }
 
-  /// Returns a session's context with this engine's services.
-  SessionContext withServices(SessionContext sessionContext, EngineTransaction transaction) {
-    return services.attachTo(sessionContext, transaction, () -> restartable = false);
+  @Override
+  public SessionContext withServices(SessionContext sessionContext, EngineTransaction transaction) {
+    return services.attachTo(sessionContext, transaction, this::markUsed);
   }
 
-  /// Restores a statement's context and privileges when it resumes after other statements have run.
-  void restoreContext(SessionContext sessionContext) {
+  @Override
+  public void restoreContext(SessionContext sessionContext) {
     EngineTransaction transaction = currentTransaction;
     if (transaction != null && !services.isAttachedTo(sessionContext)) {
       var _ = withServices(sessionContext, transaction);
@@ -218,15 +235,15 @@ final class DistributedEngineSession implements EngineSession {
       EngineTransaction enclosingTransaction = currentTransaction;
       boolean nested =
           enclosingTransaction != null && enclosingTransaction.statementStack().inFunction();
-      autocommit &= !nested;
+      boolean lastStatement = state instanceof TransactionState.Autocommit(boolean due) && due;
+      state = state.startStatement(nested);
       for (int i = 0; !nested && i < executions; i++) {
         auditHook.beforeStatement();
       }
       services.locks().requireHeld();
       PreparedStatement given = cached.latest();
       restartIfUnused();
-      if (commitAfterNextStatement) {
-        commitAfterNextStatement = false;
+      if (lastStatement) {
         beginIfPureQuery(cached, sessionContext);
       }
       // Under READ COMMITTED each statement needs a new snapshot.
@@ -239,15 +256,15 @@ final class DistributedEngineSession implements EngineSession {
       // DDL validates its reads at any isolation level, and only a serializable transaction can
       // bulk-load rows.
       EngineTransaction transaction =
-          currentTransaction(implicit && given.isDdl() ? mode.serializable() : mode);
-      transaction.statementStack().requireAllowed(given);
+          currentTransaction(state.isImplicit() && given.isDdl() ? mode.serializable() : mode);
+      given.requireAllowedIn(transaction.statementStack());
       if (transaction.hasSnapshotPerStatement() || !given.onlyReads()) {
         openStatements.materializeAll();
       }
       transaction.beginStatement();
       if (given.bound() instanceof PreparedStatement.OfDdl(var change)) {
         services.reservations().returnUnused();
-        new SchemaChangeRunner(engine, transaction, change).lockTablesUpFront(sessionContext);
+        ddl.lockTablesUpFront(change, transaction, sessionContext);
       } else if (!nested) {
         retryEscalation.escalateIfDue(transaction, sessionContext);
       }
@@ -255,7 +272,7 @@ final class DistributedEngineSession implements EngineSession {
       SessionContext context = withServices(sessionContext, transaction);
       statement.requireParameters(parameters);
       WriteStrategy strategy =
-          autocommit && !retryEscalation.isRetry()
+          state.isAutocommit() && !retryEscalation.isRetry()
               ? blindWritePolicy.choose(statement)
               : WriteStrategy.READ_FIRST;
       for (int i = 0; i < executions; i++) {
@@ -264,15 +281,19 @@ final class DistributedEngineSession implements EngineSession {
             .forEach(use -> auditHook.onAccess(use.privilege().name(), use.relation(), true));
       }
       boolean tableless = statement.isTableless();
-      restartable &= tableless;
+      if (!tableless) {
+        transaction.markUsed();
+      }
       MemoryBudget budget = memory();
-      StatementDispatcher dispatcher =
-          new StatementDispatcher(
-              engine, this, transaction, context, implicit && !nested, autocommit, strategy);
+      var execution =
+          new StatementDispatcher.Execution(
+              transaction, context, state.isImplicit() && !nested, state.isAutocommit(), strategy);
       PreparedStatement all =
           executions == 1 ? statement : BatchedInserts.combined(statement, executions);
       return openStatements.open(
-          budget, !tableless, () -> dispatcher.run(all, parameters, budget, sessionContext));
+          budget,
+          !tableless,
+          () -> dispatcher.run(execution, all, parameters, budget, sessionContext));
     });
   }
 
@@ -298,7 +319,7 @@ final class DistributedEngineSession implements EngineSession {
   /// was bound against.
   private EngineTransaction beginQuery() {
     TransactionMode ofQuery = mode.serializable();
-    return install(engine.beginQuery(database, ofQuery, temporary, services::timeout));
+    return install(transactions.beginQuery(database, ofQuery, temporary, services::timeout));
   }
 
   /// Begins a bounded-staleness transaction. Returns null, and begins nothing, if the transaction
@@ -310,7 +331,7 @@ final class DistributedEngineSession implements EngineSession {
     }
     TransactionMode used = oneQuery ? mode.serializable() : mode;
     EngineTransaction stale =
-        engine.beginStale(
+        transactions.beginStale(
             database,
             used,
             temporary,
@@ -335,7 +356,7 @@ final class DistributedEngineSession implements EngineSession {
     while (true) {
       PreparedStatement statement = bind(cached, transaction, sessionContext);
       // A read-only statement in an implicit transaction needs no protection from DDL.
-      if ((implicit && statement.onlyReads())
+      if ((state.isImplicit() && statement.onlyReads())
           || transaction.lockTablesShared(
               statement.tables(), statement.written(), statement.nowait())) {
         return statement;
@@ -346,8 +367,15 @@ final class DistributedEngineSession implements EngineSession {
   /// Restarts a transaction that has read nothing, so that the next statement takes a new snapshot.
   /// A transaction that first waits for an advisory lock thus sees the previous holder's writes.
   private void restartIfUnused() {
-    if (restartable) {
+    if (!hasRead()) {
       discardTransaction();
+    }
+  }
+
+  private void markUsed() {
+    EngineTransaction transaction = currentTransaction;
+    if (transaction != null) {
+      transaction.markUsed();
     }
   }
 
@@ -362,7 +390,7 @@ final class DistributedEngineSession implements EngineSession {
       List<String> table, List<String> columns, SessionContext sessionContext) {
     return translatingErrors(() -> {
       EngineTransaction transaction = currentTransaction();
-      restartable = false;
+      transaction.markUsed();
       openStatements.materializeAll();
       transaction.beginStatement();
       restoreContext(sessionContext);
@@ -395,23 +423,23 @@ final class DistributedEngineSession implements EngineSession {
       transaction.setReadOnly(newMode.readOnly());
     }
     mode = newMode;
-    implicit = isImplicit;
-    begun = true;
+    state = state.begin(isImplicit);
   }
 
   @Override
   public boolean hasRead() {
-    return currentTransaction != null && !restartable;
+    EngineTransaction transaction = currentTransaction;
+    return transaction != null && !transaction.isRestartable();
   }
 
   @Override
   public void markAutocommit() {
-    autocommit = true;
+    state = state.markAutocommit();
   }
 
   @Override
   public void commitAfterNextStatement() {
-    commitAfterNextStatement = true;
+    state = state.expectLastStatement();
   }
 
   @Override
@@ -429,7 +457,7 @@ final class DistributedEngineSession implements EngineSession {
     return services.locks().revert();
   }
 
-  boolean isCancelled() {
+  private boolean isCancelled() {
     return cancelled;
   }
 
@@ -440,9 +468,9 @@ final class DistributedEngineSession implements EngineSession {
   private EngineTransaction currentTransaction(TransactionMode ifNew) {
     EngineTransaction transaction = currentTransaction;
     if (transaction == null) {
-      transaction = install(engine.begin(database, ifNew, temporary, services::timeout));
+      transaction = install(transactions.begin(database, ifNew, temporary, services::timeout));
       transaction.storage().lockTimeout(() -> services.timeout().lockTimeoutMillis());
-      transaction.chooseLockingPolicy(implicit, retryEscalation.isRetry());
+      transaction.chooseLockingPolicy(state.isImplicit(), retryEscalation.isRetry());
     }
     return transaction;
   }
@@ -451,7 +479,6 @@ final class DistributedEngineSession implements EngineSession {
     retryEscalation.onBegin();
     transaction.tables().counts().countIn(counters);
     currentTransaction = transaction;
-    restartable = true;
     if (cancelled) {
       transaction.storage().cancel();
     }
@@ -480,11 +507,11 @@ final class DistributedEngineSession implements EngineSession {
         }
         temporary.beforeCommit(transaction);
         notifications().beforeCommit(transaction.storage(), transaction.mode().readOnly());
-        long at = services.locks().commit(transaction);
+        long at = commitUnderAdvisoryLocks(transaction);
         temporary.afterCommit(transaction);
         notifications().afterCommit(at);
         openStatements.afterCommit();
-        engine.maintenance().recordChanges(transaction.changedRows());
+        modifications.add(transaction.changedRows());
         transaction.tables().counts().committed();
         return true;
       });
@@ -499,13 +526,22 @@ final class DistributedEngineSession implements EngineSession {
     }
   }
 
+  /// Commits at a timestamp at which the session still holds its advisory locks, and returns it.
+  private long commitUnderAdvisoryLocks(EngineTransaction transaction) {
+    long deadline = services.locks().commitDeadline();
+    try {
+      return transaction.commit(deadline);
+    } catch (HalcyonException e) {
+      services.locks().onCommitFailed(deadline, e.failure());
+      throw e;
+    }
+  }
+
   private void endTransaction() {
     EngineTransaction transaction = currentTransaction;
     currentTransaction = null;
     services.onTransactionEnd();
-    begun = false;
-    autocommit = false;
-    commitAfterNextStatement = false;
+    state = state.end();
     retryEscalation.onEnd();
     openStatements.onTransactionEnd();
     try {
@@ -518,40 +554,6 @@ final class DistributedEngineSession implements EngineSession {
     }
   }
 
-  String runDdl(Statement statement, EngineTransaction transaction, SessionContext context) {
-    SchemaChangeRunner runner = new SchemaChangeRunner(engine, transaction, statement);
-    CatalogSnapshot before = transaction.snapshot();
-    DdlExecutor.DdlResult changed =
-        runner.applyToCatalog(
-            context, implicit, () -> StorageIdAllocator.allocateForSequence(engine.storage()));
-    TablespaceMove move = TablespaceMove.of(statement, before, transaction.snapshot(), changed);
-    if (move != null && autocommit) {
-      currentTransaction = null;
-      transaction.end();
-      move.run(engine.jobs(), statement, context, this::isCancelled);
-      return changed.tag();
-    }
-    if (move != null) {
-      move.requireTransactional();
-    }
-    BackfillPlan backfill = changed.backfill();
-    // A router of an earlier release could not resume a job in such a zone.
-    boolean resumable =
-        !PosixZone.is(context.zone())
-            || engine.storage().clusterVersion() >= CatalogVersionGate.POSIX_ZONES;
-    if (autocommit && resumable && backfill != null && runner.isOnline(backfill)) {
-      // The job has transactions of its own.
-      currentTransaction = null;
-      transaction.end();
-      engine
-          .jobs()
-          .run(statement, backfill, Job.Submitter.of(context, database), this::isCancelled);
-    } else {
-      runner.complete(before, changed, null, context);
-    }
-    return changed.tag();
-  }
-
   @Override
   public void rollback() {
     translatingErrors(() -> {
@@ -562,7 +564,7 @@ final class DistributedEngineSession implements EngineSession {
 
   @Override
   public MemoryBudget memory() {
-    return engine.memory().statement(this::isCancelled);
+    return services.memory();
   }
 
   @Override
@@ -580,7 +582,7 @@ final class DistributedEngineSession implements EngineSession {
   }
 
   private ConstraintChecks checks(EngineTransaction transaction, SessionContext sessionContext) {
-    restartable = false;
+    transaction.markUsed();
     if (transaction.tableModifier().deferredConstraints().hasPending()) {
       openStatements.materializeAll();
     }
@@ -592,7 +594,7 @@ final class DistributedEngineSession implements EngineSession {
   public void savepoint(String name) {
     translatingErrors(() -> {
       EngineTransaction transaction = currentTransaction();
-      restartable = false;
+      transaction.markUsed();
       transaction.savepoint(name);
       notifications().savepoint(name);
       openStatements.savepoint(name);
@@ -682,8 +684,8 @@ final class DistributedEngineSession implements EngineSession {
     }
   }
 
-  /// Runs `work`, and translates storage failures to SQL errors.
-  <T> T translatingErrors(Supplier<T> work) {
+  @Override
+  public <T> T translatingErrors(Supplier<T> work) {
     try {
       return runAsUnit(work);
     } catch (HalcyonException e) {

@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -18,6 +19,7 @@ import io.halcyon.sql.catalog.store.AdvisoryLockListing;
 import io.halcyon.sql.catalog.store.AdvisoryLockStore;
 import io.halcyon.sql.catalog.store.JobListing;
 import io.halcyon.sql.catalog.store.JobReport;
+import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.context.AdvisoryLock;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.ClusterLocks;
@@ -32,13 +34,16 @@ import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.notify.SessionNotifications;
+import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.privilege.KeyDescriber;
 import io.halcyon.sql.privilege.PrivilegeChecker;
 import io.halcyon.sql.privilege.ReplicationRole;
 import io.halcyon.sql.privilege.SessionPrivileges;
 import io.halcyon.sql.privilege.SetRole;
 import io.halcyon.sql.settings.PlpgsqlSettings;
+import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Bytes;
@@ -59,7 +64,13 @@ final class DistributedSessionServices extends CatalogServices
     implements JobListing, AdvisoryLockListing {
   private static final long PAUSE_MILLIS_MAX = 50;
 
-  private final DistributedSqlEngine engine;
+  private final Storage storage;
+  private final TransactionFactory transactions;
+  private final Sequences sequenceStore;
+  private final StatisticsCache statistics;
+  private final JobControl jobs;
+  private final ProcessMemory memory;
+  private final PhysicalClock clock;
   private final int database;
   private final SessionSequences sequences;
   private final BooleanSupplier cancelled;
@@ -77,22 +88,33 @@ final class DistributedSessionServices extends CatalogServices
 
   /// @param database the id of the session's database
   /// @param cancelled polled during waits
-  DistributedSessionServices(DistributedSqlEngine engine, int database, BooleanSupplier cancelled) {
-    this.engine = engine;
+  DistributedSessionServices(
+      Storage storage,
+      TransactionFactory transactions,
+      Sequences sequenceStore,
+      StatisticsCache statistics,
+      JobControl jobs,
+      ProcessMemory memory,
+      PhysicalClock clock,
+      SessionNotifications notifications,
+      int database,
+      BooleanSupplier cancelled) {
+    this.storage = storage;
+    this.transactions = transactions;
+    this.sequenceStore = sequenceStore;
+    this.statistics = statistics;
+    this.jobs = jobs;
+    this.memory = memory;
+    this.clock = clock;
+    this.notifications = notifications;
     this.database = database;
     this.cancelled = cancelled;
     this.sequences =
         new SessionSequences(
-            engine,
+            sequenceStore,
             () -> "on".equals(sessionServices.setting("transaction_read_only")),
             this::requireNotCancelled);
-    this.locks = new AdvisoryLocks(engine.storage(), database, engine.clock());
-    this.notifications =
-        new SessionNotifications(
-            engine.storage(),
-            engine.notifications(),
-            database,
-            engine.config().statementBytesMax());
+    this.locks = new AdvisoryLocks(storage, database, clock);
   }
 
   @Override
@@ -102,11 +124,11 @@ final class DistributedSessionServices extends CatalogServices
   }
 
   MemoryBudget memory() {
-    return engine.memory().statement(cancelled);
+    return memory.statement(cancelled);
   }
 
   LockWaitTimeout timeout() {
-    return LockWaitTimeout.of(sessionServices, engine.clock(), cancelled);
+    return LockWaitTimeout.of(sessionServices, clock, cancelled);
   }
 
   AdvisoryLocks locks() {
@@ -125,13 +147,13 @@ final class DistributedSessionServices extends CatalogServices
   public boolean lock(AdvisoryLock lock, boolean wait) {
     reservations().returnUnused();
     long timeout = TimeUnit.MILLISECONDS.toNanos(timeout().lockTimeoutMillis());
-    long begun = engine.clock().monotonicNanos();
+    long begun = clock.monotonicNanos();
     return locks.lock(
         lock,
         this,
         () -> {
           requireNotCancelled();
-          if (timeout > 0 && engine.clock().monotonicNanos() - begun > timeout) {
+          if (timeout > 0 && clock.monotonicNanos() - begun > timeout) {
             throw new SqlError(
                 SqlState.LOCK_NOT_AVAILABLE, "canceling statement due to lock timeout");
           }
@@ -141,8 +163,8 @@ final class DistributedSessionServices extends CatalogServices
 
   @Override
   public void sleep(double seconds) {
-    long begun = engine.clock().monotonicNanos();
-    while (engine.clock().monotonicNanos() - begun < seconds * 1e9) {
+    long begun = clock.monotonicNanos();
+    while (clock.monotonicNanos() - begun < seconds * 1e9) {
       requireNotCancelled();
       locks.pause(1 + (long) Math.min(PAUSE_MILLIS_MAX, seconds * 1_000));
     }
@@ -150,17 +172,17 @@ final class DistributedSessionServices extends CatalogServices
 
   @Override
   public long nowMicros() {
-    return Calendar.ofUnixMillis(engine.clock().wallMillis());
+    return Calendar.ofUnixMillis(clock.wallMillis());
   }
 
   @Override
   public @Nullable TableStatistics statistics(long table) {
-    return readsPast ? null : engine.statistics().of(table);
+    return readsPast ? null : statistics.of(table);
   }
 
   @Override
   public @Nullable Long bytesOf(long relation, Measured what) {
-    return new RelationSizes(engine.storage(), view().snapshot()).of(relation, what);
+    return new RelationSizes(storage, view().snapshot()).of(relation, what);
   }
 
   @Override
@@ -178,13 +200,14 @@ final class DistributedSessionServices extends CatalogServices
           SqlState.INVALID_CATALOG_NAME, "database with OID %s does not exist".formatted(which));
     }
     Objects.requireNonNull(privilegeChecker).require(Privilege.CONNECT, found.id());
-    return new RelationSizes(engine.storage(), catalog.in(found.id())).ofAll();
+    return new RelationSizes(storage, catalog.in(found.id())).ofAll();
   }
 
   @Override
   public void checkIndex(long oid) {
     requirePresent("to check an index");
-    new IndexCheck(engine, database, this).run(oid, Objects.requireNonNull(privilegeChecker));
+    new IndexCheck(transactions, database, this, this::memory, this::requireNotCancelled)
+        .run(oid, Objects.requireNonNull(privilegeChecker));
   }
 
   /// Past privileges must not grant access to data that exists only in its current state.
@@ -208,13 +231,13 @@ final class DistributedSessionServices extends CatalogServices
   @Override
   public List<AdvisoryLockStore.Granted> advisoryLocks(
       Predicate<AdvisoryLockStore.Granted> wanted) {
-    return engine.storage().readSnapshot(snapshot -> AdvisoryLockStore.granted(snapshot, wanted));
+    return storage.readSnapshot(snapshot -> AdvisoryLockStore.granted(snapshot, wanted));
   }
 
   @Override
   public List<JobReport> jobs(String user) {
     requirePresent("access to jobs");
-    return engine.jobs().reports(Objects.requireNonNull(privilegeChecker), user);
+    return jobs.reports(Objects.requireNonNull(privilegeChecker), user);
   }
 
   @Override
@@ -285,6 +308,19 @@ final class DistributedSessionServices extends CatalogServices
           return transaction.readTimestamp();
         });
     return session.with(this);
+  }
+
+  /// Attaches these services to a job, which has no session of its own.
+  ///
+  /// @param jobCatalog supplies the catalog in which names are resolved
+  JobSession attachToJob(SessionContext submitter, Supplier<CatalogSnapshot> jobCatalog) {
+    attach(
+        submitter.services(),
+        () -> new CatalogView(jobCatalog.get(), submitter.searchPath(), SystemTables.byName()),
+        PrivilegeChecker.of(jobCatalog.get(), submitter),
+        () -> {},
+        SessionServices.NONE::snapshot);
+    return new JobSession(submitter.with(this), locks::close);
   }
 
   /// Returns whether a context is that of the statement last passed to {@link #attachTo}.
@@ -378,7 +414,7 @@ final class DistributedSessionServices extends CatalogServices
   /// @param privileges the privileges of the session's user
   /// @param confirmation verifies that the catalog is current
   /// @param timestamp see {@link #snapshot}
-  void attach(
+  private void attach(
       SessionServices session,
       Supplier<@Nullable CatalogView> names,
       PrivilegeChecker privileges,
@@ -467,7 +503,7 @@ final class DistributedSessionServices extends CatalogServices
 
   @Override
   public void placeSequence(SequenceDescriptor sequence, SequencePosition position) {
-    engine.sequences().set(sequence, position.last(), position.called());
+    sequenceStore.set(sequence, position.last(), position.called());
   }
 
   @Override
@@ -477,7 +513,7 @@ final class DistributedSessionServices extends CatalogServices
 
   @Override
   public long rowVersion(long table, Bytes stored, boolean xmax) {
-    if (!xmax && engine.storage().clusterVersion() < CatalogVersionGate.ROW_VERSIONS) {
+    if (!xmax && storage.clusterVersion() < CatalogVersionGate.ROW_VERSIONS) {
       throw CatalogVersionGate.versionTooLow();
     }
     return xmax

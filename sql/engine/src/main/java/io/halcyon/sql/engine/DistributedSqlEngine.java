@@ -4,34 +4,27 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogVersionGate;
-import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.catalog.store.CatalogStore;
-import io.halcyon.sql.catalog.store.ReadVersions;
 import io.halcyon.sql.catalog.store.StatisticsCache;
-import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.memory.SpillSpace;
 import io.halcyon.sql.monitor.LocalStatistics;
 import io.halcyon.sql.notify.NotificationFeed;
+import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.role.SessionStartup;
 import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
-import io.halcyon.sql.table.BackfillPlan;
-import io.halcyon.sql.table.BackfillRowProcessor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
-/// The SQL engine over the distributed key-value store. Thread-safe.
+/// The SQL engine over the distributed key-value store. It builds the engine's components and gives
+/// each the others that it uses; none of them refers back to it. Thread-safe.
 ///
 /// A transaction uses a cached version of the catalog, and commits only if the tables that it has
 /// used are unchanged: see {@link SchemaBoundTransaction}.
@@ -50,7 +43,12 @@ public final class DistributedSqlEngine implements SqlEngine {
   private final Jobs jobs;
   private final NotificationFeed notifications;
   private final ProcessMemory memory;
-  private volatile LayoutCache newest;
+  private final CatalogCache catalogs;
+  private final TransactionFactory transactions;
+  private final Backfills backfills;
+  private final JobControl jobControl;
+  private final AnalyzeRunner analyzer;
+  private final ModificationCounts modifications = new ModificationCounts();
 
   /// Creates an engine whose sessions can notify, but not listen.
   public DistributedSqlEngine(Storage storage, EngineConfig config, PhysicalClock clock) {
@@ -83,13 +81,77 @@ public final class DistributedSqlEngine implements SqlEngine {
     this.config = config;
     this.statistics = new StatisticsCache(storage, clock);
     this.counters = new LocalStatistics(clock);
-    this.maintenance = new BackgroundMaintenance(this);
-    this.jobs = new Jobs(this);
     this.memory = memory;
     this.sequences = new Sequences(storage);
-    this.newest = new LayoutCache(new CatalogSnapshot(0, List.of()), SessionContext.FOR_TEXTS);
+    this.catalogs = new CatalogCache(storage);
     this.leases =
-        new CatalogLeases(storage, this::layouts, config.catalogLease(), clock::monotonicNanos);
+        new CatalogLeases(storage, catalogs::layouts, config.catalogLease(), clock::monotonicNanos);
+    // Maintenance uses transactions and jobs, and is triggered by both, so they look it up late.
+    this.transactions =
+        new TransactionFactory(
+            storage,
+            catalogs,
+            leases,
+            statistics,
+            counters,
+            memory,
+            config.statementBytesMax(),
+            clock,
+            () -> maintenance().startIfDue());
+    this.backfills =
+        new Backfills(storage, catalogs, statistics, clock, config.statementBytesMax());
+    this.jobControl = new JobControl(storage);
+    this.jobs =
+        new Jobs(
+            storage,
+            catalogs,
+            jobControl,
+            this::newJobAttempt,
+            config.jobLease(),
+            clock,
+            () -> maintenance().removeUnusedIfIdle());
+    this.analyzer =
+        new AnalyzeRunner(
+            storage,
+            catalogs,
+            transactions,
+            statistics,
+            counters,
+            new VectorRetraining(storage, catalogs, transactions, jobs, clock),
+            clock);
+    this.maintenance =
+        new BackgroundMaintenance(
+            storage, catalogs, statistics, counters, modifications, analyzer, clock);
+  }
+
+  private JobAttempt newJobAttempt(JobLease lease, Runnable checkCancelled) {
+    JobSession.Factory sessions =
+        (submitter, database, catalog, cancelled) ->
+            newServices(database, cancelled).attachToJob(submitter, catalog);
+    return new JobAttempt(
+        storage,
+        catalogs,
+        transactions,
+        backfills,
+        sessions,
+        modifications,
+        clock,
+        lease,
+        checkCancelled);
+  }
+
+  private DistributedSessionServices newServices(int database, BooleanSupplier cancelled) {
+    return new DistributedSessionServices(
+        storage,
+        transactions,
+        sequences,
+        statistics,
+        jobControl,
+        memory,
+        clock,
+        new SessionNotifications(storage, notifications, database, config.statementBytesMax()),
+        database,
+        cancelled);
   }
 
   @Override
@@ -109,7 +171,19 @@ public final class DistributedSqlEngine implements SqlEngine {
 
   @Override
   public EngineSession open(int database) {
-    return new DistributedEngineSession(this, database);
+    return new DistributedEngineSession(
+        database,
+        storage,
+        transactions,
+        cancelled -> newServices(database, cancelled),
+        backfills,
+        jobs,
+        jobControl,
+        analyzer,
+        modifications,
+        counters,
+        memory,
+        clock);
   }
 
   @Override
@@ -121,19 +195,20 @@ public final class DistributedSqlEngine implements SqlEngine {
   ///
   /// @throws io.halcyon.core.failure.HalcyonException if it cannot be read
   public CatalogSnapshot catalog() {
-    return storage.readSnapshot(this::snapshot);
+    return catalogs.current();
   }
 
   /// Returns the newest catalog that this process has read, without blocking.
   public CatalogSnapshot cachedCatalog() {
-    return newest.snapshot();
+    return catalogs.cached();
   }
 
   /// Changes the catalog in a separate transaction, outside any session. Blocks.
   ///
   /// @return the result of `change`
   public <R> R changeCatalog(Function<StorageTransaction, R> change) {
-    try (SchemaChangeBarrier barrier = newSchemaChangeBarrier(() -> false)) {
+    try (SchemaChangeBarrier barrier =
+        new SchemaChangeBarrier(storage, leases, clock, () -> false)) {
       barrier.fenceAndAwaitLeases(RESTORE_EXPECTED);
       StorageTransaction transaction = storage.begin(TransactionMode.DEFAULT);
       try {
@@ -148,17 +223,14 @@ public final class DistributedSqlEngine implements SqlEngine {
 
   /// Schedules a background `ANALYZE` of tables that were loaded in bulk.
   public void analyzeSoon(List<Integer> tables) {
-    tables.forEach(table -> maintenance.recordChanges(Map.of(table, (long) Integer.MAX_VALUE)));
+    tables.forEach(table -> modifications.add(Map.of(table, (long) Integer.MAX_VALUE)));
   }
 
   /// Returns a timestamp at which all previously acknowledged writes are visible. Blocks.
   ///
   /// @throws io.halcyon.core.failure.HalcyonException if the catalog cannot be read
   public long now() {
-    return storage.readSnapshot(transaction -> {
-      var _ = CatalogStore.version(transaction);
-      return transaction.readTimestamp();
-    });
+    return catalogs.now();
   }
 
   /// Returns the tables as of a timestamp. Blocks.
@@ -166,20 +238,13 @@ public final class DistributedSqlEngine implements SqlEngine {
   /// @throws io.halcyon.core.failure.HalcyonException if the catalog cannot be read; with
   ///   `OutOfRange` if that version was garbage collected
   public ChangefeedSchema schemaAt(long timestamp) {
-    return new ChangefeedSchema(layoutsAt(timestamp));
+    return catalogs.schemaAt(timestamp);
   }
 
   /// Like {@link #schemaAt(long)}, for a feed that may be far behind: reads only the changes since
   /// its previous schema.
   public ChangefeedSchema schemaAt(long timestamp, ChangefeedSchema previous) {
-    return new ChangefeedSchema(
-        storage.readSnapshotAt(
-            timestamp,
-            transaction -> {
-              LayoutCache shared = newest;
-              boolean behind = CatalogStore.peekVersion(transaction) < shared.snapshot().version();
-              return layouts(transaction, behind ? previous.layouts() : shared);
-            }));
+    return catalogs.schemaAt(timestamp, previous);
   }
 
   /// Returns the memory and the disk space for the rows of all statements.
@@ -198,200 +263,24 @@ public final class DistributedSqlEngine implements SqlEngine {
     return jobs;
   }
 
-  /// Returns a worker for a backfill plan.
-  ///
-  /// @param table the descriptor under which the rows will be stored
-  BackfillRowProcessor worker(
-      BackfillPlan backfill, TableDescriptor table, SessionContext session) {
-    LayoutCache layouts = new LayoutCache(backfill.catalog(), SessionContext.FOR_TEXTS);
-    return new BackfillRowProcessor(
-        backfill, table, layouts::build, statistics, Executor.contextWithoutTables(session));
+  /// Starts the SQL part of an erasure. Blocks.
+  public SqlErasure erasure(SqlErasure.Retry retry) {
+    return new SqlErasure(storage, catalogs, statistics, analyzer, maintenance, retry);
   }
 
-  Sequences sequences() {
-    return sequences;
-  }
-
-  EngineConfig config() {
-    return config;
+  TransactionFactory transactions() {
+    return transactions;
   }
 
   Storage storage() {
     return storage;
   }
 
-  PhysicalClock clock() {
-    return clock;
-  }
-
   StatisticsCache statistics() {
     return statistics;
   }
 
-  NotificationFeed notifications() {
-    return notifications;
-  }
-
   BackgroundMaintenance maintenance() {
     return maintenance;
-  }
-
-  CatalogLeases leases() {
-    return leases;
-  }
-
-  /// Begins an internal read-only transaction on a database. It has no temporary tables and cannot
-  /// be cancelled.
-  EngineTransaction beginReadOnly(int database) {
-    return begin(
-        database, TransactionMode.READ_ONLY_SNAPSHOT, new TemporaryTables(memory), this::noTimeout);
-  }
-
-  /// Like {@link #beginReadOnly}, but reads the catalog version instead of using the lease.
-  EngineTransaction beginReadOnlyWithoutLease(int database) {
-    TransactionMode mode = TransactionMode.READ_ONLY_SNAPSHOT;
-    return begin(
-        storage.begin(mode), database, mode, new TemporaryTables(memory), this::noTimeout, false);
-  }
-
-  /// Begins a transaction of a session.
-  EngineTransaction begin(
-      int database,
-      TransactionMode mode,
-      TemporaryTables temporary,
-      Supplier<LockWaitTimeout> timeout) {
-    maintenance.startIfDue();
-    // A lease covers only the current catalog, not reads of the past.
-    return begin(
-        storage.beginForClient(mode), database, mode, temporary, timeout, mode.readAt() == null);
-  }
-
-  /// Begins the transaction of a single read-only statement at the current time.
-  EngineTransaction beginQuery(
-      int database,
-      TransactionMode mode,
-      TemporaryTables temporary,
-      Supplier<LockWaitTimeout> timeout) {
-    maintenance.startIfDue();
-    return begin(storage.beginQuery(), database, mode, temporary, timeout, true);
-  }
-
-  /// Begins a session's read-only transaction at a recent snapshot. Returns null if the catalog has
-  /// changed since that snapshot, because schema, privileges and policies must always be current.
-  @Nullable EngineTransaction beginStale(
-      int database,
-      TransactionMode mode,
-      TemporaryTables temporary,
-      Supplier<LockWaitTimeout> timeout,
-      long maxStalenessMillis,
-      boolean oneQuery) {
-    StorageTransaction stored = storage.beginStale(maxStalenessMillis, oneQuery);
-    if (stored == null) {
-      return null;
-    }
-    EngineTransaction begun = null;
-    boolean current = false;
-    try {
-      CatalogLease lease = leases.current();
-      long version =
-          lease != null && lease.since() <= stored.readTimestamp()
-              ? lease.version()
-              : CatalogStore.peekVersion(stored);
-      if (version == (lease == null ? catalog().version() : lease.version())) {
-        begun = begin(stored, database, mode, temporary, timeout, true);
-        // The transaction may have entered a newer lease.
-        current = begun.snapshot().version() == version;
-      }
-      return current ? begun : null;
-    } finally {
-      if (begun == null) {
-        stored.rollback();
-      } else if (!current) {
-        begun.end();
-      }
-    }
-  }
-
-  private EngineTransaction begin(
-      StorageTransaction stored,
-      int database,
-      TransactionMode mode,
-      TemporaryTables temporary,
-      Supplier<LockWaitTimeout> timeout,
-      boolean leased) {
-    StorageTransaction transaction = temporary.wrap(stored);
-    boolean begun = false;
-    try {
-      SharedMetadataLocks sharedLocks = new SharedMetadataLocks(storage);
-      CatalogLease lease = leased ? leases.enter() : null;
-      if (lease != null && lease.layouts().snapshot().find(database) == null) {
-        // The lease may have expired unnoticed, and the database may have been created since.
-        lease.leave(sharedLocks);
-        lease = null;
-      }
-      transaction =
-          new SchemaBoundTransaction(
-              transaction,
-              database,
-              leases,
-              this::layoutsUnvalidated,
-              sharedLocks,
-              new ReadVersions(storage),
-              lease);
-      EngineTransaction made =
-          new EngineTransaction(
-              this, (SchemaBoundTransaction) transaction, mode, temporary, timeout);
-      begun = true;
-      return made;
-    } finally {
-      if (!begun) {
-        transaction.rollback();
-      }
-    }
-  }
-
-  private LockWaitTimeout noTimeout() {
-    return new LockWaitTimeout(clock, () -> false, 0);
-  }
-
-  /// Returns a new barrier that keeps other transactions from conflicting with DDL.
-  ///
-  /// @param locking whether the DDL may be waiting for a lock, or is overdue
-  SchemaChangeBarrier newSchemaChangeBarrier(BooleanSupplier locking) {
-    return new SchemaChangeBarrier(storage, leases, clock, locking);
-  }
-
-  /// Returns the catalog that a transaction sees.
-  CatalogSnapshot snapshot(StorageTransaction transaction) {
-    return layouts(transaction).snapshot();
-  }
-
-  private LayoutCache layoutsUnvalidated(StorageTransaction transaction) {
-    LayoutCache known = newest;
-    if (known.snapshot().version() == CatalogStore.peekVersion(transaction)) {
-      return known;
-    }
-    return layoutsAt(transaction.readTimestamp());
-  }
-
-  private LayoutCache layoutsAt(long timestamp) {
-    return storage.readSnapshotAt(timestamp, this::layouts);
-  }
-
-  private LayoutCache layouts(StorageTransaction transaction) {
-    return layouts(transaction, newest);
-  }
-
-  private LayoutCache layouts(StorageTransaction transaction, LayoutCache known) {
-    CatalogSnapshot seen = CatalogStore.load(storage, transaction, known.snapshot());
-    long version = seen.version();
-    if (known.snapshot().version() == version) {
-      return known;
-    }
-    LayoutCache loaded = known.updatedTo(seen);
-    if (version > newest.snapshot().version()) {
-      newest = loaded;
-    }
-    return loaded;
   }
 }

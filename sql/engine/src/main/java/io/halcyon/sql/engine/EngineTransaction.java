@@ -2,6 +2,7 @@ package io.halcyon.sql.engine;
 
 import static io.halcyon.sql.engine.SchemaBoundTransaction.isShared;
 
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.bound.LockStrength;
@@ -14,6 +15,7 @@ import io.halcyon.sql.catalog.store.AffectedTables;
 import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.ObjectIds;
+import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.catalog.store.StatisticsStore;
 import io.halcyon.sql.catalog.store.TablespaceRules;
 import io.halcyon.sql.context.SessionContext;
@@ -22,6 +24,8 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.fragment.Fragment;
 import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.memory.ProcessMemory;
+import io.halcyon.sql.monitor.LocalStatistics;
 import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.plan.explain.ExecutionProfile;
 import io.halcyon.sql.plan.optimizer.PlanCache;
@@ -48,7 +52,12 @@ import org.jspecify.annotations.Nullable;
 /// A session's SQL transaction: a storage transaction, plus the catalog as the transaction sees and
 /// edits it. Owned by the session's thread.
 final class EngineTransaction implements DdlTransaction {
-  private final DistributedSqlEngine engine;
+  private final Storage cluster;
+  private final CatalogCache catalogs;
+  private final LocalStatistics counters;
+  private final ProcessMemory memory;
+  private final long statementBytesMax;
+  private final PhysicalClock clock;
   private final SchemaBoundTransaction storage;
   private final Supplier<LockWaitTimeout> timeout;
   private final long begunNanos;
@@ -70,24 +79,39 @@ final class EngineTransaction implements DdlTransaction {
   /// Whether the transaction has started DDL.
   private boolean ddlStarted;
 
+  private boolean restartable = true;
+
   /// @param timeout supplies the current statement's lock timeout
+  /// @param cluster the storage, for work outside this transaction
   EngineTransaction(
-      DistributedSqlEngine engine,
       SchemaBoundTransaction storage,
       TransactionMode mode,
       TemporaryTables temporary,
-      Supplier<LockWaitTimeout> timeout) {
-    this.engine = engine;
+      Supplier<LockWaitTimeout> timeout,
+      ExclusiveMetadataLocks exclusiveLocks,
+      Storage cluster,
+      CatalogCache catalogs,
+      StatisticsCache statistics,
+      LocalStatistics counters,
+      ProcessMemory memory,
+      long statementBytesMax,
+      PhysicalClock clock) {
+    this.cluster = cluster;
+    this.catalogs = catalogs;
+    this.counters = counters;
+    this.memory = memory;
+    this.statementBytesMax = statementBytesMax;
+    this.clock = clock;
     this.storage = storage;
     this.timeout = timeout;
-    this.begunNanos = engine.clock().monotonicNanos();
+    this.begunNanos = clock.monotonicNanos();
     this.mode = mode;
     this.temporary = temporary;
     this.committed = temporary.overlay(storage.latest());
     this.edit = new CatalogEdit(committed.snapshot());
-    this.ids = new ObjectIds(engine.storage());
+    this.ids = new ObjectIds(cluster);
 
-    this.exclusiveLocks = new ExclusiveMetadataLocks(engine, storage::mayBeWaitingForLock);
+    this.exclusiveLocks = exclusiveLocks;
     this.catalogCheck = new CatalogVersionCheck(storage, this::switchToLatestCatalog);
     this.layouts = committed;
     this.tables =
@@ -95,11 +119,10 @@ final class EngineTransaction implements DdlTransaction {
             storage,
             this::layoutForRead,
             new PartitionRouter(this::snapshot, this::layout),
-            engine.statistics(),
+            statistics,
             this::requireLockingAllowed);
     this.tables.setSkipLockedSnapshots(this::beginSideSnapshot);
-    this.tables.setSupportsShardJoins(
-        () -> engine.storage().clusterVersion() >= Fragment.JOINS_LEVEL);
+    this.tables.setSupportsShardJoins(() -> cluster.clusterVersion() >= Fragment.JOINS_LEVEL);
   }
 
   /// Registers a table as read, and returns its layout.
@@ -122,7 +145,7 @@ final class EngineTransaction implements DdlTransaction {
         mode.isolation() == TransactionMode.Isolation.SERIALIZABLE
             && !ddlStarted
             && allowsConcurrentWriters((int) table);
-    return eligible ? engine.storage().beginForClient(TransactionMode.READ_ONLY_SNAPSHOT) : null;
+    return eligible ? cluster.beginForClient(TransactionMode.READ_ONLY_SNAPSHOT) : null;
   }
 
   private void requireLockingAllowed(LockStrength strength) {
@@ -141,7 +164,7 @@ final class EngineTransaction implements DdlTransaction {
 
   /// Returns the storage, for work outside this transaction.
   Storage engineStorage() {
-    return engine.storage();
+    return cluster;
   }
 
   @Override
@@ -155,6 +178,17 @@ final class EngineTransaction implements DdlTransaction {
 
   TransactionMode mode() {
     return mode;
+  }
+
+  /// Returns whether the transaction has read and done nothing yet, so that it can be restarted at
+  /// a later snapshot.
+  boolean isRestartable() {
+    return restartable;
+  }
+
+  /// Records that a statement depends on the transaction's snapshot or has changed its state.
+  void markUsed() {
+    restartable = false;
   }
 
   /// Sets whether further writes are rejected. Earlier writes are committed in either case.
@@ -236,7 +270,7 @@ final class EngineTransaction implements DdlTransaction {
 
   /// Returns a timestamp at which all previously acknowledged writes are visible.
   long now() {
-    return engine.now();
+    return catalogs.now();
   }
 
   /// Takes shared metadata locks on the tables that a statement is about to use. Waits for DDL in
@@ -261,7 +295,7 @@ final class EngineTransaction implements DdlTransaction {
         || !storage.lockTablesShared(wanted, nowait ? timeout().noWait() : timeout())) {
       return true;
     }
-    CatalogSnapshot newest = engine.catalog();
+    CatalogSnapshot newest = catalogs.current();
     for (int id : shared) {
       if (!storage.isUsable(id, written.contains(id), seen, newest)) {
         advanceSnapshot();
@@ -323,7 +357,7 @@ final class EngineTransaction implements DdlTransaction {
 
   /// Routers of older releases do not take the writers' lock.
   private List<Integer> writerLocks(List<Integer> tables) {
-    return engine.storage().clusterVersion() >= CatalogVersionGate.INCREMENTAL
+    return cluster.clusterVersion() >= CatalogVersionGate.INCREMENTAL
         ? MetadataLocks.writerLocks(tables)
         : tables;
   }
@@ -393,7 +427,7 @@ final class EngineTransaction implements DdlTransaction {
     exclusiveLocks
         .barrier()
         .lockExclusive(locksNeededToCommit(), storage.hasLocked(), timeout(), () -> {});
-    Duration age = Duration.ofNanos(engine.clock().monotonicNanos() - begunNanos);
+    Duration age = Duration.ofNanos(clock.monotonicNanos() - begunNanos);
     exclusiveLocks.barrier().fenceAndAwaitLeases(age);
     if (CatalogStore.lockVersion(storage) != committed.snapshot().version()) {
       advanceSnapshot();
@@ -407,11 +441,10 @@ final class EngineTransaction implements DdlTransaction {
     if (CatalogStore.version(storage) != committed.snapshot().version()) {
       throw SchemaConflicts.changedMeanwhile();
     }
-    edit.write(
-        storage, engine.storage().clusterVersion(), table -> exclusiveLocks.holds(List.of(table)));
-    long createdMillis = engine.clock().millis();
+    edit.write(storage, cluster.clusterVersion(), table -> exclusiveLocks.holds(List.of(table)));
+    long createdMillis = clock.millis();
     long at = exclusiveLocks.barrier().commit(storage, notAfter);
-    TableCounts.indexesCreated(committed.snapshot(), snapshot(), engine.counters(), createdMillis);
+    TableCounts.indexesCreated(committed.snapshot(), snapshot(), counters, createdMillis);
     return at;
   }
 
@@ -419,7 +452,7 @@ final class EngineTransaction implements DdlTransaction {
   /// warnings.
   List<SqlError> applyTablespaces() {
     return edit.hasChanges()
-        ? new TablespaceRules(engine.storage()).apply(committed.snapshot(), snapshot())
+        ? new TablespaceRules(cluster).apply(committed.snapshot(), snapshot())
         : List.of();
   }
 
@@ -427,7 +460,7 @@ final class EngineTransaction implements DdlTransaction {
   /// to the user.
   private void requireSnapshotOfNewestCatalog() {
     if (mode.isolation() == TransactionMode.Isolation.SNAPSHOT
-        && engine.catalog().version() != committed.snapshot().version()) {
+        && catalogs.current().version() != committed.snapshot().version()) {
       throw SchemaConflicts.changedMeanwhile()
           .withHint(
               "Retry the transaction. Under REPEATABLE READ it conflicts with any concurrent "
@@ -457,15 +490,14 @@ final class EngineTransaction implements DdlTransaction {
 
   /// Returns what the transaction has observed of other transactions; null if any read may reveal
   /// more.
-  SequenceReservations.@Nullable ObservedState observedState() {
+  @Nullable ObservedState observedState() {
     return hasSnapshotPerStatement()
         ? null
-        : new SequenceReservations.ObservedState(
-            storage, storage.readTimestamp(), storage.lockRequests());
+        : new ObservedState(storage, storage.readTimestamp(), storage.lockRequests());
   }
 
   long bytesMax() {
-    return engine.config().statementBytesMax();
+    return statementBytesMax;
   }
 
   /// Chooses the locking policy, given whether the transaction is implicit and whether it is a
@@ -492,7 +524,7 @@ final class EngineTransaction implements DdlTransaction {
   /// Returns the shadow storage ids allocated for this transaction.
   ShadowStorageLeases shadowStorage() {
     if (shadowStorage == null) {
-      shadowStorage = new ShadowStorageLeases(engine);
+      shadowStorage = new ShadowStorageLeases(cluster, memory);
     }
     return shadowStorage;
   }
@@ -510,7 +542,7 @@ final class EngineTransaction implements DdlTransaction {
   boolean refreshCatalog() {
     if (mode.readAt() != null
         || statementStack().isSnapshotPinned()
-        || engine.catalog().version() == committed.snapshot().version()) {
+        || catalogs.current().version() == committed.snapshot().version()) {
       return false;
     }
     advanceSnapshot();
@@ -608,7 +640,7 @@ final class EngineTransaction implements DdlTransaction {
               this::layoutForWrite,
               tables,
               mode.isolation(),
-              new DeferredConstraints(() -> engine.memory().statement(() -> false)),
+              new DeferredConstraints(() -> memory.statement(() -> false)),
               this::rowVersion);
     }
     return tableModifier;
@@ -616,7 +648,7 @@ final class EngineTransaction implements DdlTransaction {
 
   private int rowVersion() {
     if (rowVersion == RowVersions.NONE
-        && engine.storage().clusterVersion() >= CatalogVersionGate.ROW_VERSIONS) {
+        && cluster.clusterVersion() >= CatalogVersionGate.ROW_VERSIONS) {
       rowVersion = RowVersions.next();
     }
     return rowVersion;

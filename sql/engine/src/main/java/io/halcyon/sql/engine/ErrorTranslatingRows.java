@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Rows that are read in their statement's context, with storage failures translated to SQL errors.
 record ErrorTranslatingRows(
-    DistributedEngineSession session,
+    StatementScope session,
     EngineTransaction transaction,
     StatementStack.StatementFrame statement,
     Rows rows)

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 
 /// A row sink that translates storage failures to SQL errors.
 record ErrorTranslatingSink(
-    DistributedEngineSession session,
+    StatementScope session,
     StatementStack statementStack,
     StatementStack.StatementFrame statement,
     RowSink sink)

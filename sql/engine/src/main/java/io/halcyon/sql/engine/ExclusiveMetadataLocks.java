@@ -1,5 +1,7 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.storage.Storage;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -8,7 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// The exclusive metadata locks of one transaction, which keep other transactions off its tables
 /// (docs/adr/0048). Owned by the session's thread.
 final class ExclusiveMetadataLocks implements AutoCloseable {
-  private final DistributedSqlEngine engine;
+  private final Storage storage;
+  private final CatalogLeases leases;
+  private final PhysicalClock clock;
   private final BooleanSupplier locking;
   private @Nullable SchemaChangeBarrier barrier;
 
@@ -17,14 +21,17 @@ final class ExclusiveMetadataLocks implements AutoCloseable {
   private volatile @Nullable Long retryDeadlineNanos;
 
   /// @param locking whether the transaction is waiting for row locks; called by any thread
-  ExclusiveMetadataLocks(DistributedSqlEngine engine, BooleanSupplier locking) {
-    this.engine = engine;
+  ExclusiveMetadataLocks(
+      Storage storage, CatalogLeases leases, PhysicalClock clock, BooleanSupplier locking) {
+    this.storage = storage;
+    this.leases = leases;
+    this.clock = clock;
     this.locking = locking;
   }
 
   SchemaChangeBarrier barrier() {
     if (barrier == null) {
-      barrier = engine.newSchemaChangeBarrier(this::mayBeDeadlocked);
+      barrier = new SchemaChangeBarrier(storage, leases, clock, this::mayBeDeadlocked);
     }
     return barrier;
   }
@@ -40,7 +47,7 @@ final class ExclusiveMetadataLocks implements AutoCloseable {
 
   /// Holds the locks until the commit, unless the transaction takes much longer than expected.
   void holdForRetry(Duration expected) {
-    retryDeadlineNanos = engine.clock().monotonicNanos() + expected.toNanos();
+    retryDeadlineNanos = clock.monotonicNanos() + expected.toNanos();
   }
 
   boolean isHeldForRetry() {
@@ -51,7 +58,7 @@ final class ExclusiveMetadataLocks implements AutoCloseable {
   /// may call it.
   private boolean mayBeDeadlocked() {
     Long until = retryDeadlineNanos;
-    return until == null ? locking.getAsBoolean() : engine.clock().monotonicNanos() - until > 0;
+    return until == null ? locking.getAsBoolean() : clock.monotonicNanos() - until > 0;
   }
 
   @Override

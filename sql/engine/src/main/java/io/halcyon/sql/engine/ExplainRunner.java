@@ -49,7 +49,7 @@ final class ExplainRunner {
     this.clock = clock;
   }
 
-  Rows run(PreparedStatement explained, Explainer.Options options) {
+  Rows run(PreparedStatement explained, ExplainOptions options) {
     if (options.analyze() && explained.modifiesRows()) {
       WriteAccess.require(transaction, explained.statement());
     }
@@ -82,7 +82,7 @@ final class ExplainRunner {
       @Nullable BoundDml dml,
       List<BoundQuery.DmlCte> modifyingCtes,
       List<OutputColumn> output,
-      Explainer.Options options) {
+      ExplainOptions options) {
     Supplier<Traffic> traffic = transaction.storage().meter();
     long begun = clock.monotonicNanos();
     PhysicalPlan plan = executor.optimizer().statement(query, context);

@@ -5,17 +5,12 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.ast.MaintenanceStatement;
-import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
-import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.plan.explain.OperatorProfile;
 import io.halcyon.sql.plan.explain.PlanNode;
 import io.halcyon.sql.plan.physical.PhysicalPlan;
 import io.halcyon.sql.storage.Traffic;
-import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,109 +26,6 @@ final class Explainer {
 
   private Explainer() {}
 
-  /// The options of `EXPLAIN`.
-  ///
-  /// @param verbose whether to show the plan's output columns
-  /// @param traffic whether to show the shard requests, which replace PostgreSQL's buffer counts
-  record Options(
-      boolean analyze,
-      boolean verbose,
-      boolean costs,
-      boolean timing,
-      boolean summary,
-      boolean traffic,
-      boolean json) {
-    /// @throws SqlError if an option is unknown, invalid or unsupported
-    static Options of(MaintenanceStatement.Explain explain) {
-      boolean analyze = false;
-      boolean verbose = false;
-      boolean buffers = false;
-      boolean costs = true;
-      @Nullable Boolean timing = null;
-      @Nullable Boolean summary = null;
-      boolean json = false;
-      for (Option option : explain.options()) {
-        switch (option.name()) {
-          case "analyze" -> analyze = flag(option);
-          case "costs" -> costs = flag(option);
-          case "timing" -> timing = flag(option);
-          case "summary" -> summary = flag(option);
-          case "verbose" -> verbose = flag(option);
-          case "buffers" -> buffers = flag(option);
-          case "settings", "wal" -> {
-            if (flag(option)) {
-              throw SqlError.unsupported(
-                  "EXPLAIN option " + option.name().toUpperCase(Locale.ROOT), option.at());
-            }
-          }
-          case "format" -> json = json(option);
-          default ->
-              throw new SqlError(
-                  SqlState.SYNTAX_ERROR,
-                  "unrecognized EXPLAIN option \"%s\"".formatted(option.name()),
-                  option.at());
-        }
-      }
-      if (timing != null && timing && !analyze) {
-        throw new SqlError(
-            SqlState.INVALID_PARAMETER_VALUE, "EXPLAIN option TIMING requires ANALYZE");
-      }
-      boolean summed = summary == null ? analyze : summary;
-      return new Options(
-          analyze,
-          verbose,
-          costs,
-          timing == null ? analyze : timing,
-          summed,
-          analyze && (summed || buffers),
-          json);
-    }
-
-    private static boolean flag(Option option) {
-      return switch (word(option)) {
-        case "", "on", "true", "1" -> true;
-        case "off", "false", "0" -> false;
-        default ->
-            throw new SqlError(
-                SqlState.SYNTAX_ERROR,
-                "%s requires a Boolean value".formatted(option.name()),
-                option.at());
-      };
-    }
-
-    private static boolean json(Option option) {
-      return switch (word(option)) {
-        case "text" -> false;
-        case "json" -> true;
-        case "xml", "yaml" ->
-            throw SqlError.unsupported(
-                "EXPLAIN in format " + word(option).toUpperCase(Locale.ROOT), option.at());
-        default ->
-            throw new SqlError(
-                SqlState.INVALID_PARAMETER_VALUE,
-                "unrecognized value for EXPLAIN option \"format\": \"%s\"".formatted(word(option)),
-                option.at());
-      };
-    }
-
-    private static String word(Option option) {
-      return switch (option.value()) {
-        case null -> "";
-        case Option.Word(String word) -> word.toLowerCase(Locale.ROOT);
-        case Option.Reserved(String word) -> word.toLowerCase(Locale.ROOT);
-        case Option.Text(String text) -> text.toLowerCase(Locale.ROOT);
-        case Option.Numeral(String text) -> text;
-        case Option.TypeValue(var type) -> type.name().last();
-        case Option.ObjectName(var name) -> name.last();
-        default -> "?";
-      };
-    }
-
-    List<OutputColumn> columns() {
-      return List.of(new OutputColumn("QUERY PLAN", json ? Types.JSON : Types.TEXT, -1));
-    }
-  }
-
   /// The measured times.
   ///
   /// @param planningNanos the time until the plan was complete
@@ -146,7 +38,7 @@ final class Explainer {
   static Batch rows(
       PlanNode plan,
       List<OutputColumn> output,
-      Options options,
+      ExplainOptions options,
       Measured measured,
       Traffic traffic) {
     PlanNode root =
@@ -192,7 +84,7 @@ final class Explainer {
     return Math.round((double) all / Math.max(1, node.loops()));
   }
 
-  private static void text(PlanNode node, Options options, int depth, List<String> lines) {
+  private static void text(PlanNode node, ExplainOptions options, int depth, List<String> lines) {
     PhysicalPlan plan = node.plan();
     String indent = depth == 0 ? "" : "      ".repeat(depth - 1) + "  ";
     StringBuilder line = new StringBuilder(indent);
@@ -220,7 +112,7 @@ final class Explainer {
     node.inputs().forEach(input -> text(input, options, depth + 1, lines));
   }
 
-  private static String actual(OperatorProfile node, Options options) {
+  private static String actual(OperatorProfile node, ExplainOptions options) {
     if (node.loops() == 0) {
       return " (never executed)";
     }
@@ -235,7 +127,8 @@ final class Explainer {
     return " (actual %srows=%d loops=%d)".formatted(time, perLoop(node.rows(), node), node.loops());
   }
 
-  private static String json(PlanNode root, Options options, Measured measured, Traffic traffic) {
+  private static String json(
+      PlanNode root, ExplainOptions options, Measured measured, Traffic traffic) {
     ObjectNode whole = JSON.createObjectNode();
     whole.set("Plan", json(root, options));
     if (options.summary()) {
@@ -259,7 +152,7 @@ final class Explainer {
     }
   }
 
-  private static ObjectNode json(PlanNode node, Options options) {
+  private static ObjectNode json(PlanNode node, ExplainOptions options) {
     ObjectNode written = JSON.createObjectNode();
     written.put("Node Type", node.name());
     PhysicalPlan plan = node.plan();

@@ -4,18 +4,26 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.pgcatalog.DdlDeparser;
 import io.halcyon.sql.privilege.PrivilegeChecker;
 import io.halcyon.sql.table.IndexEntries;
+import java.util.function.Supplier;
 
 /// Runs `bt_index_check`: compares an index with its table in a current snapshot of committed data.
-record IndexCheck(DistributedSqlEngine engine, int database, DistributedSessionServices services) {
+record IndexCheck(
+    TransactionFactory transactions,
+    int database,
+    SessionServices services,
+    Supplier<MemoryBudget> memory,
+    Runnable checkCancelled) {
   /// @throws SqlError if they differ, or the user does not own the table
   void run(long oid, PrivilegeChecker privilegeChecker) {
-    EngineTransaction reader = engine.beginReadOnlyWithoutLease(database);
+    EngineTransaction reader = transactions.beginReadOnlyWithoutLease(database);
     try {
       CatalogSnapshot committed = reader.snapshot();
       TableDescriptor table = DdlDeparser.tableOfIndex(oid, committed);
@@ -26,13 +34,13 @@ record IndexCheck(DistributedSqlEngine engine, int database, DistributedSessionS
       }
       privilegeChecker.requireOwner(table.id());
       int index = Lists.filter(table.indexes(), each -> each.id() == oid).getFirst().number();
-      SessionContext sealed = SandboxedFunctionCalls.of(committed, table, services::memory);
+      SessionContext sealed = SandboxedFunctionCalls.of(committed, table, memory);
       new IndexEntries(
               reader.layout(table.id()),
               index,
               committed.schemaName(table.schema()),
               Executor.contextWithoutTables(sealed))
-          .check(reader.storage(), services::requireNotCancelled);
+          .check(reader.storage(), checkCancelled);
     } finally {
       reader.end();
     }

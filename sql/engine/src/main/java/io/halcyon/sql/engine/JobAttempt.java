@@ -2,24 +2,21 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.store.CheckpointKeys;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobRun;
 import io.halcyon.sql.catalog.store.JobStore;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.ddl.DdlExecutor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.parser.Parser;
-import io.halcyon.sql.pgcatalog.SystemTables;
-import io.halcyon.sql.privilege.PrivilegeChecker;
+import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
-import io.halcyon.sql.storage.TransactionMode;
 import io.halcyon.sql.storage.WaitTimer;
 import io.halcyon.sql.table.BackfillPlan;
 import java.time.Duration;
@@ -45,7 +42,12 @@ final class JobAttempt implements AutoCloseable {
   private static final int CONFLICTS_MAX = 30;
   private static final Duration PAUSE = Duration.ofMillis(250);
 
-  private final DistributedSqlEngine engine;
+  private final Storage storage;
+  private final CatalogCache catalogs;
+  private final TransactionFactory transactions;
+  private final Backfills backfills;
+  private final JobSession.Factory sessions;
+  private final ModificationCounts modifications;
   private final JobLease lease;
   private final Runnable checkCancelled;
   private final LockWaitTimeout timeout;
@@ -53,7 +55,13 @@ final class JobAttempt implements AutoCloseable {
   private final SessionContext submitter;
   private final int database;
   private final List<Integer> positions;
-  private final List<DistributedSessionServices> openServices = new ArrayList<>();
+  private final List<JobSession> openSessions = new ArrayList<>();
+
+  /// Creates the attempts of this process. Thread-safe.
+  interface Factory {
+    /// @param checkCancelled called periodically; may throw
+    JobAttempt create(JobLease lease, Runnable checkCancelled);
+  }
 
   /// Signals that the work so far is unusable, because its tables have changed or it is too old.
   private static final class Outdated extends RuntimeException {
@@ -68,7 +76,16 @@ final class JobAttempt implements AutoCloseable {
   private record DryRun(BackfillPlan backfill, String digest, CheckpointKeys keys) {}
 
   /// @param checkCancelled called periodically; may throw
-  JobAttempt(DistributedSqlEngine engine, JobLease lease, Runnable checkCancelled) {
+  JobAttempt(
+      Storage storage,
+      CatalogCache catalogs,
+      TransactionFactory transactions,
+      Backfills backfills,
+      JobSession.Factory sessions,
+      ModificationCounts modifications,
+      PhysicalClock clock,
+      JobLease lease,
+      Runnable checkCancelled) {
     Job job = lease.job();
     BooleanSupplier ends =
         () -> {
@@ -76,11 +93,16 @@ final class JobAttempt implements AutoCloseable {
           lease.requireHeld();
           return false;
         };
-    this.engine = engine;
+    this.storage = storage;
+    this.catalogs = catalogs;
+    this.transactions = transactions;
+    this.backfills = backfills;
+    this.sessions = sessions;
+    this.modifications = modifications;
     this.lease = lease;
     this.submitter = job.asker().session();
     this.database = job.asker().databaseId();
-    this.timeout = LockWaitTimeout.of(submitter.services(), engine.clock(), ends);
+    this.timeout = LockWaitTimeout.of(submitter.services(), clock, ends);
     this.checkCancelled = timeout::requireUncancelled;
     this.statement = Parser.parse(job.statement()).getFirst();
     this.positions = new ArrayList<>(lease.run().positions());
@@ -92,8 +114,7 @@ final class JobAttempt implements AutoCloseable {
   /// @throws HalcyonException likewise, depending on its failure
   /// @throws JobLease.Lost if this process no longer owns the job
   void run() {
-    JobRun.Checkpoint from =
-        engine.storage().supportsLoadDeadlines() ? lease.run().checkpoint() : null;
+    JobRun.Checkpoint from = storage.supportsLoadDeadlines() ? lease.run().checkpoint() : null;
     if (from == null) {
       awaitEarlierJobs();
     }
@@ -117,10 +138,8 @@ final class JobAttempt implements AutoCloseable {
 
   private void awaitEarlierJobs() {
     Runnable waiting = timeout.startWait();
-    try (WaitTimer timer = engine.storage().waitTimer()) {
-      while (engine
-          .storage()
-          .readSnapshot(transaction -> JobStore.mustWait(transaction, lease.job()))) {
+    try (WaitTimer timer = storage.waitTimer()) {
+      while (storage.readSnapshot(transaction -> JobStore.mustWait(transaction, lease.job()))) {
         timer.waiting();
         waiting.run();
         LockWaitTimeout.sleep(PAUSE);
@@ -136,16 +155,15 @@ final class JobAttempt implements AutoCloseable {
     }
     JobRun.Checkpoint usable =
         from != null && from.work().equals(dryRun.digest())
-            ? dryRun.keys().load(engine.storage(), from)
+            ? dryRun.keys().load(storage, from)
             : null;
     if (usable != null) {
       lease.renew(transaction -> storeCheckpoint(transaction, dryRun, usable));
     }
     try (OnlineBackfill backfill =
-        new OnlineBackfill(
-            engine,
+        backfills.startOnline(
             dryRun.backfill(),
-            openServices(dryRun.backfill()::catalog),
+            openSession(dryRun.backfill()::catalog),
             usable,
             lease::until,
             checkCancelled)) {
@@ -156,10 +174,10 @@ final class JobAttempt implements AutoCloseable {
           : e;
     } catch (SqlError e) {
       // The error may only be due to rows written under a newer schema.
-      requireCurrent(dryRun, engine.catalog());
+      requireCurrent(dryRun, catalogs.current());
       throw e;
     }
-    dryRun.keys().discard(engine.storage());
+    dryRun.keys().discard(storage);
   }
 
   /// Does the dry run. Returns null if the statement no longer needs an online backfill.
@@ -167,14 +185,14 @@ final class JobAttempt implements AutoCloseable {
     EngineTransaction transaction = begin();
     try {
       CatalogSnapshot before = transaction.snapshot();
-      SchemaChangeRunner runner = new SchemaChangeRunner(engine, transaction, statement);
+      SchemaChangeRunner runner = new SchemaChangeRunner(backfills, transaction, statement);
       BackfillPlan backfill =
-          runner.applyToCatalog(openServices(transaction::snapshot), true, positions()).backfill();
+          runner.applyToCatalog(openSession(transaction::snapshot), true, positions()).backfill();
       return backfill != null && runner.isOnline(backfill)
           ? new DryRun(
               backfill,
               backfill.digest(before),
-              CheckpointKeys.of(engine.storage(), backfill.after().group()))
+              CheckpointKeys.of(storage, backfill.after().group()))
           : null;
     } finally {
       transaction.end();
@@ -217,7 +235,7 @@ final class JobAttempt implements AutoCloseable {
   }
 
   private void save(DryRun dryRun, OnlineBackfill backfill) {
-    requireCurrent(dryRun, engine.catalog());
+    requireCurrent(dryRun, catalogs.current());
     lease.renew(transaction ->
         storeCheckpoint(
             transaction,
@@ -257,8 +275,8 @@ final class JobAttempt implements AutoCloseable {
         throw new SqlError(SqlState.SERIALIZATION_FAILURE, "the job is paused");
       }
       CatalogSnapshot before = transaction.snapshot();
-      SessionContext session = openServices(transaction::snapshot);
-      SchemaChangeRunner runner = new SchemaChangeRunner(engine, transaction, statement);
+      SessionContext session = openSession(transaction::snapshot);
+      SchemaChangeRunner runner = new SchemaChangeRunner(backfills, transaction, statement);
       DdlExecutor.DdlResult changed = runner.applyToCatalog(session, true, positions());
       BackfillPlan backfill = changed.backfill();
       if (dryRun != null && backfill != null && !backfill.digest(before).equals(dryRun.digest())) {
@@ -267,7 +285,7 @@ final class JobAttempt implements AutoCloseable {
       runner.complete(before, changed, pass, session);
       JobStore.end(transaction.storage(), job, pass == null ? 0 : pass.rows(), null);
       var _ = transaction.commit(Long.MAX_VALUE);
-      engine.maintenance().recordChanges(transaction.tableModifier().modifiedRowCounts());
+      modifications.add(transaction.tableModifier().modifiedRowCounts());
     } catch (HalcyonException e) {
       // Writers were blocked for the transaction's whole lifetime, so do not retry.
       if (e.failure() instanceof Failure.TxnEnded) {
@@ -281,7 +299,7 @@ final class JobAttempt implements AutoCloseable {
 
   private void lockTables(EngineTransaction transaction, DryRun dryRun, OnlineBackfill backfill) {
     try {
-      new SchemaChangeRunner(engine, transaction, statement)
+      new SchemaChangeRunner(backfills, transaction, statement)
           .lockTablesExclusive(
               dryRun.backfill().tables(),
               () -> {
@@ -299,8 +317,7 @@ final class JobAttempt implements AutoCloseable {
   }
 
   private EngineTransaction begin() {
-    return engine.begin(
-        database, TransactionMode.DEFAULT, new TemporaryTables(engine.memory()), () -> timeout);
+    return transactions.beginInternal(database, timeout);
   }
 
   /// Supplies the storage ids of new sequences, so that every run of the statement gets the same
@@ -309,29 +326,22 @@ final class JobAttempt implements AutoCloseable {
     AtomicInteger taken = new AtomicInteger();
     return () -> {
       if (taken.get() == positions.size()) {
-        positions.add(StorageIdAllocator.allocateForSequence(engine.storage()));
+        positions.add(StorageIdAllocator.allocateForSequence(storage));
       }
       return positions.get(taken.getAndIncrement());
     };
   }
 
   /// Returns the submitter's session context, with names resolved in the given catalog.
-  private SessionContext openServices(Supplier<CatalogSnapshot> catalog) {
-    DistributedSessionServices services =
-        new DistributedSessionServices(engine, database, timeout.cancelled());
-    services.attach(
-        submitter.services(),
-        () -> new CatalogView(catalog.get(), submitter.searchPath(), SystemTables.byName()),
-        PrivilegeChecker.of(catalog.get(), submitter),
-        () -> {},
-        SessionServices.NONE::snapshot);
-    openServices.add(services);
-    return submitter.with(services);
+  private SessionContext openSession(Supplier<CatalogSnapshot> catalog) {
+    JobSession session = sessions.open(submitter, database, catalog, timeout.cancelled());
+    openSessions.add(session);
+    return session.context();
   }
 
   /// Releases the advisory locks that the job's expressions acquired.
   @Override
   public void close() {
-    openServices.forEach(services -> services.locks().close());
+    openSessions.forEach(session -> session.release().run());
   }
 }

@@ -2,23 +2,17 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.sql.ast.MaintenanceStatement;
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.store.Job;
-import io.halcyon.sql.catalog.store.JobReport;
-import io.halcyon.sql.catalog.store.JobRun;
 import io.halcyon.sql.catalog.store.JobStore;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.printer.Printer;
-import io.halcyon.sql.privilege.PrivilegeChecker;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.BackfillPlan;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
@@ -45,11 +39,31 @@ public final class Jobs implements AutoCloseable {
   /// How many times per lease duration each process looks for orphaned jobs.
   private static final int SEARCHES = 3;
 
-  private final DistributedSqlEngine engine;
+  private final Storage storage;
+  private final CatalogCache catalogs;
+  private final JobControl control;
+  private final JobAttempt.Factory attempts;
+  private final Duration leaseDuration;
+  private final PhysicalClock clock;
+  private final Runnable onSearch;
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  Jobs(DistributedSqlEngine engine) {
-    this.engine = engine;
+  /// @param onSearch runs after each search for orphaned jobs, on the same thread
+  Jobs(
+      Storage storage,
+      CatalogCache catalogs,
+      JobControl control,
+      JobAttempt.Factory attempts,
+      Duration leaseDuration,
+      PhysicalClock clock,
+      Runnable onSearch) {
+    this.storage = storage;
+    this.catalogs = catalogs;
+    this.control = control;
+    this.attempts = attempts;
+    this.leaseDuration = leaseDuration;
+    this.clock = clock;
+    this.onSearch = onSearch;
   }
 
   /// Starts the thread that resumes orphaned jobs and runs background maintenance. Never blocks.
@@ -59,10 +73,10 @@ public final class Jobs implements AutoCloseable {
 
   private void search() {
     try {
-      while (!closed.await(length().toMillis() / SEARCHES, TimeUnit.MILLISECONDS)) {
+      while (!closed.await(leaseDuration.toMillis() / SEARCHES, TimeUnit.MILLISECONDS)) {
         try {
           adoptOrphans();
-          engine.maintenance().removeUnusedIfIdle();
+          onSearch.run();
         } catch (HalcyonException | SqlError e) {
           log.atDebug()
               .addKeyValue("problem", e.getMessage())
@@ -75,11 +89,11 @@ public final class Jobs implements AutoCloseable {
   }
 
   private void adoptOrphans() {
-    if (!storage().mayHave(JobStore.runsPrefix())) {
+    if (!storage.mayHave(JobStore.runsPrefix())) {
       return;
     }
-    for (int id : storage().readSnapshot(JobStore::runs).keySet()) {
-      JobLease lease = JobLease.takeOver(storage(), length(), id);
+    for (int id : storage.readSnapshot(JobStore::runs).keySet()) {
+      JobLease lease = JobLease.takeOver(storage, leaseDuration, id);
       if (lease != null) {
         runInBackground(lease);
       }
@@ -107,7 +121,7 @@ public final class Jobs implements AutoCloseable {
       Set<Integer> read,
       Job.Submitter submitter,
       BooleanSupplier cancelled) {
-    JobLease lease = JobLease.ofNew(storage(), length(), statement, subject, read, submitter);
+    JobLease lease = JobLease.ofNew(storage, leaseDuration, statement, subject, read, submitter);
     int id = lease.job().id();
     runInSession(lease, cancelled);
     for (int failed = 0; ; LockWaitTimeout.sleep(POLL_INTERVAL)) {
@@ -136,7 +150,7 @@ public final class Jobs implements AutoCloseable {
   void startInBackground(String statement, BackfillPlan backfill, Job.Submitter submitter) {
     runInBackground(
         JobLease.ofNew(
-            storage(), length(), statement, backfill.after(), backfill.tables(), submitter));
+            storage, leaseDuration, statement, backfill.after(), backfill.tables(), submitter));
   }
 
   private void runInBackground(JobLease lease) {
@@ -155,16 +169,11 @@ public final class Jobs implements AutoCloseable {
   /// @throws SqlError the job's error, if it has failed
   private boolean pollJob(int id, BooleanSupplier cancelled) {
     if (cancelled.getAsBoolean()) {
-      storage()
-          .update(transaction ->
-              cancel(
-                  transaction,
-                  required(transaction, id),
-                  "canceling statement due to user request"));
+      control.cancelForSubmitter(id);
     }
-    Job.End end = storage().readSnapshot(transaction -> required(transaction, id)).end();
+    Job.End end = control.endOf(id);
     if (end == null) {
-      JobLease lease = JobLease.takeOver(storage(), length(), id);
+      JobLease lease = JobLease.takeOver(storage, leaseDuration, id);
       if (lease != null) {
         runInSession(lease, cancelled);
       }
@@ -188,7 +197,7 @@ public final class Jobs implements AutoCloseable {
   /// not pinned.
   private Optional<SqlError> redacted(Job job, SqlError problem) {
     Job.InvolvedTables reach = job.reach();
-    return reach == null || engine.catalog().tablespaces().groupsBehind(reach.read()).isEmpty()
+    return reach == null || catalogs.current().tablespaces().groupsBehind(reach.read()).isEmpty()
         ? Optional.empty()
         : Optional.of(
             new SqlError(
@@ -238,7 +247,7 @@ public final class Jobs implements AutoCloseable {
 
   /// Returns null if the job has succeeded.
   private @Nullable SqlError attempt(JobLease lease, BooleanSupplier cancelled) {
-    LockWaitTimeout timeout = new LockWaitTimeout(engine.clock(), cancelled, 0);
+    LockWaitTimeout timeout = new LockWaitTimeout(clock, cancelled, 0);
     Runnable checkCancelled =
         () -> {
           if (isClosed()) {
@@ -246,7 +255,7 @@ public final class Jobs implements AutoCloseable {
           }
           timeout.requireUncancelled();
         };
-    try (JobAttempt attempt = new JobAttempt(engine, lease, checkCancelled)) {
+    try (JobAttempt attempt = attempts.create(lease, checkCancelled)) {
       attempt.run();
       return null;
     } catch (SqlError e) {
@@ -268,81 +277,6 @@ public final class Jobs implements AutoCloseable {
     return problem.sqlState().startsWith("40")
         || problem.sqlState().equals(SqlState.CANNOT_CONNECT_NOW)
         || problem.sqlState().equals(SqlState.INSUFFICIENT_RESOURCES);
-  }
-
-  /// Runs `PAUSE JOB`, `RESUME JOB` or `CANCEL JOB`. It takes effect immediately, independently of
-  /// the session's transaction.
-  ///
-  /// @throws SqlError 42704 if no such job is visible to the user, 55000 if the job has ended
-  void control(MaintenanceStatement.ControlJob control, PrivilegeChecker user, String name) {
-    storage()
-        .update(transaction -> {
-          Job job = required(transaction, control.job());
-          if (!isVisibleTo(job, user, name)) {
-            throw noJob(control.job());
-          }
-          if (job.end() != null) {
-            throw new SqlError(
-                SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                "job %d has ended already".formatted(job.id()));
-          }
-          switch (control.command()) {
-            case PAUSE -> JobStore.put(transaction, job.withState(Job.State.PAUSED));
-            case RESUME -> JobStore.put(transaction, job.withState(Job.State.RUNNING));
-            case CANCEL ->
-                cancel(transaction, job, "job %d was canceled by %s".formatted(job.id(), name));
-          }
-        });
-  }
-
-  /// Leaves the run record to the process that finds its lease expired, because removing it here
-  /// could conflict with a renewal.
-  private void cancel(StorageTransaction transaction, Job job, String message) {
-    if (job.end() == null) {
-      long rows =
-          storage()
-              .readSnapshot(snapshot -> Optional.ofNullable(JobStore.run(snapshot, job.id())))
-              .map(JobRun::rows)
-              .orElse(0L);
-      JobStore.end(transaction, job, rows, new SqlError(SqlState.QUERY_CANCELED, message));
-    }
-  }
-
-  /// Returns the jobs that a user has submitted; all jobs for a superuser.
-  List<JobReport> reports(PrivilegeChecker user, String name) {
-    return storage()
-        .readSnapshot(transaction -> {
-          Map<Integer, JobRun> runs = JobStore.runs(transaction);
-          return JobStore.jobs(transaction).stream()
-              .filter(job -> isVisibleTo(job, user, name))
-              .map(job -> new JobReport(job, job.end() == null ? runs.get(job.id()) : null))
-              .toList();
-        });
-  }
-
-  private static boolean isVisibleTo(Job job, PrivilegeChecker user, String name) {
-    return user.isSuperuser() || job.asker().user().equals(name);
-  }
-
-  private static Job required(StorageTransaction transaction, int id) {
-    Job job = JobStore.job(transaction, id);
-    if (job == null) {
-      throw noJob(id);
-    }
-    return job;
-  }
-
-  private static SqlError noJob(int id) {
-    return new SqlError(SqlState.UNDEFINED_OBJECT, "job %d does not exist".formatted(id))
-        .withHint("SHOW JOBS lists them.");
-  }
-
-  private Storage storage() {
-    return engine.storage();
-  }
-
-  private Duration length() {
-    return engine.config().jobLease();
   }
 
   private boolean isClosed() {

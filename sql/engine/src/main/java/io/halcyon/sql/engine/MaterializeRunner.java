@@ -9,6 +9,7 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.monitor.Counter;
+import io.halcyon.sql.monitor.LocalStatistics;
 import io.halcyon.sql.plan.optimizer.PlanCache;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.value.Batch;
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// @param autocommit whether the statement is an autocommit statement
 /// @param parameters the statement's parameter values
 record MaterializeRunner(
-    DistributedSqlEngine engine,
+    TransactionFactory transactions,
+    LocalStatistics counters,
     EngineTransaction transaction,
     MemoryBudget budget,
     boolean autocommit,
@@ -54,12 +56,14 @@ record MaterializeRunner(
   }
 
   private Materializer materializer(EvaluationContext evaluation) {
-    return new Materializer(transaction, evaluation.session(), engine.storage(), this::load);
+    return new Materializer(
+        transaction, evaluation.session(), transaction.engineStorage(), this::load);
   }
 
   private long load(int table, Supplier<@Nullable Batch> batches, EvaluationContext evaluation) {
     long count = 0;
-    try (RowLoad load = RowLoad.rewriting(transaction, engine.storage(), table, evaluation)) {
+    try (RowLoad load =
+        RowLoad.rewriting(transaction, transaction.engineStorage(), table, evaluation)) {
       for (Batch batch = batches.get(); batch != null; batch = batches.get()) {
         load.add(batch);
         count += batch.size();
@@ -87,7 +91,7 @@ record MaterializeRunner(
           new Unvalidated(transaction, transaction.withoutForcedValidation(openInTransaction)));
     }
     EngineTransaction snapshotReader =
-        engine.beginReadOnlyWithoutLease(transaction.snapshot().database().id());
+        transactions.beginReadOnlyWithoutLease(transaction.snapshot().database().id());
     try {
       if (snapshotReader.snapshot().version() != transaction.snapshot().version()) {
         throw SchemaConflicts.changedMeanwhile();
@@ -95,7 +99,7 @@ record MaterializeRunner(
       snapshotReader
           .tables()
           .counts()
-          .countIn(engine.counters().database(transaction.snapshot().database().id()));
+          .countIn(counters.database(transaction.snapshot().database().id()));
       Executor executor =
           snapshotReader.executor(snapshotReader.tables(), budget, new PlanCache(null), null);
       EvaluationContext ofQuery = executor.context(evaluation.session(), parameters);

@@ -1,18 +1,15 @@
 package io.halcyon.sql.engine;
 
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.catalog.TableStatistics;
 import io.halcyon.sql.catalog.store.JobRun;
-import io.halcyon.sql.catalog.store.StorageIdAllocator;
-import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.storage.KeyWatch;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.table.BackfillPlan;
 import io.halcyon.sql.table.BackfillRowProcessor;
 import io.halcyon.sql.table.ShadowStorageBuilder;
-import io.halcyon.sql.table.VectorTraining;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -42,8 +39,10 @@ final class OnlineBackfill implements AutoCloseable {
   /// Shards have already resolved a timestamp this old, so a round up to it does not wait.
   private static final long LAG = HlcTimestamp.packMillis(1_000);
 
-  private final DistributedSqlEngine engine;
-  private final BackfillPlan backfill;
+  private final Storage storage;
+  private final PhysicalClock clock;
+  private final LongSupplier present;
+  private final LongSupplier estimatedRows;
   private final List<Integer> shadowIds;
   private final Runnable checkCancelled;
   private final BackfillRowProcessor processor;
@@ -58,59 +57,38 @@ final class OnlineBackfill implements AutoCloseable {
   private long rows;
   private boolean consistent = true;
 
-  /// Starts a backfill, or resumes that of an earlier owner which can no longer write.
+  /// See {@link Backfills#startOnline}.
   ///
-  /// @param from the checkpoint to resume from; null to start
-  /// @param notAfter supplies the current upper bound for write timestamps
-  /// @param checkCancelled called periodically; may throw
+  /// @param present supplies a timestamp at which all acknowledged writes are visible
+  /// @param estimatedRows supplies the table's size, for the progress report
   OnlineBackfill(
-      DistributedSqlEngine engine,
-      BackfillPlan backfill,
-      SessionContext session,
+      Storage storage,
+      PhysicalClock clock,
+      LongSupplier present,
+      LongSupplier estimatedRows,
+      List<Integer> shadowIds,
+      BackfillRowProcessor processor,
+      ShadowStorageBuilder shadow,
+      BackfillThrottle throttle,
       JobRun.@Nullable Checkpoint from,
-      LongSupplier notAfter,
       Runnable checkCancelled) {
-    Storage storage = engine.storage();
-    this.engine = engine;
-    this.backfill = backfill;
+    this.storage = storage;
+    this.clock = clock;
+    this.present = present;
+    this.estimatedRows = estimatedRows;
+    this.shadowIds = shadowIds;
+    this.processor = processor;
+    this.shadow = shadow;
+    this.throttle = throttle;
     this.checkCancelled = checkCancelled;
-    this.throttle = BackfillThrottle.of(session.services());
-    // Train before allocating the shadow storage ids, because they expire unless the backfill makes
-    // progress.
-    VectorTraining training =
-        from == null
-            ? VectorTraining.of(
-                backfill,
-                () -> engine.worker(backfill, backfill.after(), session),
-                storage,
-                engine.config().statementBytesMax(),
-                checkCancelled)
-            : null;
-    this.shadowIds =
-        from == null
-            ? StorageIdAllocator.allocateShadows(
-                storage, backfill.after().group(), backfill.shadowIdCount())
-            : from.drafts();
-    this.processor = engine.worker(backfill, backfill.storedUnder(shadowIds), session);
-    if (training != null) {
-      training.store(processor, storage, notAfter);
-    }
-    this.shadow =
-        new ShadowStorageBuilder(
-            storage,
-            processor,
-            shadowIds,
-            engine.config().statementBytesMax(),
-            notAfter,
-            checkCancelled);
     if (from == null) {
       this.next = processor.rows().start();
-      this.at = engine.now();
+      this.at = present.getAsLong();
     } else {
       this.next = from.next();
       this.at = from.rowsAt();
       this.rows = from.rows();
-      shadow.rollBack(from.draftsAt(), engine::now);
+      shadow.rollBack(from.draftsAt(), present);
     }
     this.changedKeys =
         storage.watch(processor.watchedRanges().stream().map(KeyRange::start).toList(), at);
@@ -133,28 +111,27 @@ final class OnlineBackfill implements AutoCloseable {
   /// Backfills the next chunk, and catches up to shortly before the chunk began. Then sleeps if the
   /// session has set a rate limit.
   void backfillNextChunk() {
-    long begun = engine.now() - LAG;
-    long since = engine.clock().monotonicNanos();
+    long begun = present.getAsLong() - LAG;
+    long since = clock.monotonicNanos();
     KeyRange left = new KeyRange(Objects.requireNonNull(next), processor.rows().end(), null);
     consistent = false;
     byte[] end =
-        engine
-            .storage()
+        storage
             .<Optional<byte[]>>readSnapshotAt(
                 at,
                 snapshot ->
                     Optional.ofNullable(processor.chunkEnd(snapshot, left, throttle.chunkRows())))
             .orElse(null);
     KeyRange chunk = end == null ? left : new KeyRange(left.start(), end, null);
-    long taken = engine.storage().readSnapshotAt(at, snapshot -> shadow.add(chunk, snapshot));
+    long taken = storage.readSnapshotAt(at, snapshot -> shadow.add(chunk, snapshot));
     rows += taken;
     next = end;
     consistent = true;
-    long ended = engine.clock().monotonicNanos();
+    long ended = clock.monotonicNanos();
     Duration rest = throttle.recordChunk(taken, Duration.ofNanos(ended - since));
     var _ = catchUpTo(begun);
     if (hasMoreChunks()) {
-      sleep(rest.minusNanos(engine.clock().monotonicNanos() - ended));
+      sleep(rest.minusNanos(clock.monotonicNanos() - ended));
     }
   }
 
@@ -168,9 +145,9 @@ final class OnlineBackfill implements AutoCloseable {
   /// Runs catch-up rounds for as long as they get smaller.
   void catchUp() {
     long before = Long.MAX_VALUE;
-    for (long moved = catchUpTo(engine.now());
+    for (long moved = catchUpTo(present.getAsLong());
         moved > ROWS_OF_LAST_ROUND && moved < before;
-        moved = catchUpTo(engine.now())) {
+        moved = catchUpTo(present.getAsLong())) {
       before = moved;
     }
   }
@@ -195,9 +172,7 @@ final class OnlineBackfill implements AutoCloseable {
   ///
   /// @param now a timestamp above all writes so far and below all future ones
   JobRun.Checkpoint checkpoint(String digest, long now) {
-    TableStatistics known = engine.statistics().of(backfill.after().id());
-    return new JobRun.Checkpoint(
-        digest, shadowIds, now, next, at, rows, known == null ? 0 : known.rows());
+    return new JobRun.Checkpoint(digest, shadowIds, now, next, at, rows, estimatedRows.getAsLong());
   }
 
   /// Keeps the shadow storage ids alive for as long as a transaction lasts.

@@ -131,7 +131,7 @@ record PreparedStatement(
 
   record OfAnalyze(MaintenanceStatement.Vacuum statement) implements BoundForm {}
 
-  record OfExplain(PreparedStatement explained, Explainer.Options options) implements BoundForm {}
+  record OfExplain(PreparedStatement explained, ExplainOptions options) implements BoundForm {}
 
   /// Returns a prepared DDL or utility statement.
   static PreparedStatement ofSchema(
@@ -354,5 +354,17 @@ record PreparedStatement(
 
   private boolean anySeesEarlierRows(Collection<Integer> functions) {
     return CommandVisibility.ofCalls(catalog, () -> functions).seesEarlierRows();
+  }
+
+  /// Checks that this statement may run inside the running functions.
+  void requireAllowedIn(StatementStack stack) {
+    if (stack.isEmpty()) {
+      return;
+    }
+    stack.requireNoDeferredWrites(
+        tables -> scans(scan -> tables.contains((int) scan.relation().id())));
+    if (!isQuery()) {
+      stack.requireChangeAllowed(modifiesRows());
+    }
   }
 }

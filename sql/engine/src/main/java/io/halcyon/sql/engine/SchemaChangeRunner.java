@@ -37,8 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// | many rows, in an autocommit statement | likewise, as a job (see {@link Jobs}) |
 ///
 /// Owned by one thread.
-record SchemaChangeRunner(
-    DistributedSqlEngine engine, EngineTransaction transaction, Statement statement) {
+record SchemaChangeRunner(Backfills backfills, EngineTransaction transaction, Statement statement) {
 
   /// Exclusively locks the tables whose rows the statement depends on. For a table large enough for
   /// an online backfill, locking is postponed as long as possible.
@@ -74,8 +73,8 @@ record SchemaChangeRunner(
     KeyRange all =
         KeyRange.of(
             new KeyEncoder().tablePrefix(table.storage(), IndexDescriptor.PRIMARY).toBytes());
-    return engine
-        .storage()
+    return transaction
+        .engineStorage()
         .readSnapshot(snapshot -> {
           long bytes = 0;
           int rows = 0;
@@ -103,7 +102,7 @@ record SchemaChangeRunner(
       SessionContext session, boolean implicit, IntSupplier positions) {
     WriteAccess.require(transaction, statement);
     transaction.beginDdl();
-    return new DdlExecutor(transaction, session, engine.storage(), positions)
+    return new DdlExecutor(transaction, session, transaction.engineStorage(), positions)
         .run(statement, implicit);
   }
 
@@ -146,7 +145,7 @@ record SchemaChangeRunner(
     }
     if (!backfill.foreignKeysCheckedLast().isEmpty() || !backfill.exclusions().isEmpty()) {
       TableDescriptor stored = transaction.snapshot().table(backfill.after().id());
-      engine.worker(backfill, stored, session).checkFinalConstraints(transaction.storage());
+      backfills.processor(backfill, stored, session).checkFinalConstraints(transaction.storage());
     }
   }
 
@@ -178,7 +177,7 @@ record SchemaChangeRunner(
   private void backfillOnline(BackfillPlan work, SessionContext session) {
     Runnable checkCancelled = transaction.timeout()::requireUncancelled;
     try (OnlineBackfill backfill =
-        new OnlineBackfill(engine, work, session, null, () -> Long.MAX_VALUE, checkCancelled)) {
+        backfills.startOnline(work, session, null, () -> Long.MAX_VALUE, checkCancelled)) {
       backfill.attachTo(transaction);
       while (backfill.hasMoreChunks()) {
         backfill.backfillNextChunk();
@@ -195,13 +194,15 @@ record SchemaChangeRunner(
     }
     int table = backfill.after().id();
     EvaluationContext context = Executor.contextWithoutTables(session);
-    BackfillRowProcessor processor = engine.worker(backfill, backfill.after(), session);
+    BackfillRowProcessor processor = backfills.processor(backfill, backfill.after(), session);
     transaction.tableModifier().beginStatement(context);
     List<RowLoad> loads =
         backfill.rewrite() != null
-            ? List.of(RowLoad.rewriting(transaction, engine.storage(), table, context))
+            ? List.of(RowLoad.rewriting(transaction, transaction.engineStorage(), table, context))
             : backfill.indexesToBuild().stream()
-                .map(index -> RowLoad.filling(transaction, engine.storage(), table, index, context))
+                .map(index ->
+                    RowLoad.filling(
+                        transaction, transaction.engineStorage(), table, index, context))
                 .toList();
     try {
       processor.read(

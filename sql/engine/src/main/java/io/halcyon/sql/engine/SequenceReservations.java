@@ -2,7 +2,6 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.sql.catalog.SequenceDescriptor;
-import io.halcyon.sql.storage.StorageTransaction;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -30,10 +29,6 @@ final class SequenceReservations {
   private final Sequences sequences;
   private final Map<SequenceDescriptor, Use> uses = new HashMap<>();
   private @Nullable ObservedState observedAtReservation;
-
-  /// What a transaction has observed of others. It observes more when its snapshot advances or it
-  /// acquires a lock.
-  record ObservedState(StorageTransaction transaction, long snapshot, long locks) {}
 
   /// The statement's use of one sequence.
   private static final class Use {

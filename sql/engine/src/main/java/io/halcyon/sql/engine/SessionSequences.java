@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// A session's access to sequences: privilege checks, and the state of `currval` and `lastval`. See
 /// {@link SessionServices} for the meaning of each method. Owned by the session's thread.
 final class SessionSequences {
-  private final DistributedSqlEngine engine;
+  private final Sequences store;
   private final BooleanSupplier readOnly;
   private final Runnable waiting;
   private final Map<Integer, Long> taken = new HashMap<>();
@@ -31,11 +31,11 @@ final class SessionSequences {
 
   /// @param readOnly whether the current transaction is read-only
   /// @param waiting called periodically while waiting for values; may throw
-  SessionSequences(DistributedSqlEngine engine, BooleanSupplier readOnly, Runnable waiting) {
-    this.engine = engine;
+  SessionSequences(Sequences store, BooleanSupplier readOnly, Runnable waiting) {
+    this.store = store;
     this.readOnly = readOnly;
     this.waiting = waiting;
-    this.reservations = new SequenceReservations(engine.sequences());
+    this.reservations = new SequenceReservations(store);
   }
 
   SequenceReservations reservations() {
@@ -60,7 +60,7 @@ final class SessionSequences {
       int count,
       @Nullable PrivilegeChecker privileges,
       IntPredicate changes,
-      SequenceReservations.@Nullable ObservedState observed) {
+      @Nullable ObservedState observed) {
     SequenceDescriptor sequence = sequence(catalog, oid);
     // An identity column needs only the privilege to write the column, which may be that of a
     // view's owner.
@@ -128,7 +128,7 @@ final class SessionSequences {
 
   SequencePosition position(CatalogSnapshot catalog, long oid) {
     reservations.returnUnused();
-    return engine.sequences().position(sequence(catalog, oid));
+    return store.position(sequence(catalog, oid));
   }
 
   void forget() {
@@ -159,7 +159,7 @@ final class SessionSequences {
     }
     requireWritable(sequence, "setval()");
     reservations.returnUnused();
-    engine.sequences().set(sequence, to.last(), to.called());
+    store.set(sequence, to.last(), to.called());
     if (to.called()) {
       taken.put(sequence.id(), to.last());
     }

@@ -5,6 +5,8 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.memory.ProcessMemory;
+import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.time.Duration;
 import java.util.Set;
@@ -28,13 +30,15 @@ final class ShadowStorageLeases implements AutoCloseable {
   /// Bounds the renewals in case a session leaks its transaction, which has timed out by then.
   private static final long RENEWALS_MAX = Duration.ofDays(1).dividedBy(RENEWAL);
 
-  private final DistributedSqlEngine engine;
+  private final Storage storage;
+  private final ProcessMemory processMemory;
   private final Set<Integer> storageIds = new CopyOnWriteArraySet<>();
   private final CountDownLatch closed = new CountDownLatch(1);
   private @Nullable MemoryBudget memory;
 
-  ShadowStorageLeases(DistributedSqlEngine engine) {
-    this.engine = engine;
+  ShadowStorageLeases(Storage storage, ProcessMemory processMemory) {
+    this.storage = storage;
+    this.processMemory = processMemory;
   }
 
   /// Reserves memory for per-row state of the load until the transaction ends.
@@ -42,7 +46,7 @@ final class ShadowStorageLeases implements AutoCloseable {
   /// @throws SqlError 53200 if there is not enough memory
   void reserve(long bytes) {
     if (memory == null) {
-      memory = engine.memory().statement(() -> false);
+      memory = processMemory.statement(() -> false);
     }
     var _ = memory.reserve(bytes);
   }
@@ -70,12 +74,10 @@ final class ShadowStorageLeases implements AutoCloseable {
   void renew() {
     try {
       // If an id has been abandoned, the commit will detect that.
-      engine
-          .storage()
-          .update(transaction ->
-              storageIds.forEach(storageId -> {
-                var _ = StorageIdAllocator.renew(transaction, storageId);
-              }));
+      storage.update(transaction ->
+          storageIds.forEach(storageId -> {
+            var _ = StorageIdAllocator.renew(transaction, storageId);
+          }));
     } catch (HalcyonException | SqlError e) {
       // More attempts follow before the ids expire.
       log.atDebug().addKeyValue("problem", e.getMessage()).log("drafts were not renewed");

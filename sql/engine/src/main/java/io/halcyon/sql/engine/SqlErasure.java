@@ -11,10 +11,10 @@ import io.halcyon.sql.catalog.Tablespaces;
 import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobStore;
+import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.catalog.store.StatisticsStore;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.catalog.store.StorageIdAllocator.UnreferencedStorage;
-import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.encoding.DroppedFields;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.storage.Storage;
@@ -50,15 +50,27 @@ public final class SqlErasure {
     }
   }
 
-  private final DistributedSqlEngine engine;
+  private final CatalogCache catalogs;
+  private final StatisticsCache statistics;
+  private final AnalyzeRunner analyzer;
+  private final BackgroundMaintenance maintenance;
   private final Storage storage;
   private final Retry retry;
   private final Set<Integer> shadowIds;
   private List<UnreferencedStorage> dropped = List.of();
 
-  public SqlErasure(DistributedSqlEngine engine, Retry retry) {
-    this.engine = engine;
-    this.storage = engine.storage();
+  SqlErasure(
+      Storage storage,
+      CatalogCache catalogs,
+      StatisticsCache statistics,
+      AnalyzeRunner analyzer,
+      BackgroundMaintenance maintenance,
+      Retry retry) {
+    this.catalogs = catalogs;
+    this.statistics = statistics;
+    this.analyzer = analyzer;
+    this.maintenance = maintenance;
+    this.storage = storage;
     this.retry = retry;
     this.shadowIds = retry.call(this::currentShadowIds);
   }
@@ -75,23 +87,23 @@ public final class SqlErasure {
     if (shadowIds.isEmpty()) {
       return false;
     }
-    var _ = engine.maintenance().removeUnused();
+    var _ = maintenance.removeUnused();
     return !Collections.disjoint(shadowIds, currentShadowIds());
   }
 
   /// Deletes or replaces derived data in ordinary transactions, and records the dropped tables and
   /// indexes.
   public void deleteCopies(long requestedAt) {
-    for (Descriptor each : retry.call(engine::catalog).all()) {
+    for (Descriptor each : retry.call(catalogs::current).all()) {
       if (each instanceof TableDescriptor table && !table.partitioned()) {
         stripDroppedColumns(table);
       }
     }
     change(transaction -> StatisticsStore.refuseSamplesBefore(transaction, requestedAt));
-    retry.run(engine.statistics()::read);
-    Set<Long> analyzed = new HashSet<>(engine.statistics().all().keySet());
+    retry.run(statistics::read);
+    Set<Long> analyzed = new HashSet<>(statistics.all().keySet());
     // A restored pinned table has values in its statistics even before it has been analyzed.
-    Tablespaces tablespaces = retry.call(engine::catalog).tablespaces();
+    Tablespaces tablespaces = retry.call(catalogs::current).tablespaces();
     tablespaces
         .all()
         .forEach(each ->
@@ -160,12 +172,12 @@ public final class SqlErasure {
 
   /// `ANALYZE` leaves the statistics of dropped columns and tables, so those are removed after it.
   private void replaceStatistics(int id) {
-    new AnalyzeRunner(engine, SessionContext.FOR_TEXTS, () -> false).run(id);
-    TableStatistics stored = engine.statistics().all().get((long) id);
+    analyzer.run(id);
+    TableStatistics stored = statistics.all().get((long) id);
     if (stored == null) {
       return;
     }
-    Descriptor table = engine.catalog().find(id);
+    Descriptor table = catalogs.current().find(id);
     if (table instanceof TableDescriptor existing && !new DroppedFields(existing).possible()) {
       return;
     }

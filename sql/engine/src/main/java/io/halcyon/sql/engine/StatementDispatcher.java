@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.RoutineStatement;
@@ -12,6 +13,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.monitor.LocalStatistics;
 import io.halcyon.sql.plan.explain.ExecutionProfile;
 import io.halcyon.sql.privilege.PrivilegeChecker;
 import io.halcyon.sql.statement.Outcome;
@@ -19,53 +21,71 @@ import io.halcyon.sql.statement.Rows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Dispatches a bound statement to the runner for its kind. The caller has taken its metadata
-/// locks.
-///
-/// @param implicit whether the statement is outside an explicit transaction
-/// @param autocommit whether it is an autocommit statement
-/// @param strategy how it writes, if it is a DML statement
+/// Dispatches a session's bound statements to the runner for their kind. The caller has taken their
+/// metadata locks. Owned by the session's thread.
 record StatementDispatcher(
-    DistributedSqlEngine engine,
-    DistributedEngineSession session,
-    EngineTransaction transaction,
-    SessionContext context,
-    boolean implicit,
-    boolean autocommit,
-    WriteStrategy strategy) {
+    StatementScope session,
+    DdlRunner ddl,
+    AnalyzeRunner analyzer,
+    JobControl jobs,
+    TransactionFactory transactions,
+    LocalStatistics counters,
+    PhysicalClock clock,
+    BooleanSupplier cancelled) {
+  /// What the session has decided about one execution of a statement.
+  ///
+  /// @param context the statement's context, with the engine's services
+  /// @param implicit whether the statement is outside an explicit transaction
+  /// @param autocommit whether it is an autocommit statement
+  /// @param strategy how it writes, if it is a DML statement
+  record Execution(
+      EngineTransaction transaction,
+      SessionContext context,
+      boolean implicit,
+      boolean autocommit,
+      WriteStrategy strategy) {
+    Execution in(SessionContext other) {
+      return new Execution(transaction, other, implicit, autocommit, strategy);
+    }
+  }
+
   /// @param sessionContext the context as the SQL session supplied it
   Rows run(
+      Execution execution,
       PreparedStatement statement,
       @Nullable Object[] parameters,
       MemoryBudget budget,
       SessionContext sessionContext) {
     if (!(statement.bound() instanceof PreparedStatement.OfRefresh refresh)) {
-      return start(statement, parameters, budget, sessionContext);
+      return start(execution, statement, parameters, budget, sessionContext);
     }
     return asOwner(
+        execution,
         refresh.view(),
         sessionContext,
         owner ->
-            new StatementDispatcher(
-                    engine,
-                    session,
-                    transaction,
-                    session.withServices(owner, transaction),
-                    implicit,
-                    autocommit,
-                    strategy)
-                .start(statement, parameters, budget, owner));
+            start(
+                execution.in(session.withServices(owner, execution.transaction())),
+                statement,
+                parameters,
+                budget,
+                owner));
   }
 
   /// A materialized view's query is its owner's code, and must not run with the privileges of the
   /// user who refreshes it.
   private Rows asOwner(
-      int view, SessionContext sessionContext, Function<SessionContext, Rows> work) {
-    PrivilegeChecker.of(transaction.snapshot(), context).requireOwner(view);
+      Execution execution,
+      int view,
+      SessionContext sessionContext,
+      Function<SessionContext, Rows> work) {
+    EngineTransaction transaction = execution.transaction();
+    PrivilegeChecker.of(transaction.snapshot(), execution.context()).requireOwner(view);
     try {
       return sessionContext
           .services()
@@ -76,10 +96,12 @@ record StatementDispatcher(
   }
 
   private Rows start(
+      Execution execution,
       PreparedStatement statement,
       @Nullable Object[] parameters,
       MemoryBudget budget,
       SessionContext sessionContext) {
+    EngineTransaction transaction = execution.transaction();
     Reach allowed = statement.allowedAccess();
     boolean usesTables = !statement.tables().isEmpty() || !statement.isQuery();
     StatementFrame frame =
@@ -89,14 +111,14 @@ record StatementDispatcher(
         .tables()
         .setReadOnly(
             transaction.mode().readOnly()
-                || (implicit && statement.isQuery() && allowed != Reach.WRITES));
+                || (execution.implicit() && statement.isQuery() && allowed != Reach.WRITES));
     boolean call = statement.statement() instanceof RoutineStatement.CallProcedure;
     // Later snapshots must not show other transactions' changes to the rows that this statement
     // modifies.
     boolean needsRowLocks =
         transaction.hasSnapshotPerStatement()
-            && (!autocommit || statement.hasFunctionsReadingItsWrites());
-    if (needsRowLocks || (implicit && (call || statement.writesInSteps()))) {
+            && (!execution.autocommit() || statement.hasFunctionsReadingItsWrites());
+    if (needsRowLocks || (execution.implicit() && (call || statement.writesInSteps()))) {
       transaction.lockRowsEagerly();
     }
     if (call) {
@@ -107,7 +129,7 @@ record StatementDispatcher(
         () ->
             transaction
                 .statementStack()
-                .run(frame, () -> run(statement, parameters, budget, frame));
+                .run(frame, () -> run(execution, statement, parameters, budget, frame));
     return transaction.hasSnapshotPerStatement()
             && statement.modifiesRows()
             && (statement.scans(BoundQuery.Scan::locks) || statement.callsWriters())
@@ -116,13 +138,16 @@ record StatementDispatcher(
   }
 
   private Rows run(
+      Execution execution,
       PreparedStatement statement,
       @Nullable Object[] parameters,
       MemoryBudget budget,
       StatementFrame frame) {
+    EngineTransaction transaction = execution.transaction();
+    SessionContext context = execution.context();
     ExecutionProfile profile =
         statement.bound() instanceof PreparedStatement.OfExplain
-            ? new ExecutionProfile(engine.clock()::monotonicNanos)
+            ? new ExecutionProfile(clock::monotonicNanos)
             : null;
     boolean needsHalloweenProtection =
         frame.allowed() == Reach.WRITES && !transaction.snapshot().routines().isEmpty();
@@ -153,27 +178,25 @@ record StatementDispatcher(
       case PreparedStatement.OfDml(var dml, var modifyingCtes) -> {
         WriteAccess.require(transaction, statement.statement());
         yield new DmlStatementRunner(transaction, executor, evaluation, modifyingCtes)
-            .run(dml, strategy);
+            .run(dml, execution.strategy());
       }
       case PreparedStatement.OfExplain(var explained, var options) ->
           new ExplainRunner(
-                  transaction,
-                  executor,
-                  evaluation,
-                  Objects.requireNonNull(profile),
-                  engine.clock())
+                  transaction, executor, evaluation, Objects.requireNonNull(profile), clock)
               .run(explained, options);
       case PreparedStatement.OfTableAs as -> {
         WriteAccess.require(transaction, statement.statement());
-        yield new MaterializeRunner(engine, transaction, budget, autocommit, values)
+        yield new MaterializeRunner(
+                transactions, counters, transaction, budget, execution.autocommit(), values)
             .create(as, executor, evaluation);
       }
       case PreparedStatement.OfRefresh view -> {
         WriteAccess.require(transaction, statement.statement());
-        yield new MaterializeRunner(engine, transaction, budget, autocommit, values)
+        yield new MaterializeRunner(
+                transactions, counters, transaction, budget, execution.autocommit(), values)
             .refresh(view, executor, evaluation);
       }
-      case PreparedStatement.OfLock _ when implicit ->
+      case PreparedStatement.OfLock _ when execution.implicit() ->
           throw new SqlError(
               SqlState.NO_ACTIVE_SQL_TRANSACTION,
               "LOCK TABLE can only be used in transaction blocks");
@@ -185,26 +208,21 @@ record StatementDispatcher(
         yield Outcome.of("LOCK TABLE");
       }
       case PreparedStatement.OfAnalyze(var analyze) ->
-          new AnalyzeRunner(engine, context, session::isCancelled).run(analyze, transaction);
+          analyzer.run(analyze, transaction, context, cancelled);
       case PreparedStatement.OfDdl(DataStatement.Truncate truncate) -> {
         transaction.tableModifier().beginStatement(evaluation);
-        String tag = session.runDdl(truncate, transaction, context);
+        String tag = ddl.run(truncate, transaction, context);
         transaction.tableModifier().endStatement();
         yield Outcome.of(tag);
       }
-      case PreparedStatement.OfDdl(var change) ->
-          Outcome.of(session.runDdl(change, transaction, context));
+      case PreparedStatement.OfDdl(var change) -> Outcome.of(ddl.run(change, transaction, context));
       case PreparedStatement.OfJob(var control) -> {
         if (transaction.mode().readAt() != null) {
           // The statement would be checked against past privileges.
           throw SqlError.unsupported(control.command() + " JOB as of an earlier time");
         }
-        engine
-            .jobs()
-            .control(
-                control,
-                PrivilegeChecker.of(transaction.confirmedSnapshot(), context),
-                context.user());
+        jobs.control(
+            control, PrivilegeChecker.of(transaction.confirmedSnapshot(), context), context.user());
         yield Outcome.of(control.command() + " JOB");
       }
     };

@@ -127,7 +127,7 @@ final class StatementPreparer {
       }
       case TableStatement.RefreshView refresh -> refresh(refresh);
       case MaintenanceStatement.Explain explain -> {
-        Explainer.Options options = Explainer.Options.of(explain);
+        ExplainOptions options = ExplainOptions.of(explain);
         explaining = true;
         PreparedStatement explained = prepare(explain.statement());
         yield new PreparedStatement(

@@ -189,12 +189,14 @@ final class StatementStack {
   }
 
   /// Rejects a statement that would miss deferred writes which it would see in PostgreSQL.
-  private void requireNoDeferredWrites(PreparedStatement statement) {
+  ///
+  /// @param scansAny whether the statement scans any of the tables with these ids
+  void requireNoDeferredWrites(Predicate<Set<Integer>> scansAny) {
     for (StatementFrame each : running) {
       if (!each.deferredTables.isEmpty()
           && each.called != null
           && isVolatile(each.called)
-          && statement.scans(scan -> each.deferredTables.contains((int) scan.relation().id()))) {
+          && scansAny.test(each.deferredTables)) {
         throw SqlError.unsupported(
                 ("a volatile function (%s) that reads a table while a MERGE or multi-part "
                         + "statement modifies it")
@@ -204,14 +206,15 @@ final class StatementStack {
     }
   }
 
-  /// Checks that a statement may run inside the running functions.
-  void requireAllowed(PreparedStatement statement) {
-    requireNoDeferredWrites(statement);
-    if (statement.isQuery() || running.isEmpty()) {
-      return;
-    }
+  /// Returns whether no statement is running.
+  boolean isEmpty() {
+    return running.isEmpty();
+  }
+
+  /// Checks that a statement other than a query may run inside the running functions.
+  void requireChangeAllowed(boolean modifiesRows) {
     requireWritesAllowed();
-    if (!statement.modifiesRows() && any(each -> each.called != null && each.usesTables)) {
+    if (!modifiesRows && any(each -> each.called != null && each.usesTables)) {
       throw SqlError.unsupported(
               "this statement in a trigger, or in a function whose caller uses tables,")
           .withHint("Call the function in a separate statement: SELECT f().");

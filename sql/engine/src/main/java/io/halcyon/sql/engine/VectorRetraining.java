@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
@@ -12,6 +13,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.table.BackfillPlan;
 import io.halcyon.sql.table.VectorTraining;
 import io.halcyon.sql.text.scalar.Calendar;
@@ -21,7 +23,12 @@ import java.util.Map;
 
 /// Starts a `REINDEX INDEX` job for each vector index that has outgrown its centroids, as the
 /// table's owner. An index that was created on an empty table is trained this way.
-record VectorRetraining(DistributedSqlEngine engine) {
+record VectorRetraining(
+    Storage storage,
+    CatalogCache catalogs,
+    TransactionFactory transactions,
+    Jobs jobs,
+    PhysicalClock clock) {
   /// Checks the tables that were just analyzed. Does not wait for the jobs.
   void check(Map<Integer, TableStatistics> analyzed) {
     analyzed.forEach((table, statistics) -> {
@@ -32,13 +39,13 @@ record VectorRetraining(DistributedSqlEngine engine) {
   }
 
   private void check(int tableId, long rows) {
-    CatalogSnapshot catalog = engine.catalog();
+    CatalogSnapshot catalog = catalogs.current();
     if (!(catalog.find(tableId) instanceof TableDescriptor known)
         || known.partitioned()
         || vectorIndexes(known).isEmpty()) {
       return;
     }
-    EngineTransaction reader = engine.beginReadOnlyWithoutLease(catalog.databaseOf(known));
+    EngineTransaction reader = transactions.beginReadOnlyWithoutLease(catalog.databaseOf(known));
     try {
       if (reader.snapshot().find(tableId) instanceof TableDescriptor table) {
         EvaluationContext context = Executor.contextWithoutTables(SessionContext.FOR_TEXTS);
@@ -67,10 +74,10 @@ record VectorRetraining(DistributedSqlEngine engine) {
                 QuotedName.of(catalog.schemaName(table.schema())), QuotedName.of(index.name()));
     // The first snapshot shows a job that has ended since; the second shows a job that has started
     // since.
-    List<Job> jobs = new ArrayList<>(JobStore.jobs(reader.storage()));
-    jobs.addAll(engine.storage().readSnapshot(JobStore::jobs));
+    List<Job> known = new ArrayList<>(JobStore.jobs(reader.storage()));
+    known.addAll(storage.readSnapshot(JobStore::jobs));
     if (Lists.any(
-        jobs,
+        known,
         job ->
             job.end() == null
                 && job.statement().equals(statement)
@@ -87,11 +94,9 @@ record VectorRetraining(DistributedSqlEngine engine) {
             "UTC",
             SessionContext.DateOrder.MDY,
             1,
-            1_000 * (engine.clock().wallMillis() - 1_000 * Calendar.EPOCH_SECONDS),
+            1_000 * (clock.wallMillis() - 1_000 * Calendar.EPOCH_SECONDS),
             Map.of());
-    engine
-        .jobs()
-        .startInBackground(
-            statement, new BackfillPlan(reader.layout(table.id()), catalog, null), owner);
+    jobs.startInBackground(
+        statement, new BackfillPlan(reader.layout(table.id()), catalog, null), owner);
   }
 }

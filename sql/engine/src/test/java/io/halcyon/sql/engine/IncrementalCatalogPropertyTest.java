@@ -2,6 +2,7 @@ package io.halcyon.sql.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.testing.SeededTest;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -115,11 +116,12 @@ class IncrementalCatalogPropertyTest {
   /// Runs a statement and rolls it back; null if it fails or changes nothing.
   private @Nullable CatalogSnapshot uncommitted(String sql) {
     EngineTransaction transaction =
-        admin.engine.begin(
-            DatabaseDescriptor.FIRST_ID,
-            TransactionMode.DEFAULT,
-            new TemporaryTables(admin.engine.memory()),
-            () -> new LockWaitTimeout(admin.engine.clock(), () -> false, 0));
+        admin
+            .engine
+            .transactions()
+            .beginInternal(
+                DatabaseDescriptor.FIRST_ID,
+                new LockWaitTimeout(SystemClock.INSTANCE, () -> false, 0));
     try {
       SessionContext session =
           ((DistributedEngineSession) admin.session)

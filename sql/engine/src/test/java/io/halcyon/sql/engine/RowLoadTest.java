@@ -184,7 +184,8 @@ class RowLoadTest {
 
   @Test
   void aDraftIsKeptWhileItsTransactionRenewsIt() {
-    try (ShadowStorageLeases shadowStorage = new ShadowStorageLeases(sql.engine)) {
+    try (ShadowStorageLeases shadowStorage =
+        new ShadowStorageLeases(sql.storage, sql.engine.memory())) {
       shadowStorage.add(StorageIdAllocator.allocateShadow(sql.storage, 0));
       for (int i = 0; i < 3; i++) {
         shadowStorage.renew();

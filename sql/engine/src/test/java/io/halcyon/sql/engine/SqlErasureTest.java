@@ -12,7 +12,7 @@ class SqlErasureTest {
   private final DistributedSqlEngine engine = new EngineRunner(sql.storage).engine;
 
   private SqlErasure erasure() {
-    return new SqlErasure(engine, Supplier::get);
+    return engine.erasure(Supplier::get);
   }
 
   @Test

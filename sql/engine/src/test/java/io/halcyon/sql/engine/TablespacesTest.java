@@ -136,7 +136,7 @@ class TablespacesTest {
   void anErasureDeletesPinnedStatisticsAndMovedKeys() {
     fill("t", 20);
     run("update t set k = k || 'x'; analyze t; alter table t drop v; delete from t");
-    new SqlErasure(other.engine, Supplier::get).deleteCopies(0);
+    other.engine.erasure(Supplier::get).deleteCopies(0);
     assertThat(groupsWithMarker()).isEmpty();
   }
 
