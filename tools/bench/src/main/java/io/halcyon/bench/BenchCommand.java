@@ -1,5 +1,6 @@
 package io.halcyon.bench;
 
+import io.halcyon.bench.compare.CompareCommand;
 import io.halcyon.bench.isolation.IsolationCommand;
 import io.halcyon.bench.scaleout.ScaleOutCommand;
 import io.halcyon.bench.tpcc.TpccCommand;
@@ -20,6 +21,7 @@ import picocli.CommandLine.Spec;
     description = BenchCommand.DESCRIPTION,
     mixinStandardHelpOptions = true,
     subcommands = {
+      CompareCommand.class,
       KvCommand.class,
       TransferCommand.class,
       TpccCommand.class,

@@ -4,6 +4,7 @@ import io.halcyon.bench.halcyon.HalcyonTransfers;
 import io.halcyon.bench.load.LoadConfig;
 import io.halcyon.bench.load.LoadResult;
 import io.halcyon.bench.load.LoadRun;
+import io.halcyon.bench.load.TransactionTarget.Completion;
 import io.halcyon.bench.load.TransferPlan;
 import io.halcyon.bench.load.TransferTarget;
 import io.halcyon.bench.load.Workload;

@@ -52,6 +52,19 @@ class BenchCommandTest {
   }
 
   @Test
+  void aWrongComparisonIsRefusedBeforeAnyServerStarts() {
+    assertThat(run("compare", "--baseline", "absent", "--workloads", "put,fly")).isEqualTo(2);
+    assertThat(run("compare", "--baseline", "absent", "--rounds", "0")).isEqualTo(2);
+    assertThat(run("compare", "--baseline", "absent", "--script", "absent.sql")).isEqualTo(2);
+    assertThat(run("compare", "--baseline", "absent")).isEqualTo(2);
+    assertThat(err.toString())
+        .contains("unknown workload fly")
+        .contains("--rounds must be at least 1")
+        .contains("cannot read absent.sql")
+        .contains("--baseline: cannot execute absent");
+  }
+
+  @Test
   void theDiskIsMeasuredAndNothingIsLeftBehind(@TempDir Path directory) {
     assertThat(run("raw", "--dir", directory.toString(), "--parts", "fsync", "--seconds", "0.05"))
         .isZero();

@@ -13,10 +13,15 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
 
 /// Nodes and a router, each a process. With the usual three, every node has a replica of every
 /// shard.
@@ -24,6 +29,14 @@ public final class Cluster implements AutoCloseable {
   public static final List<ServerId> NODES =
       List.of(ServerId.node(1), ServerId.node(2), ServerId.node(3));
   public static final ServerId ROUTER = ServerId.router(1);
+
+  /// Nodes that share cores can seem slow or overloaded, and the cluster would react to that.
+  private static final List<String> FIXED_LAYOUT =
+      List.of(
+          "node.sharding.split-after=0s",
+          "node.placement.balance=false",
+          "node.placement.load-after=0s",
+          "node.liveness.slow-after=0s");
 
   /// What distinguishes one cluster from another. Consecutive parts with one profile share a
   /// cluster.
@@ -71,6 +84,37 @@ public final class Cluster implements AutoCloseable {
     admin = new AdminClient(driver);
   }
 
+  /// Returns the absolute path of a build's `halcyon` script, which a command's option names.
+  ///
+  /// @throws ParameterException if it is not an executable file
+  public static Path launcher(CommandSpec command, String option, Path script) {
+    if (!Files.isRegularFile(script) || !Files.isExecutable(script)) {
+      throw new ParameterException(command.commandLine(), option + ": cannot execute " + script);
+    }
+    return script.toAbsolutePath();
+  }
+
+  /// Adds the settings that keep shards and leaders in place, as far as a build has them: a server
+  /// refuses to start with an unknown one. Of several values for one key, the last is kept.
+  public static List<String> withFixedLayout(Path script, List<String> settings) {
+    String known = new ScriptLaunch(script, List.of(), _ -> List.of()).run("", "config", "node");
+    Map<String, String> byKey = new LinkedHashMap<>();
+    Stream.concat(
+            FIXED_LAYOUT.stream().filter(setting -> known.contains(key(setting) + " ")),
+            settings.stream())
+        .forEach(setting -> byKey.put(key(setting), setting));
+    return List.copyOf(byKey.values());
+  }
+
+  private static String key(String setting) {
+    return setting.split("=", 2)[0];
+  }
+
+  /// Returns the process ids of all servers, which must be running.
+  public List<Long> pids() {
+    return driver.servers().stream().map(driver::pid).toList();
+  }
+
   public void start() throws InterruptedException {
     driver.servers().forEach(driver::start);
     balance();
@@ -93,8 +137,12 @@ public final class Cluster implements AutoCloseable {
   }
 
   public Sql sql(String database) throws SQLException {
-    return new Sql(
-        "jdbc:postgresql://%s/%s?user=halcyon".formatted(driver.postgresAddress(ROUTER), database));
+    return new Sql(jdbcUrl(database));
+  }
+
+  public String jdbcUrl(String database) {
+    return "jdbc:postgresql://%s/%s?user=halcyon"
+        .formatted(driver.postgresAddress(ROUTER), database);
   }
 
   /// Waits until all servers are ready, and gives each data shard to its preferred leader, so that

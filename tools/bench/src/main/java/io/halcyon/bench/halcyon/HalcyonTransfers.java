@@ -1,5 +1,6 @@
 package io.halcyon.bench.halcyon;
 
+import io.halcyon.bench.load.TransactionTarget.Completion;
 import io.halcyon.bench.load.TransferPlan;
 import io.halcyon.bench.load.TransferTarget;
 import io.halcyon.client.Action;

@@ -8,6 +8,8 @@ import org.HdrHistogram.Histogram;
 /// What one measurement found.
 ///
 /// @param perSecond operations in each measured second
+/// @param succeeded how many operations succeeded, those of the warm-up and those that were in
+///   flight at the end included
 /// @param failures how many operations failed, by message, warm-up included
 /// @param absentReads gets that found nothing, warm-up included; many of them mean that the records
 ///   were not loaded
@@ -20,6 +22,7 @@ public record LoadResult(
     Latency all,
     Map<String, Latency> operations,
     List<Long> perSecond,
+    long succeeded,
     Map<String, Long> failures,
     long absentReads,
     Map<String, Long> lostAttempts,

@@ -16,12 +16,13 @@ import org.HdrHistogram.Histogram;
 public final class LoadRun {
   private static final Duration DRAIN_LIMIT = Duration.ofSeconds(30);
   private static final long SECOND = 1_000_000_000L;
+  private static final int AMOUNT_MAX = 100;
 
   /// The state that all clients of a run share.
   record Shared(KvTarget target, Records records, Measurements measurements, LoadConfig config) {}
 
   private final String system;
-  private final Function<Measurements, Loop> loops;
+  private final Function<Measurements, LoadClient.Factory> clients;
   private final LoadConfig config;
   private final ProcessUsage servers;
   private final PrintStream progress;
@@ -35,11 +36,7 @@ public final class LoadRun {
           Records records =
               new Records(config.records(), config.valueBytes(), config.distribution());
           Shared shared = new Shared(target, records, measurements, config);
-          LoadClient.Factory factory =
-              (number, random, listener) -> new LogicalClient(number, shared, random, listener);
-          return config.openLoop()
-              ? new OpenLoop(config, factory)
-              : new ClosedLoop(config, factory);
+          return (number, random, listener) -> new LogicalClient(number, shared, random, listener);
         },
         config,
         servers,
@@ -59,12 +56,27 @@ public final class LoadRun {
             throw new IllegalArgumentException(
                 "transfers need a closed loop and at least two accounts");
           }
-          return new ClosedLoop(
-              config,
-              (number, random, listener) ->
-                  new TransferClient(
-                      number, target, (int) config.records(), measurements, random, listener));
+          return clients(
+              transfers(target, (int) config.records()), OperationKind.TRANSFER, measurements);
         },
+        config,
+        servers,
+        progress);
+  }
+
+  /// A run of one kind of transaction.
+  ///
+  /// @param system a name for results
+  /// @param config of the workload {@link Workload#transactions}
+  public LoadRun(
+      String system,
+      TransactionTarget target,
+      LoadConfig config,
+      ProcessUsage servers,
+      PrintStream progress) {
+    this(
+        system,
+        measurements -> clients(target, OperationKind.TRANSACTION, measurements),
         config,
         servers,
         progress);
@@ -72,15 +84,31 @@ public final class LoadRun {
 
   private LoadRun(
       String system,
-      Function<Measurements, Loop> loops,
+      Function<Measurements, LoadClient.Factory> clients,
       LoadConfig config,
       ProcessUsage servers,
       PrintStream progress) {
     this.system = system;
-    this.loops = loops;
+    this.clients = clients;
     this.config = config;
     this.servers = servers;
     this.progress = progress;
+  }
+
+  private static LoadClient.Factory clients(
+      TransactionTarget target, OperationKind kind, Measurements measurements) {
+    return (number, random, listener) ->
+        new TransactionClient(number, target, kind, measurements, random, listener);
+  }
+
+  /// Returns transfers between two different accounts, chosen evenly.
+  private static TransactionTarget transfers(TransferTarget target, int accounts) {
+    return (client, random, completion) -> {
+      int from = random.nextInt(accounts);
+      int other = random.nextInt(accounts - 1);
+      int to = other < from ? other : other + 1;
+      target.transfer(client, from, to, 1 + random.nextInt(AMOUNT_MAX), completion);
+    };
   }
 
   /// Runs the measurement on the calling thread and those of the target.
@@ -88,7 +116,7 @@ public final class LoadRun {
   /// @throws InterruptedException if the thread is interrupted; operations may still be in flight
   public LoadResult run() throws InterruptedException {
     Measurements measurements = new Measurements(config.workload());
-    Loop loop = loops.apply(measurements);
+    Loop loop = Loop.of(config, clients.apply(measurements));
     loop.start();
     long begin = System.nanoTime();
     long measureFrom = begin + config.warmUp().toNanos();
@@ -138,6 +166,7 @@ public final class LoadRun {
         Latency.of(all, seconds),
         operations,
         perSecond,
+        measurements.succeeded(),
         measurements.failures(),
         measurements.absentReads(),
         measurements.lostAttempts(),

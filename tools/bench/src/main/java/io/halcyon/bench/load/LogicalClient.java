@@ -54,7 +54,8 @@ final class LogicalClient implements LoadClient, KvTarget.Completion {
       case GET, READ_MODIFY_WRITE -> target.get(number, key, this);
       case PUT, INSERT -> target.put(number, key, records.value(random), this);
       case SCAN -> target.scan(number, key, 1 + random.nextInt(config.scanItemsMax()), this);
-      case TRANSFER -> throw new IllegalStateException("transfers are not key-value operations");
+      case TRANSFER, TRANSACTION ->
+          throw new IllegalStateException("transactions are not key-value operations");
     }
   }
 

@@ -4,6 +4,10 @@ import java.time.Duration;
 
 /// Drives the clients of one run.
 sealed interface Loop permits ClosedLoop, OpenLoop {
+  static Loop of(LoadConfig config, LoadClient.Factory factory) {
+    return config.openLoop() ? new OpenLoop(config, factory) : new ClosedLoop(config, factory);
+  }
+
   void start();
 
   /// Stops starting operations, and waits for those in flight.

@@ -25,6 +25,7 @@ final class Measurements {
   private final Map<OperationKind, Histogram> totals = new EnumMap<>(OperationKind.class);
   private final Map<OperationKind, @Nullable Histogram> reused = new EnumMap<>(OperationKind.class);
   private final Map<String, LongAdder> failures = new ConcurrentHashMap<>();
+  private final LongAdder succeeded = new LongAdder();
   private final LongAdder absent = new LongAdder();
   // Guarded by this, so that they fall into the same interval as the operations they belong to.
   private final Map<String, Long> lostInInterval = new TreeMap<>();
@@ -39,10 +40,15 @@ final class Measurements {
   }
 
   void succeeded(OperationKind kind, long nanos) {
+    succeeded.increment();
     Recorder recorder = recorders.get(kind);
     if (recorder != null) {
       recorder.recordValue(Math.clamp(nanos, 0, NANOS_MAX));
     }
+  }
+
+  long succeeded() {
+    return succeeded.sum();
   }
 
   void absent() {

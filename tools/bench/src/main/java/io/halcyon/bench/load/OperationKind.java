@@ -10,7 +10,9 @@ public enum OperationKind {
   SCAN,
   READ_MODIFY_WRITE,
   /// A transaction of a {@link TransferTarget}; in no mix of key-value operations.
-  TRANSFER;
+  TRANSFER,
+  /// Any other transaction of a {@link TransactionTarget}.
+  TRANSACTION;
 
   /// Returns the name used in results.
   public String label() {

@@ -1,21 +1,11 @@
 package io.halcyon.bench.load;
 
+import io.halcyon.bench.load.TransactionTarget.Completion;
+
 /// A system that moves amounts between accounts, each transfer in one transaction. Thread-safe.
 ///
 /// Both accounts are read and both are written, the one with the lower number first.
 public interface TransferTarget extends AutoCloseable {
-  /// Receives a transfer's failed attempts, and its outcome exactly once, on any thread.
-  interface Completion {
-    /// An attempt failed because of a conflict with another transaction and is retried.
-    ///
-    /// @param cause from a small set
-    void lost(String cause);
-
-    void committed();
-
-    void failed(Throwable failure);
-  }
-
   /// Returns a name for results.
   String name();
 

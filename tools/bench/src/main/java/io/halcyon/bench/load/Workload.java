@@ -53,6 +53,11 @@ public record Workload(
     return new Workload(name, Map.of(OperationKind.TRANSFER, 1.0), KeyDistribution.UNIFORM);
   }
 
+  /// Returns the workload of a {@link TransactionTarget}.
+  public static Workload transactions(String name) {
+    return new Workload(name, Map.of(OperationKind.TRANSACTION, 1.0), KeyDistribution.UNIFORM);
+  }
+
   private static Workload only(OperationKind kind) {
     return new Workload(kind.label(), Map.of(kind, 1.0), KeyDistribution.UNIFORM);
   }

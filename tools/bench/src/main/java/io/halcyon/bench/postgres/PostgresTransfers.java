@@ -1,5 +1,6 @@
 package io.halcyon.bench.postgres;
 
+import io.halcyon.bench.load.TransactionTarget.Completion;
 import io.halcyon.bench.load.TransferPlan;
 import io.halcyon.bench.load.TransferTarget;
 import io.halcyon.core.runtime.Randomness;

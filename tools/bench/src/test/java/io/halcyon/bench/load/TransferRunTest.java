@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.halcyon.bench.load.TransactionTarget.Completion;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.time.Duration;

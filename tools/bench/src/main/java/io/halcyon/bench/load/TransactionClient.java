@@ -2,30 +2,26 @@ package io.halcyon.bench.load;
 
 import java.util.random.RandomGenerator;
 
-/// One client that makes transfers between two different accounts, chosen evenly. Its turns may run
-/// on different threads, one after the other.
-final class TransferClient implements LoadClient, TransferTarget.Completion {
-  private static final int AMOUNT_MAX = 100;
-
+/// One client that runs transactions. They may run on different threads, one after the other.
+final class TransactionClient implements LoadClient, TransactionTarget.Completion {
   private final int number;
-  private final TransferTarget target;
-  private final int accounts;
+  private final TransactionTarget target;
+  private final OperationKind kind;
   private final Measurements measurements;
   private final RandomGenerator random;
   private final CompletionListener listener;
   private long startNanos;
 
-  /// @param accounts how many to choose among, at least two
-  TransferClient(
+  TransactionClient(
       int number,
-      TransferTarget target,
-      int accounts,
+      TransactionTarget target,
+      OperationKind kind,
       Measurements measurements,
       RandomGenerator random,
       CompletionListener listener) {
     this.number = number;
     this.target = target;
-    this.accounts = accounts;
+    this.kind = kind;
     this.measurements = measurements;
     this.random = random;
     this.listener = listener;
@@ -34,10 +30,7 @@ final class TransferClient implements LoadClient, TransferTarget.Completion {
   @Override
   public void begin(long intendedNanos) {
     startNanos = intendedNanos;
-    int from = random.nextInt(accounts);
-    int other = random.nextInt(accounts - 1);
-    int to = other < from ? other : other + 1;
-    target.transfer(number, from, to, 1 + random.nextInt(AMOUNT_MAX), this);
+    target.start(number, random, this);
   }
 
   @Override
@@ -47,7 +40,7 @@ final class TransferClient implements LoadClient, TransferTarget.Completion {
 
   @Override
   public void committed() {
-    measurements.succeeded(OperationKind.TRANSFER, System.nanoTime() - startNanos);
+    measurements.succeeded(kind, System.nanoTime() - startNanos);
     listener.onCompleted(this, false);
   }
 
