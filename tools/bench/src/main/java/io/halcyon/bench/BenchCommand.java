@@ -3,6 +3,7 @@ package io.halcyon.bench;
 import io.halcyon.bench.compare.CompareCommand;
 import io.halcyon.bench.isolation.IsolationCommand;
 import io.halcyon.bench.scaleout.ScaleOutCommand;
+import io.halcyon.bench.summary.SummarizeCommand;
 import io.halcyon.bench.tpcc.TpccCommand;
 import io.halcyon.bench.tpch.TpchCommand;
 import io.halcyon.bench.vector.VectorCommand;
@@ -31,7 +32,8 @@ import picocli.CommandLine.Spec;
       ScaleOutCommand.class,
       RawCommand.class,
       TlsCommand.class,
-      JmhCommand.class
+      JmhCommand.class,
+      SummarizeCommand.class
     })
 public final class BenchCommand implements Runnable {
   /// A constant, so that `halcyon --help` can show it without loading this class.

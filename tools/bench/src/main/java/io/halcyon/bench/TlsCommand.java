@@ -1,11 +1,13 @@
 package io.halcyon.bench;
 
+import io.halcyon.bench.load.ProcessUsage;
+import io.halcyon.bench.report.Table;
+import io.halcyon.bench.report.Table.Column;
 import io.halcyon.client.AsyncClient;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.lang.management.ManagementFactory;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
@@ -24,6 +26,13 @@ import picocli.CommandLine.Spec;
 final class TlsCommand implements java.util.concurrent.Callable<Integer> {
   private static final byte[] VALUE = new byte[100];
   private static final int KEYS = 10_000;
+  private static final List<Column> COLUMNS =
+      List.of(
+          Column.number("round", "%d"),
+          Column.number("put, CPU us/op", "%.0f"),
+          Column.number("with TLS", "%.0f"),
+          Column.number("get, CPU us/op", "%.0f"),
+          Column.number("with TLS", "%.0f"));
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -38,19 +47,16 @@ final class TlsCommand implements java.util.concurrent.Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    PrintWriter out = spec.commandLine().getOut();
-    out.println("round  put    with TLS   get    with TLS   (CPU time of all processes, µs each)");
+    Table table = new Table(spec.commandLine().getOut(), COLUMNS);
     try (EmbeddedCluster plain = Halcyon.cluster(3).shards(1).start();
         EmbeddedCluster secured = Halcyon.cluster(3).shards(1).tls().start()) {
       for (int round = 1; round <= rounds; round++) {
-        out.printf(
-            "%5d  %-6.0f %-10.0f %-6.0f %-10.0f%n",
+        table.row(
             round,
             micros(plain.client().async(), true),
             micros(secured.client().async(), true),
             micros(plain.client().async(), false),
             micros(secured.client().async(), false));
-        out.flush();
       }
     }
     return 0;
@@ -59,7 +65,7 @@ final class TlsCommand implements java.util.concurrent.Callable<Integer> {
   private double micros(AsyncClient client, boolean puts) throws InterruptedException {
     Semaphore free = new Semaphore(outstanding);
     AtomicReference<Throwable> failure = new AtomicReference<>();
-    long before = cpuNanos();
+    double before = ProcessUsage.self().cpuSeconds();
     for (int i = 0; i < operations; i++) {
       free.acquire();
       String name = "key" + i % KEYS;
@@ -79,13 +85,6 @@ final class TlsCommand implements java.util.concurrent.Callable<Integer> {
     if (failure.get() != null) {
       throw new IllegalStateException("an operation failed", failure.get());
     }
-    return (cpuNanos() - before) / 1_000.0 / operations;
-  }
-
-  private static long cpuNanos() {
-    return ManagementFactory.getOperatingSystemMXBean()
-            instanceof com.sun.management.OperatingSystemMXBean system
-        ? system.getProcessCpuTime()
-        : 0;
+    return (ProcessUsage.self().cpuSeconds() - before) * 1e6 / operations;
   }
 }

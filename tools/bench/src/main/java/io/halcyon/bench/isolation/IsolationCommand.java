@@ -189,12 +189,7 @@ public final class IsolationCommand implements Callable<Integer> {
     progress.println("Server logs are in " + directory);
     Report report = new Report(spec.commandLine().getOut());
     try (PartRunner runner =
-        new PartRunner(
-            report,
-            progress,
-            launcher.toAbsolutePath(),
-            directory,
-            Duration.ofSeconds(limitSeconds))) {
+        new PartRunner(report, progress, launcher, directory, Duration.ofSeconds(limitSeconds))) {
       faultsAndDdl(runner, report);
       if (parts.contains(Part.READS)) {
         reads(runner, report, new SlowReads(directory.resolve("slow-reads")));
@@ -213,9 +208,7 @@ public final class IsolationCommand implements Callable<Integer> {
   }
 
   private void validate() {
-    if (!Files.isRegularFile(launcher) || !Files.isExecutable(launcher)) {
-      throw new ParameterException(spec.commandLine(), "--launcher: cannot execute " + launcher);
-    }
+    launcher = Cluster.launcher(spec, "--launcher", launcher);
     if (Stream.of(rows, migrations, megabytes, List.of(hugeRows, tables, idleSeconds, limitSeconds))
         .flatMap(List::stream)
         .anyMatch(size -> size < 1)) {

@@ -1,6 +1,9 @@
 package io.halcyon.bench.isolation;
 
+import io.halcyon.bench.report.Table;
+import io.halcyon.bench.report.Table.Column;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Locale;
 
 /// Prints each figure beside its target as soon as it is known, as a Markdown table. Thread-safe.
@@ -16,15 +19,23 @@ final class Report {
     }
   }
 
+  private static final List<Column> COLUMNS =
+      List.of(
+          Column.text("figure").padded(72),
+          Column.number("measured", "%s").padded(10),
+          Column.text("target").padded(10),
+          Column.text("verdict").padded(7),
+          Column.text("detail"));
+
   private final PrintWriter out;
+  private final Table table;
   private int met;
   private int missed;
   private int failed;
 
   Report(PrintWriter out) {
     this.out = out;
-    row("figure", "measured", "target", "verdict", "detail");
-    out.println("|---|--:|---|---|---|");
+    this.table = new Table(out, COLUMNS);
   }
 
   synchronized void figure(String name, double value, String unit, Target target, String detail) {
@@ -76,9 +87,6 @@ final class Report {
 
   private synchronized void row(
       String name, String measured, String target, String verdict, String detail) {
-    out.printf(
-        "| %-72s | %10s | %-10s | %-7s | %s |%n",
-        name, measured, target, verdict, detail.replaceAll("[\\s|]+", " "));
-    out.flush();
+    table.row(name, measured, target, verdict, detail);
   }
 }

@@ -1,57 +1,65 @@
 package io.halcyon.bench.load;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.halcyon.bench.load.LoadResult.Latency;
+import io.halcyon.bench.report.Table;
+import io.halcyon.bench.report.Table.Column;
 import java.util.List;
-import java.util.Locale;
 
 /// Writes results for people and for programs.
 public final class LoadReport {
   private static final ObjectMapper JSON =
       new ObjectMapper().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
+  private static final List<Column> COLUMNS =
+      List.of(
+          Column.text("system"),
+          Column.text("workload"),
+          Column.number("clients", "%d"),
+          Column.text("keys"),
+          Column.text("operation"),
+          Column.number("ops/s", "%,.0f"),
+          Column.number("p50 ms", "%.2f"),
+          Column.number("p95 ms", "%.2f"),
+          Column.number("p99 ms", "%.2f"),
+          Column.number("p99.9 ms", "%.2f"),
+          Column.number("max ms", "%.1f"),
+          Column.number("server CPU us/op", "%.0f"),
+          Column.number("failed", "%d"),
+          Column.number("attempts", "%.2f"));
 
   private LoadReport() {}
 
   /// Returns the results as a Markdown table, one row for each kind of operation.
   public static String table(List<LoadResult> results) {
-    StringBuilder out = new StringBuilder();
-    out.append("| system | workload | clients | keys | operation | ops/s | p50 ms | p95 ms ")
-        .append("| p99 ms | p99.9 ms | max ms | server CPU us/op | failed | attempts |\n");
-    out.append("|---|---|---:|---|---|---:|---:|---:|---:|---:|---:|---:|---:|---:|\n");
-    for (LoadResult result : results) {
-      row(out, result, "all", result.all());
-      if (result.operations().size() > 1) {
-        result.operations().forEach((kind, latency) -> row(out, result, kind, latency));
-      }
-    }
-    return out.toString();
+    return Table.text(COLUMNS, table -> results.forEach(result -> rows(table, result)));
   }
 
-  private static void row(StringBuilder out, LoadResult result, String kind, Latency latency) {
+  private static void rows(Table table, LoadResult result) {
+    row(table, result, "all", result.all());
+    if (result.operations().size() > 1) {
+      result.operations().forEach((kind, latency) -> row(table, result, kind, latency));
+    }
+  }
+
+  private static void row(Table table, LoadResult result, String kind, Latency latency) {
     LoadConfig config = result.config();
-    out.append(
-        String.format(
-            Locale.ROOT,
-            "| %s | %s | %d | %s | %s | %,.0f | %.2f | %.2f | %.2f | %.2f | %.1f | %s | %d | %.2f |%n",
-            result.system(),
-            config.workload().name(),
-            config.clients(),
-            config.distribution().toString(),
-            kind,
-            latency.perSecond(),
-            latency.p50(),
-            latency.p95(),
-            latency.p99(),
-            latency.p999(),
-            latency.max(),
-            result.usage().serverCpuSeconds() == 0
-                ? "-"
-                : String.format(Locale.ROOT, "%.0f", result.serverCpuMicrosEach()),
-            result.failed(),
-            result.attemptsEach()));
+    table.row(
+        result.system(),
+        config.workload().name(),
+        config.clients(),
+        config.distribution(),
+        kind,
+        latency.perSecond(),
+        latency.p50(),
+        latency.p95(),
+        latency.p99(),
+        latency.p999(),
+        latency.max(),
+        result.usage().serverCpuSeconds() == 0 ? "-" : result.serverCpuMicrosEach(),
+        result.failed(),
+        result.attemptsEach());
   }
 
   /// Returns one result as a JSON object on one line, times in milliseconds unless the name says
@@ -99,11 +107,7 @@ public final class LoadReport {
     node.put("client_cpu_s", rounded(result.usage().clientCpuSeconds()));
     node.put("server_cpu_us_per_op", rounded(result.serverCpuMicrosEach()));
     node.put("server_pss_mib", result.usage().serverMemoryMib());
-    try {
-      return JSON.writeValueAsString(node);
-    } catch (JsonProcessingException impossible) {
-      throw new IllegalStateException(impossible);
-    }
+    return node.toString();
   }
 
   private static void latencies(ObjectNode node, Latency latency) {

@@ -1,5 +1,6 @@
 package io.halcyon.bench.raw;
 
+import io.halcyon.bench.load.ProcessUsage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,11 +62,11 @@ public final class RatisProbe {
     }
     park(time.toNanos() / 5);
     latencies.reset();
-    double cpuBefore = Timing.cpuSeconds();
+    double cpuBefore = ProcessUsage.self().cpuSeconds();
     long begin = System.nanoTime();
     park(time.toNanos());
     double seconds = (System.nanoTime() - begin) / 1e9;
-    double cpu = Timing.cpuSeconds() - cpuBefore;
+    double cpu = ProcessUsage.self().cpuSeconds() - cpuBefore;
     RawResult result =
         RawResult.of("Ratis, 3 servers, " + what, latencies.copy(), seconds, writes, cpu);
     stopping = true;

@@ -1,34 +1,39 @@
 package io.halcyon.bench.raw;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.halcyon.bench.report.Table;
+import io.halcyon.bench.report.Table.Column;
 import java.util.List;
-import java.util.Locale;
 
 /// Writes raw results for people and for programs.
 public final class RawReport {
   private static final ObjectMapper JSON = new ObjectMapper();
+  private static final List<Column> COLUMNS =
+      List.of(
+          Column.text("limit"),
+          Column.number("per s", "%,.0f"),
+          Column.number("writes/s", "%,.0f"),
+          Column.number("p50 us", "%,.0f"),
+          Column.number("p99 us", "%,.0f"),
+          Column.number("CPU us each", "%,.0f"));
 
   private RawReport() {}
 
   public static String table(List<RawResult> results) {
-    StringBuilder out = new StringBuilder();
-    out.append("| limit | per s | writes/s | p50 us | p99 us | CPU us each |\n");
-    out.append("|---|---:|---:|---:|---:|---:|\n");
-    for (RawResult result : results) {
-      out.append(
-          String.format(
-              Locale.ROOT,
-              "| %s | %,.0f | %,.0f | %,.0f | %,.0f | %,.0f |%n",
-              result.name(),
-              result.perSecond(),
-              result.writesPerSecond(),
-              result.p50Micros(),
-              result.p99Micros(),
-              result.cpuMicrosEach()));
-    }
-    return out.toString();
+    return Table.text(
+        COLUMNS,
+        table -> {
+          for (RawResult result : results) {
+            table.row(
+                result.name(),
+                result.perSecond(),
+                result.writesPerSecond(),
+                result.p50Micros(),
+                result.p99Micros(),
+                result.cpuMicrosEach());
+          }
+        });
   }
 
   /// Returns one JSON object on a line for each result.
@@ -42,11 +47,7 @@ public final class RawReport {
       node.put("p50_us", Math.round(result.p50Micros()));
       node.put("p99_us", Math.round(result.p99Micros()));
       node.put("cpu_us_each", Math.round(result.cpuMicrosEach()));
-      try {
-        out.append(JSON.writeValueAsString(node)).append('\n');
-      } catch (JsonProcessingException impossible) {
-        throw new IllegalStateException(impossible);
-      }
+      out.append(node).append('\n');
     }
     return out.toString();
   }

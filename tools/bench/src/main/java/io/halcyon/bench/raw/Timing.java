@@ -1,5 +1,6 @@
 package io.halcyon.bench.raw;
 
+import io.halcyon.bench.load.ProcessUsage;
 import java.time.Duration;
 import org.HdrHistogram.Histogram;
 
@@ -21,7 +22,7 @@ final class Timing {
       action.run();
     }
     Histogram latencies = new Histogram(NANOS_MAX, 3);
-    double cpuBefore = cpuSeconds();
+    double cpuBefore = ProcessUsage.self().cpuSeconds();
     long begin = System.nanoTime();
     long now = begin;
     while (now < begin + time.toNanos()) {
@@ -30,14 +31,7 @@ final class Timing {
       latencies.recordValue(Math.min(done - now, NANOS_MAX));
       now = done;
     }
-    return RawResult.of(name, latencies, (now - begin) / 1e9, writes, cpuSeconds() - cpuBefore);
-  }
-
-  static double cpuSeconds() {
-    return ProcessHandle.current()
-        .info()
-        .totalCpuDuration()
-        .map(duration -> duration.toNanos() / 1e9)
-        .orElse(0.0);
+    return RawResult.of(
+        name, latencies, (now - begin) / 1e9, writes, ProcessUsage.self().cpuSeconds() - cpuBefore);
   }
 }

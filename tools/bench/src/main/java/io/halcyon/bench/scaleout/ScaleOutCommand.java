@@ -1,6 +1,5 @@
 package io.halcyon.bench.scaleout;
 
-import com.google.errorprone.annotations.FormatMethod;
 import io.halcyon.bench.cluster.Cluster;
 import io.halcyon.bench.halcyon.HalcyonTarget;
 import io.halcyon.bench.load.KeyDistribution;
@@ -11,18 +10,20 @@ import io.halcyon.bench.load.LoadRun;
 import io.halcyon.bench.load.Preload;
 import io.halcyon.bench.load.ProcessUsage;
 import io.halcyon.bench.load.Workload;
+import io.halcyon.bench.report.Table;
+import io.halcyon.bench.report.Table.Column;
 import io.halcyon.chaos.cluster.Backend;
 import io.halcyon.chaos.cluster.ServerId;
 import io.halcyon.chaos.cluster.Topology;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -58,15 +59,23 @@ public final class ScaleOutCommand implements Callable<Integer> {
   private static final Duration MARGIN = Duration.ofSeconds(2);
 
   private static final List<String> JVM_FLAGS =
-      List.of("-Xmx256m", "-XX:-UseDynamicNumberOfCompilerThreads");
+      List.of("-Xmx256m", ProcessUsage.KEEP_COMPILER_THREADS);
 
-  /// The layout must stay fixed, although nodes that share cores can seem slow.
-  private static final List<String> FIXED_LAYOUT =
+  private static final List<Column> COLUMNS =
       List.of(
-          "node.sharding.split-after=0s",
-          "node.placement.balance=false",
-          "node.placement.load-after=0s",
-          "node.liveness.slow-after=0s");
+          Column.number("nodes", "%d"),
+          Column.text("load"),
+          Column.number("busiest CPU", "%.1f%%"),
+          Column.number("its JIT", "%.1f%%"),
+          Column.number("mean CPU", "%.1f%%"),
+          Column.number("messages/s", "%.0f"),
+          Column.number("ops/s", "%.0f"),
+          Column.number("p50 ms", "%.1f"),
+          Column.number("messages/op", "%.1f"),
+          Column.number("router", "%.1f"),
+          Column.number("peer", "%.1f"),
+          Column.number("clock", "%.1f"),
+          Column.number("aggregating", "%d"));
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -136,13 +145,13 @@ public final class ScaleOutCommand implements Callable<Integer> {
     Path directory =
         Files.createTempDirectory(Files.createDirectories(work), "scale-out-").toAbsolutePath();
     spec.commandLine().getErr().println("Server and load logs are in " + directory);
-    print(
-        "| nodes | load | busiest CPU | its JIT | mean CPU | messages/s | ops/s | p50 ms | messages/op | router | peer | clock | aggregating |%n|--:|---|%s%n",
-        "--:|".repeat(11));
+    PrintWriter out = spec.commandLine().getOut();
+    Table table = new Table(out, COLUMNS);
     for (int nodes : sizes) {
-      measure(nodes, directory.resolve(nodes + "-nodes"));
+      measure(table, nodes, directory.resolve(nodes + "-nodes"));
     }
-    problems.forEach(problem -> print("%nINVALID: %s%n", problem));
+    problems.forEach(problem -> out.printf("%nINVALID: %s%n", problem));
+    out.flush();
     return problems.isEmpty() ? 0 : 1;
   }
 
@@ -155,23 +164,21 @@ public final class ScaleOutCommand implements Callable<Integer> {
           spec.commandLine(),
           "--shards-per-node, --rate, --seconds and --warm-up-seconds must be at least 1");
     }
-    if (!Files.isRegularFile(launcher) || !Files.isExecutable(launcher)) {
-      throw new ParameterException(spec.commandLine(), "--launcher: cannot execute " + launcher);
-    }
-    if (!Files.isDirectory(Path.of("/proc/self/task"))) {
+    launcher = Cluster.launcher(spec, "--launcher", launcher);
+    if (!ProcessUsage.hasThreadTimes()) {
       throw new ParameterException(spec.commandLine(), "CPU time per thread needs Linux's /proc");
     }
   }
 
-  private void measure(int nodes, Path directory)
+  private void measure(Table table, int nodes, Path directory)
       throws IOException, InterruptedException, ExecutionException {
     var profile =
         new Cluster.Profile(
             Backend.LOCAL,
             nodes * shardsPerNode,
-            FIXED_LAYOUT,
+            Cluster.withFixedLayout(launcher, List.of()),
             _ -> Stream.concat(JVM_FLAGS.stream(), jvmFlags.stream()).toList());
-    try (var cluster = new Cluster(nodes, profile, launcher.toAbsolutePath(), directory);
+    try (var cluster = new Cluster(nodes, profile, launcher, directory);
         var log = new PrintStream(directory.resolve("load.log").toFile(), StandardCharsets.UTF_8)) {
       cluster.start();
       try (var target = new HalcyonTarget(cluster.driver().routerAddresses(), 1, null)) {
@@ -181,10 +188,9 @@ public final class ScaleOutCommand implements Callable<Integer> {
         Phase puts = run(cluster, target, "put", warmUp, log);
         Phase gets = run(cluster, target, "get", warmUp.dividedBy(5), log);
         Window idle = Window.measure(cluster.driver(), MARGIN, Duration.ofSeconds(seconds));
-        printUsage("idle", idle);
-        print("%s%n", " |".repeat(7));
-        report(puts, idle);
-        report(gets, idle);
+        table.row(usage("idle", idle).toArray());
+        report(table, puts, idle);
+        report(table, gets, idle);
         if (!leaders.equals(leaders(cluster))) {
           problems.add(nodes + " nodes: shards or leaders moved during the run");
         }
@@ -220,21 +226,23 @@ public final class ScaleOutCommand implements Callable<Integer> {
     }
   }
 
-  private void report(Phase phase, Window idle) {
+  private void report(Table table, Phase phase, Window idle) {
     LoadResult load = phase.load();
     String name = load.config().workload().name();
     double achieved =
         load.perSecond().stream().limit(seconds).mapToLong(Long::longValue).sum()
             / (double) seconds;
-    printUsage(name, phase.window());
-    print(" %.0f | %.1f |", achieved, load.all().p50());
+    List<Object> cells = usage(name, phase.window());
+    cells.add(achieved);
+    cells.add(load.all().p50());
     Stream.<ToDoubleFunction<NodeUsage>>of(
             NodeUsage::messages,
             NodeUsage::routerMessages,
             NodeUsage::peerMessages,
             NodeUsage::clockFrames)
-        .forEach(kind -> print(" %.1f |", (phase.window().sum(kind) - idle.sum(kind)) / achieved));
-    print(" %d |%n", phase.window().aggregated());
+        .forEach(kind -> cells.add((phase.window().sum(kind) - idle.sum(kind)) / achieved));
+    cells.add(phase.window().aggregated());
+    table.row(cells.toArray());
     if (load.failed() > 0 || Math.abs(achieved - rate) > 0.05 * rate) {
       problems.add(
           "%d nodes, %s: %d of %d operations per second, failures %s"
@@ -242,20 +250,16 @@ public final class ScaleOutCommand implements Callable<Integer> {
     }
   }
 
-  private void printUsage(String load, Window window) {
+  /// Returns the first cells of a row.
+  private static List<Object> usage(String load, Window window) {
     int nodes = window.nodes().size();
-    print(
-        "| %d | %s | %.1f%% | %.1f%% | %.1f%% | %.0f |",
-        nodes,
-        load,
-        100 * window.busiest().cpu(),
-        100 * window.busiest().jit(),
-        100 * window.sum(NodeUsage::cpu) / nodes,
-        window.sum(NodeUsage::messages));
-  }
-
-  @FormatMethod
-  private void print(String format, Object... values) {
-    spec.commandLine().getOut().format(Locale.ROOT, format, values).flush();
+    return new ArrayList<>(
+        List.of(
+            nodes,
+            load,
+            100 * window.busiest().cpu(),
+            100 * window.busiest().jit(),
+            100 * window.sum(NodeUsage::cpu) / nodes,
+            window.sum(NodeUsage::messages)));
   }
 }

@@ -1,16 +1,16 @@
 package io.halcyon.bench.scaleout;
 
+import io.halcyon.bench.cluster.MetricsScrape;
+import io.halcyon.bench.cluster.Waits;
+import io.halcyon.bench.load.ProcessUsage;
 import io.halcyon.chaos.cluster.LocalCluster;
 import io.halcyon.chaos.cluster.ServerId;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
 /// The nodes' usage per second over one measured period.
@@ -22,9 +22,9 @@ record Window(List<NodeUsage> nodes, int aggregated) {
   /// Waits for `delay`, then measures for `length`. Each node is timed by its own two samples.
   static Window measure(LocalCluster cluster, Duration delay, Duration length)
       throws IOException, InterruptedException {
-    elapse(delay);
+    Waits.elapse(delay);
     List<Sample> before = sample(cluster);
-    elapse(length);
+    Waits.elapse(length);
     List<Sample> after = sample(cluster);
     List<NodeUsage> nodes = new ArrayList<>();
     for (int i = 0; i < before.size(); i++) {
@@ -34,19 +34,15 @@ record Window(List<NodeUsage> nodes, int aggregated) {
     return new Window(nodes, after.stream().mapToInt(Sample::aggregated).sum());
   }
 
-  private static void elapse(Duration time) throws InterruptedException {
-    new CountDownLatch(1).await(time.toNanos(), TimeUnit.NANOSECONDS);
-  }
-
   private static List<Sample> sample(LocalCluster cluster) throws IOException {
     List<Sample> samples = new ArrayList<>();
     for (ServerId node : cluster.servers().stream().filter(ServerId::isNode).toList()) {
-      String metrics = cluster.metrics(node);
+      MetricsScrape metrics = MetricsScrape.parse(cluster.metrics(node));
       samples.add(
           new Sample(
-              NodeUsage.read(Path.of("/proc/" + cluster.pid(node)), metrics),
+              NodeUsage.of(new ProcessUsage(List.of(cluster.pid(node))).jvmCpuTime(), metrics),
               System.nanoTime(),
-              (int) NodeUsage.series(metrics, "halcyon_floor_aggregated").sum()));
+              (int) metrics.sum("halcyon_floor_aggregated")));
     }
     return samples;
   }

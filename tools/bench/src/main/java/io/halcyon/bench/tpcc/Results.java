@@ -1,5 +1,7 @@
 package io.halcyon.bench.tpcc;
 
+import io.halcyon.bench.report.Table;
+import io.halcyon.bench.report.Table.Column;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -10,11 +12,26 @@ import org.HdrHistogram.Histogram;
 
 /// What the terminals of one run have done. Thread-safe; the lock is this object.
 final class Results {
+  private static final List<Column> COLUMNS =
+      List.of(
+          Column.text("transaction"),
+          Column.number("completed", "%d"),
+          Column.number("rolled back", "%d"),
+          Column.number("retries", "%d"),
+          Column.number("p50 ms", "%.1f"),
+          Column.number("p90 ms", "%.1f"),
+          Column.number("p99 ms", "%.1f"),
+          Column.number("max ms", "%.1f"));
+
   private static final class Tally {
     private final Histogram micros = new Histogram(3);
     private long retries;
     private long rollbacks;
     private long commits;
+
+    double millisAt(int percentile) {
+      return micros.getValueAtPercentile(percentile) / 1e3;
+    }
   }
 
   private final Map<TransactionType, Tally> tallies = new EnumMap<>(TransactionType.class);
@@ -50,22 +67,18 @@ final class Results {
   }
 
   synchronized void print(PrintWriter out) {
-    out.println(
-        "| transaction | completed | rolled back | retries | p50 ms | p90 ms | p99 ms | max ms |");
-    out.println("|---|--:|--:|--:|--:|--:|--:|--:|");
+    Table table = new Table(out, COLUMNS);
     for (TransactionType type : TransactionType.values()) {
       Tally tally = tally(type);
-      out.printf(
-          Locale.ROOT,
-          "| %s | %d | %d | %d |",
+      table.row(
           type.title(),
           tally.micros.getTotalCount(),
           tally.rollbacks,
-          tally.retries);
-      for (int percentile : List.of(50, 90, 99, 100)) {
-        out.printf(Locale.ROOT, " %.1f |", tally.micros.getValueAtPercentile(percentile) / 1e3);
-      }
-      out.println();
+          tally.retries,
+          tally.millisAt(50),
+          tally.millisAt(90),
+          tally.millisAt(99),
+          tally.millisAt(100));
     }
     out.printf(
         Locale.ROOT,

@@ -1,5 +1,7 @@
 package io.halcyon.bench.tpch;
 
+import io.halcyon.bench.report.Table;
+import io.halcyon.bench.report.Table.Column;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.sql.Connection;
@@ -35,6 +37,18 @@ public final class TpchCommand implements Callable<Integer> {
 
   /// Below it, the generator repeats primary keys.
   private static final double SCALE_MIN = 0.01;
+
+  /// The first columns are those of a run without PostgreSQL.
+  private static final List<Column> COLUMNS =
+      List.of(
+          Column.text("query"),
+          Column.number("rows", "%d"),
+          Column.number("Halcyon ms", "%.1f"),
+          Column.number("PostgreSQL ms", "%.1f"),
+          Column.number("speed", "%.2f"),
+          Column.text("answer"));
+
+  private static final int HALCYON_COLUMNS = 3;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -104,42 +118,40 @@ public final class TpchCommand implements Callable<Integer> {
 
   /// Returns whether all queries have succeeded with equal answers.
   private boolean compare(Connection halcyon, @Nullable Connection peer) throws IOException {
-    out()
-        .println(
-            "query    rows  Halcyon ms" + (peer == null ? "" : "  PostgreSQL ms  speed  answer"));
+    Table table = new Table(out(), peer == null ? COLUMNS.subList(0, HALCYON_COLUMNS) : COLUMNS);
     DoubleSummaryStatistics logSpeeds = new DoubleSummaryStatistics();
     boolean passed = true;
     for (int number :
         queries.isEmpty() ? IntStream.rangeClosed(1, QueryRun.QUERIES).boxed().toList() : queries) {
-      out().printf(Locale.ROOT, "Q%-4d", number);
+      String query = "Q" + number;
       try {
         QueryRun ours = QueryRun.of(halcyon, number, warmUps, runs);
-        out().printf(Locale.ROOT, "%8d%12.1f", ours.rows().size(), ours.millis());
-        if (peer != null) {
+        if (peer == null) {
+          table.row(query, ours.rows().size(), ours.millis());
+        } else {
           QueryRun theirs = QueryRun.of(peer, number, warmUps, runs);
           Optional<String> difference = ours.differenceFrom(theirs);
           double speed = theirs.millis() / ours.millis();
-          out()
-              .printf(
-                  Locale.ROOT,
-                  "%15.1f%7.2f  %s",
-                  theirs.millis(),
-                  speed,
-                  difference.orElse("equal"));
+          table.row(
+              query,
+              ours.rows().size(),
+              ours.millis(),
+              theirs.millis(),
+              speed,
+              difference.orElse("equal"));
           logSpeeds.accept(Math.log(speed));
           passed &= difference.isEmpty();
         }
       } catch (SQLException e) {
-        out().print("  failed: " + e.getMessage());
+        table.row(query, "failed: " + e.getMessage());
         passed = false;
       }
-      out().println();
     }
     if (passed && peer != null) {
       out()
           .printf(
               Locale.ROOT,
-              "Speed relative to PostgreSQL: geometric mean %.2f, lowest %.2f%n",
+              "%nSpeed relative to PostgreSQL: geometric mean %.2f, lowest %.2f%n",
               Math.exp(logSpeeds.getAverage()),
               Math.exp(logSpeeds.getMin()));
     }

@@ -1,5 +1,8 @@
 package io.halcyon.bench.vector;
 
+import io.halcyon.bench.cluster.Waits;
+import io.halcyon.bench.report.Table;
+import io.halcyon.bench.report.Table.Column;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -38,6 +41,14 @@ public final class VectorCommand implements Callable<Integer> {
   private static final String SEARCH =
       "SELECT id, label FROM bench_vectors ORDER BY v <-> ?::vector LIMIT " + Dataset.NEIGHBOURS;
 
+  private static final List<Column> COLUMNS =
+      List.of(
+          Column.text("index"),
+          Column.number("built in s", "%.1f"),
+          Column.text("setting"),
+          Column.number("recall@10", "%.3f"),
+          Column.number("queries/s", "%.1f"));
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(
@@ -73,10 +84,12 @@ public final class VectorCommand implements Callable<Integer> {
       List<Dataset.Query> queries = Stream.generate(data::query).limit(QUERIES).toList();
       load(sql, data);
       var _ = search(sql, queries.subList(0, EXACT_QUERIES), 0);
-      report("exact", search(sql, queries.subList(0, EXACT_QUERIES), seconds));
+      Measured exact = search(sql, queries.subList(0, EXACT_QUERIES), seconds);
+      Table table = new Table(out(), COLUMNS);
+      table.row("none", "", "exact", exact.recall(), exact.perSecond());
       String lists = "ivfflat (v vector_l2_ops) WITH (lists = %d)".formatted((int) Math.sqrt(rows));
-      sweep(sql, queries, lists, "ivfflat.probes", List.of(20, 10, 5));
-      sweep(sql, queries, "hnsw (v vector_l2_ops)", "hnsw.ef_search", List.of(40, 20, 10));
+      sweep(table, sql, queries, lists, "ivfflat.probes", List.of(20, 10, 5));
+      sweep(table, sql, queries, "hnsw (v vector_l2_ops)", "hnsw.ef_search", List.of(40, 20, 10));
       sql.execute("DROP TABLE bench_vectors");
       return 0;
     } catch (SQLException e) {
@@ -101,11 +114,12 @@ public final class VectorCommand implements Callable<Integer> {
         copy.write(line.getBytes(StandardCharsets.UTF_8));
       }
     }
-    out().printf(Locale.ROOT, "loaded in %.1f s%n", secondsSince(start));
+    out().printf(Locale.ROOT, "loaded in %.1f s%n%n", Waits.secondsSince(start));
     sql.execute("ANALYZE bench_vectors");
   }
 
   private void sweep(
+      Table table,
       Statement sql,
       List<Dataset.Query> queries,
       String index,
@@ -114,12 +128,14 @@ public final class VectorCommand implements Callable<Integer> {
       throws SQLException {
     long start = System.nanoTime();
     sql.execute("CREATE INDEX bench_vectors_v ON bench_vectors USING " + index);
-    out().printf(Locale.ROOT, "%s built in %.1f s%n", index, secondsSince(start));
+    double buildSeconds = Waits.secondsSince(start);
     sql.execute("SET " + setting + " = " + values.getFirst());
     var _ = search(sql, queries, warmUpSeconds);
     for (int value : values) {
       sql.execute("SET " + setting + " = " + value);
-      report(setting + " = " + value, search(sql, queries, seconds));
+      Measured measured = search(sql, queries, seconds);
+      table.row(
+          index, buildSeconds, setting + " = " + value, measured.recall(), measured.perSecond());
     }
     sql.execute("DROP INDEX bench_vectors_v");
   }
@@ -141,24 +157,9 @@ public final class VectorCommand implements Callable<Integer> {
           }
           count++;
         }
-      } while (secondsSince(start) < leastSeconds);
+      } while (Waits.secondsSince(start) < leastSeconds);
     }
-    return new Measured(found / count / Dataset.NEIGHBOURS, count / secondsSince(start));
-  }
-
-  private void report(String what, Measured measured) {
-    out()
-        .printf(
-            Locale.ROOT,
-            "  %-22s recall@10 %.3f %9.1f queries/s%n",
-            what,
-            measured.recall(),
-            measured.perSecond())
-        .flush();
-  }
-
-  private static double secondsSince(long nanos) {
-    return (System.nanoTime() - nanos) / 1e9;
+    return new Measured(found / count / Dataset.NEIGHBOURS, count / Waits.secondsSince(start));
   }
 
   private PrintWriter out() {
