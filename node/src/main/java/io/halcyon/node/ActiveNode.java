@@ -101,7 +101,11 @@ final class ActiveNode implements AutoCloseable {
     this.floor = new FloorKeeper(floorSet, clock, new PeerClockExchange());
     this.timestampLeases =
         new TimestampLeases(
-            self.node(), clock, floor, resources.config().liveness(), this::leadsData);
+            self.node(),
+            clock,
+            floor,
+            resources.config().liveness().timestampTiming(),
+            this::leadsData);
     ClusterView view = resources.view();
     this.systemLeaderCalls =
         new SystemLeaderCalls(resources.peers(), view, resources.config().membership().join());

@@ -4,7 +4,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
-import io.halcyon.node.liveness.LivenessConfig;
 import io.halcyon.proto.internal.v1.GrantorReport;
 import io.halcyon.proto.internal.v1.TimestampLeaseRequest;
 import io.halcyon.proto.internal.v1.TimestampLeaseResponse;
@@ -39,6 +38,11 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread-safe; never blocks. The floor's waiters are woken outside this object's lock.
 public final class TimestampLeases implements PeerService {
+  /// @param grantMax the longest lease that this node grants
+  /// @param requested the length of the lease that this node requests
+  /// @param renewEvery the interval between its requests
+  public record Timing(Duration grantMax, Duration requested, Duration renewEvery) {}
+
   private static final Logger log = LoggerFactory.getLogger(TimestampLeases.class);
 
   /// The service number; distinct from those of Raft's messages.
@@ -63,7 +67,7 @@ public final class TimestampLeases implements PeerService {
   private final NodeId self;
   private final HlcClock clock;
   private final FloorKeeper floor;
-  private final LivenessConfig config;
+  private final Timing timing;
   private final BooleanSupplier leads;
   private final long startNanos;
   private final long startHlc;
@@ -85,17 +89,13 @@ public final class TimestampLeases implements PeerService {
 
   /// @param leads returns whether this node leads a data shard; must take no lock
   public TimestampLeases(
-      NodeId self,
-      HlcClock clock,
-      FloorKeeper floor,
-      LivenessConfig config,
-      BooleanSupplier leads) {
+      NodeId self, HlcClock clock, FloorKeeper floor, Timing timing, BooleanSupplier leads) {
     this.self = self;
     this.clock = clock;
     this.floor = floor;
-    this.config = config;
+    this.timing = timing;
     this.leads = leads;
-    this.grantor = new LeaseGrantor(config.lease().toNanos());
+    this.grantor = new LeaseGrantor(timing.grantMax().toNanos());
     this.startNanos = clock.physical().monotonicNanos();
     this.startHlc = clock.peek();
     this.electedUntilNanos = startNanos;
@@ -196,10 +196,10 @@ public final class TimestampLeases implements PeerService {
       return;
     }
     if (!closed && (leads.getAsBoolean() || now - electedUntilNanos < 0)) {
-      if (!valid() || now - requestedNanos >= config.timestampRenewal().toNanos()) {
+      if (!valid() || now - requestedNanos >= timing.renewEvery().toNanos()) {
         requested = true;
         requestedNanos = now;
-        send(transport, grantors.all(), clock.now(), config.effectiveTimestampLease().toNanos());
+        send(transport, grantors.all(), clock.now(), timing.requested().toNanos());
       }
     } else if (requested || !listedBy.isEmpty()) {
       // A grantor also lists this node after a restart of either, or if a release was lost.

@@ -1,5 +1,6 @@
 package io.halcyon.node.liveness;
 
+import io.halcyon.node.floor.TimestampLeases;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -49,5 +50,9 @@ public record LivenessConfig(
   /// Returns the interval between renewals of the timestamp lease.
   public Duration timestampRenewal() {
     return Collections.min(List.of(renewEvery, effectiveTimestampLease().dividedBy(4)));
+  }
+
+  public TimestampLeases.Timing timestampTiming() {
+    return new TimestampLeases.Timing(lease, effectiveTimestampLease(), timestampRenewal());
   }
 }

@@ -2,7 +2,6 @@ package io.halcyon.node.placement;
 
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.PlacementGroups;
-import io.halcyon.node.rebalance.ShardSplits;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaRecord;
@@ -65,7 +64,9 @@ final class Layout {
             .map(NodeRecord::getId)
             .filter(Predicate.not(leaving::contains))
             .toList();
-    state.getShardsList().forEach(shard -> add(shard, ShardSplits.involves(state, shard.getId())));
+    state
+        .getShardsList()
+        .forEach(shard -> add(shard, SplitPlacement.isSplitting(state, shard.getId())));
   }
 
   private void add(ShardRecord shard, boolean splitting) {

@@ -44,4 +44,10 @@ public final class SplitPlacement {
             shard.toBuilder().setMove(ReplicaMove.newBuilder().setTo(node).setFrom(from)))
         .build();
   }
+
+  /// Returns whether a shard is the parent or the child of the split in progress.
+  public static boolean isSplitting(ClusterState state, int shard) {
+    return state.hasSplit()
+        && (state.getSplit().getParent() == shard || state.getSplit().getChild() == shard);
+  }
 }

@@ -4,6 +4,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.node.membership.ClusterView;
+import io.halcyon.node.placement.SplitPlacement;
 import io.halcyon.node.replica.Purge;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaSet;
@@ -78,7 +79,7 @@ public final class Purger {
     return replica.isLeading()
         && replica.ownedEpoch() == epoch
         && state.getRing().getEpoch() >= epoch
-        && !ShardSplits.involves(state, replica.shard().value());
+        && !SplitPlacement.isSplitting(state, replica.shard().value());
   }
 
   /// Frees the space of deleted records in all replicas of this node.

@@ -1,6 +1,5 @@
 package io.halcyon.node.rebalance;
 
-import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.Epoch;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
@@ -91,12 +90,6 @@ public final class ShardSplits {
                 .setChild(child)
                 .setFirstToken(vnodes.get(vnodes.size() / 2)))
         .build();
-  }
-
-  /// Returns whether a shard is the parent or the child of the split in progress.
-  public static boolean involves(ClusterState state, int shard) {
-    return state.hasSplit()
-        && (state.getSplit().getParent() == shard || state.getSplit().getChild() == shard);
   }
 
   /// Returns the ring after the split in progress.

@@ -106,7 +106,7 @@ final class Evaluator {
         entry.drop(drop.start(), drop.end());
         if (drop.readUntil() > 0) {
           // Only the leader's GC horizon is known to be past this timestamp.
-          TokenOwnership.raiseGcHorizon(drop.readUntil() + 1, entry);
+          GcHorizonRecord.write(drop.readUntil() + 1, entry);
         }
       }
     }

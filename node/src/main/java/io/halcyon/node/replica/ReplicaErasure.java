@@ -143,7 +143,7 @@ public final class ReplicaErasure {
     // Old reads are rejected before anything is removed. The page lacks the versions that this
     // replica has already collected, so the other replicas must collect as far.
     EntryWriter refusal = new EntryWriter().begin(0);
-    TokenOwnership.raiseGcHorizon(Math.max(horizon, store.gcHorizon()), refusal);
+    GcHorizonRecord.write(Math.max(horizon, store.gcHorizon()), refusal);
     replicate(refusal);
     replicate(removals);
     return next;

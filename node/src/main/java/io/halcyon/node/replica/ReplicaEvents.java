@@ -78,10 +78,7 @@ final class ReplicaEvents implements LogListener {
       if (entry.kind() == EffectKind.META && Arrays.equals(entry.key(), Ownership.META)) {
         installOwnership(data.parseOwnership(value(entry)));
       } else if (entry.kind() == EffectKind.META) {
-        handovers.onMetadataApplied(entry.key(), entry.valueLength());
-        tokenOwnership.onMetadataApplied(entry.key(), value(entry), Objects.requireNonNull(store));
-        ReplicaErasure.applied(entry.key(), Objects.requireNonNull(store));
-        hashes.applied(index, entry.key(), value(entry), Objects.requireNonNull(store));
+        onMetadataApplied(index, entry.key(), value(entry));
       } else if (entry.kind() == EffectKind.SPLIT) {
         listener.storeReached(role.shard(), Objects.requireNonNull(store), data.ownedEpoch());
       } else if (entry.kind() == EffectKind.INTENT_PUT) {
@@ -90,6 +87,15 @@ final class ReplicaEvents implements LogListener {
     }
     entry.rewind();
     listener.applied(role.shard(), entry);
+  }
+
+  private void onMetadataApplied(long index, byte[] name, byte[] value) {
+    ShardStore current = Objects.requireNonNull(store);
+    handovers.onMetadataApplied(name, value.length);
+    tokenOwnership.onMetadataApplied(name, value);
+    GcHorizonRecord.onMetadataApplied(name, value, current);
+    ReplicaErasure.applied(name, current);
+    hashes.applied(index, name, value, current);
   }
 
   /// Installs a new ownership. New tokens bring versions and intents whose writes this replica has
@@ -114,6 +120,7 @@ final class ReplicaEvents implements LogListener {
     store = opened;
     bound.restored(opened.bound());
     tokenOwnership.onStoreRestored(opened);
+    GcHorizonRecord.onStoreRestored(opened);
     ReplicaErasure.restored(opened);
     handovers.onStoreRestored(opened);
     hashes.restored(opened);

@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe. Calls block, except those from the shard's executor.
 public final class TokenOwnership {
   private static final byte[] SESSION = "session".getBytes(StandardCharsets.UTF_8);
-  private static final byte[] HISTORY = "history".getBytes(StandardCharsets.UTF_8);
   private static final int SESSION_BYTES = Long.BYTES + Integer.BYTES + 1;
   private static final int TIMEOUT_SECONDS = 10;
 
@@ -77,32 +76,21 @@ public final class TokenOwnership {
   }
 
   /// Handles an applied metadata record.
-  void onMetadataApplied(byte[] name, byte[] value, ShardStore store) {
+  void onMetadataApplied(byte[] name, byte[] value) {
     purge.onMetadataApplied(name, value);
 
     if (Arrays.equals(name, SESSION)) {
       ByteBuffer record = ByteBuffer.wrap(value);
       MoveSession latest = new MoveSession(record.getLong(), record.getInt());
       admitted = new OwnershipFence(0, latest, record.get() != 0);
-    } else if (Arrays.equals(name, HISTORY)) {
-      store.raiseHorizon(ByteBuffer.wrap(value).getLong());
     }
-  }
-
-  /// Adds an effect that raises the GC horizon of every replica.
-  static void raiseGcHorizon(long timestamp, EntryWriter entry) {
-    entry.meta(HISTORY, ByteBuffer.allocate(Long.BYTES).putLong(timestamp).array());
   }
 
   void onStoreRestored(ShardStore store) {
     purge.onStoreRestored(store);
     byte[] session = store.meta(SESSION);
     if (session != null) {
-      onMetadataApplied(SESSION, session, store);
-    }
-    byte[] history = store.meta(HISTORY);
-    if (history != null) {
-      onMetadataApplied(HISTORY, history, store);
+      onMetadataApplied(SESSION, session);
     }
   }
 
@@ -224,7 +212,7 @@ public final class TokenOwnership {
             return superseded();
           }
           entry.forgetBefore(terms.forgottenBefore());
-          raiseGcHorizon(terms.historyFrom(), entry);
+          GcHorizonRecord.write(terms.historyFrom(), entry);
           LockHandoverDriver.importLocks(terms.locks(), entry);
           // Last: the tokens are served from then on.
           return writeOwnership(ring, entry);
