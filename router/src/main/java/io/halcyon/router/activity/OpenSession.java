@@ -11,6 +11,7 @@ import io.halcyon.sql.context.ClusterLocks;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.monitor.FanOut;
 import io.halcyon.sql.session.Identity;
+import io.halcyon.sql.session.SessionState;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
 import io.halcyon.sql.statement.Prepared;
@@ -87,7 +88,7 @@ public final class OpenSession implements AutoCloseable {
   private @Nullable RunningStatement running;
 
   @GuardedBy("this")
-  private SqlSession.State state = SqlSession.State.IDLE;
+  private SessionState state = SessionState.IDLE;
 
   @GuardedBy("this")
   private String application = "";
@@ -191,7 +192,7 @@ public final class OpenSession implements AutoCloseable {
     statement = truncate(sql, STATEMENT_CHARS_MAX);
     statementMillis = registry.clock.millis();
     changedMillis = statementMillis;
-    if (session.state() == SqlSession.State.IDLE) {
+    if (session.state() == SessionState.IDLE) {
       transactionMillis = statementMillis;
     }
     return begun;
@@ -199,7 +200,7 @@ public final class OpenSession implements AutoCloseable {
 
   /// Prepares a statement. Inside a transaction this can wait for a table lock, so it is timed.
   public @Nullable Prepared prepare(String sql, Statement parsed, List<SqlType> declared) {
-    if (session.state() == SqlSession.State.IDLE) {
+    if (session.state() == SessionState.IDLE) {
       return session.prepare(parsed, declared);
     }
     try (RunningStatement preparing = begin(sql)) {
@@ -218,7 +219,7 @@ public final class OpenSession implements AutoCloseable {
   }
 
   private <E extends Exception> void traced(String sql, String traceparent, Work<E> work) throws E {
-    TraceSpan span = traces.begin(sql, traceparent, session.state() != SqlSession.State.IDLE);
+    TraceSpan span = traces.begin(sql, traceparent, session.state() != SessionState.IDLE);
     if (!span.sampled()) {
       work.run();
       return;
@@ -258,7 +259,7 @@ public final class OpenSession implements AutoCloseable {
     running = null;
     if (portalsOpen || session.hasCursors()) {
       memory.reservation().markStalled(this::evict);
-    } else if (session.state() == SqlSession.State.IDLE) {
+    } else if (session.state() == SessionState.IDLE) {
       memory.releaseAll();
     } else {
       memory.release();
@@ -266,7 +267,7 @@ public final class OpenSession implements AutoCloseable {
     state = session.state();
     application = session.settings().get("application_name");
     changedMillis = registry.clock.millis();
-    if (state == SqlSession.State.IDLE) {
+    if (state == SessionState.IDLE) {
       transactionMillis = 0;
     }
   }
@@ -309,7 +310,7 @@ public final class OpenSession implements AutoCloseable {
     return info.setStatement(Redaction.of(sql)).build();
   }
 
-  private static String idleState(SqlSession.State state) {
+  private static String idleState(SessionState state) {
     return switch (state) {
       case IDLE -> "idle";
       case IMPLICIT, EXPLICIT -> "idle in transaction";

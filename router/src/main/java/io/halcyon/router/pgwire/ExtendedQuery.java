@@ -13,6 +13,7 @@ import io.halcyon.sql.parser.Scripts;
 import io.halcyon.sql.session.ClientParameters;
 import io.halcyon.sql.session.Cursor;
 import io.halcyon.sql.session.NamedObjectMap;
+import io.halcyon.sql.session.SessionState;
 import io.halcyon.sql.session.SessionStatistics;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.SuspendedPortalRows;
@@ -142,7 +143,7 @@ final class ExtendedQuery {
           "prepared statement \"%s\" already exists".formatted(name));
     }
     Statement statement = script.parts().isEmpty() ? null : script.statements().getFirst();
-    boolean failed = session.state() == SqlSession.State.FAILED;
+    boolean failed = session.state() == SessionState.FAILED;
     Prepared prepared =
         statement == null || (failed && UtilityStatements.isUtility(statement))
             ? null
@@ -190,7 +191,7 @@ final class ExtendedQuery {
     long bytes = portal.isEmpty() ? 0 : PORTAL_BYTES + 2L * message.size();
     Portal newPortal = new Portal(parsed, parameters, results);
     portals.put(portal, newPortal, bytes);
-    boolean outlivesRequest = !portal.isEmpty() && session.state() == SqlSession.State.EXPLICIT;
+    boolean outlivesRequest = !portal.isEmpty() && session.state() == SessionState.EXPLICIT;
     if (outlivesRequest && prepared != null && prepared.onlyReads() && reader.isNext('S')) {
       // This is a driver's cursor, which must not see writes made between Bind and its first
       // Execute.
@@ -375,7 +376,7 @@ final class ExtendedQuery {
     } else if (portal.cursor == null
         && !portal.finished
         && (maxRows <= 0 || !prepared.onlyReads())
-        && session.state() == SqlSession.State.IDLE
+        && session.state() == SessionState.IDLE
         && reader.isNext('S')) {
       // The statement is alone in its transaction, so it can be retried.
       client.suspendAfter(maxRows, null);
@@ -518,7 +519,7 @@ final class ExtendedQuery {
 
   /// Returns whether any portal is suspended, and so retains its current page.
   boolean hasCursors() {
-    return session.state() != SqlSession.State.IDLE && portals.any(portal -> portal.cursor != null);
+    return session.state() != SessionState.IDLE && portals.any(portal -> portal.cursor != null);
   }
 
   /// Drops the unnamed statement and portal, which a simple query replaces.

@@ -9,6 +9,7 @@ import io.halcyon.rpc.tls.Tls;
 import io.halcyon.sql.context.Client.ClientGone;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.session.SessionState;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.settings.Settings;
 import java.io.IOException;
@@ -347,7 +348,7 @@ final class PostgresConnection implements OpenSession.Control {
       if (needsReadyForQuery(message) || reader.isEmpty()) {
         session.endRequest();
       }
-      boolean between = needsReadyForQuery(message) && session.state() == SqlSession.State.IDLE;
+      boolean between = needsReadyForQuery(message) && session.state() == SessionState.IDLE;
       return updateIdleAndCheckClose(between) ? LoopState.TERMINATED : LoopState.CONTINUE;
     }
 
@@ -472,7 +473,7 @@ final class PostgresConnection implements OpenSession.Control {
             openSession.memory().awaitParsing(sql);
             session.query(sql, client);
           });
-      if (session.state() == SqlSession.State.IDLE) {
+      if (session.state() == SessionState.IDLE) {
         extended.onTransactionEnd();
       }
     }
@@ -480,10 +481,10 @@ final class PostgresConnection implements OpenSession.Control {
     private void sync() {
       extended.onSync();
       client.skipToSync(false);
-      if (session.state() == SqlSession.State.IMPLICIT) {
+      if (session.state() == SessionState.IMPLICIT) {
         openSession.endImplicit();
       }
-      if (session.state() == SqlSession.State.IDLE) {
+      if (session.state() == SessionState.IDLE) {
         extended.onTransactionEnd();
       }
     }

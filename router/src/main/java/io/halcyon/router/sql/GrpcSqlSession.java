@@ -19,6 +19,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.parser.Script;
 import io.halcyon.sql.parser.Scripts;
+import io.halcyon.sql.session.SessionState;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.type.SqlType;
@@ -277,7 +278,7 @@ public final class GrpcSqlSession implements OpenSession.Control {
   }
 
   private void serveRequests(SqlSession session, OpenSession openSession, MessageClient client) {
-    while (!closeRequested || session.state() != SqlSession.State.IDLE) {
+    while (!closeRequested || session.state() != SessionState.IDLE) {
       SqlRequest request;
       try (var _ =
           session.startIdleTimeout(() ->
@@ -345,7 +346,7 @@ public final class GrpcSqlSession implements OpenSession.Control {
         session.endRequest();
       }
     }
-    if (execute.getResetSession() && session.state() == SqlSession.State.IDLE) {
+    if (execute.getResetSession() && session.state() == SessionState.IDLE) {
       session.reset();
       end.setSessionReset(true);
     }

@@ -22,15 +22,12 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.memory.MemoryBudget;
-import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.privilege.PrivilegeChecker;
 import io.halcyon.sql.role.DmlPrivilegeChecker;
-import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.statement.Prepared;
-import io.halcyon.sql.statement.RowSink;
 import io.halcyon.sql.statement.Rows;
-import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.statement.StatementExecutor;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.Arrays;
@@ -40,10 +37,10 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The engine session of {@link SandboxedFunctionCalls}. It runs only queries whose results depend
-/// on nothing but their text, and rejects all other statements. It therefore has no transaction and
+/// The executor of {@link SandboxedFunctionCalls}. It runs only queries whose results depend on
+/// nothing but their text, and rejects all other statements. It therefore has no transaction and
 /// nothing to roll back. Owned by one thread.
-final class SandboxedEngineSession implements EngineSession {
+final class SandboxedEngineSession implements StatementExecutor {
   /// The built-in stable functions whose results depend on more than the settings.
   private static final Pattern CONTEXT_DEPENDENT =
       Pattern.compile(
@@ -118,7 +115,7 @@ final class SandboxedEngineSession implements EngineSession {
     }
   }
 
-  private static SqlError notAllowed(String what) {
+  static SqlError notAllowed(String what) {
     return new SqlError(
             SqlState.FEATURE_NOT_SUPPORTED,
             "a function in a check, an index or a generated column cannot " + what)
@@ -230,99 +227,7 @@ final class SandboxedEngineSession implements EngineSession {
   }
 
   @Override
-  public <T> T runAsUnit(Supplier<T> work) {
-    return work.get();
-  }
-
-  @Override
-  public void revalidate(Prepared prepared, SessionContext context) {
-    // The sandbox's catalog never changes.
-  }
-
-  @Override
-  public boolean isCurrent(Prepared prepared, SessionContext context) {
-    return true;
-  }
-
-  @Override
-  public boolean hasRead() {
-    return false;
-  }
-
-  @Override
   public SessionServices names() {
     return SessionServices.NONE;
   }
-
-  @Override
-  public List<Rows> executeEach(
-      Prepared prepared, List<@Nullable Object[]> parameters, SessionContext context) {
-    throw notAllowed("do anything but queries");
-  }
-
-  @Override
-  public RowSink insertInto(List<String> table, List<String> columns, SessionContext context) {
-    throw notAllowed("do anything but queries");
-  }
-
-  @Override
-  public void begin(TransactionMode mode, boolean implicit) {}
-
-  @Override
-  public void detach(Rows rows) {
-    throw notAllowed("do anything but queries");
-  }
-
-  @Override
-  public void commit(Supplier<SessionContext> context) {
-    throw notAllowed("do anything but queries");
-  }
-
-  @Override
-  public void setConstraints(List<List<String>> names, boolean deferred, SessionContext context) {
-    throw notAllowed("do anything but queries");
-  }
-
-  @Override
-  public SessionNotifications notifications() {
-    throw notAllowed("do anything but queries");
-  }
-
-  @Override
-  public void markAutocommit() {}
-
-  @Override
-  public void markRetry() {}
-
-  @Override
-  public void markAdvisoryLocks() {}
-
-  @Override
-  public boolean revertAdvisoryLocks() {
-    return true;
-  }
-
-  @Override
-  public void rollback() {}
-
-  @Override
-  public void dropTemporary() {}
-
-  @Override
-  public void savepoint(String name) {}
-
-  @Override
-  public void rollbackTo(String name) {}
-
-  @Override
-  public void release(String name) {}
-
-  @Override
-  public void cancel() {}
-
-  @Override
-  public void resume() {}
-
-  @Override
-  public void close() {}
 }

@@ -7,15 +7,12 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
-import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.context.TriggerContext;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.memory.MemoryBudget;
-import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.privilege.PrivilegeChecker;
 import io.halcyon.sql.session.Identity;
-import io.halcyon.sql.session.SqlSession;
-import io.halcyon.sql.session.Timeouts;
+import io.halcyon.sql.session.RoutineSession;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.type.SqlType;
 import java.util.HashMap;
@@ -33,7 +30,7 @@ final class SandboxedFunctionCalls implements SessionServices {
   private final TableDescriptor table;
   private final SandboxedEngineSession engine;
   // The sessions by function id.
-  private final Map<Integer, SqlSession> sessions = new HashMap<>();
+  private final Map<Integer, RoutineSession> sessions = new HashMap<>();
 
   private SandboxedFunctionCalls(
       CatalogSnapshot catalog, TableDescriptor table, Supplier<MemoryBudget> memory) {
@@ -59,7 +56,7 @@ final class SandboxedFunctionCalls implements SessionServices {
       List<SqlType> types,
       @Nullable Object[] arguments,
       @Nullable TriggerContext triggerContext) {
-    SqlSession session = sessions.computeIfAbsent(function, this::open);
+    RoutineSession session = sessions.computeIfAbsent(function, this::open);
     try {
       return engine
           .withServices(session.context())
@@ -67,23 +64,22 @@ final class SandboxedFunctionCalls implements SessionServices {
           .call(function, types, arguments, null);
     } finally {
       // Roll back any SET that the function ran.
-      session.onStatementFailed();
+      session.rollBackSettings();
     }
   }
 
-  private SqlSession open(int function) {
+  private RoutineSession open(int function) {
     int schema = catalog.routines().of(function).descriptor().schema();
     PrivilegeChecker.ofOwner(catalog, table.id()).require(Privilege.USAGE, schema);
     String owner = catalog.callerFor(table.id(), function).name();
     DatabaseDescriptor database = catalog.database();
-    return new SqlSession(
+    return RoutineSession.withoutStorage(
         engine,
+        () -> {
+          throw SandboxedEngineSession.notAllowed("do anything but queries");
+        },
         new Settings(
             owner, Map.of("search_path", QuotedName.of(catalog.schemaName(schema)) + ", public")),
-        new Identity(owner, database.name(), database.id(), 0, true, AuditAndQuotaHook.NONE),
-        () -> 0,
-        Timeouts.NEVER,
-        Sessions.NONE,
-        PreparedMemory.ofHeap());
+        new Identity(owner, database.name(), database.id(), 0, true, AuditAndQuotaHook.NONE));
   }
 }

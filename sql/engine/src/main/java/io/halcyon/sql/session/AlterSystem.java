@@ -14,18 +14,21 @@ final class AlterSystem {
   private AlterSystem() {}
 
   static void run(
-      SessionStatement.AlterSystem statement, SqlSession session, boolean inExplicitTransaction) {
-    if (inExplicitTransaction || session.state() != SqlSession.State.IDLE) {
+      SessionStatement.AlterSystem statement,
+      Settings settings,
+      SessionExecutor executor,
+      boolean inTransaction) {
+    if (inTransaction) {
       throw new SqlError(
           SqlState.ACTIVE_SQL_TRANSACTION, "ALTER SYSTEM cannot run inside a transaction block");
     }
-    Settings settings = session.settings();
+
     String user = settings.parsed().securityContext().describe();
     String did = statement.values().isEmpty() ? "ALTER SYSTEM RESET" : "ALTER SYSTEM SET";
     String name = statement.name() == null ? null : statement.name().toLowerCase(Locale.ROOT);
     String value = null;
     try {
-      if (!session.lookUp(context -> context.services().superuser())) {
+      if (!executor.lookUp(context -> context.services().superuser())) {
         throw new SqlError(
             SqlState.INSUFFICIENT_PRIVILEGE, "must be a superuser to run ALTER SYSTEM");
       }

@@ -18,8 +18,8 @@ final class AsOfSystemTime {
   private AsOfSystemTime() {}
 
   /// Returns the time as a packed HLC timestamp.
-  static long timestamp(SqlSession session, Expression time) {
-    long micros = micros(session, time);
+  static long timestamp(SessionExecutor executor, Expression time) {
+    long micros = micros(executor, time);
     long millis = Math.floorDiv(micros, 1_000L) + Calendar.EPOCH_SECONDS * 1_000;
     if (millis <= 0 || millis >= HlcTimestamp.millisOf(HlcTimestamp.MAX_PACKED)) {
       throw new SqlError(
@@ -30,19 +30,18 @@ final class AsOfSystemTime {
   }
 
   /// Returns the time in microseconds since 2000-01-01 UTC.
-  private static long micros(SqlSession session, Expression time) {
-    InternalQuery.ScalarResult given =
-        InternalQuery.run(session, "SELECT (" + Printer.print(time) + ")");
+  private static long micros(SessionExecutor executor, Expression time) {
+    SessionExecutor.ScalarResult given = executor.scalar("SELECT (" + Printer.print(time) + ")");
     SqlType type = given.type();
     @Nullable Object value = given.value();
     if (type == null || value == null) {
       throw new SqlError(
           SqlState.INVALID_PARAMETER_VALUE, "AS OF SYSTEM TIME must not be null", time.at());
     }
-    String text = TextFormats.write(type, value, session.context()).strip();
+    String text = TextFormats.write(type, value, executor.context()).strip();
     boolean fromNow = type.equals(Types.INTERVAL) || text.startsWith("-");
     String sql = fromNow ? "SELECT now() + '%s'::interval" : "SELECT '%s'::timestamptz";
-    Object moment = InternalQuery.run(session, sql.formatted(text.replace("'", "''"))).value();
+    Object moment = executor.scalar(sql.formatted(text.replace("'", "''"))).value();
     if (moment instanceof Long micros) {
       return micros;
     }
@@ -51,10 +50,10 @@ final class AsOfSystemTime {
   }
 
   /// Sets the transaction's read timestamp if the statement has `AS OF SYSTEM TIME`.
-  static void applyTo(SqlSession session, Prepared prepared) {
+  static void applyTo(SessionExecutor executor, SessionTransaction transaction, Prepared prepared) {
     Expression time = prepared.asOf();
-    if (time != null && session.state() == SqlSession.State.IMPLICIT) {
-      session.changeMode(session.defaultMode().asOf(timestamp(session, time)));
+    if (time != null && transaction.state() == SessionState.IMPLICIT) {
+      transaction.changeMode(transaction.defaultMode().asOf(timestamp(executor, time)));
     } else if (time != null) {
       throw SqlError.unsupported("AS OF SYSTEM TIME within a transaction", time.at())
           .withHint(

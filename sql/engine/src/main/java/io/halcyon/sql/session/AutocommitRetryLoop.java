@@ -4,14 +4,13 @@ import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.context.Client;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.session.PlpgsqlSqlExecutor.TypedValue;
-import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.statement.AutocommitControl;
 import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.value.Batch;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Runs statements to completion. Retries an autocommit statement after a serialization failure or
 /// deadlock, provided that nothing has been sent to the client. Owned by the session's thread.
@@ -23,37 +22,49 @@ final class AutocommitRetryLoop {
   private static final Set<String> RETRYABLE =
       Set.of(SqlState.SERIALIZATION_FAILURE, SqlState.DEADLOCK_DETECTED);
 
-  private final SqlSession session;
+  private final AutocommitControl engine;
+  private final SessionTransaction transaction;
+  private final SessionExecutor executor;
+  private final RoutineHost routines;
+  private final Notices notices;
+  private final SessionStatistics statistics;
   private final Timeouts timeouts;
 
-  AutocommitRetryLoop(SqlSession session, Timeouts timeouts) {
-    this.session = session;
+  AutocommitRetryLoop(
+      AutocommitControl engine,
+      SessionTransaction transaction,
+      SessionExecutor executor,
+      RoutineHost routines,
+      Notices notices,
+      SessionStatistics statistics,
+      Timeouts timeouts) {
+    this.engine = engine;
+    this.transaction = transaction;
+    this.executor = executor;
+    this.routines = routines;
+    this.notices = notices;
+    this.statistics = statistics;
     this.timeouts = timeouts;
   }
-
-  /// A prepared statement with its parameter values.
-  ///
-  /// @param described whether the client has received the result's description and relies on it
-  record Invocation(Prepared prepared, @Nullable Object[] parameters, boolean described) {}
 
   /// Runs a statement.
   ///
   /// @param retryable whether it is an autocommit statement, which may be retried
   /// @param last whether the implicit transaction ends with it
   void execute(Supplier<Invocation> statement, Client client, boolean retryable, boolean last) {
-    session.engine().markAdvisoryLocks();
+    engine.markAdvisoryLocks();
     for (int attempt = 0; ; attempt++) {
       RetryableResultBuffer rows = new RetryableResultBuffer(client, retryable);
       try {
-        session.beginImplicit();
+        transaction.beginImplicit();
         if (retryable) {
-          session.engine().markAutocommit();
+          engine.markAutocommit();
         }
         Invocation invocation = statement.get();
         // The arguments of EXECUTE and the time of AS OF are evaluated by statements of the same
         // transaction.
         if (retryable && last && invocation.prepared().asOf() == null) {
-          session.engine().commitAfterNextStatement();
+          engine.commitAfterNextStatement();
         }
         runAttempt(invocation, client, rows, last);
         return;
@@ -72,17 +83,21 @@ final class AutocommitRetryLoop {
       Client client,
       boolean retryable,
       boolean last) {
-    session.engine().markAdvisoryLocks();
+    engine.markAdvisoryLocks();
     for (int attempt = 0; ; attempt++) {
-      PlpgsqlEnvironment environment = PlpgsqlEnvironment.of(session, client);
+      PlpgsqlEnvironment environment =
+          PlpgsqlEnvironment.ofClient(
+              routines,
+              client,
+              transaction.state() == SessionState.IDLE ? transaction::endInRoutine : null);
       try {
-        session.beginImplicit();
+        transaction.beginImplicit();
         PlpgsqlSqlExecutor.Result result =
-            session.engine().runAsUnit(() -> run(statement, parameters, environment));
+            engine.runAsUnit(() -> run(statement, parameters, environment));
         if (last) {
-          session.commitImplicit();
+          transaction.commitImplicit();
         }
-        session.sendNotices(client);
+        notices.sendTo(client);
         Batch row = result.first();
         if (row != null) {
           client.columns(result.columns());
@@ -111,12 +126,13 @@ final class AutocommitRetryLoop {
     if (!retryable
         || attempt == RETRIES
         || !RETRYABLE.contains(e.sqlState())
-        || !session.engine().revertAdvisoryLocks()) {
-      session.sendNotices(client);
+        || !engine.revertAdvisoryLocks()) {
+      notices.sendTo(client);
       throw e;
     }
-    session.statistics().retried(e);
-    session.prepareRetry();
+    statistics.retried(e);
+    transaction.rollBackForRetry();
+    engine.markRetry();
     timeouts.backOff(attempt);
   }
 
@@ -125,7 +141,7 @@ final class AutocommitRetryLoop {
     if (!statement.prepared().onlyReads()) {
       client.mayWrite();
     }
-    try (Rows rows = session.open(statement)) {
+    try (Rows rows = executor.open(statement)) {
       long count = 0;
       if (statement.prepared().returnsRows()) {
         Batch batch = rows.next();
@@ -137,15 +153,15 @@ final class AutocommitRetryLoop {
         }
       }
       if (last) {
-        session.commitImplicit();
+        transaction.commitImplicit();
         Batch committed = rows.afterCommit();
         if (committed != null) {
           buffer.add(committed);
         }
       }
-      session.sendNotices(client);
+      notices.sendTo(client);
       buffer.flush();
-      client.done(session.statistics().completed(rows.tag(count)));
+      client.done(statistics.completed(rows.tag(count)));
     }
   }
 }

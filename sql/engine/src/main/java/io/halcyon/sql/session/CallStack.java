@@ -1,15 +1,35 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.statement.StackDepth;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The functions, procedures and `DO` blocks that a session is running, for the context of errors
 /// and for `PG_CONTEXT`. Owned by the session's thread.
 final class CallStack {
   private final Deque<Supplier<String>> frames = new ArrayDeque<>();
+
+  private final StackDepth depth = new StackDepth();
+  private @Nullable FunctionDescriptor runningFunction;
+
+  /// Returns the limit on nested calls.
+  StackDepth depth() {
+    return depth;
+  }
+
+  /// Returns the innermost function or procedure whose body is being run.
+  @Nullable FunctionDescriptor runningFunction() {
+    return runningFunction;
+  }
+
+  void setRunningFunction(@Nullable FunctionDescriptor function) {
+    runningFunction = function;
+  }
 
   /// Enters a routine.
   ///

@@ -3,7 +3,6 @@ package io.halcyon.sql.session;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
@@ -19,7 +18,7 @@ public final class ClientParameters {
   /// @throws SqlError 42704 if there is no such type
   public static SqlType type(int oid, SqlSession session) {
     SqlType builtIn = oid == 0 ? Types.UNKNOWN : Types.find(oid);
-    return builtIn == null ? session.lookUp(context -> own(oid, context)) : builtIn;
+    return builtIn == null ? session.executor().lookUp(context -> own(oid, context)) : builtIn;
   }
 
   /// Returns the OIDs that describe parameters. A user-defined type that the client declared keeps
@@ -49,21 +48,21 @@ public final class ClientParameters {
   ///
   /// @throws SqlError if the text is not a valid value
   public static Object value(SqlType type, String text, SqlSession session) {
-    return Types.namesObjects(type.isArray() ? Types.elementOf(type) : type)
-        ? session.lookUp(context -> TextFormats.read(type, -1, text, context))
-        : TextFormats.read(type, -1, text, session.context());
+    return session.executor().parse(type, text);
   }
 
   /// Reads a value for a statement that may have been prepared before its type was altered.
   public static Object byCurrentType(
       SqlType type, SqlSession session, Function<SqlType, Object> reader) {
     return type.isAlterable()
-        ? session.lookUp(context -> {
-          SqlType current = own(type.oid(), context);
-          Object value = reader.apply(current);
-          TypeModifierCoercion.requireFields(current, value, context);
-          return value;
-        })
+        ? session
+            .executor()
+            .lookUp(context -> {
+              SqlType current = own(type.oid(), context);
+              Object value = reader.apply(current);
+              TypeModifierCoercion.requireFields(current, value, context);
+              return value;
+            })
         : reader.apply(type);
   }
 }

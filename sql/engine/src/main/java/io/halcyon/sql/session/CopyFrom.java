@@ -11,6 +11,7 @@ import io.halcyon.sql.copy.ForceOptions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.statement.RowSink;
 import io.halcyon.sql.text.BinaryFormats;
 import io.halcyon.sql.text.TextFormats;
@@ -28,7 +29,7 @@ final class CopyFrom {
   private static final int BATCH_BYTES_MAX = 4 << 20;
   private static final int SHOWN_CHARS_MAX = 100;
 
-  private final SqlSession session;
+  private final Settings settings;
   private final Client client;
   private final SessionContext context;
   private final CopyFormat format;
@@ -42,10 +43,16 @@ final class CopyFrom {
   private List<UnaryOperator<Object>> modifiers = List.of();
   private long bytes;
 
-  CopyFrom(SqlSession session, Client client, CopyFormat format, RowSink sink, String table) {
-    this.session = session;
+  CopyFrom(
+      Settings settings,
+      SessionContext context,
+      Client client,
+      CopyFormat format,
+      RowSink sink,
+      String table) {
+    this.settings = settings;
     this.client = client;
-    this.context = session.context();
+    this.context = context;
     this.format = format;
     this.sink = sink;
     this.table = table;
@@ -113,9 +120,7 @@ final class CopyFrom {
   }
 
   private void sendNotice(String severity, String message) {
-    session
-        .settings()
-        .notice(client, severity, new SqlError(SqlState.SUCCESSFUL_COMPLETION, message));
+    settings.notice(client, severity, new SqlError(SqlState.SUCCESSFUL_COMPLETION, message));
   }
 
   private void requireNames(List<@Nullable String> names) {

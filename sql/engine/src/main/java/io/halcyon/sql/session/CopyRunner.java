@@ -17,6 +17,8 @@ import io.halcyon.sql.copy.ForceOptions;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.settings.Settings;
+import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.RowSink;
 import io.halcyon.sql.statement.Rows;
@@ -30,11 +32,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs `COPY` between a table, or a query, and the client.
 final class CopyRunner {
-  private final SqlSession session;
+  private final EngineSession engine;
+  private final SessionExecutor executor;
+  private final Settings settings;
   private final Client client;
 
-  CopyRunner(SqlSession session, Client client) {
-    this.session = session;
+  CopyRunner(EngineSession engine, SessionExecutor executor, Settings settings, Client client) {
+    this.engine = engine;
+    this.executor = executor;
+    this.settings = settings;
     this.client = client;
   }
 
@@ -44,8 +50,7 @@ final class CopyRunner {
       throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "COPY to or from a file of the server")
           .withHint("Use COPY ... STDIN or STDOUT, or psql's \\copy.");
     }
-    CopyFormat format =
-        CopyFormat.of(copy.options(), copy.from(), session.settings().clientEncoding());
+    CopyFormat format = CopyFormat.of(copy.options(), copy.from(), settings.clientEncoding());
     Set<String> seen = new HashSet<>();
     for (String column : copy.columns()) {
       if (!seen.add(column)) {
@@ -61,13 +66,13 @@ final class CopyRunner {
     if (source == null) {
       source = select(copy);
     }
-    SessionContext context = session.context();
-    Prepared prepared = session.engine().prepare(source, List.of(), context);
+    SessionContext context = executor.context();
+    Prepared prepared = engine.prepare(source, List.of(), context);
     if (!prepared.returnsRows()) {
       throw new SqlError(SqlState.FEATURE_NOT_SUPPORTED, "COPY query must have a RETURNING clause");
     }
     long count = 0;
-    try (Rows rows = session.engine().execute(prepared, new @Nullable Object[0], context)) {
+    try (Rows rows = engine.execute(prepared, new @Nullable Object[0], context)) {
       ForceOptions forceOptions = ForceOptions.of(copy.options(), format, false, rows.columns());
       CopyWriter writer = new CopyWriter(format, forceOptions, rows.columns());
       BinaryCopy binary = new BinaryCopy(rows.columns(), format.encoding());
@@ -91,7 +96,7 @@ final class CopyRunner {
   /// table.
   private List<String> copyableColumns(DataStatement.Copy copy) {
     List<String> name = Objects.requireNonNull(copy.table()).parts();
-    return session.lookUp(context ->
+    return executor.lookUp(context ->
         Objects.requireNonNull(context.services().lastCatalogView()).find(name)
                 instanceof TableDescriptor table
             ? Lists.map(
@@ -131,10 +136,12 @@ final class CopyRunner {
     if (copy.where() != null) {
       throw SqlError.unsupported("COPY FROM with WHERE", copy.at());
     }
-    SessionContext context = session.context();
-    List<String> name = java.util.Objects.requireNonNull(copy.table()).parts();
-    RowSink sink = session.engine().insertInto(name, copy.columns(), context);
+    SessionContext context = executor.context();
+    List<String> name = Objects.requireNonNull(copy.table()).parts();
+    RowSink sink = engine.insertInto(name, copy.columns(), context);
     ForceOptions forceOptions = ForceOptions.of(copy.options(), format, true, sink.columns());
-    return "COPY " + new CopyFrom(session, client, format, sink, name.getLast()).run(forceOptions);
+    return "COPY "
+        + new CopyFrom(settings, executor.context(), client, format, sink, name.getLast())
+            .run(forceOptions);
   }
 }

@@ -19,20 +19,23 @@ import org.jspecify.annotations.Nullable;
 
 /// Holds a session's cursors, and runs `DECLARE`, `FETCH`, `MOVE` and `CLOSE`. Owned by the
 /// session's thread.
-final class CursorStatements {
+final class CursorStatements implements RoutineCursors {
   /// The memory that the operators of a small query use while it is open.
   private static final int CURSOR_BYTES = 8 << 10;
 
   private record Declared(NamedCursor named, PositionedCursor rows) {}
 
-  private final SqlSession session;
+  private final SessionExecutor executor;
+  private final SessionTransaction transaction;
   private final NamedObjectMap<Declared> cursors;
   private Function<String, @Nullable Cursor> portals = _ -> null;
   private long unnamed;
 
-  CursorStatements(SqlSession session, PreparedMemory memory) {
+  CursorStatements(
+      SessionExecutor executor, SessionTransaction transaction, PreparedMemory memory) {
     this.cursors = new NamedObjectMap<>(memory);
-    this.session = session;
+    this.executor = executor;
+    this.transaction = transaction;
   }
 
   void fetchAlsoFrom(Function<String, @Nullable Cursor> ofProtocol) {
@@ -80,7 +83,7 @@ final class CursorStatements {
       throw new SqlError(
           SqlState.INVALID_CURSOR_DEFINITION, "cannot specify both SCROLL and NO SCROLL");
     }
-    if (session.state() != SqlSession.State.EXPLICIT && !declare.hold()) {
+    if (transaction.state() != SessionState.EXPLICIT && !declare.hold()) {
       throw new SqlError(
           SqlState.NO_ACTIVE_SQL_TRANSACTION,
           "DECLARE CURSOR can only be used in transaction blocks");
@@ -94,9 +97,9 @@ final class CursorStatements {
           SqlState.FEATURE_NOT_SUPPORTED,
           "DECLARE CURSOR must not contain data-modifying statements in WITH");
     }
-    session.beginImplicit();
-    Prepared prepared = session.engine().prepare(declare.query(), types, session.context());
-    Rows rows = session.open(new AutocommitRetryLoop.Invocation(prepared, parameters, false));
+    transaction.beginImplicit();
+    Prepared prepared = executor.prepare(declare.query(), types);
+    Rows rows = executor.open(new Invocation(prepared, parameters, false));
     rows.takeSnapshot();
     if (declare.hold()) {
       rows.hold();
@@ -105,18 +108,17 @@ final class CursorStatements {
         new NamedCursor(
             declare.name(),
             Printer.print(declare),
-            session.statementMicros(),
+            transaction.statementMicros(),
             declare.hold(),
             scrolls);
     add(named, rows, SizeEstimator.of(parameters));
     client.done("DECLARE CURSOR");
   }
 
-  /// Opens a cursor for PL/pgSQL.
-  void open(
-      String name, String query, boolean scrolls, Supplier<PlpgsqlSqlExecutor.OpenQuery> opener) {
+  @Override
+  public void open(String name, String query, boolean scrolls, Supplier<OpenQuery> opener) {
     requireFree(name);
-    PlpgsqlSqlExecutor.OpenQuery opened = opener.get();
+    OpenQuery opened = opener.get();
     try {
       // A function that the query calls may have taken the name.
       requireFree(name);
@@ -125,7 +127,7 @@ final class CursorStatements {
       throw e;
     }
     add(
-        new NamedCursor(name, query, session.statementMicros(), false, scrolls),
+        new NamedCursor(name, query, transaction.statementMicros(), false, scrolls),
         opened.rows(),
         opened.bytes());
   }
@@ -154,14 +156,13 @@ final class CursorStatements {
     }
   }
 
-  String newName() {
+  @Override
+  public String newName() {
     return "<unnamed portal %d>".formatted(++unnamed);
   }
 
-  /// Returns a declared cursor, ignoring the protocol's portals.
-  ///
-  /// @throws SqlError 34000 if there is none
-  PositionedCursor declared(String name) {
+  @Override
+  public PositionedCursor declared(String name) {
     PositionedCursor declared = find(name);
     if (declared == null) {
       throw unknown(name);
@@ -175,19 +176,18 @@ final class CursorStatements {
     return declared != null && declared.rows().isOpen() ? declared.rows() : null;
   }
 
-  void fetch(SessionStatement.Fetch fetch, Client client) {
+  /// Runs `FETCH` or `MOVE`, and returns the number of rows.
+  long fetch(SessionStatement.Fetch fetch, Client client) {
     PositionedCursor cursor = rows(fetch.cursor());
     if (cursor == null) {
       throw unknown(fetch.cursor());
     }
-    session.beginImplicit();
+    transaction.beginImplicit();
     if (fetch.move()) {
-      client.done("MOVE " + cursor.fetch(fetch, _ -> {}));
-    } else {
-      client.columns(cursor.columns());
-      long count = cursor.fetch(fetch, rows -> client.rows(cursor.columns(), rows));
-      client.done(session.statistics().completed("FETCH " + count));
+      return cursor.fetch(fetch, _ -> {});
     }
+    client.columns(cursor.columns());
+    return cursor.fetch(fetch, rows -> client.rows(cursor.columns(), rows));
   }
 
   private static SqlError unknown(String name) {
@@ -195,8 +195,8 @@ final class CursorStatements {
         SqlState.INVALID_CURSOR_NAME, "cursor \"%s\" does not exist".formatted(name));
   }
 
-  /// @param name null for all cursors
-  void close(@Nullable String name) {
+  @Override
+  public void close(@Nullable String name) {
     if (name == null) {
       cursors.clear().forEach(declared -> declared.rows().close());
     } else {

@@ -21,8 +21,8 @@ import io.halcyon.sql.plpgsql.FunctionBodyParser;
 import io.halcyon.sql.plpgsql.PlpgsqlParser;
 import io.halcyon.sql.plpgsql.Step;
 import io.halcyon.sql.privilege.ReplicationRole;
-import io.halcyon.sql.session.PlpgsqlSqlExecutor.TypedValue;
 import io.halcyon.sql.settings.Settings;
+import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
@@ -73,7 +73,8 @@ final class FunctionRunner {
       @Nullable TriggerContext triggerContext) {
     return environment
         .session()
-        .stackDepth
+        .callStack()
+        .depth()
         .<@Nullable Object>call(
             () -> runWithSettings(environment, routine, arguments, triggerContext));
   }
@@ -104,7 +105,7 @@ final class FunctionRunner {
     }
     SecurityContext owner =
         new SecurityContext(
-            definer, environment.session().identity().user(), SecurityContext.Reason.DEFINER);
+            definer, environment.session().sessionUser(), SecurityContext.Reason.DEFINER);
     return environment.<@Nullable Object>atomically(
         () -> settings.<@Nullable Object>runAs(owner, body));
   }
@@ -114,8 +115,8 @@ final class FunctionRunner {
       Routine routine,
       @Nullable Object[] arguments,
       @Nullable TriggerContext triggerContext) {
-    FunctionDescriptor caller = environment.session().runningFunction;
-    environment.session().runningFunction = routine.descriptor();
+    FunctionDescriptor caller = environment.session().callStack().runningFunction();
+    environment.session().callStack().setRunningFunction(routine.descriptor());
     try (MemoryBudget memory = environment.session().engine().memory()) {
       FunctionRunner runner = new FunctionRunner(environment, routine, memory);
       return runner.variables.<@Nullable Object>inNewScope(
@@ -125,7 +126,7 @@ final class FunctionRunner {
       // The error's position would refer to a text that the client did not send.
       throw e.withoutPosition();
     } finally {
-      environment.session().runningFunction = caller;
+      environment.session().callStack().setRunningFunction(caller);
     }
   }
 
@@ -191,7 +192,7 @@ final class FunctionRunner {
   /// @param result receives the rows of the last statement; null to discard them
   private void runStatements(@Nullable FunctionResult result) {
     List<Statement> statements = sqlExecutor.statements(routine.descriptor().body());
-    CallStack stack = sqlExecutor.environment().session().callStack;
+    CallStack stack = sqlExecutor.environment().session().callStack();
     for (int i = 0; i < statements.size(); i++) {
       int number = i + 1;
       stack.push(

@@ -16,8 +16,8 @@ import io.halcyon.sql.monitor.StatementText;
 import io.halcyon.sql.parser.Scripts;
 import io.halcyon.sql.pgcatalog.DdlDeparser;
 import io.halcyon.sql.printer.Printer;
-import io.halcyon.sql.session.PlpgsqlSqlExecutor.TypedValue;
 import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,15 +37,17 @@ public final class NamedStatements {
   private record Named(
       Statement statement, List<SqlType> declared, NamedStatement shown, StatementText text) {}
 
-  private final SqlSession session;
+  private final SessionExecutor executor;
+  private final LongSupplier statementMicros;
   private final PreparedMemory memory;
   private final NamedObjectMap<Named> named;
   private NamedObjectMap<?> ofProtocol;
   private Supplier<Stream<NamedStatement>> shownOfProtocol = Stream::empty;
   private Runnable closePortals = () -> {};
 
-  NamedStatements(SqlSession session, PreparedMemory memory) {
-    this.session = session;
+  NamedStatements(SessionExecutor executor, LongSupplier statementMicros, PreparedMemory memory) {
+    this.executor = executor;
+    this.statementMicros = statementMicros;
     this.memory = memory;
     this.named = new NamedObjectMap<>(memory);
     this.ofProtocol = new NamedObjectMap<>(memory);
@@ -85,8 +88,7 @@ public final class NamedStatements {
 
   void prepare(SessionStatement.Prepare prepare) {
     List<SqlType> declared = prepare.types().stream().map(this::type).toList();
-    List<SqlType> types =
-        session.engine().parametersOf(prepare.statement(), declared, session.context());
+    List<SqlType> types = executor.parametersOf(prepare.statement(), declared);
     if (ofProtocol.get(prepare.name()) != null || named.get(prepare.name()) != null) {
       throw new SqlError(
           SqlState.DUPLICATE_PREPARED_STATEMENT,
@@ -94,7 +96,7 @@ public final class NamedStatements {
     }
     String text = Printer.print(prepare);
     NamedStatement shown =
-        new NamedStatement(prepare.name(), text, session.statementMicros(), types, true);
+        new NamedStatement(prepare.name(), text, statementMicros.getAsLong(), types, true);
     Named made = new Named(prepare.statement(), declared, shown, StatementText.of(text));
     named.put(prepare.name(), made, PreparedMemory.estimate(text));
   }
@@ -102,15 +104,11 @@ public final class NamedStatements {
   private SqlType type(TypeName name) {
     Expression cast = new Expression.Cast(name.at(), new Expression.Null(name.at()), name);
     Statement query = Scripts.parse("SELECT " + Printer.print(cast)).statements().getFirst();
-    return prepared(query, List.of()).columns().getFirst().type();
+    return executor.prepare(query, List.of()).columns().getFirst().type();
   }
 
   private Prepared prepared(Named statement, Statement executing) {
-    return prepared(substitute(executing, statement.statement()), statement.declared());
-  }
-
-  private Prepared prepared(Statement statement, List<SqlType> declared) {
-    return session.engine().prepare(statement, declared, session.context());
+    return executor.prepare(substitute(executing, statement.statement()), statement.declared());
   }
 
   /// Substitutes a prepared statement for its `EXECUTE`.
@@ -180,7 +178,7 @@ public final class NamedStatements {
   }
 
   /// Prepares a statement that {@link #executes}, and evaluates its arguments.
-  AutocommitRetryLoop.Invocation invocationOf(Statement executing) {
+  Invocation invocationOf(Statement executing) {
     SessionStatement.Execute execute = execute(executing);
     Named statement = find(execute);
     Prepared prepared = prepared(statement, executing);
@@ -200,13 +198,13 @@ public final class NamedStatements {
       parameters[i] =
           i < statement.declared().size() ? checked(value, statement.declared().get(i)) : value;
     }
-    return new AutocommitRetryLoop.Invocation(prepared, parameters, false);
+    return new Invocation(prepared, parameters, false);
   }
 
   /// Evaluates an argument by running it as a query.
   private @Nullable Object argument(Expression expression, SqlType type) {
     String sql = "SELECT CAST((" + Printer.print(expression) + ") AS " + fullName(type) + ")";
-    return InternalQuery.run(session, sql).value();
+    return executor.scalar(sql).value();
   }
 
   /// Checks a value against the type's domain, if the type has one, and returns the value.
@@ -220,9 +218,9 @@ public final class NamedStatements {
     Object fitted =
         value == null
             ? null
-            : TypeModifierCoercion.coerce(plain, domain.modifier(), value, session.context());
+            : TypeModifierCoercion.coerce(plain, domain.modifier(), value, executor.context());
     List<TypedValue> given = List.of(new TypedValue(plain, fitted));
-    return InternalQuery.run(session, "SELECT $1::" + fullName(type), given).value();
+    return executor.scalar("SELECT $1::" + fullName(type), given).value();
   }
 
   /// Qualifies a user-defined type, because its bare name may resolve to another type on the search
@@ -231,7 +229,7 @@ public final class NamedStatements {
     if (Types.find(type.declaredOid()) != null) {
       return TypeNames.display(type, -1);
     }
-    return session.lookUp(context ->
+    return executor.lookUp(context ->
         DdlDeparser.typeName(
             type,
             List.of(),

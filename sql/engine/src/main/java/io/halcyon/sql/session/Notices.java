@@ -17,11 +17,16 @@ final class Notices {
 
   private static final int CHARS_OF_EACH = 100;
 
+  private final Settings settings;
   private final List<Notice> pending = new ArrayList<>();
   private long chars;
   private long leftOut;
 
   private record Notice(String severity, SqlError what) {}
+
+  Notices(Settings settings) {
+    this.settings = settings;
+  }
 
   void add(SqlError notice) {
     add(notice.sqlState().startsWith("01") ? "WARNING" : "NOTICE", notice);
@@ -41,7 +46,7 @@ final class Notices {
     return text == null ? 0 : text.length();
   }
 
-  void sendTo(Client client, Settings settings) {
+  void sendTo(Client client) {
     pending.forEach(notice -> settings.notice(client, notice.severity(), notice.what()));
     if (leftOut > 0) {
       settings.warn(

@@ -6,7 +6,7 @@ import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.plpgsql.Step;
-import io.halcyon.sql.session.PlpgsqlSqlExecutor.TypedValue;
+import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ record PlpgsqlCursors(PlpgsqlSqlExecutor sqlExecutor) {
     }
     Map<String, TypedValue> arguments = arguments(bound, open.arguments());
     Variables variables = sqlExecutor.variables();
-    Supplier<PlpgsqlSqlExecutor.OpenQuery> rows =
+    Supplier<RoutineCursors.OpenQuery> rows =
         () -> {
           bound.parameters().forEach(new PlpgsqlDeclarations(sqlExecutor, variables)::declare);
           arguments.forEach(
@@ -87,7 +87,7 @@ record PlpgsqlCursors(PlpgsqlSqlExecutor sqlExecutor) {
       Variables.Single variable,
       boolean scrolls,
       String text,
-      Supplier<PlpgsqlSqlExecutor.OpenQuery> rows) {
+      Supplier<RoutineCursors.OpenQuery> rows) {
     if (variable.typed().value() == null) {
       sqlExecutor.assign(variable, new TypedValue(Types.REFCURSOR, cursors().newName()));
     }
@@ -168,7 +168,7 @@ record PlpgsqlCursors(PlpgsqlSqlExecutor sqlExecutor) {
         "cursor variable \"%s\" is null".formatted(variable.column.name()));
   }
 
-  private CursorStatements cursors() {
+  private RoutineCursors cursors() {
     return sqlExecutor.environment().session().cursors();
   }
 }

@@ -8,7 +8,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.plpgsql.Step;
-import io.halcyon.sql.session.PlpgsqlSqlExecutor.TypedValue;
+import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;

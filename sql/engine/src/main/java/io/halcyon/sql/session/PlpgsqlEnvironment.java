@@ -5,7 +5,6 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.plpgsql.Step;
 import io.halcyon.sql.statement.Rows;
-import io.halcyon.sql.storage.TransactionMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -16,7 +15,14 @@ import org.jspecify.annotations.Nullable;
 /// procedures that it calls. Decides where notices go, and whether the body may end the transaction
 /// (docs/internals/sql-execution.md#functions). Owned by the session's thread.
 final class PlpgsqlEnvironment {
-  private final SqlSession session;
+  /// Ends a routine's transaction, and begins the next one.
+  interface TransactionBoundary {
+    /// @param loops the rows that must outlast the transaction
+    void endAndBegin(Step.End end, List<Rows> loops);
+  }
+
+  private final RoutineHost session;
+  private final @Nullable TransactionBoundary boundary;
   private final @Nullable Client client;
   private final BiConsumer<String, SqlError> notices;
   private final List<Rows> loops = new ArrayList<>();
@@ -27,33 +33,36 @@ final class PlpgsqlEnvironment {
   private boolean ended;
 
   private PlpgsqlEnvironment(
-      SqlSession session,
+      RoutineHost session,
       @Nullable Client client,
       BiConsumer<String, SqlError> notices,
-      boolean mayEnd) {
+      @Nullable TransactionBoundary boundary) {
     this.session = session;
     this.client = client;
     this.notices = notices;
-    this.atomic = mayEnd ? 0 : 1;
+    this.boundary = boundary;
   }
 
   /// Returns the environment of a client's top-level statement, which is about to begin. Notices go
   /// to the client immediately.
-  static PlpgsqlEnvironment of(SqlSession session, Client client) {
+  ///
+  /// @param boundary null if the body must not end the transaction
+  static PlpgsqlEnvironment ofClient(
+      RoutineHost session, Client client, @Nullable TransactionBoundary boundary) {
     return new PlpgsqlEnvironment(
         session,
         client,
         (level, notice) -> session.settings().notice(client, level, notice),
-        session.state() == SqlSession.State.IDLE);
+        boundary);
   }
 
   /// Returns the environment of a function, whose notices are added to those of the calling
   /// statement.
-  static PlpgsqlEnvironment of(SqlSession session, Notices notices) {
-    return new PlpgsqlEnvironment(session, null, notices::add, false);
+  static PlpgsqlEnvironment ofFunction(RoutineHost session, BiConsumer<String, SqlError> notices) {
+    return new PlpgsqlEnvironment(session, null, notices, null);
   }
 
-  SqlSession session() {
+  RoutineHost session() {
     return session;
   }
 
@@ -98,7 +107,7 @@ final class PlpgsqlEnvironment {
   ///
   /// @throws SqlError 2D000 if transaction control is not allowed here
   void endTransaction(Step.End end) {
-    if (atomic > 0) {
+    if (boundary == null || atomic > 0) {
       throw new SqlError(
               SqlState.INVALID_TRANSACTION_TERMINATION, "invalid transaction termination")
           .withHint(
@@ -111,15 +120,8 @@ final class PlpgsqlEnvironment {
           "cannot %s while a subtransaction is active"
               .formatted(end.commit() ? "commit" : "roll back"));
     }
-    loops.forEach(session.engine()::detach);
-    TransactionMode was = session.mode();
-    if (end.commit()) {
-      session.commit();
-    } else {
-      session.rollback();
-    }
+    boundary.endAndBegin(end, loops);
     ended = true;
-    session.beginNext(end.chain() ? was : session.defaultMode());
   }
 
   /// Returns whether the body has ended a transaction, so that it cannot be retried.

@@ -14,8 +14,8 @@ import io.halcyon.sql.plpgsql.LocatedStep;
 import io.halcyon.sql.plpgsql.PlpgsqlParser;
 import io.halcyon.sql.plpgsql.Step;
 import io.halcyon.sql.plpgsql.Step.Jump;
-import io.halcyon.sql.session.PlpgsqlSqlExecutor.TypedValue;
 import io.halcyon.sql.settings.PlpgsqlSettings;
+import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ final class PlpgsqlInterpreter {
 
   private static final String OPERAND = "case operand";
 
-  private final SqlSession session;
+  private final RoutineHost session;
   private final MemoryBudget memory;
   private final Variables variables;
   private final PlpgsqlSqlExecutor sqlExecutor;
@@ -91,7 +91,7 @@ final class PlpgsqlInterpreter {
   boolean runOutermost(Step.Block block, Supplier<String> name) {
     directives = block.directives();
     variables.resolveConflictsBy(option("variable_conflict", PlpgsqlSettings.VARIABLE_CONFLICT));
-    session.callStack.push(() -> "PL/pgSQL function " + name.get() + " " + place());
+    session.callStack().push(() -> "PL/pgSQL function " + name.get() + " " + place());
     try {
       Jump jump =
           variables.<@Nullable Jump>inNewScope(
@@ -103,9 +103,9 @@ final class PlpgsqlInterpreter {
               });
       return jump != null;
     } catch (SqlError error) {
-      throw session.callStack.attachTo(error);
+      throw session.callStack().attachTo(error);
     } finally {
-      session.callStack.pop();
+      session.callStack().pop();
     }
   }
 
@@ -141,7 +141,7 @@ final class PlpgsqlInterpreter {
     try {
       jump = environment.<@Nullable Jump>inSubtransaction(() -> run(block.steps()));
     } catch (SqlError thrown) {
-      SqlError error = session.callStack.attachTo(thrown);
+      SqlError error = session.callStack().attachTo(thrown);
       Step.Handler handler = PlpgsqlErrors.handler(block, error);
       session.rollbackTo(name);
       session.release(name);
@@ -266,7 +266,7 @@ final class PlpgsqlInterpreter {
   private TypedValue diagnostic(Step.Diagnostics.Item item) {
     return switch (item) {
       case ROW_COUNT -> new TypedValue(Types.INT8, rowCount);
-      case PG_CONTEXT -> new TypedValue(Types.TEXT, session.callStack.describe());
+      case PG_CONTEXT -> new TypedValue(Types.TEXT, session.callStack().describe());
       default -> new TypedValue(Types.TEXT, errors.diagnostic(item));
     };
   }

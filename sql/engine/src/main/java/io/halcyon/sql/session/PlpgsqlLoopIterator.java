@@ -5,6 +5,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.plpgsql.Step;
 import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.SqlArray;
@@ -61,7 +62,7 @@ interface PlpgsqlLoopIterator extends AutoCloseable {
 
   private static PlpgsqlLoopIterator elements(
       Step.OverElements over, PlpgsqlSqlExecutor sqlExecutor, Variables variables) {
-    PlpgsqlSqlExecutor.TypedValue given = sqlExecutor.value(over.array());
+    TypedValue given = sqlExecutor.value(over.array());
     if (given.value() == null) {
       throw new SqlError(SqlState.NULL_VALUE_NOT_ALLOWED, "FOREACH expression must not be null");
     }
@@ -84,15 +85,13 @@ interface PlpgsqlLoopIterator extends AutoCloseable {
           array.slices(over.dimensions()).iterator(),
           slice ->
               sqlExecutor.assignSpread(
-                  targets,
-                  new PlpgsqlSqlExecutor.TypedValue(given.type().declaredAs(null), slice)));
+                  targets, new TypedValue(given.type().declaredAs(null), slice)));
     }
     return each(
         IntStream.range(0, array.elements().length).iterator(),
         at ->
             sqlExecutor.assignSpread(
-                targets,
-                new PlpgsqlSqlExecutor.TypedValue(array.elementType(), array.elements()[at])));
+                targets, new TypedValue(array.elementType(), array.elements()[at])));
   }
 
   private static <T> PlpgsqlLoopIterator each(Iterator<T> values, Consumer<T> round) {

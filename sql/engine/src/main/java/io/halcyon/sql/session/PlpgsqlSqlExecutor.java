@@ -21,9 +21,9 @@ import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.parser.Scripts;
 import io.halcyon.sql.plpgsql.Step;
-import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// as constants. Owned by the session's thread.
 final class PlpgsqlSqlExecutor {
   private final PlpgsqlEnvironment environment;
-  private final SqlSession session;
+  private final RoutineHost session;
   private final Variables variables;
   private final Map<String, List<Statement>> parsed;
 
@@ -51,9 +51,6 @@ final class PlpgsqlSqlExecutor {
     this.variables = variables;
     this.parsed = parsed;
   }
-
-  /// A value with its type.
-  record TypedValue(SqlType type, @Nullable Object value) {}
 
   /// The result of a statement.
   ///
@@ -176,12 +173,7 @@ final class PlpgsqlSqlExecutor {
     return openQuery(source).rows();
   }
 
-  /// Open rows that may outlast the variables whose values their query captured.
-  ///
-  /// @param bytes the size of those values, plus the query's text if it is dynamic
-  record OpenQuery(Rows rows, long bytes) {}
-
-  OpenQuery openQuery(Step.Source source) {
+  RoutineCursors.OpenQuery openQuery(Step.Source source) {
     String dynamicSql = source.dynamic() ? sql(source) : null;
     Statement query =
         singleStatement(
@@ -199,7 +191,7 @@ final class PlpgsqlSqlExecutor {
     long before = variables.boundBytes();
     Rows rows = open(query, using, dynamicSql == null);
     long given = using.stream().mapToLong(each -> SizeEstimator.ofValue(each.value())).sum();
-    return new OpenQuery(
+    return new RoutineCursors.OpenQuery(
         rows,
         given
             + (dynamicSql == null
@@ -210,7 +202,7 @@ final class PlpgsqlSqlExecutor {
   private boolean returnsRows(Statement statement) {
     return switch (statement) {
       case Query _, MaintenanceStatement.Explain _ -> true;
-      case SessionStatement.Execute execute -> returnsRows(session.named().statementOf(execute));
+      case SessionStatement.Execute execute -> returnsRows(session.statementOf(execute));
       case DataStatement.Insert insert -> !insert.returning().isEmpty();
       case DataStatement.Update update -> !update.returning().isEmpty();
       case DataStatement.Delete delete -> !delete.returning().isEmpty();
@@ -232,8 +224,7 @@ final class PlpgsqlSqlExecutor {
         || statement instanceof SessionStatement.Reset
         || statement instanceof SessionStatement.SetConstraints
         || statement instanceof SessionStatement.Notify) {
-      new SessionStatements(session, environment.client())
-          .runInRoutine((SessionStatement) statement);
+      session.runUtility((SessionStatement) statement, environment.client());
       return Result.NONE;
     }
     if (statement instanceof RoutineStatement.CallProcedure call) {
@@ -263,45 +254,17 @@ final class PlpgsqlSqlExecutor {
   }
 
   Rows open(Statement statement, List<TypedValue> using, boolean withVariables) {
-    if (NamedStatements.executes(statement)) {
-      AutocommitRetryLoop.Invocation invocation = session.named().invocationOf(statement);
-      return session
-          .engine()
-          .execute(invocation.prepared(), invocation.parameters(), session.context());
-    }
-    if (UtilityStatements.isUtility(statement)) {
-      throw SqlError.unsupported("this statement in DO or a function");
+    if (session.isUtility(statement)) {
+      return session.openUtility(statement);
     }
     // A definition that the catalog stores as text must not depend on variables.
     boolean stored = statement instanceof TableStatement.CreateTableAs as && as.materializedView();
     SessionContext context =
         session.context(stored ? null : withVariables ? variables : variables.onlyTables());
-    Prepared prepared = prepare(session.engine(), statement, using, context);
+    Prepared prepared = session.engine().prepareFor(statement, using, context);
     return session
         .engine()
         .execute(prepared, using.stream().map(TypedValue::value).toArray(), context);
-  }
-
-  /// @throws SqlError 42P02 if the statement has more parameters than are given
-  static Prepared prepare(
-      EngineSession engine, Statement statement, List<TypedValue> using, SessionContext context) {
-    Prepared prepared =
-        engine.prepare(statement, using.stream().map(TypedValue::type).toList(), context);
-    if (prepared.parameters().size() > using.size()) {
-      throw new SqlError(
-          SqlState.UNDEFINED_PARAMETER, "there is no parameter $" + (using.size() + 1));
-    }
-    List<SqlType> given = Lists.map(using, TypedValue::type);
-    List<SqlType> held = new ArrayList<>(given);
-    for (int i = 0; i < prepared.parameters().size(); i++) {
-      held.set(i, asHeld(given.get(i), prepared.parameters().get(i)));
-    }
-    return held.equals(given) ? prepared : engine.prepare(statement, held, context);
-  }
-
-  /// A row that was created before its type was altered has its fields in their old positions.
-  private static SqlType asHeld(SqlType was, SqlType now) {
-    return was.isComposite() && !was.hasFieldsOf(now) ? Types.RECORD.withFields(was.fields()) : was;
   }
 
   private static TypedValue cell(
@@ -435,8 +398,7 @@ final class PlpgsqlSqlExecutor {
       value =
           Coercibility.possible(given.type(), plain, Cast.Context.ASSIGNMENT)
               ? cast(given, plain)
-              : ClientParameters.value(
-                  plain, TextFormats.write(given.type(), value, context), session);
+              : session.parse(plain, TextFormats.write(given.type(), value, context));
     }
     value = value == null ? null : TypeModifierCoercion.coerce(plain, modifier, value, context);
     boolean checked = type.domain() == null || given.type().declaredOid() == type.declaredOid();

@@ -10,10 +10,10 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.Batches;
-import io.halcyon.sql.session.PlpgsqlSqlExecutor.TypedValue;
-import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.statement.StatementExecutor;
+import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.value.Row;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -39,9 +39,9 @@ record ProcedureCall(
       PlpgsqlEnvironment environment,
       List<TypedValue> parameters,
       @Nullable Variables variables) {
-    EngineSession engine = environment.session().engine();
+    StatementExecutor engine = environment.session().engine();
     SessionContext context = environment.session().context(variables);
-    Prepared prepared = PlpgsqlSqlExecutor.prepare(engine, statement, parameters, context);
+    Prepared prepared = engine.prepareFor(statement, parameters, context);
     try (Rows rows =
         engine.execute(prepared, parameters.stream().map(TypedValue::value).toArray(), context)) {
       @Nullable Object[] row = Objects.requireNonNull(rows.next()).row(0);

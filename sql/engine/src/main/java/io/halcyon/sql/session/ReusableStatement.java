@@ -68,8 +68,7 @@ public final class ReusableStatement {
       session.runAsMessage(
           () -> {
             Prepared now = prepared(session.engine(), session.context());
-            return new AutocommitRetryLoop.Invocation(
-                now, parameters.apply(now.parameters()), false);
+            return new Invocation(now, parameters.apply(now.parameters()), false);
           },
           client);
       return;

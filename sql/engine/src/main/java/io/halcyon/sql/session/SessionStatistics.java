@@ -10,6 +10,7 @@ import io.halcyon.sql.monitor.DatabaseCounters;
 import io.halcyon.sql.monitor.FanOut;
 import io.halcyon.sql.monitor.LocalStatistics;
 import io.halcyon.sql.monitor.StatementText;
+import io.halcyon.sql.settings.Settings;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 public final class SessionStatistics {
   private static final StatementText COMMIT = StatementText.of("COMMIT");
 
-  private final SqlSession session;
+  private final Identity identity;
+  private final Settings settings;
+  private final SessionTransaction transaction;
+  private final NamedStatements named;
   private final FanOut fanOut = new FanOut();
   private @Nullable Target target;
   private @Nullable Execution current;
@@ -31,13 +35,17 @@ public final class SessionStatistics {
     ENDED
   }
 
-  SessionStatistics(SqlSession session) {
-    this.session = session;
+  SessionStatistics(
+      Identity identity, Settings settings, SessionTransaction transaction, NamedStatements named) {
+    this.identity = identity;
+    this.settings = settings;
+    this.transaction = transaction;
+    this.named = named;
   }
 
   /// Starts counting. The router's own sessions are not counted.
   public void countIn(LocalStatistics router) {
-    DatabaseCounters database = router.database(session.identity().databaseId());
+    DatabaseCounters database = router.database(identity.databaseId());
     if (database != null) {
       target = new Target(router, database.own());
       accountedNanos = router.clock().monotonicNanos();
@@ -54,7 +62,7 @@ public final class SessionStatistics {
   public Execution begin(Statement statement, @Nullable StatementText text) {
     return new Execution(
         switch (statement) {
-          case SessionStatement.Execute execute -> session.named().textOf(execute);
+          case SessionStatement.Execute execute -> named.textOf(execute);
           case SessionStatement.Prepare _ -> null;
           default -> text;
         });
@@ -93,7 +101,7 @@ public final class SessionStatistics {
 
   void sessionEnded() {
     accountIdleTime();
-    if (session.state() != SqlSession.State.IDLE) {
+    if (transaction.state() != SessionState.IDLE) {
       transactionEnded(false);
     }
     target = null;
@@ -108,7 +116,7 @@ public final class SessionStatistics {
   private void accountIdleTime() {
     var _ =
         account(
-            session.state() == SqlSession.State.IDLE
+            transaction.state() == SessionState.IDLE
                 ? Counter.IDLE_MICROS
                 : Counter.IDLE_IN_TRANSACTION_MICROS);
   }
@@ -128,7 +136,7 @@ public final class SessionStatistics {
   /// is not recorded, so the text of a misquoted password is never stored.
   public final class Execution {
     private final @Nullable StatementText text;
-    private final String user = session.settings().parsed().securityContext().user();
+    private final String user = settings.parsed().securityContext().user();
     private Stage stage = Stage.PAUSED;
     private long nanos;
     private long rows;
@@ -184,7 +192,7 @@ public final class SessionStatistics {
         return;
       }
       stage = Stage.ENDED;
-      Counters counters = target.router.statement(user, session.identity().databaseId(), text);
+      Counters counters = target.router.statement(user, identity.databaseId(), text);
       counters.add(Counter.NANOS, nanos);
       counters.add(Counter.NANOS_MIN, nanos);
       counters.add(Counter.NANOS_MAX, nanos);

@@ -1,12 +1,10 @@
 package io.halcyon.sql.session;
 
-import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TransactionStatement;
-import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.context.Client;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.Sessions;
@@ -22,63 +20,35 @@ import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.Rows;
-import io.halcyon.sql.statement.StackDepth;
-import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// The SQL session of one connection. Runs statements one after another, with PostgreSQL's
-/// transaction semantics.
-///
-/// | state | statement | next state |
-/// |---|---|---|
-/// | idle | any but transaction control | *implicit* transaction, until the message ends |
-/// | idle, implicit | `BEGIN` | *explicit* transaction, until `COMMIT` or `ROLLBACK` |
-/// | implicit | fails | rolled back: idle |
-/// | explicit | fails | *failed*: only `ROLLBACK` (to a savepoint) and `COMMIT` are accepted |
+/// transaction semantics (see {@link SessionState}).
 ///
 /// An autocommit statement is retried after a serialization failure or deadlock, as long as none of
 /// its results have been sent. Owned by the connection's thread, except {@link #cancel}.
 public final class SqlSession implements AutoCloseable {
-  /// The transaction state of a session.
-  public enum State {
-    IDLE,
-    IMPLICIT,
-    EXPLICIT,
-    FAILED
-  }
 
   private static final String NO_PARAMETER = "there is no parameter $1";
 
   private final EngineSession engine;
   private final Settings settings;
   private final Identity identity;
-  private final RandomGenerator random = Randomness.unseeded();
-  private final LongSupplier nowMicros;
   private final Timeouts timeouts;
-  private final Sessions sessions;
-  private final AutocommitRetryLoop retryLoop;
+  private final RequestCancellation cancellation;
+  private final SessionTransaction transaction;
+  private final SessionExecutor executor;
   private final NamedStatements named;
   private final CursorStatements cursors;
-  private final RequestCancellation cancellation;
-  private final Notices notices = new Notices();
-  private final SessionStatistics statistics = new SessionStatistics(this);
-  private State state = State.IDLE;
-
-  final StackDepth stackDepth = new StackDepth();
-
-  /// The innermost function or procedure whose body is being run.
-  @Nullable FunctionDescriptor runningFunction;
-
-  final CallStack callStack = new CallStack();
-
-  private long transactionMicros;
-  private long statementMicros;
+  private final Notices notices;
+  private final SessionStatistics statistics;
+  private final SessionStatements sessionStatements;
+  private final AutocommitRetryLoop retryLoop;
 
   /// @param nowMicros the time, in microseconds since 2000-01-01 UTC
   /// @throws SqlError 53200 if there is no memory for the settings
@@ -90,17 +60,43 @@ public final class SqlSession implements AutoCloseable {
       Timeouts timeouts,
       Sessions sessions,
       PreparedMemory memory) {
-    settings.memory().reserveFrom(memory);
     this.engine = engine;
     this.settings = settings;
     this.identity = identity;
-    this.nowMicros = nowMicros;
     this.timeouts = timeouts;
-    this.sessions = sessions;
-    this.retryLoop = new AutocommitRetryLoop(this, timeouts);
-    this.named = new NamedStatements(this, memory);
-    this.cursors = new CursorStatements(this, memory);
     this.cancellation = new RequestCancellation(engine, timeouts);
+    RoutineSession routines =
+        new RoutineSession(
+            engine,
+            engine,
+            () -> engine,
+            settings,
+            identity,
+            nowMicros,
+            this::startStatementTimeout,
+            sessions,
+            memory,
+            committed -> statistics().transactionEnded(committed));
+    this.transaction = routines.transaction();
+    this.executor = routines.executor();
+    this.named = routines.named();
+    this.cursors = routines.cursors();
+    this.notices = routines.notices();
+    this.statistics = new SessionStatistics(identity, settings, transaction, named);
+    this.sessionStatements =
+        new SessionStatements(
+            engine,
+            settings,
+            transaction,
+            executor,
+            routines.transactional(),
+            named,
+            cursors,
+            notices,
+            statistics);
+    this.retryLoop =
+        new AutocommitRetryLoop(
+            engine, transaction, executor, routines, notices, statistics, timeouts);
   }
 
   public Identity identity() {
@@ -111,8 +107,8 @@ public final class SqlSession implements AutoCloseable {
     return statistics;
   }
 
-  public State state() {
-    return state;
+  public SessionState state() {
+    return transaction.state();
   }
 
   public Settings settings() {
@@ -152,7 +148,7 @@ public final class SqlSession implements AutoCloseable {
 
   /// Enforces `idle_in_transaction_session_timeout` until the result is closed.
   public Timeouts.Watch startIdleTimeout(Runnable onTimeout) {
-    boolean inTransaction = state == State.EXPLICIT || state == State.FAILED;
+    boolean inTransaction = state().isInTransactionBlock();
     return timeouts.watch(
         inTransaction ? Long.parseLong(settings.get("idle_in_transaction_session_timeout")) : 0,
         onTimeout);
@@ -168,28 +164,12 @@ public final class SqlSession implements AutoCloseable {
 
   /// Returns the context of the current statement.
   public SessionContext context() {
-    return context(null);
-  }
-
-  /// Returns the context of a statement inside a `DO` or a function.
-  SessionContext context(@Nullable Variables variables) {
-    ParsedSettings parsed = parsed();
-    return new SessionContext(
-        parsed.zone(),
-        transactionMicros,
-        statementMicros,
-        parsed.dateOrder(),
-        parsed.extraFloatDigits(),
-        parsed.securityContext().user(),
-        identity.database(),
-        parsed.searchPath(),
-        random,
-        new SqlSessionServices(this, sessions, notices, variables));
+    return executor.context();
   }
 
   /// Returns when the last statement arrived, in microseconds since 2000-01-01 UTC.
   public long statementMicros() {
-    return statementMicros;
+    return transaction.statementMicros();
   }
 
   private ParsedSettings parsed() {
@@ -230,46 +210,23 @@ public final class SqlSession implements AutoCloseable {
 
   /// Commits the implicit transaction, if one is in progress.
   public void commitImplicit() {
-    if (state == State.IMPLICIT) {
-      try {
-        commit();
-      } catch (SqlError e) {
-        onStatementFailed();
-        throw e;
-      }
-    }
+    transaction.commitImplicit();
   }
 
   /// Sends the client the notices of the statement that has just succeeded.
   public void sendNotices(Client client) {
-    notices.sendTo(client, settings);
+    notices.sendTo(client);
   }
 
   /// Handles a failed statement: rolls back an implicit transaction, or marks an explicit one as
   /// failed.
   public void onStatementFailed() {
-    notices.clear();
-    switch (state) {
-      case IMPLICIT -> {
-        engine.rollback();
-        onTransactionEnd(false);
-      }
-      case EXPLICIT -> {
-        state = State.FAILED;
-        engine.abort();
-      }
-      case IDLE, FAILED -> {
-        // Nothing changes.
-      }
-    }
+    transaction.onStatementFailed();
   }
 
   /// Records the statement's start time, which is also the transaction's if none is in progress.
   public void beginStatement() {
-    statementMicros = nowMicros.getAsLong();
-    if (state == State.IDLE) {
-      transactionMicros = statementMicros;
-    }
+    transaction.beginStatement();
   }
 
   void run(Statement statement, Client client, boolean onlyStatement, boolean last) {
@@ -280,25 +237,26 @@ public final class SqlSession implements AutoCloseable {
 
   private void dispatch(Statement statement, Client client, boolean onlyStatement, boolean last) {
     switch (statement) {
-      case TransactionStatement control -> new TransactionStatements(this, client).run(control);
+      case TransactionStatement control ->
+          new TransactionStatements(transaction, executor, settings, notices, client).run(control);
       case Statement _ when NamedStatements.executes(statement) -> {
         requireNotAborted();
         retryLoop.execute(
             () -> named.invocationOf(statement),
             client,
-            onlyStatement && state == State.IDLE,
+            onlyStatement && state() == SessionState.IDLE,
             last);
       }
       case SessionStatement ofSession -> {
         requireNotAborted();
-        new SessionStatements(this, client).run(ofSession, onlyStatement);
+        sessionStatements.run(ofSession, client, onlyStatement);
       }
       case RoutineStatement routine when UtilityStatements.isUtility(routine) ->
           run(routine, List.of(), client, onlyStatement, last);
       case DataStatement.Copy copy -> {
         requireNotAborted();
-        beginImplicit();
-        String tag = new CopyRunner(this, client).run(copy);
+        transaction.beginImplicit();
+        String tag = new CopyRunner(engine, executor, settings, client).run(copy);
         if (last) {
           commitImplicit();
         }
@@ -307,7 +265,10 @@ public final class SqlSession implements AutoCloseable {
       default -> {
         requireNotAborted();
         retryLoop.execute(
-            () -> withoutParameters(statement), client, onlyStatement && state == State.IDLE, last);
+            () -> withoutParameters(statement),
+            client,
+            onlyStatement && state() == SessionState.IDLE,
+            last);
       }
     }
   }
@@ -315,49 +276,33 @@ public final class SqlSession implements AutoCloseable {
   /// Runs a `DO` or a `CALL`.
   void run(
       RoutineStatement routine,
-      List<PlpgsqlSqlExecutor.TypedValue> parameters,
+      List<TypedValue> parameters,
       Client client,
       boolean onlyStatement,
       boolean last) {
     requireNotAborted();
     retryLoop.executeRoutine(
-        routine, parameters, client, onlyStatement && state == State.IDLE, last);
+        routine, parameters, client, onlyStatement && state() == SessionState.IDLE, last);
   }
 
   /// Runs one statement as a complete message. No implicit transaction is in progress afterwards.
-  void runAsMessage(Supplier<AutocommitRetryLoop.Invocation> statement, Client client) {
+  void runAsMessage(Supplier<Invocation> statement, Client client) {
     beginStatement();
     try (var _ = startStatementTimeout()) {
       requireNotAborted();
-      retryLoop.execute(statement, client, state == State.IDLE, true);
+      retryLoop.execute(statement, client, state() == SessionState.IDLE, true);
     } catch (SqlError e) {
       onStatementFailed();
       throw e;
     }
   }
 
-  private AutocommitRetryLoop.Invocation withoutParameters(Statement statement) {
-    Prepared prepared = engine.prepare(statement, List.of(), context());
+  private Invocation withoutParameters(Statement statement) {
+    Prepared prepared = executor.prepare(statement, List.of());
     if (!prepared.parameters().isEmpty()) {
       throw new SqlError(SqlState.UNDEFINED_PARAMETER, NO_PARAMETER);
     }
-    return new AutocommitRetryLoop.Invocation(prepared, new @Nullable Object[0], false);
-  }
-
-  /// Opens the rows of a statement in the current transaction.
-  Rows open(AutocommitRetryLoop.Invocation statement) {
-    Prepared prepared = statement.prepared();
-    AsOfSystemTime.applyTo(this, prepared);
-    Rows rows = engine.execute(prepared, statement.parameters(), context());
-    return statement.described() ? prepared.asDescribed(rows) : rows;
-  }
-
-  /// Rolls back an autocommit statement after a serialization failure or deadlock, so that it can
-  /// be retried.
-  void prepareRetry() {
-    onStatementFailed();
-    engine.markRetry();
-    transactionMicros = nowMicros.getAsLong();
+    return new Invocation(prepared, new @Nullable Object[0], false);
   }
 
   /// Prepares a statement of the extended protocol; null for those that the session itself runs.
@@ -368,7 +313,7 @@ public final class SqlSession implements AutoCloseable {
       return null;
     }
     try (var _ = startStatementTimeout()) {
-      return engine.prepare(statement, declared, context());
+      return executor.prepare(statement, declared);
     }
   }
 
@@ -386,15 +331,7 @@ public final class SqlSession implements AutoCloseable {
 
   /// Returns the object through which a protocol describes and runs utility statements.
   public UtilityStatements utilityStatements() {
-    return new UtilityStatements(this);
-  }
-
-  /// Looks up names or privileges, as {@link EngineSession#lookUp} does.
-  <T> T lookUp(Function<SessionContext, T> lookup) {
-    requireNotAborted();
-    try (var _ = startStatementTimeout()) {
-      return engine.lookUp(context(), lookup);
-    }
+    return new UtilityStatements(this, executor, cursors, sessionStatements);
   }
 
   /// Opens the rows of a prepared statement for the extended protocol.
@@ -403,8 +340,8 @@ public final class SqlSession implements AutoCloseable {
   public Rows open(Prepared prepared, @Nullable Object[] parameters, boolean described) {
     beginStatement();
     requireNotAborted();
-    beginImplicit();
-    return open(new AutocommitRetryLoop.Invocation(prepared, parameters, described));
+    transaction.beginImplicit();
+    return executor.open(new Invocation(prepared, parameters, described));
   }
 
   /// See {@link EngineSession#executeEach}.
@@ -417,129 +354,19 @@ public final class SqlSession implements AutoCloseable {
   /// returns or throws, no implicit transaction is in progress.
   public void runAutocommit(
       Prepared prepared, @Nullable Object[] parameters, boolean described, Client client) {
-    runAsMessage(() -> new AutocommitRetryLoop.Invocation(prepared, parameters, described), client);
-  }
-
-  void beginImplicit() {
-    if (state == State.IDLE) {
-      begin(defaultMode(), true);
-    }
-  }
-
-  /// Begins the next transaction after a `COMMIT` or `ROLLBACK` inside a procedure or `DO`.
-  void beginNext(TransactionMode wanted) {
-    transactionMicros = nowMicros.getAsLong();
-    begin(wanted, true);
-  }
-
-  void begin(TransactionMode wanted, boolean implicit) {
-    // The transaction before it may have ended in the same message.
-    transactionMicros = Math.max(transactionMicros, statementMicros);
-    engine.begin(wanted, implicit);
-    settings.begin(wanted, this::changeAtEngine);
-    state = implicit ? State.IMPLICIT : State.EXPLICIT;
-  }
-
-  // Creates a savepoint. Here and in the next two methods the engine is called first, because it
-  // rejects an unknown name.
-  void savepoint(String name) {
-    settings.reserveSavepoint();
-    engine.savepoint(name);
-    settings.savepoint(name);
-  }
-
-  void rollbackTo(String name) {
-    engine.rollbackTo(name);
-    settings.rollbackTo(name);
-    engine.begin(mode(), false);
-    cursors.forgetClosed();
-  }
-
-  void release(String name) {
-    engine.release(name);
-    boolean readOnly = mode().readOnly();
-    settings.release(name);
-    if (readOnly != mode().readOnly()) {
-      engine.begin(mode(), state == State.IMPLICIT);
-    }
-  }
-
-  void commit() {
-    boolean committed = false;
-    // Unlike in PostgreSQL, the commit writes rows and waits for other transactions, so it is
-    // timed.
-    try (var _ = startStatementTimeout()) {
-      engine.commit(this::context);
-      committed = true;
-    } finally {
-      onTransactionEnd(committed);
-    }
-  }
-
-  private void onTransactionEnd(boolean committed) {
-    statistics.transactionEnded(committed);
-    cursors.forgetClosed();
-    settings.end(committed);
-    state = State.IDLE;
+    runAsMessage(() -> new Invocation(prepared, parameters, described), client);
   }
 
   /// @throws SqlError if a statement of the current explicit transaction has failed
   public void requireNotAborted() {
-    if (state == State.FAILED) {
-      throw new SqlError(
-          SqlState.IN_FAILED_SQL_TRANSACTION,
-          "current transaction is aborted, commands ignored until end of transaction block");
-    }
-  }
-
-  TransactionMode defaultMode() {
-    return parsed().mode();
-  }
-
-  TransactionMode mode() {
-    return settings.mode();
-  }
-
-  /// Changes the mode of the current transaction.
-  void changeMode(TransactionMode wanted) {
-    settings.mode(wanted);
-  }
-
-  private void changeAtEngine(TransactionMode wanted) {
-    if (mode().readOnly() && !wanted.readOnly() && engine.hasRead()) {
-      throw new SqlError(
-          SqlState.ACTIVE_SQL_TRANSACTION,
-          "transaction read-write mode must be set before any query");
-    }
-    engine.begin(wanted, state == State.IMPLICIT);
-  }
-
-  /// Turns the implicit or failed transaction into an active explicit transaction.
-  void makeExplicit() {
-    state = State.EXPLICIT;
-  }
-
-  /// Rolls back the transaction.
-  void rollback() {
-    engine.rollback();
-    onTransactionEnd(false);
+    transaction.requireNotAborted();
   }
 
   /// Restores the state in which the session was opened, for the next user of a pooled session.
   /// Unlike `DISCARD ALL`, it also undefines custom settings. No transaction may be in progress.
   public void reset() {
-    discardObjects();
+    sessionStatements.discardObjects();
     settings.restoreInitial();
-  }
-
-  /// Drops all session state except the settings. No transaction may be in progress.
-  void discardObjects() {
-    named.deallocate(null);
-    cursors.close(null);
-    engine.names().unlockAll();
-    engine.names().forgetSequenceValues();
-    engine.dropTemporary();
-    engine.notifications().unlistenAll();
   }
 
   public EngineSession engine() {
@@ -548,15 +375,15 @@ public final class SqlSession implements AutoCloseable {
 
   /// Returns whether the session has declared a cursor that may be reading pages.
   public boolean hasCursors() {
-    return state != State.IDLE && !cursors.isEmpty();
+    return state() != SessionState.IDLE && !cursors.isEmpty();
   }
 
   public NamedStatements named() {
     return named;
   }
 
-  CursorStatements cursors() {
-    return cursors;
+  SessionExecutor executor() {
+    return executor;
   }
 
   @Override

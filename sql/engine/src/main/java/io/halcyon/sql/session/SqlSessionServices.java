@@ -17,7 +17,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.pgcatalog.DeparsingServices;
 import io.halcyon.sql.settings.SettingValues;
 import io.halcyon.sql.settings.Settings;
-import io.halcyon.sql.statement.EngineSession;
+import io.halcyon.sql.statement.StatementExecutor;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// The services that the SQL session, as opposed to the engine, provides to the functions of one
 /// statement. Owned by the session's thread.
 final class SqlSessionServices implements DeparsingServices {
-  private final SqlSession session;
-  private final EngineSession engine;
+  private final RoutineSession session;
+  private final StatementExecutor engine;
   private final Settings settings;
   private final Identity identity;
   private final SecurityContext securityContext;
@@ -44,14 +44,20 @@ final class SqlSessionServices implements DeparsingServices {
   private SecurityContext calling;
 
   SqlSessionServices(
-      SqlSession session, Sessions sessions, Notices notices, @Nullable Variables variables) {
-    this.variables = variables;
+      RoutineSession session,
+      StatementExecutor engine,
+      Settings settings,
+      Identity identity,
+      Sessions sessions,
+      Notices notices,
+      @Nullable Variables variables) {
     this.session = session;
-    this.notices = notices;
+    this.engine = engine;
+    this.settings = settings;
+    this.identity = identity;
     this.sessions = sessions;
-    this.engine = session.engine();
-    this.settings = session.settings();
-    this.identity = session.identity();
+    this.notices = notices;
+    this.variables = variables;
     this.securityContext = settings.parsed().securityContext();
     this.calling = securityContext;
   }
@@ -63,7 +69,7 @@ final class SqlSessionServices implements DeparsingServices {
 
   @Override
   public @Nullable FunctionDescriptor runningFunction() {
-    return session.runningFunction;
+    return session.callStack().runningFunction();
   }
 
   @Override
@@ -82,7 +88,10 @@ final class SqlSessionServices implements DeparsingServices {
     Supplier<@Nullable Object> body =
         () ->
             FunctionRunner.run(
-                PlpgsqlEnvironment.of(session, notices), routine, arguments, triggerContext);
+                PlpgsqlEnvironment.ofFunction(session, notices::add),
+                routine,
+                arguments,
+                triggerContext);
     String role = triggerContext == null ? null : triggerContext.role();
     SecurityContext wanted = role == null ? calling : definer(role);
     // A cursor's statement may resume inside a later statement that has other privileges.

@@ -7,18 +7,29 @@ import io.halcyon.sql.context.Client;
 import io.halcyon.sql.context.SnapshotName;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.session.SqlSession.State;
+import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.settings.TransactionModes;
 import io.halcyon.sql.storage.TransactionMode;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the transaction control statements.
 final class TransactionStatements {
-  private final SqlSession session;
+  private final SessionTransaction transaction;
+  private final SessionExecutor executor;
+  private final Settings settings;
+  private final Notices notices;
   private final Client client;
 
-  TransactionStatements(SqlSession session, Client client) {
-    this.session = session;
+  TransactionStatements(
+      SessionTransaction transaction,
+      SessionExecutor executor,
+      Settings settings,
+      Notices notices,
+      Client client) {
+    this.transaction = transaction;
+    this.executor = executor;
+    this.settings = settings;
+    this.notices = notices;
     this.client = client;
   }
 
@@ -29,20 +40,19 @@ final class TransactionStatements {
       case TransactionStatement.Rollback(_, boolean chain) -> end(false, chain);
       case TransactionStatement.Savepoint(_, String name) -> {
         requireExplicitTransaction("SAVEPOINT");
-        session.requireNotAborted();
-        session.savepoint(name);
+        transaction.requireNotAborted();
+        transaction.savepoint(name);
         client.done("SAVEPOINT");
       }
       case TransactionStatement.Release(_, String name) -> {
         requireExplicitTransaction("RELEASE SAVEPOINT");
-        session.requireNotAborted();
-        session.release(name);
+        transaction.requireNotAborted();
+        transaction.release(name);
         client.done("RELEASE");
       }
       case TransactionStatement.RollbackTo(_, String name) -> {
         requireExplicitTransaction("ROLLBACK TO SAVEPOINT");
-        session.rollbackTo(name);
-        session.makeExplicit();
+        transaction.recoverAt(name);
         client.done("ROLLBACK");
       }
       case TransactionStatement.SetModes set -> setModes(set);
@@ -52,39 +62,37 @@ final class TransactionStatements {
   }
 
   private void requireExplicitTransaction(String command) {
-    if (session.state() != State.EXPLICIT && session.state() != State.FAILED) {
+    if (!transaction.state().isInTransactionBlock()) {
       throw new SqlError(
           SqlState.NO_ACTIVE_SQL_TRANSACTION, command + " can only be used in transaction blocks");
     }
   }
 
   private void begin(TransactionStatement.Begin begin) {
-    switch (session.state()) {
+    switch (transaction.state()) {
       case IDLE -> {
-        session.begin(TransactionModes.with(session.defaultMode(), begin.modes()), false);
+        transaction.begin(TransactionModes.with(transaction.defaultMode(), begin.modes()), false);
         applyAsOf(begin.asOf());
       }
       case IMPLICIT -> {
         // The earlier statements of this message become part of the explicit transaction.
-        session.makeExplicit();
-        session.changeMode(TransactionModes.with(session.mode(), begin.modes()));
+        transaction.makeExplicit();
+        transaction.changeMode(TransactionModes.with(transaction.mode(), begin.modes()));
         applyAsOf(begin.asOf());
       }
       case EXPLICIT ->
-          session
-              .settings()
-              .warn(
-                  client,
-                  SqlState.ACTIVE_SQL_TRANSACTION,
-                  "there is already a transaction in progress");
-      case FAILED -> session.requireNotAborted();
+          settings.warn(
+              client,
+              SqlState.ACTIVE_SQL_TRANSACTION,
+              "there is already a transaction in progress");
+      case FAILED -> transaction.requireNotAborted();
     }
     client.done("BEGIN");
   }
 
   private void applyAsOf(@Nullable Expression time) {
     if (time != null) {
-      session.changeMode(session.mode().asOf(AsOfSystemTime.timestamp(session, time)));
+      transaction.changeMode(transaction.mode().asOf(AsOfSystemTime.timestamp(executor, time)));
     }
   }
 
@@ -92,70 +100,64 @@ final class TransactionStatements {
     if (chain) {
       requireExplicitTransaction((wantsCommit ? "COMMIT" : "ROLLBACK") + " AND CHAIN");
     }
-    TransactionMode was = session.mode();
-    String tag = wantsCommit && session.state() != State.FAILED ? "COMMIT" : "ROLLBACK";
-    switch (session.state()) {
+    TransactionMode was = transaction.mode();
+    String tag = wantsCommit && transaction.state() != SessionState.FAILED ? "COMMIT" : "ROLLBACK";
+    switch (transaction.state()) {
       case IDLE ->
-          session
-              .settings()
-              .warn(
-                  client,
-                  SqlState.NO_ACTIVE_SQL_TRANSACTION,
-                  "there is no transaction in progress");
+          settings.warn(
+              client, SqlState.NO_ACTIVE_SQL_TRANSACTION, "there is no transaction in progress");
       case IMPLICIT, EXPLICIT -> {
         if (wantsCommit) {
-          session.commit();
-          session.sendNotices(client);
+          transaction.commit();
+          notices.sendTo(client);
         } else {
-          session.rollback();
+          transaction.rollback();
         }
       }
       case FAILED -> {
-        session.rollback();
+        transaction.rollback();
       }
     }
     if (chain) {
-      session.begin(was, false);
+      transaction.begin(was, false);
     }
     client.done(tag);
   }
 
   private void setModes(TransactionStatement.SetModes set) {
-    session.requireNotAborted();
+    transaction.requireNotAborted();
     if (set.session()) {
-      TransactionModes.setSessionDefaults(session.settings(), set.modes());
+      TransactionModes.setSessionDefaults(settings, set.modes());
     } else {
       beginToSet();
-      session.changeMode(TransactionModes.with(session.mode(), set.modes()));
+      transaction.changeMode(TransactionModes.with(transaction.mode(), set.modes()));
     }
     client.done("SET");
   }
 
   private void beginToSet() {
-    if (session.state() != State.EXPLICIT) {
-      session
-          .settings()
-          .warn(
-              client,
-              SqlState.NO_ACTIVE_SQL_TRANSACTION,
-              "SET TRANSACTION can only be used in transaction blocks");
+    if (transaction.state() != SessionState.EXPLICIT) {
+      settings.warn(
+          client,
+          SqlState.NO_ACTIVE_SQL_TRANSACTION,
+          "SET TRANSACTION can only be used in transaction blocks");
     }
     // Outside an explicit transaction, the mode applies to the rest of the message.
-    session.beginImplicit();
+    transaction.beginImplicit();
   }
 
   private void setSnapshot(TransactionStatement.SetSnapshot set) {
-    session.requireNotAborted();
+    transaction.requireNotAborted();
     if (set.scope() == SessionStatement.Scope.LOCAL) {
       throw SqlError.unsupported("SET LOCAL TRANSACTION SNAPSHOT", set.at());
     }
     beginToSet();
-    if (session.mode().isolation() == TransactionMode.Isolation.READ_COMMITTED) {
+    if (transaction.mode().isolation() == TransactionMode.Isolation.READ_COMMITTED) {
       throw new SqlError(
           SqlState.FEATURE_NOT_SUPPORTED,
           "a snapshot-importing transaction must have isolation level SERIALIZABLE or REPEATABLE READ");
     }
-    session.changeMode(session.mode().asOf(SnapshotName.parse(set.id())));
+    transaction.changeMode(transaction.mode().asOf(SnapshotName.parse(set.id())));
     client.done("SET");
   }
 }

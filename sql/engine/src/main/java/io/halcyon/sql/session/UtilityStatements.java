@@ -7,8 +7,8 @@ import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TransactionStatement;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.context.Client;
-import io.halcyon.sql.session.PlpgsqlSqlExecutor.TypedValue;
 import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import java.util.Objects;
@@ -20,9 +20,19 @@ import org.jspecify.annotations.Nullable;
 /// a protocol that describes statements before it runs them. Owned by the session's thread.
 public final class UtilityStatements {
   private final SqlSession session;
+  private final SessionExecutor executor;
+  private final CursorStatements cursors;
+  private final SessionStatements sessionStatements;
 
-  UtilityStatements(SqlSession session) {
+  UtilityStatements(
+      SqlSession session,
+      SessionExecutor executor,
+      CursorStatements cursors,
+      SessionStatements sessionStatements) {
     this.session = session;
+    this.executor = executor;
+    this.cursors = cursors;
+    this.sessionStatements = sessionStatements;
   }
 
   /// Returns whether the session runs a statement itself.
@@ -50,7 +60,7 @@ public final class UtilityStatements {
   private Prepared prepared(RoutineStatement.CallProcedure call, List<SqlType> declared) {
     session.requireNotAborted();
     try (var _ = session.startStatementTimeout()) {
-      return session.engine().prepare(call, declared, session.context());
+      return executor.prepare(call, declared);
     }
   }
 
@@ -60,19 +70,19 @@ public final class UtilityStatements {
   public List<OutputColumn> columns(Statement statement, List<SqlType> types) {
     return statement instanceof RoutineStatement.CallProcedure call
         ? ProcedureCall.columns(prepared(call, types).procedure())
-        : new SessionStatements(session, null).columns(statement);
+        : sessionStatements.columns(statement);
   }
 
   /// Returns the columns of a cursor that was declared; null if there is none of that name.
   public @Nullable List<OutputColumn> columnsOfCursor(String name) {
-    return session.cursors().columns(name);
+    return cursors.columns(name);
   }
 
   /// Lets `FETCH` and `MOVE` go forward in the protocol's portals.
   ///
   /// @param portals returns a portal's rows by its name; null if there are none
   public void fetchAlsoFrom(Function<String, @Nullable Cursor> portals) {
-    session.cursors().fetchAlsoFrom(portals);
+    cursors.fetchAlsoFrom(portals);
   }
 
   /// Runs a utility statement.
@@ -89,7 +99,7 @@ public final class UtilityStatements {
     if (statement instanceof SessionStatement.DeclareCursor declare) {
       session.requireNotAborted();
       try (var _ = session.startStatementTimeout()) {
-        session.cursors().declare(declare, types, values, client);
+        cursors.declare(declare, types, values, client);
       }
     } else if (statement instanceof RoutineStatement routine) {
       List<TypedValue> parameters =

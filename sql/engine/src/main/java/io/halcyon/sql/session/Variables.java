@@ -10,7 +10,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.plpgsql.Step;
-import io.halcyon.sql.session.PlpgsqlSqlExecutor.TypedValue;
+import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;

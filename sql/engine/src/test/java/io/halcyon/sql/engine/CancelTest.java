@@ -11,6 +11,7 @@ import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.session.Identity;
+import io.halcyon.sql.session.SessionState;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
 import io.halcyon.sql.settings.Settings;
@@ -101,7 +102,7 @@ class CancelTest implements Timeouts {
     assertThat(ask("begin; insert into t values (1)")).isEqualTo(OK);
     whenAsked = session::cancel;
     assertThat(ask("rollback")).isEqualTo(OK);
-    assertThat(session.state()).isEqualTo(SqlSession.State.IDLE);
+    assertThat(session.state()).isEqualTo(SessionState.IDLE);
   }
 
   @Test

@@ -1,0 +1,42 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.statement.TransactionControl;
+import io.halcyon.sql.storage.TransactionMode;
+import java.util.function.Supplier;
+
+/// The transaction control of a session that reads and writes no stored data. Only the session's
+/// settings are transactional, and {@link SessionTransaction} restores those. Stateless.
+enum NoStorageTransactions implements TransactionControl {
+  INSTANCE;
+
+  @Override
+  public boolean hasRead() {
+    return false;
+  }
+
+  @Override
+  public void begin(TransactionMode mode, boolean implicit) {}
+
+  @Override
+  public void detach(Rows rows) {}
+
+  @Override
+  public void commit(Supplier<SessionContext> context) {}
+
+  @Override
+  public void rollback() {}
+
+  @Override
+  public void abort() {}
+
+  @Override
+  public void savepoint(String name) {}
+
+  @Override
+  public void rollbackTo(String name) {}
+
+  @Override
+  public void release(String name) {}
+}

@@ -1,0 +1,234 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.plpgsql.Step;
+import io.halcyon.sql.settings.Settings;
+import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.statement.TransactionControl;
+import io.halcyon.sql.storage.TransactionMode;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/// A session's transaction with PostgreSQL's semantics: its {@link SessionState}, its mode and its
+/// start time. Keeps the engine's transaction and the settings in step. Owned by the session's
+/// thread.
+final class SessionTransaction {
+  /// Is told when objects that were opened in the transaction may have ended.
+  interface Listener {
+    void onEnd(boolean committed);
+
+    void onRollbackToSavepoint();
+  }
+
+  private final TransactionControl engine;
+  private final Settings settings;
+  private final Notices notices;
+  private final Supplier<SessionContext> contexts;
+  private final Supplier<Timeouts.Watch> statementTimeout;
+  private final LongSupplier nowMicros;
+  private final Listener listener;
+  private SessionState state = SessionState.IDLE;
+  private long transactionMicros;
+  private long statementMicros;
+
+  /// @param contexts supplies the context in which deferred constraints are checked
+  /// @param nowMicros the time, in microseconds since 2000-01-01 UTC
+  SessionTransaction(
+      TransactionControl engine,
+      Settings settings,
+      Notices notices,
+      Supplier<SessionContext> contexts,
+      Supplier<Timeouts.Watch> statementTimeout,
+      LongSupplier nowMicros,
+      Listener listener) {
+    this.engine = engine;
+    this.settings = settings;
+    this.notices = notices;
+    this.contexts = contexts;
+    this.statementTimeout = statementTimeout;
+    this.nowMicros = nowMicros;
+    this.listener = listener;
+  }
+
+  SessionState state() {
+    return state;
+  }
+
+  /// Returns when the transaction began, in microseconds since 2000-01-01 UTC.
+  long transactionMicros() {
+    return transactionMicros;
+  }
+
+  /// Returns when the last statement arrived, in microseconds since 2000-01-01 UTC.
+  long statementMicros() {
+    return statementMicros;
+  }
+
+  /// Records the statement's start time, which is also the transaction's if none is in progress.
+  void beginStatement() {
+    statementMicros = nowMicros.getAsLong();
+    if (state == SessionState.IDLE) {
+      transactionMicros = statementMicros;
+    }
+  }
+
+  /// @throws SqlError if a statement of the current explicit transaction has failed
+  void requireNotAborted() {
+    if (state == SessionState.FAILED) {
+      throw new SqlError(
+          SqlState.IN_FAILED_SQL_TRANSACTION,
+          "current transaction is aborted, commands ignored until end of transaction block");
+    }
+  }
+
+  /// Commits the implicit transaction, if one is in progress.
+  void commitImplicit() {
+    if (state == SessionState.IMPLICIT) {
+      try {
+        commit();
+      } catch (SqlError e) {
+        onStatementFailed();
+        throw e;
+      }
+    }
+  }
+
+  /// Handles a failed statement: rolls back an implicit transaction, or marks an explicit one as
+  /// failed.
+  void onStatementFailed() {
+    notices.clear();
+    switch (state) {
+      case IMPLICIT -> {
+        engine.rollback();
+        onTransactionEnd(false);
+      }
+      case EXPLICIT -> {
+        state = state.fail();
+        engine.abort();
+      }
+      case IDLE, FAILED -> {
+        // Nothing changes.
+      }
+    }
+  }
+
+  void beginImplicit() {
+    if (state == SessionState.IDLE) {
+      begin(defaultMode(), true);
+    }
+  }
+
+  void begin(TransactionMode wanted, boolean implicit) {
+    SessionState next = implicit ? state.beginImplicit() : state.beginExplicit();
+    // The transaction before it may have ended in the same message.
+    transactionMicros = Math.max(transactionMicros, statementMicros);
+    engine.begin(wanted, implicit);
+    settings.begin(wanted, this::changeAtEngine);
+    state = next;
+  }
+
+  // Creates a savepoint. Here and in the next two methods the engine is called first, because it
+  // rejects an unknown name.
+  void savepoint(String name) {
+    settings.reserveSavepoint();
+    engine.savepoint(name);
+    settings.savepoint(name);
+  }
+
+  void rollbackTo(String name) {
+    engine.rollbackTo(name);
+    settings.rollbackTo(name);
+    engine.begin(mode(), false);
+    listener.onRollbackToSavepoint();
+  }
+
+  void release(String name) {
+    engine.release(name);
+    boolean readOnly = mode().readOnly();
+    settings.release(name);
+    if (readOnly != mode().readOnly()) {
+      engine.begin(mode(), state == SessionState.IMPLICIT);
+    }
+  }
+
+  void commit() {
+    boolean committed = false;
+    // Unlike in PostgreSQL, the commit writes rows and waits for other transactions, so it is
+    // timed.
+    try (var _ = statementTimeout.get()) {
+      engine.commit(contexts);
+      committed = true;
+    } finally {
+      onTransactionEnd(committed);
+    }
+  }
+
+  /// Rolls back the transaction.
+  void rollback() {
+    engine.rollback();
+    onTransactionEnd(false);
+  }
+
+  private void onTransactionEnd(boolean committed) {
+    listener.onEnd(committed);
+    settings.end(committed);
+    state = state.end();
+  }
+
+  TransactionMode defaultMode() {
+    return settings.parsed().mode();
+  }
+
+  TransactionMode mode() {
+    return settings.mode();
+  }
+
+  /// Changes the mode of the current transaction.
+  void changeMode(TransactionMode wanted) {
+    settings.mode(wanted);
+  }
+
+  private void changeAtEngine(TransactionMode wanted) {
+    if (mode().readOnly() && !wanted.readOnly() && engine.hasRead()) {
+      throw new SqlError(
+          SqlState.ACTIVE_SQL_TRANSACTION,
+          "transaction read-write mode must be set before any query");
+    }
+    engine.begin(wanted, state == SessionState.IMPLICIT);
+  }
+
+  /// Turns the implicit transaction into an explicit one.
+  void makeExplicit() {
+    state = state.beginExplicit();
+  }
+
+  /// Runs a client's `ROLLBACK TO SAVEPOINT`, after which a failed transaction is usable again.
+  void recoverAt(String savepoint) {
+    rollbackTo(savepoint);
+    state = state.rollBackToSavepoint();
+  }
+
+  /// Rolls back an autocommit statement that is about to be retried.
+  void rollBackForRetry() {
+    onStatementFailed();
+    transactionMicros = nowMicros.getAsLong();
+  }
+
+  /// Runs a `COMMIT` or `ROLLBACK` of a procedure or `DO`, and begins the next transaction.
+  ///
+  /// @param loops the rows that must outlast the transaction
+  void endInRoutine(Step.End end, List<Rows> loops) {
+    loops.forEach(engine::detach);
+    TransactionMode was = mode();
+    if (end.commit()) {
+      commit();
+    } else {
+      rollback();
+    }
+    transactionMicros = nowMicros.getAsLong();
+    begin(end.chain() ? was : defaultMode(), true);
+  }
+}

@@ -1,0 +1,27 @@
+package io.halcyon.sql.statement;
+
+import java.util.function.Supplier;
+
+/// Tells the engine how a client's statement is run and retried, so that the engine can choose the
+/// cheapest kind of transaction for it. Owned by one thread.
+public interface AutocommitControl {
+  /// Runs several statements as one unit without client interaction, such as a `DO`.
+  <T> T runAsUnit(Supplier<T> work);
+
+  /// Declares that the current transaction is an autocommit statement: it has one statement, and
+  /// commits if that succeeds.
+  void markAutocommit();
+
+  /// Hints that the transaction ends after the next executed statement. It changes no result.
+  void commitAfterNextStatement();
+
+  /// Declares that the next transaction is a retry after a serialization failure or deadlock.
+  void markRetry();
+
+  /// Records the state of the session-level advisory locks, which a rollback does not change.
+  void markAdvisoryLocks();
+
+  /// Releases the advisory locks acquired since {@link #markAdvisoryLocks}. Does nothing and
+  /// returns false if an earlier lock has been released since.
+  boolean revertAdvisoryLocks();
+}
