@@ -6,7 +6,7 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.node.liveness.NodeLatencySampler;
 import io.halcyon.node.repair.Scrubber;
-import io.halcyon.node.replica.ReplicaMetrics;
+import io.halcyon.node.replica.state.ReplicaMetrics;
 import io.halcyon.node.rpc.OperationMetrics;
 import io.halcyon.node.sharding.ShardingMetrics;
 import io.halcyon.raftstorage.engine.ShardStore;

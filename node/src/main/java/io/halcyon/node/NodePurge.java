@@ -7,7 +7,7 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.node.identity.NodeDirectory;
 import io.halcyon.node.replica.Replica;
-import io.halcyon.node.replica.ReplicaErasure;
+import io.halcyon.node.replica.maintenance.ReplicaErasure;
 import io.halcyon.proto.internal.v1.PurgeFilesResponse;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.ingest.StagedFiles;

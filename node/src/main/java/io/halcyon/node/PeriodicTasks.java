@@ -15,7 +15,7 @@ import io.halcyon.node.rebalance.ShardSplitter;
 import io.halcyon.node.rebalance.TokenMover;
 import io.halcyon.node.repair.ReplicaSteps;
 import io.halcyon.node.replica.Replica;
-import io.halcyon.node.replica.ReplicaConfig;
+import io.halcyon.node.replica.state.ReplicaConfig;
 import io.halcyon.node.rpc.LeaderCalls;
 import io.halcyon.node.sharding.AutoSharder;
 import io.halcyon.node.system.HistoryRecords;

@@ -1,8 +1,8 @@
 package io.halcyon.node;
 
 import io.halcyon.core.id.NodeId;
-import io.halcyon.node.membership.ClusterView;
-import io.halcyon.node.membership.Peers;
+import io.halcyon.node.cluster.ClusterView;
+import io.halcyon.node.cluster.Peers;
 import io.halcyon.proto.v1.NodeRecord;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.halcyon.testkit;
 
-import io.halcyon.node.membership.ClusterView;
+import io.halcyon.node.cluster.ClusterView;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.util.Collection;

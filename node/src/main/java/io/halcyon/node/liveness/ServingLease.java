@@ -2,7 +2,7 @@ package io.halcyon.node.liveness;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.node.floor.TimestampLeases;
-import io.halcyon.node.replica.Lease;
+import io.halcyon.node.replica.state.Lease;
 import io.halcyon.txn.floor.Grantors;
 import java.time.Duration;
 

@@ -3,6 +3,7 @@ package io.halcyon.node.membership;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.node.cluster.Peers;
 import io.halcyon.node.identity.NodeDirectory;
 import io.halcyon.node.identity.NodeIdentity;
 import io.halcyon.proto.internal.v1.CreateSystemReplicaRequest;

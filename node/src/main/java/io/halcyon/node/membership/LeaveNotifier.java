@@ -3,6 +3,7 @@ package io.halcyon.node.membership;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.Incarnation;
+import io.halcyon.node.cluster.SystemLeaderCalls;
 import io.halcyon.proto.internal.v1.LeaveRequest;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

@@ -1,5 +1,6 @@
 package io.halcyon.node.membership;
 
+import io.halcyon.node.cluster.ClusterView;
 import io.halcyon.proto.internal.v1.ActivateRequest;
 import io.halcyon.proto.internal.v1.ActivateResponse;
 import io.halcyon.proto.internal.v1.CreateSystemReplicaRequest;

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /// The assignment of replicas to nodes once the moves in progress have finished. Not thread-safe.
-final class Layout {
+public final class Layout {
   /// The replicas and leaders of one node.
   private static final class Assigned {
     int replicas;
@@ -99,7 +99,7 @@ final class Layout {
   }
 
   /// Returns a layout without shards, which is cheap and enough to tell which nodes are up.
-  static Layout ofNodes(ClusterState state) {
+  public static Layout ofNodes(ClusterState state) {
     return new Layout(state.toBuilder().clearShards().build(), Set.of());
   }
 
@@ -188,7 +188,7 @@ final class Layout {
   }
 
   /// Returns the nodes that may be given replicas.
-  List<Long> targets() {
+  public List<Long> targets() {
     return targets;
   }
 

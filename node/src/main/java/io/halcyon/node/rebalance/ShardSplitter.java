@@ -2,7 +2,7 @@ package io.halcyon.node.rebalance;
 
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
-import io.halcyon.node.membership.Peers;
+import io.halcyon.node.cluster.Peers;
 import io.halcyon.proto.internal.v1.MoveTokensRequest;
 import io.halcyon.proto.internal.v1.MoveTokensRequest.Step;
 import io.halcyon.proto.v1.ClusterState;

@@ -4,7 +4,7 @@ import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.id.Epoch;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
-import io.halcyon.node.replica.RingCodec;
+import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.RingChange;
 import io.halcyon.proto.v1.RingRecord;

@@ -2,6 +2,8 @@ package io.halcyon.node.replica;
 
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.node.floor.FloorKeeper;
+import io.halcyon.node.replica.state.Lease;
+import io.halcyon.node.replica.txn.LockMemoryLimiter;
 
 /// The services that all replicas of a node share: the clock, the floor, the serving lease, and the
 /// memory limit for locks. {@link Replica} passes each to the parts that use it.

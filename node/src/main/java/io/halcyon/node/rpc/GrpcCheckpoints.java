@@ -7,7 +7,7 @@ import io.halcyon.core.file.DurableFiles;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
-import io.halcyon.node.membership.ClusterView;
+import io.halcyon.node.cluster.ClusterView;
 import io.halcyon.node.placement.CheckpointThrottle;
 import io.halcyon.proto.internal.v1.CheckpointChunk;
 import io.halcyon.proto.internal.v1.FetchCheckpointRequest;

@@ -6,7 +6,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.GuardedClock;
-import io.halcyon.node.membership.Peers;
+import io.halcyon.node.cluster.Peers;
 import io.halcyon.proto.internal.v1.ActivateRequest;
 import io.halcyon.proto.internal.v1.ActivateResponse;
 import io.halcyon.proto.internal.v1.CheckpointChunk;

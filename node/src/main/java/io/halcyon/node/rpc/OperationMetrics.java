@@ -3,7 +3,7 @@ package io.halcyon.node.rpc;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.wire.OpKind;
-import io.halcyon.node.replica.Reply;
+import io.halcyon.node.replica.command.Reply;
 import io.halcyon.rpc.Responder;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -7,7 +7,7 @@ import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaSet;
-import io.halcyon.node.replica.Reply;
+import io.halcyon.node.replica.command.Reply;
 import io.halcyon.rpc.FrameHandler;
 import io.halcyon.rpc.Responder;
 import io.halcyon.rpc.trace.Tracing;

@@ -2,7 +2,7 @@ package io.halcyon.node.rpc;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.wire.OpRequest;
-import io.halcyon.node.replica.Reply;
+import io.halcyon.node.replica.command.Reply;
 import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.rpc.trace.Tracing;
 

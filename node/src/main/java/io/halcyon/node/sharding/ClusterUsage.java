@@ -3,7 +3,7 @@ package io.halcyon.node.sharding;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.node.replica.RingCodec;
+import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.KeyLoad;

@@ -2,8 +2,8 @@ package io.halcyon.node.stop;
 
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.NodeId;
-import io.halcyon.node.membership.ClusterView;
-import io.halcyon.node.membership.Peers;
+import io.halcyon.node.cluster.ClusterView;
+import io.halcyon.node.cluster.Peers;
 import io.halcyon.proto.internal.v1.HelloRequest;
 import io.halcyon.proto.internal.v1.HelloResponse;
 import io.halcyon.proto.v1.NodeRecord;

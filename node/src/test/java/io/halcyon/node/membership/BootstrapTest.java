@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.node.cluster.Peers;
 import io.halcyon.node.identity.NodeDirectory;
 import io.halcyon.proto.internal.v1.HelloResponse;
 import java.io.IOException;

@@ -10,6 +10,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.core.testing.SeededTest;
 import io.halcyon.node.rebalance.RingPlans;
+import io.halcyon.node.rebalance.RuleRecords;
 import io.halcyon.proto.v1.ChangePlacementRequest;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;

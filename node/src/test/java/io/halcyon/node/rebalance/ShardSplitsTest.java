@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.TokenSet;
+import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.placement.Placement;
-import io.halcyon.node.replica.RingCodec;
 import io.halcyon.node.testing.TestShard;
 import io.halcyon.proto.v1.AddShard;
 import io.halcyon.proto.v1.ChangeRingRequest;

@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
+import io.halcyon.node.replica.command.Reply;
+import io.halcyon.node.replica.state.ReplicaConfig;
 import io.halcyon.node.testing.Answer;
 import io.halcyon.node.testing.Requests;
 import io.halcyon.node.testing.TestShard;

@@ -1,5 +1,9 @@
 package io.halcyon.node.replica;
 
+import io.halcyon.node.replica.mode.LeaderModes;
+import io.halcyon.node.replica.state.ReplicaData;
+import io.halcyon.node.replica.state.ReplicaRole;
+
 /// Gives the tests of a replica's parts access to those parts in an assembled replica.
 public final class ReplicaInternals {
   private ReplicaInternals() {}

@@ -11,7 +11,7 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.testing.BadSectors;
-import io.halcyon.node.membership.ClusterView;
+import io.halcyon.node.cluster.ClusterView;
 import io.halcyon.node.placement.CheckpointThrottle;
 import io.halcyon.node.placement.PlacementConfig;
 import io.halcyon.proto.internal.v1.CheckpointChunk;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.wire.OpBodyCodec;
-import io.halcyon.node.replica.Reply;
+import io.halcyon.node.replica.command.Reply;
 import io.halcyon.proto.internal.v1.CallResult;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

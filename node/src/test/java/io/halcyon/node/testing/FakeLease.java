@@ -1,6 +1,6 @@
 package io.halcyon.node.testing;
 
-import io.halcyon.node.replica.Lease;
+import io.halcyon.node.replica.state.Lease;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// A liveness lease under a test's control; valid at first.

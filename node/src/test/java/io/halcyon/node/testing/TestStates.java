@@ -2,7 +2,7 @@ package io.halcyon.node.testing;
 
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
-import io.halcyon.node.replica.RingCodec;
+import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.proto.v1.ClusterState;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,7 +1,7 @@
 package io.halcyon.node.testing;
 
 import io.halcyon.core.failure.Failure;
-import io.halcyon.node.replica.Reply;
+import io.halcyon.node.replica.command.Reply;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txnwire.TxnCodec;
 import org.jspecify.annotations.Nullable;

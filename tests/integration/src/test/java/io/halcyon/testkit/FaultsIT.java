@@ -9,7 +9,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.integration.Eventually;
 import io.halcyon.integration.Pages;
 import io.halcyon.node.Node;
-import io.halcyon.node.membership.ClusterView;
+import io.halcyon.node.cluster.ClusterView;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;

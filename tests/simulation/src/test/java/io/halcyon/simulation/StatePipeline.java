@@ -3,7 +3,7 @@ package io.halcyon.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.halcyon.node.membership.ClusterView;
+import io.halcyon.node.cluster.ClusterView;
 import io.halcyon.node.placement.Placer;
 import io.halcyon.node.rebalance.TokenMover;
 import io.halcyon.node.system.StateRecords;

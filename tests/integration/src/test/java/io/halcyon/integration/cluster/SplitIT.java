@@ -12,7 +12,7 @@ import io.halcyon.client.WatchSpec;
 import io.halcyon.client.Write;
 import io.halcyon.integration.Eventually;
 import io.halcyon.integration.Traffic;
-import io.halcyon.node.replica.RingCodec;
+import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.CompareReplicasRequest;

@@ -1,0 +1,40 @@
+package io.halcyon.node.replica.read;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.node.replica.state.Ownership;
+import io.halcyon.node.replica.state.PendingKeys;
+import io.halcyon.raftstorage.engine.ShardStore;
+import io.halcyon.raftstorage.transaction.StoredShardState;
+import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.participant.Response;
+import org.jspecify.annotations.Nullable;
+
+/// A read that can be executed once its timestamp is chosen.
+interface Query {
+  /// A response and the greatest timestamp that it depends on.
+  record ReadResult(byte[] body, long timestamp) {}
+
+  /// Returns whether a write on these keys is pending.
+  boolean hasPendingWrite(PendingKeys keys);
+
+  /// Reads at `readAt`, or a little later if that is the newest state and nothing forbids it.
+  ReadResult read(ShardStore store, long readAt, @Nullable PendingKeys keys);
+
+  /// Returns why the shard must not serve this read, or null.
+  @Nullable Failure checkOwnership(Ownership ownership);
+
+  /// Returns the requested timestamp; 0 for now.
+  long readAt();
+
+  long maxStalenessMillis();
+
+  /// Returns this read as a request to the participant.
+  Request.Read toParticipantRead(long readAt);
+
+  /// Encodes the participant's rows as the response body.
+  byte[] encodeResponse(Response.Rows rows);
+
+  /// Returns whether the keys have an intent at or below `readAt`. Only the leader can then serve
+  /// the read.
+  boolean hasIntents(StoredShardState state, long readAt);
+}

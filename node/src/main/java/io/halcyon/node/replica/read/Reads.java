@@ -1,0 +1,342 @@
+package io.halcyon.node.replica.read;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.HlcClock;
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.node.floor.FloorKeeper;
+import io.halcyon.node.replica.command.Reply;
+import io.halcyon.node.replica.mode.LeaderModes;
+import io.halcyon.node.replica.read.Query.ReadResult;
+import io.halcyon.node.replica.state.EvaluationExecutors;
+import io.halcyon.node.replica.state.InFlightEntry;
+import io.halcyon.node.replica.state.LeaderState;
+import io.halcyon.node.replica.state.Lease;
+import io.halcyon.node.replica.state.Ownership;
+import io.halcyon.node.replica.state.ReplicaData;
+import io.halcyon.node.replica.state.ReplicaMetrics;
+import io.halcyon.node.replica.state.ReplicaRole;
+import io.halcyon.node.replica.txn.ParticipantCallQueue;
+import io.halcyon.node.replica.write.InternalWrites;
+import io.halcyon.raftstorage.engine.ShardStore;
+import io.halcyon.raftstorage.engine.rocks.ReadScope;
+import io.halcyon.txn.participant.WouldBlockException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Serves reads under C1, C2 and C4, normally without a log write.
+///
+/// In plain mode the leader takes these steps in order:
+///
+/// 1. It checks its lease (C4), and takes the timestamp r. That advances the clock, so later writes
+///    are above r.
+/// 2. It checks that an applied bound of this or an earlier term covers r, or else commits a no-op
+///    entry (C1).
+/// 3. It waits for in-flight writes of the keys at or below r.
+/// 4. It reads the store.
+/// 5. It waits until the floor has passed the timestamps that the response exposes (C2).
+/// 6. It responds. A read that began under the liveness lease, below cluster version 12, first
+///    checks that this lease has not lapsed (C3).
+///
+/// In participant mode it continues after step 1 with a {@link ParticipantRead}.
+///
+/// A follower checks its liveness lease, and reads at a closed timestamp that is recent enough.
+///
+/// The store is read from memory on the calling thread if possible, otherwise on the read pool.
+public final class Reads {
+  private static final Logger log = LoggerFactory.getLogger(Reads.class);
+
+  private final ReplicaRole role;
+  private final ReplicaData data;
+  private final HlcClock clock;
+  private final FloorKeeper floor;
+  private final Lease lease;
+  private final ReplicaMetrics metrics;
+  private final ParticipantCallQueue callQueue;
+  private final InternalWrites internalWrites;
+  private final LeaderModes modes;
+  private final EvaluationExecutors executors;
+  private final Semaphore diskQueue;
+
+  /// @param queuedMax the maximum number of reads that wait for the disk
+  public Reads(
+      ReplicaRole role,
+      ReplicaData data,
+      HlcClock clock,
+      FloorKeeper floor,
+      Lease lease,
+      ReplicaMetrics metrics,
+      ParticipantCallQueue callQueue,
+      InternalWrites internalWrites,
+      LeaderModes modes,
+      EvaluationExecutors executors,
+      int queuedMax) {
+    this.role = role;
+    this.data = data;
+    this.clock = clock;
+    this.floor = floor;
+    this.lease = lease;
+    this.metrics = metrics;
+    this.callQueue = callQueue;
+    this.internalWrites = internalWrites;
+    this.modes = modes;
+    this.executors = executors;
+    this.diskQueue = new Semaphore(queuedMax);
+  }
+
+  void serve(Query query, Reply reply, long deadlineNanos) {
+    new Attempt(query, reply, deadlineNanos).run();
+  }
+
+  /// One read from its arrival to its response. Each step runs once, on one thread at a time.
+  private final class Attempt implements Runnable {
+    private final Query query;
+    private final Reply reply;
+    private final long deadlineNanos;
+    private long session;
+    private long readAt;
+    private @Nullable Ownership checked;
+
+    Attempt(Query query, Reply reply, long deadlineNanos) {
+      this.query = query;
+      this.reply = reply;
+      this.deadlineNanos = deadlineNanos;
+    }
+
+    @Override
+    public void run() {
+      try {
+        LeaderState leader = role.leader();
+        Failure leaseFailure =
+            leader == null && lease.validForFollower() ? null : role.checkLease();
+        if (leaseFailure != null) {
+          reply.fail(leaseFailure);
+          return;
+        }
+        session = lease.session();
+        Ownership ownership = data.ownership();
+        checked = ownership;
+        Failure refused = query.checkOwnership(ownership);
+        if (refused != null) {
+          reply.fail(refused);
+        } else if (query.readAt() < 0) {
+          reply.fail(tooFar(query.readAt()));
+        } else if (leader != null && role.isBoundReady()) {
+          begin(leader);
+        } else {
+          readAsFollower();
+        }
+      } catch (HalcyonException e) {
+        failed(e);
+      }
+    }
+
+    private void readAsFollower() {
+      ShardStore store = data.store();
+      long closed = data.closedTimestamp();
+      long wanted = query.readAt();
+      if (wanted == 0 && query.maxStalenessMillis() > 0) {
+        long oldest = clock.physical().millis() - query.maxStalenessMillis();
+        wanted = closed >= HlcTimestamp.packMillis(oldest) ? closed : 0;
+      }
+      if (wanted == 0 || wanted > closed) {
+        reply.fail(role.notLeader());
+        return;
+      }
+      readAt = wanted;
+      fromStore(
+          () -> readClosed(store),
+          result -> {
+            metrics.followerRead();
+            if (recheckOwnership() && reply.reserve(result.body().length)) {
+              respond(result.body());
+            }
+          });
+    }
+
+    private ReadResult readClosed(ShardStore store) {
+      // Check intents first: an intent that is resolved in between has left its version.
+      if (data.mayHoldIntents() && query.hasIntents(data.shardState(), readAt)) {
+        throw new HalcyonException(role.notLeader());
+      }
+      return query.read(store, readAt, null);
+    }
+
+    private void fromStore(Supplier<ReadResult> read, Consumer<ReadResult> then) {
+      ReadResult result;
+      try {
+        result = ReadScope.cacheOnly(read);
+      } catch (WouldBlockException _) {
+        if (diskQueue.tryAcquire()) {
+          executors.reads().execute(() -> fromDisk(read, then));
+        } else {
+          reply.fail(
+              new Failure.Overloaded(
+                  "shard " + role.shard() + " has too many reads waiting for the disk",
+                  Duration.ofMillis(20)));
+        }
+        return;
+      }
+      then.accept(result);
+    }
+
+    private void fromDisk(Supplier<ReadResult> read, Consumer<ReadResult> then) {
+      try {
+        if (clock.physical().monotonicNanos() - deadlineNanos > 0) {
+          reply.fail(new Failure.DeadlineExceeded("the read timed out waiting for the disk"));
+        } else {
+          then.accept(read.get());
+        }
+      } catch (HalcyonException e) {
+        failed(e);
+      } catch (RuntimeException e) {
+        log.atError().setCause(e).addKeyValue("shard", role.shard()).log("a read failed");
+        reply.fail(new Failure.Internal("the node failed at a read; its log says more: " + e));
+      } finally {
+        diskQueue.release();
+      }
+    }
+
+    /// Fails the read if its keys have moved while it waited (rule R1).
+    private boolean recheckOwnership() {
+      Ownership now = data.ownership();
+      Failure refused = now == checked ? null : query.checkOwnership(now);
+      if (refused != null) {
+        reply.fail(refused);
+      }
+      return refused == null;
+    }
+
+    private void begin(LeaderState leader) {
+      if (query.maxStalenessMillis() > 0) {
+        // Close timestamps promptly, so that followers can serve the next such reads.
+        leader.closedTimestampPolicy.requestPrompt(clock.physical().monotonicNanos());
+      }
+      long wanted = query.readAt();
+      if (wanted == 0) {
+        readAt = clock.tick();
+      } else {
+        if (!clock.merge(wanted)) {
+          reply.fail(tooFar(wanted));
+          return;
+        }
+        readAt = wanted;
+      }
+      // Checked only after the timestamp was taken.
+      if (modes.allowsPlainRead(leader)) {
+        awaitBoundAndWrites(leader);
+      } else {
+        readThroughParticipant();
+      }
+    }
+
+    private void readThroughParticipant() {
+      new ParticipantRead(callQueue, query, reply, session, Objects.requireNonNull(checked), readAt)
+          .submit();
+    }
+
+    private static Failure tooFar(long timestamp) {
+      return new Failure.OutOfRange(
+          "timestamp "
+              + Long.toUnsignedString(timestamp)
+              + " is too far in the future to be read at");
+    }
+
+    private void awaitBoundAndWrites(LeaderState leader) {
+      if (role.boundCovers(leader.term, readAt)) {
+        // Pending writes are looked up after the timestamp was taken: see PendingKeys.
+        InFlightEntry newest = query.hasPendingWrite(leader.pending) ? leader.newest() : null;
+        if (newest == null) {
+          serve(leader);
+        } else {
+          newest.whenDone(() -> continueOnPool(leader, this::serve));
+        }
+        return;
+      }
+      if (clock.physical().monotonicNanos() - deadlineNanos > 0) {
+        reply.fail(new Failure.DeadlineExceeded("the read waited past its deadline"));
+        return;
+      }
+      metrics.boundRenewal();
+      var _ =
+          internalWrites
+              .renewBound()
+              .thenAccept(renewed -> {
+                if (renewed) {
+                  continueOnPool(leader, this::awaitBoundAndWrites);
+                } else {
+                  reply.fail(role.notLeader());
+                }
+              });
+    }
+
+    /// Continues on the pool, because the current thread belongs to the log.
+    private void continueOnPool(LeaderState leader, Consumer<LeaderState> step) {
+      executors
+          .pool()
+          .execute(() -> {
+            try {
+              if (role.leader() == leader) {
+                step.accept(leader);
+              } else {
+                // A read that began in another term must be retried (rule C1).
+                reply.fail(role.notLeader());
+              }
+            } catch (HalcyonException e) {
+              failed(e);
+            }
+          });
+    }
+
+    private void serve(LeaderState leader) {
+      fromStore(
+          () -> query.read(data.store(), readAt, leader.pending), result -> serve(leader, result));
+    }
+
+    private void serve(LeaderState leader, ReadResult result) {
+      if (role.leader() != leader) {
+        reply.fail(role.notLeader());
+        return;
+      }
+
+      if (!modes.allowsPlainRead(leader)) {
+        // The read may have seen the participant's writes, which the pending keys do not track.
+        readThroughParticipant();
+        return;
+      }
+      if (!recheckOwnership() || !reply.reserve(result.body().length)) {
+        return;
+      }
+      if (floor.passed(result.timestamp())) {
+        respond(result.body());
+      } else {
+        metrics.floorWait();
+        floor.whenPassed(result.timestamp(), () -> respond(result.body()));
+      }
+    }
+
+    private void respond(byte[] body) {
+      if (role.isSystem() || lease.holds(session)) {
+        reply.ok(body);
+      } else {
+        reply.fail(new Failure.Unavailable("the node lost its liveness lease during the read"));
+      }
+    }
+
+    private void failed(HalcyonException e) {
+      if (e.failure() instanceof Failure.Corrupted) {
+        role.onStoreFailure(e.failure());
+        // Redirect the caller to a replica whose data is undamaged.
+        reply.fail(new Failure.NotLeader(role.shard(), null));
+      } else {
+        reply.fail(e.failure());
+      }
+    }
+  }
+}

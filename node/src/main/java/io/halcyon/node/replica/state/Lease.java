@@ -1,0 +1,30 @@
+package io.halcyon.node.replica.state;
+
+import io.halcyon.core.failure.Failure;
+
+/// The node's right to serve. A leader needs the timestamp lease (C4) or, below cluster version 12,
+/// the liveness lease (C3). A follower needs the liveness lease. Thread-safe.
+public interface Lease {
+  /// Returns whether a leader may begin an operation now. It takes its timestamp afterwards.
+  boolean valid();
+
+  /// Returns whether a follower may begin a read at a closed timestamp now. This is the liveness
+  /// lease, which also keeps the view of the cluster fresh.
+  default boolean validForFollower() {
+    return valid();
+  }
+
+  /// Returns the failure for an operation that a leader cannot begin.
+  default Failure refusal() {
+    return new Failure.Unavailable("the node holds no liveness lease at the moment");
+  }
+
+  /// Returns the lease session, which an operation records at its start for {@link #holds}.
+  long session();
+
+  /// Returns whether an operation that began in `session` may respond. Only an operation that began
+  /// under the liveness lease can fail this check.
+  default boolean holds(long session) {
+    return valid() && session() == session;
+  }
+}

@@ -1,0 +1,458 @@
+package io.halcyon.node.replica.txn;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.hlc.HlcClock;
+import io.halcyon.core.id.RequestId;
+import io.halcyon.core.memory.MemoryReservation;
+import io.halcyon.node.floor.FloorKeeper;
+import io.halcyon.node.replica.command.Command;
+import io.halcyon.node.replica.command.PendingWrite;
+import io.halcyon.node.replica.command.SingleWrite;
+import io.halcyon.node.replica.state.ClosedTimestampPolicy;
+import io.halcyon.node.replica.state.InFlightEntry;
+import io.halcyon.node.replica.state.LeaderState;
+import io.halcyon.node.replica.state.Ownership;
+import io.halcyon.node.replica.state.ReplicaConfig;
+import io.halcyon.node.replica.state.ReplicaData;
+import io.halcyon.node.replica.state.ReplicaRole;
+import io.halcyon.raftstorage.engine.rocks.ReadScope;
+import io.halcyon.raftstorage.entry.EntryWriter;
+import io.halcyon.raftstorage.transaction.StoredShardState;
+import io.halcyon.txn.bound.LogBound;
+import io.halcyon.txn.cache.TimestampCache;
+import io.halcyon.txn.lock.LockTable;
+import io.halcyon.txn.participant.Effect;
+import io.halcyon.txn.participant.Input;
+import io.halcyon.txn.participant.IntentIndex;
+import io.halcyon.txn.participant.Participant;
+import io.halcyon.txn.participant.ParticipantConfig;
+import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.participant.StepTime;
+import io.halcyon.txn.participant.TermBound;
+import io.halcyon.txn.record.Span;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the participant state machine (`io.halcyon.txn.participant`) at a shard's leader: feeds it
+/// inputs and performs its effects. A host exists from the first transactional request in a term
+/// until the shard has had none for a while (ADR-0012).
+///
+/// While it exists, single operations also go through the participant: writes as `Apply`, and reads
+/// as reads without a transaction.
+///
+/// Owned by the shard's executor, unless a member states otherwise.
+public final class ParticipantHost {
+  /// The services of the replica that the participant's effects and ticks need.
+  public interface Environment {
+    /// Runs a read on a thread that may wait for the disk, and then starts a run.
+    void readInBackground(Runnable read);
+
+    /// Starts an entry that advances the bound (C1). It completes like any other entry.
+    void renewBound();
+
+    /// Returns the creation time from which request outcomes must be retained.
+    long protectedRequestsFrom();
+  }
+
+  private static final int CACHE_SLOTS = 1 << 16;
+  private static final int CACHE_RANGES = 256;
+  private static final long IDLE_NANOS = 10_000_000_000L;
+  private static final long IDLE_TICK_MILLIS = 1_000;
+
+  /// If {@link #completeUpTo} lags the clock by more than this, the shard is idle and needs a run
+  /// to advance its closed timestamp.
+  public static final long CLOSING_LAG_MAX = 2 * ClosedTimestampPolicy.PROMPT_LAG;
+
+  private final ReplicaRole role;
+  private final ReplicaData data;
+  private final HlcClock clock;
+  private final FloorKeeper floor;
+  private final LeaderState leader;
+  private final ReplicaConfig config;
+  private final ParticipantConfig participantConfig;
+  private final Participant participant;
+  private final LockTable locks;
+  private final LockMemoryLimiter lockMemory;
+  private final MemoryReservation lockReservation;
+  private final ParticipantResponder responder;
+  private final ProposalQueue proposals;
+  private final Environment environment;
+  private final Consumer<ParticipantCall.Write> retry = this::retry;
+  private final Ownership ownership;
+  private final Map<Long, ParticipantCall> calls = new HashMap<>();
+  private final StoredShardState state;
+  private final Set<Long> inFlight = new HashSet<>();
+  // Filled by the read pool.
+  private final Queue<Input.ReadDone> readsDone = new ConcurrentLinkedQueue<>();
+  private final Deque<Input> pendingInputs = new ArrayDeque<>();
+  private final IntentIndex intents;
+  // The entry whose completion is being processed. Calls that get their response meanwhile have
+  // waited for it.
+  private @Nullable InFlightEntry completing;
+  private long lastCall;
+  private int proposalsInLog;
+  private long lastUsedNanos;
+  private long closedTimestamp;
+  // Read by any thread.
+  private volatile long closedForWatches;
+  private volatile boolean locked;
+
+  /// Creates a host. No entry may be in flight, and the leader must have announced the participant
+  /// to readers: the timestamp cache's low-water mark is taken here, so a plain-mode read that
+  /// missed the announcement took its timestamp earlier.
+  public ParticipantHost(
+      ReplicaRole role,
+      ReplicaData data,
+      LogBound bound,
+      HlcClock clock,
+      FloorKeeper floor,
+      ReplicaConfig config,
+      LockMemoryLimiter lockMemory,
+      ParticipantResponder responder,
+      ProposalQueue proposals,
+      Environment environment,
+      LeaderState leader,
+      LockTable locks) {
+    this.role = role;
+    this.data = data;
+    this.clock = clock;
+    this.floor = floor;
+    this.config = config;
+    this.lockMemory = lockMemory;
+    this.lockReservation = lockMemory.newReservation();
+    this.responder = responder;
+    this.proposals = proposals;
+    this.environment = environment;
+    this.leader = leader;
+    this.locks = locks;
+    this.ownership = data.ownership();
+    this.participantConfig = participantConfig(config);
+    // Acknowledged writes also took their timestamps from this clock.
+    long startTimestamp = clock.now();
+    TermBound termBound = TermBound.of(bound, leader.term);
+    long lowWater = Math.max(startTimestamp, data.store().closedTs());
+    this.state = data.shardState();
+    this.participant =
+        new Participant(
+            participantConfig,
+            new RaisedBound(termBound, lowWater),
+            state,
+            new TimestampCache(CACHE_SLOTS, CACHE_RANGES, lowWater),
+            new RowPatcher(),
+            new OwnedRows(ownership),
+            locks);
+    this.intents = participant.intents();
+    lastUsedNanos = clock.physical().monotonicNanos();
+  }
+
+  private static ParticipantConfig participantConfig(ReplicaConfig config) {
+    ParticipantConfig defaults = ParticipantConfig.DEFAULT;
+    return new ParticipantConfig(
+        defaults.heartbeatTimeoutMillis(),
+        defaults.reportWaitMillis(),
+        defaults.keepPlaceMillis(),
+        defaults.tickMillis(),
+        config.retryWindow().toMillis(),
+        defaults.heardMax());
+  }
+
+  /// Raises the term's low-water mark to the timestamp at which the participant started.
+  private record RaisedBound(TermBound bound, long mark) implements TermBound {
+    @Override
+    public long lowWater() {
+      return Math.max(bound.lowWater(), mark);
+    }
+
+    @Override
+    public boolean covers(long readAt) {
+      return bound.covers(readAt);
+    }
+  }
+
+  /// Returns whether a call was checked against this host's ownership (R1).
+  public boolean accepts(ParticipantCall call) {
+    return switch (call) {
+      case ParticipantCall.Remote remote -> remote.checked() == ownership;
+      case ParticipantCall.Read read -> read.checked() == ownership;
+      // A write's keys are checked in the same run.
+      case ParticipantCall.Write _ -> true;
+    };
+  }
+
+  /// Submits a call to the participant. The checks of its keys stay valid, because this host ends
+  /// when the ownership changes.
+  public void submit(ParticipantCall call) {
+    if (calls.size() >= config.queuedOpsMax()) {
+      ParticipantResponder.fail(
+          call,
+          new Failure.Overloaded(
+              "shard " + role.shard() + " has too many calls waiting", Duration.ofMillis(20)));
+      return;
+    }
+    switch (call) {
+      case ParticipantCall.Remote remote -> {
+        lastUsedNanos = clock.physical().monotonicNanos();
+
+        Failure full = lockMemory.check(remote.request());
+        if (full == null) {
+          submit(call, remote.request(), Long.MAX_VALUE);
+        } else {
+          ParticipantResponder.fail(call, full);
+        }
+      }
+      case ParticipantCall.Read read -> submit(call, read.request(), Long.MAX_VALUE);
+      case ParticipantCall.Write write ->
+          submit(
+              call,
+              SingleWrite.request(write.write(), idOf(write), write.attempt()),
+              write.write().deadlineNanos() / 1_000_000);
+    }
+  }
+
+  /// Returns a write's request id. An internal write has none and is never retried, so it gets a
+  /// fresh id.
+  private RequestId idOf(ParticipantCall.Write write) {
+    Command command = write.write().command();
+    return command.isClientRequest()
+        ? command.id()
+        : new RequestId(-leader.term, clock.now(), clock.physical().millis());
+  }
+
+  private void submit(ParticipantCall call, Request request, long untilMillis) {
+    lastCall++;
+    calls.put(lastCall, call);
+    if (proposals.registerLoad(lastCall, call)) {
+      lastUsedNanos = clock.physical().monotonicNanos();
+    }
+    step(new Input.RequestReceived(lastCall, request, untilMillis));
+  }
+
+  /// Queues a write whose command is keyless.
+  public void submitKeyless(PendingWrite write) {
+    proposals.addKeyless(write);
+  }
+
+  /// Retries a write whose attempt was aborted by another transaction.
+  private void retry(ParticipantCall.Write aborted) {
+    submit(new ParticipantCall.Write(aborted.write(), aborted.attempt() + 1, aborted.session()));
+  }
+
+  /// Reports the outcome of an entry to the participant.
+  public void onEntryCompleted(InFlightEntry entry, boolean applied) {
+    completing = entry;
+    proposalsInLog -= entry.proposals.size();
+    for (long proposal : entry.proposals) {
+      completeProposal(proposal, applied);
+    }
+    if (applied) {
+      step(new Input.BoundMoved());
+    }
+    completing = null;
+  }
+
+  /// Returns whether a proposal is in an entry whose outcome the participant has not received yet.
+  public boolean awaitsLog() {
+    return proposalsInLog > 0;
+  }
+
+  private void completeProposal(long proposal, boolean applied) {
+    inFlight.remove(proposal);
+    step(new Input.ProposalCompleted(proposal, applied));
+  }
+
+  /// Makes the participant index the stored intents, even if no request arrives.
+  public void start() {
+    step(new Input.BoundMoved());
+  }
+
+  /// Passes one completed read to the participant, and returns whether there are more.
+  public boolean completeRead() {
+    Input done = readsDone.poll();
+    if (done != null) {
+      step(done);
+    }
+    return !readsDone.isEmpty();
+  }
+
+  public void tick() {
+    participant.protectRequestsFrom(environment.protectedRequestsFrom());
+    step(new Input.Tick());
+  }
+
+  /// Steps the participant. Inputs that a step causes are queued and processed afterwards, never
+  /// reentrantly.
+  private void step(Input input) {
+    pendingInputs.add(input);
+    if (pendingInputs.size() > 1) {
+      return;
+    }
+    while (!pendingInputs.isEmpty()) {
+      long millis = clock.physical().monotonicNanos() / 1_000_000;
+      StepTime now = new StepTime(clock.now(), millis);
+      List<Effect> effects =
+          ReadScope.cacheOnly(() -> participant.step(pendingInputs.element(), now));
+      effects.forEach(this::perform);
+      pendingInputs.remove();
+    }
+    lockReservation.forceResize(participant.lockBytes() + intents.bytes());
+    locked = participant.lockBytes() > 0;
+  }
+
+  /// Returns whether any transaction holds or awaits a lock here. Callable from any thread.
+  public boolean hasLocks() {
+    return locked;
+  }
+
+  private void perform(Effect effect) {
+    switch (effect) {
+      case Effect.Propose propose -> propose(propose);
+      case Effect.Reply reply -> {
+        proposals.unregisterLoad(reply.call());
+        ParticipantCall call = calls.remove(reply.call());
+        if (call != null) {
+          responder.respond(call, reply, completing, retry);
+        }
+      }
+      case Effect.Read(var read) ->
+          environment.readInBackground(() -> {
+            state.run(read);
+            readsDone.add(new Input.ReadDone(read));
+          });
+      case Effect.Drop drop -> fail(drop.call(), role.notLeader());
+      case Effect.Refuse refuse -> fail(refuse.call(), refuse.failure());
+      case Effect.RenewBound _ -> environment.renewBound();
+    }
+  }
+
+  private void fail(long call, Failure failure) {
+    proposals.unregisterLoad(call);
+    ParticipantCall waiting = calls.remove(call);
+    if (waiting != null) {
+      ParticipantResponder.fail(waiting, failure);
+    }
+  }
+
+  private void propose(Effect.Propose propose) {
+    if (!clock.merge(propose.latest())) {
+      pendingInputs.add(new Input.ProposalCompleted(propose.proposal(), false));
+      return;
+    }
+    inFlight.add(propose.proposal());
+    proposals.add(propose);
+  }
+
+  /// Returns whether there is something to propose now.
+  public boolean hasProposals() {
+    return proposals.readyCount() > 0
+        || proposals.hasKeyless()
+        || (proposals.hasDeferrable()
+            && (proposals.deferrableNanosLeft() <= 0 || participant.awaitsProposal()));
+  }
+
+  /// Returns the number of proposals that a caller waits for.
+  public int readyCount() {
+    return proposals.readyCount();
+  }
+
+  /// Returns whether the next entry is large enough without waiting for more.
+  public boolean hasLargeProposal() {
+    return proposals.hasLargeProposal();
+  }
+
+  /// Moves proposals into a new entry until it is full.
+  public void fillEntry(EntryWriter writer, InFlightEntry entry) {
+    try {
+      proposals.fillEntry(writer, entry);
+    } finally {
+      proposalsInLog += entry.proposals.size();
+    }
+  }
+
+  /// Advances the closed timestamp, at or below which nothing more is written, and returns it. It
+  /// lags behind the clock, because closing pushes the transactions in progress.
+  public long advanceClosedTimestamp() {
+    boolean prompt = leader.closedTimestampPolicy.isPrompt(clock.physical().monotonicNanos());
+    long lag = prompt ? ClosedTimestampPolicy.PROMPT_LAG : leader.closedTimestampPolicy.lag();
+    long wanted = Math.min(clock.tick() - lag, floor.floor());
+    long closable = participant.maxClosableTimestamp(wanted);
+    if (closable > closedTimestamp) {
+      participant.closeTimestamp(closable);
+      closedTimestamp = closable;
+    }
+    closedForWatches = prompt ? closedTimestamp : 0;
+    return closedTimestamp;
+  }
+
+  /// Returns, for watches, a timestamp up to which all writes in the spans are applied and no more
+  /// can occur. Returns 0 until a run has seen a request for prompt closing ({@link
+  /// ClosedTimestampPolicy#requestPrompt}). Callable from any thread.
+  public long completeUpTo(List<Span> spans) {
+    // Read in this order: every intent at or below the closed timestamp has been indexed.
+    long promised = closedForWatches;
+    return Math.min(promised, intents.earliest(spans) - 1);
+  }
+
+  /// Returns the index of intents. Callable from any thread.
+  public IntentIndex intents() {
+    return intents;
+  }
+
+  /// Returns the time until the participant needs its next tick, if no request arrives.
+  public long nextTickMillis() {
+    if (participant.hasWaiters()) {
+      return participantConfig.tickMillis();
+    }
+    return proposals.hasDeferrable()
+        ? Math.clamp(proposals.deferrableNanosLeft() / 1_000_000, 1, IDLE_TICK_MILLIS)
+        : IDLE_TICK_MILLIS;
+  }
+
+  public LockTable locks() {
+    return locks;
+  }
+
+  /// Returns whether this host belongs to the leader's term and the shard's current ownership.
+  public boolean isCurrent(@Nullable LeaderState current) {
+    return current == leader && ownership == data.ownership();
+  }
+
+  /// Returns whether the shard has no transactional state, and has had no transactional request for
+  /// a while.
+  public boolean isIdle() {
+    return clock.physical().monotonicNanos() - lastUsedNanos > IDLE_NANOS
+        && calls.isEmpty()
+        && inFlight.isEmpty()
+        && !proposals.hasKeyless()
+        && intents.isEmpty()
+        && !participant.hasSequenceValues()
+        && participant.lockHolders().isEmpty();
+  }
+
+  /// Stops the host and fails all pending calls. Proposals that are in the log may still take
+  /// effect.
+  public void stop(Failure failure) {
+    List<ParticipantCall> left = List.copyOf(calls.values());
+    calls.clear();
+    boolean withoutEffect = isCurrent(role.leader()) && !awaitsLog();
+    left.forEach(call ->
+        ParticipantResponder.fail(call, withoutEffect ? failure : ambiguousIfWrite(call, failure)));
+    proposals.failAll(failure);
+    lockReservation.releaseAll();
+  }
+
+  private static Failure ambiguousIfWrite(ParticipantCall call, Failure failure) {
+    return call instanceof ParticipantCall.Write
+        ? new Failure.Ambiguous("the shard's leader changed while the write was in flight")
+        : failure;
+  }
+}

@@ -1,0 +1,167 @@
+package io.halcyon.node.replica.txn;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.node.floor.FloorKeeper;
+import io.halcyon.node.replica.command.PendingWrite;
+import io.halcyon.node.replica.command.SingleWrite;
+import io.halcyon.node.replica.state.InFlightEntry;
+import io.halcyon.node.replica.state.Lease;
+import io.halcyon.node.replica.write.ReplicationSpans;
+import io.halcyon.node.replica.write.WritePreconditions;
+import io.halcyon.node.replica.write.WriteResponder;
+import io.halcyon.rpc.trace.TraceSpan;
+import io.halcyon.rpc.version.ClusterVersions;
+import io.halcyon.txn.participant.Effect;
+import io.halcyon.txn.participant.Response;
+import io.halcyon.txn.record.TxnOutcome;
+import io.halcyon.txnwire.TxnCodec;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Delivers the participant's responses to their callers, once the floor has passed the timestamps
+/// that they expose (C2). A call that began under the liveness lease, as it does below cluster
+/// version 12, fails if that lease has lapsed meanwhile (C3).
+///
+/// Used by the shard's executor. A response that waits for the floor is sent by the thread that
+/// advances the floor.
+public final class ParticipantResponder {
+  private final FloorKeeper floor;
+  private final Lease lease;
+  private final IntSupplier clusterVersion;
+  private final ReplicationSpans replicationSpans;
+  private final WritePreconditions preconditions;
+  private final WriteResponder writeResponder;
+
+  public ParticipantResponder(
+      FloorKeeper floor,
+      Lease lease,
+      IntSupplier clusterVersion,
+      ReplicationSpans replicationSpans,
+      WritePreconditions preconditions,
+      WriteResponder writeResponder) {
+    this.floor = floor;
+    this.lease = lease;
+    this.clusterVersion = clusterVersion;
+    this.replicationSpans = replicationSpans;
+    this.preconditions = preconditions;
+    this.writeResponder = writeResponder;
+  }
+
+  /// @param entry the entry that the call has waited for; null if there is none
+  /// @param retry retries a write whose attempt was aborted by another transaction
+  void respond(
+      ParticipantCall call,
+      Effect.Reply reply,
+      @Nullable InFlightEntry entry,
+      Consumer<ParticipantCall.Write> retry) {
+    Response response = reply.response();
+    long shown = reply.shown();
+    long lockWaitMillis = reply.lockWaitMillis();
+    TraceSpan span = call.span();
+    span.set("halcyon.lock_wait_millis", lockWaitMillis);
+    if (entry != null) {
+      replicationSpans.record(span, entry);
+    }
+    switch (call) {
+      case ParticipantCall.Remote remote -> {
+        if (remote.reply().reserve(response.rowBytes())) {
+          afterFloor(call, shown, () -> send(remote, response, lockWaitMillis));
+        }
+      }
+      case ParticipantCall.Read read -> {
+        switch (response) {
+          case Response.Rows rows -> {
+            if (read.reply().reserve(rows.rowBytes())) {
+              afterFloor(call, shown, () -> read.reply().rows(rows));
+            }
+          }
+          case Response.Blocked blocked ->
+              read.reply()
+                  .fail(
+                      blocked(
+                          response,
+                          "a transaction is committing " + blocked.by().getFirst().key()));
+          default -> throw unexpected(response);
+        }
+      }
+      case ParticipantCall.Write write -> respondToWrite(write, response, retry);
+    }
+  }
+
+  private void respondToWrite(
+      ParticipantCall.Write write, Response response, Consumer<ParticipantCall.Write> retry) {
+    switch (response) {
+      case Response.Ended(var _, TxnOutcome.Committed committed, var answer)
+          when answer != null -> {
+        PendingWrite pending = write.write();
+        pending.setResult(committed.at(), SingleWrite.result(pending, answer, committed.at()));
+        writeResponder.respondAfterFloor(committed.at(), write.session(), List.of(pending));
+      }
+      case Response.Ended _ -> retry.accept(write);
+      case Response.Waiting waiting ->
+          write
+              .write()
+              .fail(
+                  blocked(
+                      response,
+                      "a transaction holds "
+                          + waiting.key()
+                          + "; waited "
+                          + waiting.waitedMillis()
+                          + " ms so far"));
+      case Response.TooOld _ -> write.write().fail(preconditions.retryWindowPassed());
+      default -> throw unexpected(response);
+    }
+  }
+
+  private static Failure blocked(Response response, String detail) {
+    return new Failure.Blocked(detail, TxnCodec.encode(response));
+  }
+
+  private static IllegalStateException unexpected(Response response) {
+    return new IllegalStateException("not an answer to a single operation: " + response);
+  }
+
+  private void afterFloor(ParticipantCall call, long shown, Runnable answer) {
+    if (shown == 0 || floor.passed(shown)) {
+      respondIfLeaseHeld(call, answer);
+    } else {
+      floor.whenPassed(shown, () -> respondIfLeaseHeld(call, answer));
+    }
+  }
+
+  private void respondIfLeaseHeld(ParticipantCall call, Runnable answer) {
+    if (lease.holds(call.session())) {
+      answer.run();
+    } else {
+      fail(
+          call, new Failure.Unavailable("the node lost its liveness lease before it could answer"));
+    }
+  }
+
+  private void send(ParticipantCall.Remote call, Response response, long lockWaitMillis) {
+    boolean timed = lockWaitMillis > 0 && clusterVersion.getAsInt() >= ClusterVersions.PLACEMENT;
+    byte[] body;
+    try {
+      body =
+          timed
+              ? TxnCodec.encode(new TxnCodec.Timed(response, lockWaitMillis))
+              : TxnCodec.encode(response);
+    } catch (HalcyonException e) {
+      call.reply().fail(e.failure());
+      return;
+    }
+    call.reply().ok(body);
+  }
+
+  public static void fail(ParticipantCall call, Failure failure) {
+    switch (call) {
+      case ParticipantCall.Remote remote -> remote.reply().fail(failure);
+      case ParticipantCall.Read read -> read.reply().fail(failure);
+      case ParticipantCall.Write write -> write.write().fail(failure);
+    }
+  }
+}

@@ -1,0 +1,180 @@
+package io.halcyon.node.replica.txn;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.hlc.HlcClock;
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.node.floor.FloorKeeper;
+import io.halcyon.node.replica.command.PendingWrite;
+import io.halcyon.node.replica.state.InFlightEntry;
+import io.halcyon.node.replica.state.ReplicaData;
+import io.halcyon.node.replica.write.RecordsCheck;
+import io.halcyon.raftstorage.entry.EntryWriter;
+import io.halcyon.raftstorage.transaction.ChangeWriter;
+import io.halcyon.txn.participant.Effect;
+import io.halcyon.txn.record.Change;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+
+/// Holds the participant's proposals, and the keyless writes that share their entries, until they
+/// are proposed. It decides what goes into the next entry.
+///
+/// Owned by the shard's executor.
+public final class ProposalQueue {
+  private static final int LARGE_CHANGES = 512;
+  private static final long FORGET_DELAY_NANOS = 200_000_000L;
+  private static final long RESOLVE_DELAY_NANOS = 5_000_000L;
+
+  private final ReplicaData data;
+  private final HlcClock clock;
+  private final FloorKeeper floor;
+  private final int entryBytesMax;
+  private final KeylessWriteQueue keylessWrites;
+  private final StagedLoads loads;
+  private final ChangeWriter changes = new ChangeWriter(StoredKey::token);
+  private final Deque<Effect.Propose> ready = new ArrayDeque<>();
+  // Proposals that no caller waits for. They share an entry with other proposals, or are proposed
+  // after a delay.
+  private final Deque<Effect.Propose> deferrable = new ArrayDeque<>();
+  // Large proposals. An entry takes only one, so that small proposals do not queue behind them all.
+  private final Deque<Effect.Propose> large = new ArrayDeque<>();
+  private long deferrableDeadlineNanos;
+
+  public ProposalQueue(
+      ReplicaData data,
+      HlcClock clock,
+      FloorKeeper floor,
+      RecordsCheck recordsCheck,
+      StagedLoads loads,
+      int entryBytesMax) {
+    this.data = data;
+    this.clock = clock;
+    this.floor = floor;
+    this.entryBytesMax = entryBytesMax;
+    this.keylessWrites = new KeylessWriteQueue(recordsCheck, entryBytesMax);
+    this.loads = loads;
+  }
+
+  /// See {@link StagedLoads#register}.
+  boolean registerLoad(long number, ParticipantCall call) {
+    return loads.register(number, call);
+  }
+
+  void unregisterLoad(long number) {
+    loads.unregister(number);
+  }
+
+  void addKeyless(PendingWrite write) {
+    keylessWrites.add(write);
+  }
+
+  void add(Effect.Propose propose) {
+    if (loads.tryStage(propose)) {
+      return;
+    }
+    if (propose.changes().size() >= LARGE_CHANGES) {
+      large.add(propose);
+      return;
+    }
+    long delayNanos = maxDelayNanos(propose.changes());
+    if (delayNanos == 0) {
+      ready.add(propose);
+      return;
+    }
+    long until = clock.physical().monotonicNanos() + delayNanos;
+    deferrableDeadlineNanos =
+        deferrable.isEmpty() ? until : Math.min(deferrableDeadlineNanos, until);
+    deferrable.add(propose);
+  }
+
+  /// Returns how long changes may wait to share an entry with others. Only cleanup waits, because
+  /// its transaction has already had its response.
+  private static long maxDelayNanos(List<Change> changes) {
+    long delayNanos = FORGET_DELAY_NANOS;
+    for (Change change : changes) {
+      long changeDelayNanos =
+          switch (change) {
+            case Change.RemoveRecord _ -> FORGET_DELAY_NANOS;
+            case Change.RemoveIntent _, Change.RememberResolved _, Change.PutVersion _ ->
+                RESOLVE_DELAY_NANOS;
+            case Change.PutIntent _,
+                Change.PutRecord _,
+                Change.RememberRequest _,
+                Change.ForgetBefore _,
+                Change.Load _ ->
+                0;
+          };
+      delayNanos = Math.min(delayNanos, changeDelayNanos);
+    }
+    return delayNanos;
+  }
+
+  boolean hasKeyless() {
+    return !keylessWrites.isEmpty();
+  }
+
+  boolean hasDeferrable() {
+    return !deferrable.isEmpty();
+  }
+
+  /// Returns the time until the deferrable proposals are due. There must be some.
+  long deferrableNanosLeft() {
+    return deferrableDeadlineNanos - clock.physical().monotonicNanos();
+  }
+
+  /// Returns the number of proposals that a caller waits for.
+  int readyCount() {
+    return ready.size() + large.size() + loads.readyCount();
+  }
+
+  /// Returns whether the next entry is large enough without waiting for more.
+  boolean hasLargeProposal() {
+    return !large.isEmpty() || loads.readyCount() > 0;
+  }
+
+  /// Moves ready proposals into an entry until it is full.
+  void fillEntry(EntryWriter writer, InFlightEntry entry) {
+    long latest = 0;
+    Effect.Propose load = loads.begin(writer, large::add);
+    if (load != null) {
+      entry.awaitedCount++;
+      latest = write(load, writer, entry);
+    }
+    keylessWrites.fill(writer, entry, readyCount() > 0 || !deferrable.isEmpty());
+    if (!large.isEmpty()
+        && !Lists.any(ready, propose -> propose.changes().size() >= LARGE_CHANGES)) {
+      ready.add(large.remove());
+    }
+    while (!(ready.isEmpty() && deferrable.isEmpty())
+        && (writer.count() == 0 || writer.bytes() < entryBytesMax)) {
+      boolean awaited = !ready.isEmpty();
+      Effect.Propose propose = awaited ? ready.remove() : deferrable.remove();
+      entry.awaitedCount += awaited ? 1 : 0;
+      latest = Math.max(latest, write(propose, writer, entry));
+    }
+    if (!entry.proposals.isEmpty() && data.store().forgottenBeforeMillis() == 0) {
+      // Without a deduplication horizon each replica drops outcomes by its own clock, and a long
+      // transaction could miss that its request has committed.
+      writer.forgetBefore(1);
+    }
+    if (latest > 0) {
+      floor.onTimestampAssigned(data.shard(), latest);
+    }
+  }
+
+  /// Writes a proposal into the entry, and returns its greatest timestamp.
+  private long write(Effect.Propose propose, EntryWriter writer, InFlightEntry entry) {
+    changes.write(propose.changes(), writer);
+    entry.proposals.add(propose.proposal());
+    return propose.latest();
+  }
+
+  /// Fails the keyless writes and discards the proposals.
+  void failAll(Failure failure) {
+    keylessWrites.failAll(failure);
+    ready.clear();
+    large.clear();
+    deferrable.clear();
+  }
+}

@@ -1,0 +1,99 @@
+package io.halcyon.node.replica.write;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.node.replica.command.PendingWrite;
+import io.halcyon.node.replica.state.InFlightEntry;
+import io.halcyon.node.replica.state.LeaderState;
+import io.halcyon.node.replica.state.ReplicaRole;
+import io.halcyon.node.replica.state.ShardExecutor;
+import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
+import java.util.Queue;
+
+/// Completes a leader's entries once they are applied or lost: clears their in-flight keys,
+/// notifies the participant of the outcome, and responds to the writes.
+///
+/// Thread-safe.
+public final class EntryOutcomes {
+  private final ReplicaRole role;
+  private final ReplicationSpans replicationSpans;
+  private final ShardExecutor executor;
+  private final WriteQueue writeQueue;
+  private final WriteResponder writeResponder;
+
+  public EntryOutcomes(
+      ReplicaRole role,
+      ReplicationSpans replicationSpans,
+      ShardExecutor executor,
+      WriteQueue writeQueue,
+      WriteResponder writeResponder) {
+    this.role = role;
+    this.replicationSpans = replicationSpans;
+    this.executor = executor;
+    this.writeQueue = writeQueue;
+    this.writeResponder = writeResponder;
+  }
+
+  /// Processes the completed entries, in log order.
+  void processCompleted(LeaderState state) {
+    boolean applied = false;
+    for (InFlightEntry entry : state.takeCompleted()) {
+      switch (entry.outcome) {
+        case Outcome.Applied _ -> {
+          applied = true;
+          releaseWrites(state, entry, true);
+          entry.markDone();
+          notifyParticipant(entry);
+          respondToEntry(entry);
+        }
+        case Outcome.Rejected(Failure failure) -> {
+          releaseWrites(state, entry, false);
+          entry.markDone();
+          notifyParticipant(entry);
+          entry.writes.forEach(write -> write.fail(failure));
+        }
+        case Outcome.Unknown(String detail) -> {
+          // The entry may still be applied, so its keys stay pending. Only a new term settles its
+          // outcome.
+          role.abandonTerm(state);
+          entry.markDone();
+          entry.writes.forEach(write -> write.fail(new Failure.Ambiguous(detail)));
+        }
+        case null -> throw new IllegalStateException("completed without outcome");
+      }
+    }
+    if (applied) {
+      // The apply thread holds none of the log's locks; a thread that reports a failure may.
+      writeQueue.flush();
+    } else {
+      executor.schedule();
+    }
+  }
+
+  /// Notifies the participant, unless the entry was evaluated in plain mode.
+  private void notifyParticipant(InFlightEntry entry) {
+    Queue<InFlightEntry> completions = entry.completionQueue;
+    if (completions != null) {
+      completions.add(entry);
+    }
+  }
+
+  private void releaseWrites(LeaderState state, InFlightEntry entry, boolean applied) {
+    for (PendingWrite write : entry.writes) {
+      replicationSpans.record(write.span(), entry);
+      for (int stripe : write.stripes()) {
+        state.pending.end(stripe, applied ? write.commitTimestamp() : 0);
+      }
+      if (write.command().isClientRequest()) {
+        state.writesById.remove(write.command().id(), write);
+      }
+    }
+  }
+
+  private void respondToEntry(InFlightEntry entry) {
+    if (entry.lastTimestamp == 0 || role.isSystem()) {
+      entry.writes.forEach(PendingWrite::respond);
+    } else {
+      writeResponder.respondAfterFloor(entry.lastTimestamp, entry.session, entry.writes);
+    }
+  }
+}

@@ -1,0 +1,142 @@
+package io.halcyon.node.replica.write;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.hlc.HlcClock;
+import io.halcyon.node.replica.command.Command;
+import io.halcyon.node.replica.command.PendingWrite;
+import io.halcyon.node.replica.state.ReplicaMetrics;
+import io.halcyon.node.replica.state.ReplicaRole;
+import io.halcyon.node.replica.state.ShardExecutor;
+import java.util.ArrayDeque;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+
+/// The writes that wait for evaluation at a shard, in arrival order, under the limits of {@link
+/// Backlog}. Plain mode can defer a write, which then stays ahead of all newer writes.
+///
+/// Owned by the shard's executor, unless a method states otherwise.
+public final class WriteQueue {
+  /// With more queued writes than this, evaluation runs on the pool instead of the caller's thread.
+  private static final int INLINE_OPS_MAX = 256;
+
+  private final ReplicaRole role;
+  private final HlcClock clock;
+  private final ReplicaMetrics metrics;
+  private final ShardExecutor executor;
+  private final Backlog backlog;
+  private final ConcurrentLinkedQueue<PendingWrite> queue = new ConcurrentLinkedQueue<>();
+  private final ArrayDeque<PendingWrite> deferred = new ArrayDeque<>();
+  // The number of writes at the head of `deferred` that the current pass has not examined.
+  private int unexamined;
+
+  public WriteQueue(
+      ReplicaRole role,
+      HlcClock clock,
+      ReplicaMetrics metrics,
+      ShardExecutor executor,
+      Backlog backlog) {
+    this.role = role;
+    this.clock = clock;
+    this.metrics = metrics;
+    this.executor = executor;
+    this.backlog = backlog;
+  }
+
+  /// Queues a write. The caller then schedules a run, or calls {@link #flush}. Callable from any
+  /// thread.
+  public void submit(PendingWrite write) {
+    if (role.problem() != null) {
+      write.fail(role.notLeader());
+      return;
+    }
+    if (write.command() instanceof Command.Confirm) {
+      // New terms and reads depend on these no-ops, and there are only ever a few.
+      backlog.admitUnconditionally(write.bytes());
+      queue.add(write);
+      return;
+    }
+    // Reads and token moves depend on internal writes, so those are never rejected for their
+    // deadline.
+    Failure refused =
+        backlog.admit(
+            write.bytes(),
+            () ->
+                write.command().isClientRequest()
+                    ? write.deadlineNanos() - clock.physical().monotonicNanos()
+                    : Long.MAX_VALUE);
+    if (refused != null) {
+      metrics.shed();
+      write.fail(refused);
+      return;
+    }
+    queue.add(write);
+  }
+
+  /// Starts a run, on the calling thread if few writes are queued. Callable from any thread that
+  /// holds no lock.
+  public void flush() {
+    if (backlog.ops() <= INLINE_OPS_MAX) {
+      executor.runInline();
+    } else {
+      executor.schedule();
+    }
+  }
+
+  public boolean isEmpty() {
+    return queue.isEmpty() && deferred.isEmpty();
+  }
+
+  /// Returns the number of waiting writes, including the deferred ones.
+  public int size() {
+    return backlog.ops() + deferred.size();
+  }
+
+  /// Removes and returns the oldest write; null if there is none.
+  public @Nullable PendingWrite poll() {
+    PendingWrite write = deferred.poll();
+    if (write == null) {
+      write = queue.poll();
+      if (write != null) {
+        backlog.release(write.bytes());
+      }
+    }
+    return write;
+  }
+
+  /// Puts back the write that {@link #poll} has just returned.
+  public void pushBack(PendingWrite write) {
+    deferred.addFirst(write);
+  }
+
+  /// Begins a pass, which examines each waiting write at most once, oldest first.
+  public void beginPass() {
+    unexamined = deferred.size();
+  }
+
+  /// Returns the next write of the pass; null if there is none.
+  public @Nullable PendingWrite peekNext() {
+    return unexamined > 0 ? deferred.peek() : queue.peek();
+  }
+
+  /// Removes the write that {@link #peekNext} has returned.
+  public void removeNext() {
+    if (unexamined > 0) {
+      unexamined--;
+      deferred.remove();
+    } else {
+      backlog.release(queue.remove().bytes());
+    }
+  }
+
+  /// Keeps a removed write for the next pass.
+  public void defer(PendingWrite write) {
+    deferred.add(write);
+  }
+
+  /// Restores the order: the writes just deferred are older than those that were not examined.
+  public void endPass() {
+    for (; unexamined > 0; unexamined--) {
+      deferred.add(deferred.remove());
+    }
+  }
+}

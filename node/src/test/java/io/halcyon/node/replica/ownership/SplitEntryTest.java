@@ -1,0 +1,147 @@
+package io.halcyon.node.replica.ownership;
+
+import static io.halcyon.node.testing.Requests.put;
+import static io.halcyon.node.testing.Transactions.lock;
+import static io.halcyon.node.testing.Transactions.txn;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.id.ShardId;
+import io.halcyon.core.ring.TokenSet;
+import io.halcyon.core.wire.OpKind;
+import io.halcyon.core.wire.OpRequest;
+import io.halcyon.node.cluster.RingCodec;
+import io.halcyon.node.testing.Answer;
+import io.halcyon.node.testing.TestShard;
+import io.halcyon.proto.v1.RingRecord;
+import io.halcyon.raftstorage.engine.ShardStore;
+import io.halcyon.raftstorage.entry.EntryWriter;
+import io.halcyon.rpc.version.ClusterVersions;
+import io.halcyon.txn.movement.MoveSession;
+import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.participant.Response;
+import io.halcyon.txnwire.TxnCodec;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The parent's side of a split.
+class SplitEntryTest {
+  private static final ShardId CHILD = new ShardId(2);
+  private static final RingRecord HALVED =
+      TestShard.ring(TestShard.SHARD, CHILD).toBuilder().setEpoch(2).build();
+  private static final TokenSet GIVEN = RingCodec.parse(HALVED).tokensOf(CHILD);
+  private static final byte[] NO_EFFECTS = new EntryWriter().begin(0).finish(0, 0);
+
+  private TestShard shard;
+
+  @BeforeEach
+  void start(@TempDir Path directory) throws IOException {
+    shard = TestShard.led(directory, 3);
+    shard.cluster(state -> state.setLevel(ClusterVersions.SPLITS));
+  }
+
+  @AfterEach
+  void close() {
+    shard.close();
+  }
+
+  private void split(int leader) {
+    var _ =
+        shard.call(() -> {
+          shard.replica(leader).tokenOwnership().split(HALVED, CHILD);
+          return true;
+        });
+    shard.settle();
+  }
+
+  @Test
+  void aRepeatedRequestMakesOneEntryAtWhichTheLocksAreStored() {
+    shard.transact(1, lock(txn("a"), "a")).as(Response.Locked.class);
+    ShardStore follower = shard.node(3).store();
+    List<Boolean> locksStored = new ArrayList<>();
+    shard
+        .node(3)
+        .onApplied(_ ->
+            follower
+                .splits()
+                .child()
+                .ifPresent(_ ->
+                    locksStored.add(
+                        follower.meta("locks/0".getBytes(StandardCharsets.UTF_8)) != null)));
+
+    split(1);
+    shard.lead(2);
+    split(2);
+
+    assertThat(locksStored).containsExactly(true);
+  }
+
+  @Test
+  void noWriteBecomesAmbiguousWhenTheShardIsSuspended() {
+    shard.transact(1, lock(txn("a"), "a")).as(Response.Locked.class);
+    var waiting = shard.write(1, put("a", "1"));
+    var inFlight = shard.submit(1, put("b", "1"));
+    shard.evaluate();
+
+    var _ = shard.replica(1).retire();
+    shard.elapse(20);
+
+    assertThat(waiting.failure()).isInstanceOf(Failure.NotLeader.class);
+    assertThat(inFlight.succeeded()).isTrue();
+  }
+
+  @Test
+  void tokensThatReturnAreNoLongerPurged() throws IOException {
+    split(1);
+    TokenSet returning = TokenSet.of(new long[] {GIVEN.first(0)}, new long[] {GIVEN.last(0)});
+    TokenOwnership tokenOwnership = shard.replica(1).tokenOwnership();
+
+    assertThat(shard.call(() -> tokenOwnership.admit(new MoveSession(1, 1), returning))).isFalse();
+
+    assertThat(shard.call(() -> tokenOwnership.purge().remove(GIVEN, NO_EFFECTS).join())).isFalse();
+    TokenSet rest = GIVEN.minus(returning);
+    assertThat(shard.call(() -> tokenOwnership.purge().remove(rest, NO_EFFECTS).join())).isTrue();
+    shard.settle();
+    shard.node(3).store().flush();
+    shard.node(3).close();
+    shard.node(3).open();
+    assertThat(shard.replica(3).tokenOwnership().purge().tokens()).isEqualTo(rest);
+  }
+
+  @Test
+  void sizesCountOnlyTheOwnedHalfUntilThePurgeEnds() {
+    split(1);
+    Purge purge = shard.replica(1).tokenOwnership().purge();
+    assertThat(purge.ownedFraction()).isBetween(0.499, 0.501);
+
+    assertThat(shard.call(() -> purge.finish(GIVEN, 2).join())).isTrue();
+
+    assertThat(purge.ownedFraction()).isEqualTo(1);
+    assertThat(purge.isCompactionDue()).isTrue();
+  }
+
+  @Test
+  void fromClusterVersion13ARequestOfTheOldEpochIsFenced() {
+    split(1);
+    byte[] body = TxnCodec.encode(new Request.Release(txn("a")));
+    var stale = new OpRequest(0, OpKind.TXN_CALL, 1, 1, 1_000, body, 0, body.length);
+    var fenced = new Answer();
+    var taken = new Answer();
+
+    shard.replica(1).transact(stale, fenced);
+    shard.cluster(state -> state.setLevel(ClusterVersions.SPLITS - 1));
+    shard.replica(1).transact(stale, taken);
+    shard.replica(1).flush();
+    shard.elapse(20);
+
+    assertThat(fenced.failure()).isInstanceOf(Failure.NotOwner.class);
+    assertThat(taken.succeeded()).isTrue();
+  }
+}
