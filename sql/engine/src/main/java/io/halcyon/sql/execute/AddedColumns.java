@@ -49,7 +49,7 @@ final class AddedColumns {
   }
 
   List<SqlType> types() {
-    return HashJoin.types(columns);
+    return BatchSources.types(columns);
   }
 
   /// Returns whether an expression is a plain input column, which needs no evaluation.

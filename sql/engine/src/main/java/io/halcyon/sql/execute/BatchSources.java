@@ -9,6 +9,7 @@ import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.RowByRowRetry;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.memory.SizeEstimator;
+import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
 import io.halcyon.sql.value.Vector;
@@ -326,5 +327,9 @@ public final class BatchSources {
           }
           return new Batch(batch.size(), wide);
         });
+  }
+
+  static List<SqlType> types(List<OutputColumn> columns) {
+    return columns.stream().map(OutputColumn::type).toList();
   }
 }

@@ -48,7 +48,7 @@ final class BlockNestedLoopJoin implements BatchSource {
     this.rights = rights;
     this.context = context;
     this.memory = memory;
-    this.lefts = memory.file(HashJoin.types(spec.leftColumns()));
+    this.lefts = memory.file(BatchSources.types(spec.leftColumns()));
     try (left) {
       for (Batch batch = left.next(); batch != null; batch = left.next()) {
         lefts.write(batch);

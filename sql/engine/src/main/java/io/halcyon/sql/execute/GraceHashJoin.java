@@ -17,10 +17,10 @@ import java.util.List;
 record GraceHashJoin(JoinSpec spec, EvaluationContext context, OperatorMemory memory) {
   /// Partitions both inputs completely, and returns the join result.
   BatchSource open(BatchSource left, BatchSource right) {
-    SpillPartitions rights = new SpillPartitions(memory, HashJoin.types(spec.rightColumns()));
+    SpillPartitions rights = new SpillPartitions(memory, BatchSources.types(spec.rightColumns()));
     partition(right, rights, spec.rightKeys(), spec.keepsRight());
     memory.release();
-    SpillPartitions lefts = new SpillPartitions(memory, HashJoin.types(spec.leftColumns()));
+    SpillPartitions lefts = new SpillPartitions(memory, BatchSources.types(spec.leftColumns()));
     partition(left, lefts, spec.leftKeys(), spec.keepsLeft());
     return new SpilledPartitionSource(part -> joined(part, lefts, rights), lefts, rights);
   }

@@ -28,7 +28,7 @@ final class GroupSource {
     int width = group.input().columns().size();
     GroupStates states = new GroupStates(group.keys(), group.aggregates(), width, context);
     return new HashAggregate(
-        group.columns(), HashJoin.types(group.input().columns()), states, input, memory);
+        group.columns(), BatchSources.types(group.input().columns()), states, input, memory);
   }
 
   /// Opens a sort-based aggregation over only the referenced columns. Other columns would use

@@ -24,7 +24,7 @@ final class GroupingSetSource {
       BatchSource input,
       EvaluationContext context,
       OperatorMemory memory) {
-    Spool rows = new Spool(HashJoin.types(group.input().columns()), memory.another());
+    Spool rows = new Spool(BatchSources.types(group.input().columns()), memory.another());
     BatchSource groups =
         BatchSources.chain(
             Lists.map(

@@ -1,12 +1,10 @@
 package io.halcyon.sql.execute;
 
-import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.memory.SpillPartitions;
 import io.halcyon.sql.plan.logical.JoinKind;
-import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
 import java.util.ArrayList;
@@ -146,7 +144,8 @@ final class HashJoin implements BatchSource {
     BatchSource rights = inner.apply(first == null ? Batches.nulls(spec.leftColumns(), 0) : first);
     right = rights;
     boolean canSpill =
-        memory.canSpill(types(spec.leftColumns())) && memory.canSpill(types(spec.rightColumns()));
+        memory.canSpill(BatchSources.types(spec.leftColumns()))
+            && memory.canSpill(BatchSources.types(spec.rightColumns()));
     List<Batch> kept = new ArrayList<>();
     List<Batch> ahead = new ArrayList<>();
     long rightRows = 0;
@@ -197,10 +196,6 @@ final class HashJoin implements BatchSource {
             ? new BlockNestedLoopJoin(spec, lefts, kept, rights, context, memory)
             : new GraceHashJoin(spec, context, memory)
                 .open(lefts, BatchSources.concat(kept, rights));
-  }
-
-  static List<SqlType> types(List<OutputColumn> columns) {
-    return columns.stream().map(OutputColumn::type).toList();
   }
 
   @Override

@@ -202,7 +202,7 @@ final class OperatorFactory {
       BatchSource rows = atShards(input, states, context);
       return new HashAggregate(
           group.columns(),
-          HashJoin.types(input.columns()),
+          BatchSources.types(input.columns()),
           states,
           executor.instrumented(input, rows),
           executor.memory(plan));
@@ -232,7 +232,7 @@ final class OperatorFactory {
   }
 
   private BatchSource distinct(PhysicalPlan plan, BatchSource rows) {
-    return new DistinctSource(rows, HashJoin.types(plan.columns()), executor.memory(plan));
+    return new DistinctSource(rows, BatchSources.types(plan.columns()), executor.memory(plan));
   }
 
   private BatchSource setOperation(
@@ -241,7 +241,8 @@ final class OperatorFactory {
         new HashSetOperation(
             executor.open(set.left(), context),
             executor.open(set.right(), context),
-            new HashSetOperation.Kind(HashJoin.types(plan.columns()), set.intersect(), set.all()),
+            new HashSetOperation.Kind(
+                BatchSources.types(plan.columns()), set.intersect(), set.all()),
             executor.memory(plan));
     return set.all() ? rows : distinct(plan, rows);
   }

@@ -52,7 +52,7 @@ final class RecursionSource implements BatchSource {
     this.recursion = recursion;
     this.start = start;
     this.step = step;
-    this.types = HashJoin.types(recursion.columns());
+    this.types = BatchSources.types(recursion.columns());
     this.memory = memory;
     this.round = new Spool(types, memory.another());
     this.spare = new Spool(types, memory.another());

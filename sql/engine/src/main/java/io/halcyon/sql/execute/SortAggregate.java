@@ -106,7 +106,7 @@ final class SortAggregate implements BatchSource {
     Spool earlier = null;
     for (Map.Entry<Pass, List<Integer>> pass : passes.entrySet()) {
       if (groups != null) {
-        Spool all = spooled(groups, HashJoin.types(columns));
+        Spool all = spooled(groups, BatchSources.types(columns));
         if (earlier != null) {
           earlier.close();
         }

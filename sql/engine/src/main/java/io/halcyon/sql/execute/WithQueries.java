@@ -104,7 +104,7 @@ final class WithQueries {
     SharedSpool rows =
         new SharedSpool(
             executor.open(executor.optimizer().subquery(query, false, context), context),
-            HashJoin.types(query.columns()),
+            BatchSources.types(query.columns()),
             memory);
     owner.put(definition, new SpooledCte(rows, outerRows));
     // A function may modify a table, after which no scan of it can begin. A recursion is not

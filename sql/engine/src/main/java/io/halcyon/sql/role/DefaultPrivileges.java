@@ -13,10 +13,10 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.store.CatalogEdit;
+import io.halcyon.sql.catalog.store.CatalogTransaction;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.privilege.Acl;
-import io.halcyon.sql.table.DdlTransaction;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -25,10 +25,10 @@ import java.util.Set;
 
 /// Executes `ALTER DEFAULT PRIVILEGES` and applies default privileges to new objects.
 final class DefaultPrivileges {
-  private final DdlTransaction transaction;
+  private final CatalogTransaction transaction;
   private final SessionContext session;
 
-  DefaultPrivileges(DdlTransaction transaction, SessionContext session) {
+  DefaultPrivileges(CatalogTransaction transaction, SessionContext session) {
     this.transaction = transaction;
     this.session = session;
   }

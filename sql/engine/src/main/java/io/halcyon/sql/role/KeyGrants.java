@@ -5,12 +5,12 @@ import io.halcyon.sql.ast.RoleStatement;
 import io.halcyon.sql.ast.RoleStatement.GrantKeys;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
+import io.halcyon.sql.catalog.store.CatalogTransaction;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.privilege.KeyPrivileges;
 import io.halcyon.sql.privilege.PrivilegeChecker;
-import io.halcyon.sql.table.DdlTransaction;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -20,7 +20,7 @@ import java.util.Set;
 /// owners, so only superusers may grant these.
 ///
 /// @param session the session that runs the statement
-record KeyGrants(DdlTransaction transaction, SessionContext session) {
+record KeyGrants(CatalogTransaction transaction, SessionContext session) {
   /// @return the command tag
   String run(GrantKeys grant) {
     if (!PrivilegeChecker.of(transaction.snapshot(), session).isSuperuser()) {

@@ -11,12 +11,12 @@ import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.store.CatalogEdit;
+import io.halcyon.sql.catalog.store.CatalogTransaction;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.privilege.Acl;
 import io.halcyon.sql.privilege.PrivilegeChecker;
-import io.halcyon.sql.table.DdlTransaction;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -32,7 +32,7 @@ public final class Owners {
   /// @throws SqlError 42501 if the session's user does not own the object or is not a member of the
   ///   role; 42704 if the role does not exist
   public static void changeOwner(
-      DdlTransaction transaction, SessionContext session, Descriptor object, RoleSpec to) {
+      CatalogTransaction transaction, SessionContext session, Descriptor object, RoleSpec to) {
     CatalogSnapshot catalog = transaction.snapshot();
     PrivilegeChecker privilegeChecker = PrivilegeChecker.of(catalog, session);
     privilegeChecker.requireOwner(object.id());
@@ -141,7 +141,9 @@ public final class Owners {
   /// Executes `REASSIGN OWNED` for databases and for the objects in the current database. Granted
   /// privileges stay with their grantees.
   static String reassign(
-      DdlTransaction transaction, SessionContext session, RoleStatement.ReassignOwned reassign) {
+      CatalogTransaction transaction,
+      SessionContext session,
+      RoleStatement.ReassignOwned reassign) {
     RoleDescriptor newOwner = requireMembership(transaction.snapshot(), session, reassign.to());
     for (RoleSpec spec : reassign.from()) {
       RoleDescriptor role =
@@ -158,7 +160,7 @@ public final class Owners {
   ///
   /// @return the objects that the roles own
   public static List<Descriptor> revokeAll(
-      DdlTransaction transaction, SessionContext session, List<RoleSpec> roles) {
+      CatalogTransaction transaction, SessionContext session, List<RoleSpec> roles) {
     Set<Integer> owned = new TreeSet<>();
     for (RoleSpec spec : roles) {
       RoleDescriptor role = requireNonBuiltInRole(transaction, session, spec, "drop");
@@ -211,7 +213,7 @@ public final class Owners {
   }
 
   private static RoleDescriptor requireNonBuiltInRole(
-      DdlTransaction transaction, SessionContext session, RoleSpec spec, String doing) {
+      CatalogTransaction transaction, SessionContext session, RoleSpec spec, String doing) {
     RoleDescriptor role = requireMembership(transaction.snapshot(), session, spec);
     if (role.isBuiltIn()) {
       throw new SqlError(

@@ -17,12 +17,12 @@ import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.store.CatalogTransaction;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.privilege.Acl;
 import io.halcyon.sql.privilege.PrivilegeChecker;
-import io.halcyon.sql.table.DdlTransaction;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -39,10 +39,10 @@ final class PrivilegeChanges {
   private static final String NOT_GRANTED = "01007";
   private static final String NOT_REVOKED = "01006";
 
-  private final DdlTransaction transaction;
+  private final CatalogTransaction transaction;
   private final SessionContext session;
 
-  PrivilegeChanges(DdlTransaction transaction, SessionContext session) {
+  PrivilegeChanges(CatalogTransaction transaction, SessionContext session) {
     this.transaction = transaction;
     this.session = session;
   }

@@ -14,6 +14,7 @@ import io.halcyon.sql.catalog.Policy;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.CatalogTransaction;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SkipNotices;
@@ -21,7 +22,6 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.privilege.PrivilegeChecker;
-import io.halcyon.sql.table.DdlTransaction;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
@@ -51,11 +51,11 @@ public final class RoleChanges {
           "bypassrls",
           Attribute.BYPASS_ROW_SECURITY);
 
-  private final DdlTransaction transaction;
+  private final CatalogTransaction transaction;
   private final SessionContext session;
   private final int clusterVersion;
 
-  public RoleChanges(DdlTransaction transaction, SessionContext session, int clusterVersion) {
+  public RoleChanges(CatalogTransaction transaction, SessionContext session, int clusterVersion) {
     this.clusterVersion = clusterVersion;
     this.transaction = transaction;
     this.session = session;

@@ -5,17 +5,17 @@ import io.halcyon.sql.ast.RoleStatement;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.store.CatalogTransaction;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.privilege.PrivilegeChecker;
 import io.halcyon.sql.settings.StoredSettings;
-import io.halcyon.sql.table.DdlTransaction;
 import java.util.Map;
 
 /// Executes `ALTER ROLE … SET` and `ALTER DATABASE … SET`, which set the defaults of later
 /// sessions.
-record SettingChanges(DdlTransaction transaction, SessionContext session, int clusterVersion) {
+record SettingChanges(CatalogTransaction transaction, SessionContext session, int clusterVersion) {
   /// @return the command tag
   String run(RoleStatement.AlterSettings alter) {
     CatalogSnapshot catalog = transaction.snapshot();

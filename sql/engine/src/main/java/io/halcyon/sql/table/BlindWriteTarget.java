@@ -6,22 +6,15 @@ import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Comparison;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.ColumnDescriptor;
-import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.function.Function;
-import io.halcyon.sql.index.IndexLayout;
 import io.halcyon.sql.index.IndexMatch;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether an `UPDATE` or `DELETE` targets one row by its primary key and can run as a
@@ -29,27 +22,6 @@ import org.jspecify.annotations.Nullable;
 /// never called for tables with triggers. Stateless.
 final class BlindWriteTarget {
   private BlindWriteTarget() {}
-
-  /// Returns the ordinals of the columns of a table that no index, foreign key, domain or generated
-  /// column depends on.
-  static Set<Integer> independentColumns(TableLayout layout) {
-    TableDescriptor table = layout.table();
-
-    Set<Integer> dependedOn = new HashSet<>(layout.domains().keySet());
-    layout.invariantsBesideChecks().forEach(each -> BoundTrees.addColumns(each, dependedOn));
-    for (IndexLayout index : layout.indexes()) {
-      index.subjects().forEach(each -> BoundTrees.addColumns(each, dependedOn));
-      index.index().include().forEach(column -> dependedOn.add(table.ordinal(column)));
-    }
-    for (ForeignKeyDescriptor key : table.foreignKeys()) {
-      key.columns().forEach(column -> dependedOn.add(table.ordinal(column)));
-    }
-    return IntStream.range(0, table.columns().size())
-        .filter(i -> !dependedOn.contains(i))
-        .filter(i -> table.columns().get(i).generated() != ColumnDescriptor.Generated.STORED)
-        .boxed()
-        .collect(Collectors.toUnmodifiableSet());
-  }
 
   /// Returns whether deleting a row affects nothing else: the table has no secondary index and no
   /// foreign key references it.

@@ -4,7 +4,6 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Constraint.ActionKind;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
-import io.halcyon.sql.bytes.ValueCodec;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
@@ -158,7 +157,8 @@ final class ForeignKeys {
     List<Check> checks = new ArrayList<>();
     for (int row = 0; row < rows.size(); row++) {
       Object[] values = values(rows, row, ordinals, child, key);
-      if (values != null && (before == null || hasChanged(child, before, rows, row, ordinals))) {
+      if (values != null
+          && (before == null || TableLayout.hasChanged(child, before, rows, row, ordinals))) {
         checks.add(new Check(child, key, values, types, false));
       }
     }
@@ -171,18 +171,6 @@ final class ForeignKeys {
 
   private static List<SqlType> types(TableDescriptor table, List<Integer> ordinals) {
     return Lists.map(ordinals, ordinal -> table.columns().get(ordinal).sqlType());
-  }
-
-  /// As in PostgreSQL, an update from 1.5 to 1.50 counts as a change.
-  static boolean hasChanged(
-      TableDescriptor table, Batch before, Batch after, int row, List<Integer> ordinals) {
-    return Lists.any(
-        ordinals,
-        at ->
-            !ValueCodec.identical(
-                table.columns().get(at).sqlType(),
-                before.columns().get(at).get(row),
-                after.columns().get(at).get(row)));
   }
 
   /// Returns a row's foreign key values; null if it references no parent because of a NULL.
@@ -246,7 +234,7 @@ final class ForeignKeys {
     List<SqlType> types = types(parent, ordinals);
     Map<Integer, Check> byRow = new LinkedHashMap<>();
     for (int row = 0; row < before.size(); row++) {
-      if (after != null && !hasChanged(parent, before, after, row, ordinals)) {
+      if (after != null && !TableLayout.hasChanged(parent, before, after, row, ordinals)) {
         continue;
       }
       Object[] values = new Object[ordinals.size()];

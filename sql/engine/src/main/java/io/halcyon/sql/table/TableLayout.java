@@ -7,7 +7,9 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Comparison;
 import io.halcyon.sql.bound.UserCalls;
+import io.halcyon.sql.bytes.ValueCodec;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.context.SessionContext;
@@ -35,6 +37,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +73,7 @@ public final class TableLayout {
     this.indexed = indexed;
     this.defaults = defaults;
     this.checks = checks;
-    this.independentColumns = BlindWriteTarget.independentColumns(this);
+    this.independentColumns = findIndependentColumns(this);
     this.keyColumns =
         indexed.indexes().stream()
             .filter(each ->
@@ -124,7 +127,7 @@ public final class TableLayout {
 
   /// Returns whether one of the {@link #keyColumns} differs between two versions of a row.
   boolean changesKey(Batch before, Batch after, int row) {
-    return ForeignKeys.hasChanged(table, before, after, row, keyColumns);
+    return hasChanged(table, before, after, row, keyColumns);
   }
 
   /// Returns the storage keys of rows. Only their primary key columns are read.
@@ -145,7 +148,8 @@ public final class TableLayout {
     return index.key(values, new @Nullable Object[0]);
   }
 
-  /// See {@link BlindWriteTarget#independentColumns}.
+  /// Returns the ordinals of the columns that no index, foreign key, domain or generated column
+  /// depends on.
   Set<Integer> independentColumns() {
     return independentColumns;
   }
@@ -329,5 +333,36 @@ public final class TableLayout {
   /// Returns the predicates of the table's `CHECK` constraints, in order.
   List<BoundExpression> checks() {
     return checks;
+  }
+
+  private static Set<Integer> findIndependentColumns(TableLayout layout) {
+    TableDescriptor table = layout.table();
+
+    Set<Integer> dependedOn = new HashSet<>(layout.domains().keySet());
+    layout.invariantsBesideChecks().forEach(each -> BoundTrees.addColumns(each, dependedOn));
+    for (IndexLayout index : layout.indexes()) {
+      index.subjects().forEach(each -> BoundTrees.addColumns(each, dependedOn));
+      index.index().include().forEach(column -> dependedOn.add(table.ordinal(column)));
+    }
+    for (ForeignKeyDescriptor key : table.foreignKeys()) {
+      key.columns().forEach(column -> dependedOn.add(table.ordinal(column)));
+    }
+    return IntStream.range(0, table.columns().size())
+        .filter(i -> !dependedOn.contains(i))
+        .filter(i -> table.columns().get(i).generated() != ColumnDescriptor.Generated.STORED)
+        .boxed()
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /// As in PostgreSQL, an update from 1.5 to 1.50 counts as a change.
+  static boolean hasChanged(
+      TableDescriptor table, Batch before, Batch after, int row, List<Integer> ordinals) {
+    return Lists.any(
+        ordinals,
+        at ->
+            !ValueCodec.identical(
+                table.columns().get(at).sqlType(),
+                before.columns().get(at).get(row),
+                after.columns().get(at).get(row)));
   }
 }

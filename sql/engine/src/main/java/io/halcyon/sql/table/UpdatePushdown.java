@@ -70,7 +70,7 @@ final class UpdatePushdown {
     this.columns = layout.table().columns();
   }
 
-  /// Returns the patch for an update that sets only {@linkplain BlindWriteTarget#independentColumns
+  /// Returns the patch for an update that sets only {@linkplain TableLayout#findIndependentColumns
   /// independent columns}; null if the router has to read the row.
   byte @Nullable [] patch(BoundDml.Update update, int rowVersion) {
     Map<Integer, @Nullable Object> constants = new HashMap<>();
