@@ -28,20 +28,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Executes `ALTER TABLE`.
 final class AlterTableExecutor {
-  private final DdlExecutor ddl;
+  private final CatalogEditor editor;
 
-  AlterTableExecutor(DdlExecutor ddl) {
-    this.ddl = ddl;
-  }
-
-  static SqlError noColumn(TableDescriptor table, String name) {
-    return new SqlError(
-        SqlState.UNDEFINED_COLUMN,
-        "column \"%s\" of relation \"%s\" does not exist".formatted(name, table.name()));
+  AlterTableExecutor(CatalogEditor editor) {
+    this.editor = editor;
   }
 
   static SqlError noConstraint(TableDescriptor table, String name) {
@@ -54,37 +47,37 @@ final class AlterTableExecutor {
     String tag = "ALTER " + alter.kind().words();
     if (alter.actions().getFirst() instanceof AlterAction.AttachPartition attach
         && attach.bound() == null) {
-      new PartitionIndexes(ddl).attach(alter.name(), attach.partition());
+      new PartitionIndexes(editor).attach(alter.name(), attach.partition());
       return tag;
     }
-    if (new IndexHints(ddl).accept(alter)) {
+    if (new IndexHints(editor).accept(alter)) {
       return tag;
     }
-    if (ddl.view().find(alter.name().parts()) == null && alter.ifExists()) {
-      SkipNotices.skip(DdlExecutor.undefinedRelation(alter.name()), ddl.session());
+    if (editor.view().find(alter.name().parts()) == null && alter.ifExists()) {
+      SkipNotices.skip(DdlErrors.undefinedRelation(alter.name()), editor.session());
       return tag;
     }
     Map<Integer, Set<String>> retyped = new HashMap<>();
     AlterTablePass.ActionQueue actionQueue = new AlterTablePass.ActionQueue(alter.actions());
     for (AlterAction action = actionQueue.next(); action != null; action = actionQueue.next()) {
       if (action instanceof AlterAction.SetOwner set) {
-        new OwnerChanger(ddl).changeOwner(alter.name(), set.owner());
+        new OwnerChanger(editor).changeOwner(alter.name(), set.owner());
         continue;
       }
       if (action instanceof AlterAction.Options options
-          && ddl.view().find(alter.name().parts()) instanceof ViewDescriptor view) {
-        new CreateViewExecutor(ddl).alter(view, options);
+          && editor.view().find(alter.name().parts()) instanceof ViewDescriptor view) {
+        new CreateViewExecutor(editor).alter(view, options);
         continue;
       }
       if (alter.kind() != ObjectKind.TABLE && alter.kind() != ObjectKind.MATERIALIZED_VIEW) {
         throw SqlError.unsupported(tag, alter.at());
       }
-      TableDescriptor table = ddl.tableOrMaterializedView(alter.name());
+      TableDescriptor table = ObjectLookup.tableOrMaterializedView(editor.view(), alter.name());
       Materializer.requireAlterable(table, action);
       for (TableDescriptor each :
-          new PartitionRecursion(ddl, table, alter.only()).targets(action)) {
+          new PartitionRecursion(editor, table, alter.only()).targets(action)) {
         applyAction(
-            ddl.snapshot().table(each.id()),
+            editor.snapshot().table(each.id()),
             action,
             alter,
             actionQueue,
@@ -100,47 +93,51 @@ final class AlterTableExecutor {
       TableStatement.AlterTable alter,
       AlterTablePass.ActionQueue actionQueue,
       Set<String> retyped) {
-    var _ = ddl.rewritePlanFor(table);
+    var _ = editor.rewritePlanFor(table);
     switch (action) {
       case AlterAction.AttachPartition(_, var name, var bound) ->
-          new PartitionDdlExecutor(ddl, table)
-              .attach(ddl.table(name), Objects.requireNonNull(bound));
+          new PartitionDdlExecutor(editor, table)
+              .attach(ObjectLookup.table(editor.view(), name), Objects.requireNonNull(bound));
       case AlterAction.Simple simple when simple.action().equals("DETACH PARTITION") ->
-          new PartitionDdlExecutor(ddl, table).detach(simple);
+          new PartitionDdlExecutor(editor, table).detach(simple);
       case AlterAction.Simple simple when simple.action().equals("SET TABLESPACE") ->
-          new TablePlacement(ddl)
+          new TablePlacement(editor)
               .move(table, Objects.requireNonNull(simple.name()).last(), alter.only());
       case AlterAction.AddColumn add ->
-          actionQueue.addConstraintsOf(add, new ColumnAdder(ddl, table).add(add));
+          actionQueue.addConstraintsOf(add, new ColumnAdder(editor, table).add(add));
       case AlterAction.DropColumn drop ->
-          ddl.cascadeEffects().runAlter(table.id(), () -> dropColumn(table, drop));
+          editor.cascadeEffects().runAlter(table.id(), () -> dropColumn(table, drop));
       case AlterAction.SetDefault set -> setDefault(table, set);
       case AlterAction.SetType set -> setType(table, set, alter, retyped);
       case AlterAction hint when StorageHints.isHint(hint) -> {
         if (hint instanceof AlterAction.ColumnChange change) {
-          var _ = requireColumn(table, change.column());
+          var _ = ObjectLookup.requireColumn(table, change.column());
         }
-        new StorageHints(ddl).validate(hint, table);
+        new StorageHints(editor).validate(hint, table);
       }
       case AlterAction.ColumnChange change -> change(table, change);
       case AlterAction.AlterConstraint(_, String name, var attributes) ->
-          ddl.put(deferring(table, name, attributes));
+          editor.put(deferring(table, name, attributes));
       case AlterAction.AddConstraint(_, Constraint constraint) -> addConstraint(table, constraint);
       case AlterAction.DropConstraint drop -> dropConstraint(table, drop);
       case AlterAction.Simple(_, String what, QualifiedName name, _)
           when what.equals("VALIDATE CONSTRAINT") ->
-          ddl.put(validated(table, Objects.requireNonNull(name).last()));
+          editor.put(validated(table, Objects.requireNonNull(name).last()));
       case AlterAction.Simple simple when simple.action().contains(" TRIGGER") ->
-          new EnableTriggerExecutor(ddl).execute(table, simple);
+          new EnableTriggerExecutor(editor).execute(table, simple);
       case AlterAction.Simple simple when simple.action().endsWith(" ROW LEVEL SECURITY") ->
-          new PolicyDdlExecutor(ddl).setRowSecurity(table, simple.action());
+          new PolicyDdlExecutor(editor).setRowSecurity(table, simple.action());
       case AlterAction.AddIdentity add ->
-          ddl.put(new IdentityColumns(ddl).add(table, requireColumn(table, add.column()), add));
+          editor.put(
+              new IdentityColumns(editor)
+                  .add(table, ObjectLookup.requireColumn(table, add.column()), add));
       case AlterAction.AlterIdentity(_, String column, var changes) ->
-          ddl.put(new IdentityColumns(ddl).alter(table, requireColumn(table, column), changes));
+          editor.put(
+              new IdentityColumns(editor)
+                  .alter(table, ObjectLookup.requireColumn(table, column), changes));
       default -> throw SqlError.unsupported("ALTER TABLE with " + words(action), alter.at());
     }
-    ddl.transaction().catalogChanged();
+    editor.transaction().catalogChanged();
   }
 
   private static String words(AlterAction action) {
@@ -208,7 +205,7 @@ final class AlterTableExecutor {
           SqlState.FEATURE_NOT_SUPPORTED,
           "cannot alter type of column \"%s\" twice".formatted(set.column()));
     }
-    TypeChanger changer = new TypeChanger(ddl, table, set);
+    TypeChanger changer = new TypeChanger(editor, table, set);
     changer.change();
     if (retyped.size()
         == Lists.filter(alter.actions(), AlterAction.SetType.class::isInstance).size()) {
@@ -219,7 +216,7 @@ final class AlterTableExecutor {
   private QualifiedName nameOf(TableDescriptor table) {
     return new QualifiedName(
         new io.halcyon.sql.error.Position(0),
-        List.of(ddl.snapshot().schemaName(table.schema()), table.name()));
+        List.of(editor.snapshot().schemaName(table.schema()), table.name()));
   }
 
   private void requireNoneGenerated(TableDescriptor table, ColumnDescriptor from) {
@@ -234,7 +231,7 @@ final class AlterTableExecutor {
   }
 
   private boolean uses(TableDescriptor table, String expression, ColumnDescriptor column) {
-    return new ReferencedColumnFinder(table, SystemTables.viewForStoredSql(ddl.snapshot()))
+    return new ReferencedColumnFinder(table, SystemTables.viewForStoredSql(editor.snapshot()))
         .find(StoredSql.parse(expression))
         .contains(column.name());
   }
@@ -249,22 +246,22 @@ final class AlterTableExecutor {
   private void dropColumn(TableDescriptor table, AlterAction.DropColumn drop) {
     ColumnDescriptor column = table.column(drop.name());
     if (column == null) {
-      ddl.skipOrThrow(drop.ifExists(), noColumn(table, drop.name()));
+      editor.skipOrThrow(drop.ifExists(), DdlErrors.noColumn(table, drop.name()));
       return;
     }
-    new DropExecutor(ddl).removeDependentsOf(table, column, drop.cascade());
+    new DropExecutor(editor).removeDependentsOf(table, column, drop.cascade());
     if (table.primary().columns().contains(column.id())) {
-      new KeyChanger(ddl).drop(ddl.snapshot().table(table.id()));
+      new KeyChanger(editor).drop(editor.snapshot().table(table.id()));
     }
-    TableDescriptor changed = ddl.snapshot().table(table.id());
+    TableDescriptor changed = editor.snapshot().table(table.id());
     for (IndexDescriptor index : changed.indexes()) {
       if (index.columns().contains(column.id())
           || index.include().contains(column.id())
           || uses(table, index, column)) {
         String part = "column %s of table %s".formatted(column.name(), table.name());
-        new DropExecutor(ddl).removeForeignKeysTo(changed, index, part, drop.cascade());
-        new DropExecutor(ddl).remove(ddl.snapshot().table(table.id()), index);
-        changed = ddl.table(nameOf(table));
+        new DropExecutor(editor).removeForeignKeysTo(changed, index, part, drop.cascade());
+        new DropExecutor(editor).remove(editor.snapshot().table(table.id()), index);
+        changed = ObjectLookup.table(editor.view(), nameOf(table));
       }
     }
     List<CheckDescriptor> checks = new ArrayList<>();
@@ -275,23 +272,24 @@ final class AlterTableExecutor {
     }
     changed = changed.withChecks(checks);
     requireNoneGenerated(changed, column);
-    new DependentViews(ddl, changed).updateForDroppedColumn(changed.columnById(column.id()));
+    new DependentViews(editor, changed).updateForDroppedColumn(changed.columnById(column.id()));
     List<ForeignKeyDescriptor> keys =
         changed.foreignKeys().stream().filter(key -> !key.columns().contains(column.id())).toList();
     List<ColumnDescriptor> columns = new ArrayList<>(changed.columns());
     columns.removeIf(known -> known.id() == column.id());
-    ddl.put(changed.withForeignKeys(keys).withColumns(columns, changed.nextColumn()));
-    new DropExecutor(ddl).removeSequences(table.id(), column.id(), drop.cascade());
+    editor.put(changed.withForeignKeys(keys).withColumns(columns, changed.nextColumn()));
+    new DropExecutor(editor).removeSequences(table.id(), column.id(), drop.cascade());
   }
 
   private void setDefault(TableDescriptor table, AlterAction.SetDefault set) {
-    ColumnDescriptor column = requireColumn(table, set.column());
+    ColumnDescriptor column = ObjectLookup.requireColumn(table, set.column());
     requirePlain(table, column);
     String text = Printer.print(set.value());
     TableDescriptor changed =
         table.changing(column.id(), known -> known.withDefault(text, Generated.NO));
-    ddl.put(
-        new CreateTableExecutor(ddl).resolveExpressions(changed, each -> each.id() == column.id()));
+    editor.put(
+        new CreateTableExecutor(editor)
+            .resolveExpressions(changed, each -> each.id() == column.id()));
   }
 
   /// Rejects a generated or identity column, which is defined by its default expression.
@@ -305,22 +303,15 @@ final class AlterTableExecutor {
     }
   }
 
-  static ColumnDescriptor requireColumn(TableDescriptor table, @Nullable String name) {
-    ColumnDescriptor column = name == null ? null : table.column(name);
-    if (column == null) {
-      throw noColumn(table, String.valueOf(name));
-    }
-    return column;
-  }
-
   private void change(TableDescriptor table, AlterAction.ColumnChange change) {
-    ColumnDescriptor column = requireColumn(table, change.column());
+    ColumnDescriptor column = ObjectLookup.requireColumn(table, change.column());
     switch (change.action()) {
       case "DROP DEFAULT" -> {
         requirePlain(table, column);
-        ddl.put(table.changing(column.id(), known -> known.withDefault(null, Generated.NO)));
+        editor.put(table.changing(column.id(), known -> known.withDefault(null, Generated.NO)));
       }
-      case "SET NOT NULL" -> ddl.put(table.changing(column.id(), known -> known.withNotNull(true)));
+      case "SET NOT NULL" ->
+          editor.put(table.changing(column.id(), known -> known.withNotNull(true)));
       case "DROP NOT NULL" -> {
         if (column.identity()) {
           requirePlain(table, column);
@@ -330,16 +321,16 @@ final class AlterTableExecutor {
               SqlState.INVALID_TABLE_DEFINITION,
               "column \"%s\" is in a primary key".formatted(column.name()));
         }
-        ddl.put(table.changing(column.id(), known -> known.withNotNull(false)));
+        editor.put(table.changing(column.id(), known -> known.withNotNull(false)));
       }
       case "DROP IDENTITY", "DROP IDENTITY IF EXISTS" -> {
         if (column.identity() || !change.action().endsWith("IF EXISTS")) {
-          new IdentityColumns(ddl).drop(table, column);
+          new IdentityColumns(editor).drop(table, column);
         }
       }
       case "DROP EXPRESSION", "DROP EXPRESSION IF EXISTS" -> {
         if (column.generated() == Generated.STORED) {
-          ddl.put(table.changing(column.id(), known -> known.withDefault(null, Generated.NO)));
+          editor.put(table.changing(column.id(), known -> known.withDefault(null, Generated.NO)));
         } else if (!change.action().endsWith("IF EXISTS")) {
           throw new SqlError(
               SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
@@ -352,28 +343,28 @@ final class AlterTableExecutor {
   }
 
   private void addConstraint(TableDescriptor table, Constraint constraint) {
-    ConstraintBuilder builder = new ConstraintBuilder(ddl, table);
+    ConstraintBuilder builder = new ConstraintBuilder(editor, table);
     boolean validated = !constraint.attributes().notValid();
     switch (constraint.body()) {
       case Constraint.Check(Expression condition) -> {
         builder.addCheck(constraint, condition, validated);
-        ddl.put(builder.table());
+        editor.put(builder.table());
       }
       case Constraint.Key key when key.index() != null ->
-          new KeyChanger(ddl).adopt(table, constraint, key);
+          new KeyChanger(editor).adopt(table, constraint, key);
       case Constraint.Key key when key.primary() ->
-          new KeyChanger(ddl).add(table, constraint, List.of());
+          new KeyChanger(editor).add(table, constraint, List.of());
       case Constraint.Key _ -> {
         builder.addKey(constraint);
-        ddl.put(builder.table());
+        editor.put(builder.table());
       }
       case Constraint.Exclusion _ -> {
         builder.addExclusion(constraint);
-        ddl.put(builder.table());
+        editor.put(builder.table());
       }
       case Constraint.ForeignKey _ -> {
         builder.addForeignKey(constraint, validated);
-        ddl.put(builder.table());
+        editor.put(builder.table());
       }
       default -> throw SqlError.unsupported("this kind of constraint", constraint.at());
     }
@@ -382,7 +373,7 @@ final class AlterTableExecutor {
   private void dropConstraint(TableDescriptor table, AlterAction.DropConstraint drop) {
     IndexDescriptor index = table.index(drop.name());
     if (index != null && index.constraint()) {
-      ddl.cascadeEffects().runAlter(table.id(), () -> dropKey(table, index, drop));
+      editor.cascadeEffects().runAlter(table.id(), () -> dropKey(table, index, drop));
       return;
     }
     List<CheckDescriptor> checks =
@@ -390,25 +381,25 @@ final class AlterTableExecutor {
     List<ForeignKeyDescriptor> keys =
         table.foreignKeys().stream().filter(key -> !key.name().equals(drop.name())).toList();
     if (checks.size() == table.checks().size() && keys.size() == table.foreignKeys().size()) {
-      ddl.skipOrThrow(drop.ifExists(), noConstraint(table, drop.name()));
+      editor.skipOrThrow(drop.ifExists(), noConstraint(table, drop.name()));
       return;
     }
-    ddl.put(table.withChecks(checks).withForeignKeys(keys));
+    editor.put(table.withChecks(checks).withForeignKeys(keys));
   }
 
   private void dropKey(
       TableDescriptor table, IndexDescriptor index, AlterAction.DropConstraint drop) {
-    new DropExecutor(ddl)
+    new DropExecutor(editor)
         .removeForeignKeysTo(
             table,
             index,
             "constraint %s on table %s".formatted(index.name(), table.name()),
             drop.cascade());
-    TableDescriptor free = ddl.snapshot().table(table.id());
+    TableDescriptor free = editor.snapshot().table(table.id());
     if (index.primary()) {
-      new KeyChanger(ddl).drop(free);
+      new KeyChanger(editor).drop(free);
     } else {
-      new DropExecutor(ddl).remove(free, index);
+      new DropExecutor(editor).remove(free, index);
     }
   }
 }

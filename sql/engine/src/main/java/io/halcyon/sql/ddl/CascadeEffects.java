@@ -2,8 +2,12 @@ package io.halcyon.sql.ddl;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DescriptorDiff;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.privilege.PrivilegeChecker;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -15,12 +19,14 @@ import java.util.function.Consumer;
 /// Descriptor diffs are recorded, not objects, so the statement's other changes to the same objects
 /// still undergo privilege checks. An instance serves one statement.
 final class CascadeEffects {
-  private final DdlExecutor ddl;
+  private final List<String> dropped = new ArrayList<>();
+
+  private final CatalogEditor editor;
   private final Map<Integer, DescriptorDiff> exemptDiffs = new HashMap<>();
   private boolean cascading;
 
-  CascadeEffects(DdlExecutor ddl) {
-    this.ddl = ddl;
+  CascadeEffects(CatalogEditor editor) {
+    this.editor = editor;
   }
 
   /// Drops an object or one of its indexes. The user must own the object or its schema.
@@ -46,15 +52,15 @@ final class CascadeEffects {
       change.run();
       return;
     }
-    check.accept(ddl.privilegeChecker());
-    CatalogSnapshot before = ddl.snapshot();
+    check.accept(editor.privilegeChecker());
+    CatalogSnapshot before = editor.snapshot();
     cascading = true;
     try {
       change.run();
     } finally {
       cascading = false;
     }
-    for (DescriptorDiff each : DescriptorDiff.between(before, ddl.snapshot())) {
+    for (DescriptorDiff each : DescriptorDiff.between(before, editor.snapshot())) {
       exemptDiffs.merge(each.latest().id(), each, CascadeEffects::merge);
     }
   }
@@ -68,5 +74,27 @@ final class CascadeEffects {
   /// Returns whether the recorded effects are the statement's only change to a pre-existing object.
   boolean covers(DescriptorDiff diff) {
     return diff.oldDescriptor() != null && diff.equals(exemptDiffs.get(diff.latest().id()));
+  }
+
+  /// Records an object that `CASCADE` drops, for the notice to the client.
+  ///
+  /// @param object a description such as `view v`
+  void recordDrop(String object) {
+    dropped.add("drop cascades to " + object);
+  }
+
+  /// Sends the notice about the dropped objects.
+  void report() {
+    if (dropped.size() == 1) {
+      editor.notice(dropped.getFirst());
+    } else if (!dropped.isEmpty()) {
+      String count = "drop cascades to %d other objects".formatted(dropped.size());
+      editor
+          .session()
+          .services()
+          .notice(
+              new SqlError(SqlState.SUCCESSFUL_COMPLETION, count)
+                  .withDetail(String.join("\n", dropped)));
+    }
   }
 }

@@ -25,7 +25,7 @@ final class CollationOptions {
 
   private CollationOptions(List<Option> options) {
     for (Option option : options) {
-      if (values.put(option.name(), CreateViewExecutor.text(option)) != null) {
+      if (values.put(option.name(), OptionText.of(option)) != null) {
         throw new SqlError(SqlState.SYNTAX_ERROR, "conflicting or redundant options", option.at());
       }
     }

@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Executes `ALTER TABLE … ADD COLUMN`. If all existing rows get the same value, the catalog stores
 /// that value and the rows are not touched. Otherwise the table is rewritten.
-record ColumnAdder(DdlExecutor ddl, TableDescriptor table) {
+record ColumnAdder(CatalogEditor editor, TableDescriptor table) {
   /// Adds the column and returns its constraints, which the caller must still add.
   List<Constraint> add(AlterAction.AddColumn add) {
     if (table.column(add.column().name()) != null) {
-      ddl.skipOrThrow(
+      editor.skipOrThrow(
           add.ifNotExists(),
           new SqlError(
               SqlState.DUPLICATE_COLUMN,
@@ -34,8 +34,8 @@ record ColumnAdder(DdlExecutor ddl, TableDescriptor table) {
       return List.of();
     }
     SchemaDescriptor place =
-        (SchemaDescriptor) Objects.requireNonNull(ddl.snapshot().find(table.schema()));
-    CreateTableExecutor executor = new CreateTableExecutor(ddl);
+        (SchemaDescriptor) Objects.requireNonNull(editor.snapshot().find(table.schema()));
+    CreateTableExecutor executor = new CreateTableExecutor(editor);
     int id = table.nextColumn();
     CreateTableExecutor.ColumnWithConstraints defined =
         executor.buildColumn(add.column(), id, table.id(), table.name(), place);
@@ -45,8 +45,8 @@ record ColumnAdder(DdlExecutor ddl, TableDescriptor table) {
         executor.resolveExpressions(
             table.withColumns(columns, id + 1), column -> column.id() == id);
     fill(changed, id);
-    for (TableDescriptor partition : ddl.snapshot().partitions().descendants(table)) {
-      new ColumnAdder(ddl, partition).inherit(changed.columnById(id));
+    for (TableDescriptor partition : editor.snapshot().partitions().descendants(table)) {
+      new ColumnAdder(editor, partition).inherit(changed.columnById(id));
     }
     return defined.constraints();
   }
@@ -68,7 +68,7 @@ record ColumnAdder(DdlExecutor ddl, TableDescriptor table) {
   private void fill(TableDescriptor changed, int id) {
     ColumnDescriptor column = changed.columnById(id);
     BoundExpression value = value(changed, column);
-    TableRewritePlan plan = ddl.rewritePlanFor(table);
+    TableRewritePlan plan = editor.rewritePlanFor(table);
     boolean generated = column.generated() == Generated.STORED;
     if (value != null && !generated) {
       plan.setValue(id, value, false);
@@ -77,27 +77,27 @@ record ColumnAdder(DdlExecutor ddl, TableDescriptor table) {
     Object constant = value == null || varies ? null : CompiledExpression.value(value, context());
     // A value that violates the domain is not an error if the table is empty. The rewrite therefore
     // reports it, at the first row.
-    if (varies || !new DomainDdlExecutor(ddl).allows(column.sqlType(), constant)) {
+    if (varies || !new DomainDdlExecutor(editor).allows(column.sqlType(), constant)) {
       plan.markForRewrite();
-      ddl.put(changed);
+      editor.put(changed);
     } else {
       String missing = constant == null ? null : StoredSql.write(column.sqlType(), constant);
-      ddl.put(changed.changing(id, known -> known.withMissing(missing)));
+      editor.put(changed.changing(id, known -> known.withMissing(missing)));
     }
   }
 
   private EvaluationContext context() {
-    return Executor.contextWithoutTables(ddl.session());
+    return Executor.contextWithoutTables(editor.session());
   }
 
   /// Returns the expression that computes the new column from an existing row, or null if the value
   /// is NULL.
   private @Nullable BoundExpression value(TableDescriptor changed, ColumnDescriptor column) {
     String text = column.defaultOrDomains();
-    RelationDescriptor relation = changed.relation(ddl.snapshot().schemaName(table.schema()));
+    RelationDescriptor relation = changed.relation(editor.snapshot().schemaName(table.schema()));
     return text == null
         ? null
-        : RowExpressions.over(ddl.view(), ddl.session(), relation)
+        : RowExpressions.over(editor.view(), editor.session(), relation)
             .assigned(StoredSql.parse(text), column.name(), column.sqlType(), column.modifier());
   }
 }

@@ -25,11 +25,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Executes `CREATE TYPE … AS (…)` and the attribute actions of `ALTER TYPE`.
-record CompositeTypeDdlExecutor(DdlExecutor ddl) {
+record CompositeTypeDdlExecutor(CatalogEditor editor) {
   String create(QualifiedName name, ObjectStatement.CompositeType body) {
-    SchemaDescriptor place = ddl.view().schemaForNew(name.parts());
-    new EnumDdlExecutor(ddl).requireNameUnused(place.id(), name.last());
-    int id = ddl.transaction().ids().take(CompositeDescriptor.IDS);
+    SchemaDescriptor place = editor.view().schemaForNew(name.parts());
+    new EnumDdlExecutor(editor).requireNameUnused(place.id(), name.last());
+    int id = editor.transaction().ids().take(CompositeDescriptor.IDS);
     put(
         new CompositeDescriptor(
             id,
@@ -43,7 +43,7 @@ record CompositeTypeDdlExecutor(DdlExecutor ddl) {
 
   /// Alters the attributes. Composite values are never stored, so no data needs conversion.
   String alter(TableStatement.AlterTable alter, CompositeDescriptor type) {
-    for (Descriptor other : ddl.snapshot().dependents(type.id())) {
+    for (Descriptor other : editor.snapshot().dependents(type.id())) {
       if (other instanceof TableDescriptor && Dependencies.names(other, type)) {
         throw SqlError.unsupported(
             "changing type \"%s\", which an expression of \"%s\" names,"
@@ -60,7 +60,7 @@ record CompositeTypeDdlExecutor(DdlExecutor ddl) {
                 place(attributes, set.column(), type), attribute(set.column(), set.type(), null));
         case AlterAction.DropColumn drop
             when !Lists.any(attributes, each -> each.name().equals(drop.name())) ->
-            ddl.skipOrThrow(drop.ifExists(), missing(drop.name(), type));
+            editor.skipOrThrow(drop.ifExists(), missing(drop.name(), type));
         case AlterAction.DropColumn drop -> attributes.remove(place(attributes, drop.name(), type));
         default -> throw SqlError.unsupported("this change of a composite type", alter.at());
       }
@@ -84,7 +84,7 @@ record CompositeTypeDdlExecutor(DdlExecutor ddl) {
   }
 
   private Attribute attribute(String name, TypeName type, @Nullable QualifiedName collation) {
-    TypeBinder types = new TypeBinder(ddl.view());
+    TypeBinder types = new TypeBinder(editor.view());
     TypeBinder.Typed typed = types.bind(type);
     if (!types.collated(typed.type(), collation).collatesLike(types.collated(typed.type(), null))) {
       throw SqlError.unsupported("COLLATE on an attribute of a composite type", type.at())
@@ -95,7 +95,7 @@ record CompositeTypeDdlExecutor(DdlExecutor ddl) {
       throw SqlError.unsupported("the type of a table's rows in a composite type", type.at());
     }
     if (!single.isComposite()) {
-      CreateTableExecutor.requireStorable(typed.type(), name, type.at());
+      ColumnRules.requireStorable(typed.type(), name, type.at());
     }
     return new Attribute(
         name,
@@ -119,7 +119,7 @@ record CompositeTypeDdlExecutor(DdlExecutor ddl) {
           SqlState.TOO_MANY_COLUMNS,
           "tables can have at most %d columns".formatted(ColumnCountLimits.COLUMNS_MAX));
     }
-    if (Lists.any(type.attributes(), each -> contains(ddl.snapshot().type(each.type()), type))) {
+    if (Lists.any(type.attributes(), each -> contains(editor.snapshot().type(each.type()), type))) {
       throw new SqlError(
           SqlState.INVALID_TABLE_DEFINITION,
           "composite type %s cannot be made a member of itself".formatted(type.name()));
@@ -132,6 +132,6 @@ record CompositeTypeDdlExecutor(DdlExecutor ddl) {
             "column \"%s\" specified more than once".formatted(each.name()));
       }
     }
-    ddl.transaction().edit().put(type);
+    editor.transaction().edit().put(type);
   }
 }

@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Adds constraints to a table descriptor.
 final class ConstraintBuilder {
-  private final DdlExecutor ddl;
+  private final CatalogEditor editor;
   private TableDescriptor table;
 
-  ConstraintBuilder(DdlExecutor ddl, TableDescriptor table) {
-    this.ddl = ddl;
+  ConstraintBuilder(CatalogEditor editor, TableDescriptor table) {
+    this.editor = editor;
     this.table = table;
   }
 
@@ -51,7 +51,7 @@ final class ConstraintBuilder {
     String given = constraint.name();
     if (given == null) {
       return DefaultObjectNames.relation(
-          ddl.snapshot(), table.schema(), usedNames(), table.name(), columns, label);
+          editor.snapshot(), table.schema(), usedNames(), table.name(), columns, label);
     }
     boolean exists = usedNames().contains(given);
     if (exists) {
@@ -110,7 +110,7 @@ final class ConstraintBuilder {
     // The user did not ask for this index, so its name is unlikely to collide with a table name.
     String name =
         DefaultObjectNames.relation(
-            ddl.snapshot(), table.schema(), usedNames(), table.name(), List.of(), "$rows");
+            editor.snapshot(), table.schema(), usedNames(), table.name(), List.of(), "$rows");
     setPrimary(name, false, List.of(part(key)), 1, List.of());
   }
 
@@ -163,7 +163,7 @@ final class ConstraintBuilder {
       List<Integer> declared) {
     IndexDescriptor primary =
         new IndexDescriptor(
-            ddl.newId(),
+            editor.newId(),
             IndexDescriptor.PRIMARY,
             name,
             true,
@@ -192,7 +192,7 @@ final class ConstraintBuilder {
   }
 
   private void validateKey(Constraint constraint, Constraint.Key key) {
-    var placement = new TablePlacement(ddl);
+    var placement = new TablePlacement(editor);
     if (!placement.ignores(key.parameters().tablespace())) {
       placement.requireOfTable(table, key.parameters(), constraint.at());
     }
@@ -239,7 +239,7 @@ final class ConstraintBuilder {
         CreateIndexExecutor.withShardKey(
             table,
             new IndexDescriptor(
-                    ddl.newId(),
+                    editor.newId(),
                     table.nextIndex(),
                     name,
                     true,
@@ -265,7 +265,7 @@ final class ConstraintBuilder {
               Lists.map(written.elements(), each -> CreateIndexExecutor.nameOf(each.element())));
       columns.addAll(written.parameters().include());
       add(
-          new ExclusionIndexBuilder(ddl, table)
+          new ExclusionIndexBuilder(editor, table)
               .index(constraint, written, name(constraint, columns, "excl")));
     }
   }
@@ -289,10 +289,11 @@ final class ConstraintBuilder {
   }
 
   CheckDescriptor addCheck(Constraint constraint, Expression condition, boolean validated) {
-    List<String> columns = new ReferencedColumnFinder(table, ddl.view()).findInCondition(condition);
-    RelationDescriptor relation = table.relation(ddl.snapshot().schemaName(table.schema()));
+    List<String> columns =
+        new ReferencedColumnFinder(table, editor.view()).findInCondition(condition);
+    RelationDescriptor relation = table.relation(editor.snapshot().schemaName(table.schema()));
     BoundExpression bound =
-        RowExpressions.over(ddl.view(), ddl.session(), relation).condition(condition);
+        RowExpressions.over(editor.view(), editor.session(), relation).condition(condition);
     String given = constraint.name();
     if (given != null && usedNames().contains(given)) {
       throw new SqlError(
@@ -306,7 +307,11 @@ final class ConstraintBuilder {
             : given;
     CheckDescriptor check =
         new CheckDescriptor(
-            ddl.newId(), name, StoredSql.of(condition, bound, ddl.view()), validated, ids(columns));
+            editor.newId(),
+            name,
+            StoredSql.of(condition, bound, editor.view()),
+            validated,
+            ids(columns));
     List<CheckDescriptor> checks = new ArrayList<>(table.checks());
     checks.add(check);
     table = table.withChecks(checks);
@@ -360,7 +365,7 @@ final class ConstraintBuilder {
     Constraint.Attributes attributes = constraint.attributes();
     ForeignKeyDescriptor created =
         new ForeignKeyDescriptor(
-            ddl.newId(),
+            editor.newId(),
             name,
             columns.stream().map(ColumnDescriptor::id).toList(),
             parent.id(),
@@ -408,7 +413,7 @@ final class ConstraintBuilder {
 
   /// Returns the table that a foreign key references.
   private TableDescriptor parent(QualifiedName name) {
-    TableDescriptor parent = ddl.tableOrMaterializedView(name);
+    TableDescriptor parent = ObjectLookup.tableOrMaterializedView(editor.view(), name);
     if (parent.materialized() != null) {
       throw new SqlError(
           SqlState.WRONG_OBJECT_TYPE,

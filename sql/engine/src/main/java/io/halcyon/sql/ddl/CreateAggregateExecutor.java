@@ -43,22 +43,22 @@ final class CreateAggregateExecutor {
           "sspace finalfunc_modify combinefunc serialfunc deserialfunc msfunc minvfunc mstype msspace mfinalfunc mfinalfunc_extra mfinalfunc_modify minitcond sortop parallel"
               .split(" ", -1));
 
-  private final DdlExecutor ddl;
+  private final CatalogEditor editor;
   private final RoutineStatement.CreateAggregate create;
   private final Map<String, Option> options = new HashMap<>();
 
   /// A transition or final function, with its resolved result type.
   private record SupportFunction(Function function, SqlType result) {}
 
-  CreateAggregateExecutor(DdlExecutor ddl, RoutineStatement.CreateAggregate create) {
-    this.ddl = ddl;
+  CreateAggregateExecutor(CatalogEditor editor, RoutineStatement.CreateAggregate create) {
+    this.editor = editor;
     this.create = create;
   }
 
   String run() {
     create.options().forEach(this::addOption);
     List<Parameter> parameters = parameters();
-    List<SqlType> arguments = Lists.map(parameters, each -> ddl.snapshot().type(each.type()));
+    List<SqlType> arguments = Lists.map(parameters, each -> editor.snapshot().type(each.type()));
     SqlType state = stateType(arguments);
     List<SqlType> all = Stream.concat(Stream.of(state), arguments.stream()).toList();
     SupportFunction transition = resolveSupportFunction("sfunc", all);
@@ -76,12 +76,12 @@ final class CreateAggregateExecutor {
           "must not omit initial value when transition function is strict and transition type is not compatible with input type");
     }
     if (initial != null && !Polymorphism.isPolymorphic(state)) {
-      var _ = TextFormats.read(state, -1, initial, ddl.session());
+      var _ = TextFormats.read(state, -1, initial, editor.session());
     }
     String extraOption = text("finalfunc_extra");
     boolean extra =
         extraOption != null
-            && (Boolean) TextFormats.read(Types.BOOL, -1, extraOption, ddl.session());
+            && (Boolean) TextFormats.read(Types.BOOL, -1, extraOption, editor.session());
     SupportFunction finish =
         options.containsKey("finalfunc")
             ? resolveSupportFunction("finalfunc", extra ? all : List.of(state))
@@ -103,7 +103,7 @@ final class CreateAggregateExecutor {
 
   private void addOption(Option option) {
     if (OPTIMIZATIONS.contains(option.name())) {
-      ddl.notice("aggregate attribute \"%s\" has no effect".formatted(option.name()));
+      editor.notice("aggregate attribute \"%s\" has no effect".formatted(option.name()));
     } else if (SUPPORTED_ATTRIBUTES.contains(option.name())) {
       options.put(option.name(), option);
     } else {
@@ -135,7 +135,7 @@ final class CreateAggregateExecutor {
     var like =
         new RoutineStatement.CreateFunction(
             create.at(), false, false, create.name(), written, null, List.of(), List.of(), null);
-    List<Parameter> parameters = new CreateFunctionExecutor(ddl, like).parameters();
+    List<Parameter> parameters = new CreateFunctionExecutor(editor, like).parameters();
     if (Lists.any(parameters, each -> each.mode().gives())) {
       throw SqlError.unsupported("an output argument of an aggregate", create.at());
     }
@@ -143,7 +143,7 @@ final class CreateAggregateExecutor {
   }
 
   private SqlType stateType(List<SqlType> arguments) {
-    SqlType state = new TypeBinder(ddl.view()).bind(name("stype")).type();
+    SqlType state = new TypeBinder(editor.view()).bind(name("stype")).type();
     if (state.category() == 'P' && !Polymorphism.isSupported(state)) {
       throw SqlError.unsupported("an aggregate state of type " + state, name("stype").at());
     }
@@ -180,14 +180,14 @@ final class CreateAggregateExecutor {
 
   private @Nullable String text(String option) {
     Option given = options.get(option);
-    return given == null ? null : CreateViewExecutor.text(given);
+    return given == null ? null : OptionText.of(given);
   }
 
   private SupportFunction resolveSupportFunction(String option, List<SqlType> given) {
     List<String> name = name(option).name().parts();
     String signature = String.join(".", name) + Signatures.list(given);
     SupportFunction step =
-        ddl.view().overloads(name).stream()
+        editor.view().overloads(name).stream()
             .filter(each ->
                 each.kind() == Function.Kind.FUNCTION && each.arguments().size() == given.size())
             .sorted(
@@ -207,8 +207,8 @@ final class CreateAggregateExecutor {
           SqlState.DATATYPE_MISMATCH, "function %s returns a set".formatted(signature));
     }
     if (function.isOfUsers()) {
-      ddl.privilegeChecker().require(Privilege.USAGE, ddl.view().schemaOf(function));
-      ddl.privilegeChecker().require(Privilege.EXECUTE, function.id());
+      editor.privilegeChecker().require(Privilege.USAGE, editor.view().schemaOf(function));
+      editor.privilegeChecker().require(Privilege.EXECUTE, function.id());
     } else if (!Kernels.has(function) || function.volatility() == Function.Volatility.VOLATILE) {
       throw SqlError.unsupported("function %s in an aggregate".formatted(signature));
     }
@@ -232,10 +232,10 @@ final class CreateAggregateExecutor {
   }
 
   private void put(List<Parameter> parameters, SqlType result, AggregateDefinition definition) {
-    int schemaId = ddl.view().schemaForNew(create.name().parts()).id();
+    int schemaId = editor.view().schemaForNew(create.name().parts()).id();
     String name = create.name().last();
     FunctionDescriptor old =
-        ddl.snapshot().routines().find(schemaId, name, Lists.map(parameters, Parameter::type));
+        editor.snapshot().routines().find(schemaId, name, Lists.map(parameters, Parameter::type));
     if (old != null && !create.orReplace()) {
       throw new SqlError(
           SqlState.DUPLICATE_FUNCTION,
@@ -243,7 +243,7 @@ final class CreateAggregateExecutor {
     }
     FunctionDescriptor created =
         new FunctionDescriptor(
-            old == null ? ddl.newId() : old.id(),
+            old == null ? editor.newId() : old.id(),
             schemaId,
             name,
             parameters,
@@ -266,6 +266,6 @@ final class CreateAggregateExecutor {
     if (old != null) {
       FunctionChecks.requireCompatibleSignature(old, created);
     }
-    new FunctionEditor(ddl).put(created);
+    new FunctionEditor(editor).put(created);
   }
 }

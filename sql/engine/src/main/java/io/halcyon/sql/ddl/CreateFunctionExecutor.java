@@ -39,34 +39,34 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Executes `CREATE FUNCTION` and `CREATE PROCEDURE` (docs/adr/0072).
-record CreateFunctionExecutor(DdlExecutor ddl, RoutineStatement.CreateFunction create) {
+record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.CreateFunction create) {
   private static final int PARAMETERS_MAX = 100;
 
   /// @param rowsOf the id of the relation whose row type is returned; 0 for none
   private record Result(int type, int rowsOf) {}
 
   String run() {
-    SchemaDescriptor place = ddl.view().schemaForNew(create.name().parts());
+    SchemaDescriptor place = editor.view().schemaForNew(create.name().parts());
     String name = create.name().last();
     List<Parameter> parameters = parameters();
     List<Integer> types =
         parameters.stream().filter(each -> each.mode().takes()).map(Parameter::type).toList();
-    FunctionDescriptor old = ddl.snapshot().routines().find(place.id(), name, types);
+    FunctionDescriptor old = editor.snapshot().routines().find(place.id(), name, types);
     if (old != null && !create.orReplace()) {
       throw new SqlError(
           SqlState.DUPLICATE_FUNCTION,
           "function \"%s\" already exists with same argument types".formatted(name));
     }
     FunctionDescriptor created = buildDescriptor(old, place, parameters);
-    new FunctionChecks(ddl).check(created);
+    new FunctionChecks(editor).check(created);
     if (old != null) {
       FunctionChecks.requireCompatibleSignature(old, created);
     } else if (isBuiltIn(name) && !created.overloads()) {
-      ddl.notice(
+      editor.notice(
           "until the upgrade is finalized, \"%s\" in a function's body means the built-in one: call this one as %s"
               .formatted(name, QuotedName.joined(List.of(place.name(), name))));
     }
-    new FunctionEditor(ddl).put(created);
+    new FunctionEditor(editor).put(created);
     return create.procedure() ? "CREATE PROCEDURE" : "CREATE FUNCTION";
   }
 
@@ -77,13 +77,13 @@ record CreateFunctionExecutor(DdlExecutor ddl, RoutineStatement.CreateFunction c
   private FunctionDescriptor buildDescriptor(
       @Nullable FunctionDescriptor old, SchemaDescriptor place, List<Parameter> parameters) {
     FunctionAttributes attributes =
-        new FunctionAttributes(ddl, create.attributes(), null, create.procedure());
+        new FunctionAttributes(editor, create.attributes(), null, create.procedure());
     String body = body(attributes);
     FunctionBodySummary summary = FunctionBodySummary.of(body);
     Result result = result(parameters);
     TypeName returns = create.returns();
     return new FunctionDescriptor(
-        old == null ? ddl.newId() : old.id(),
+        old == null ? editor.newId() : old.id(),
         place.id(),
         create.name().last(),
         parameters,
@@ -102,7 +102,7 @@ record CreateFunctionExecutor(DdlExecutor ddl, RoutineStatement.CreateFunction c
         attributes.definer,
         old != null && old.restricted(),
         isBuiltIn(create.name().last())
-            && ddl.storage().clusterVersion() >= CatalogVersionGate.OVERLOADS,
+            && editor.storage().clusterVersion() >= CatalogVersionGate.OVERLOADS,
         null);
   }
 
@@ -214,7 +214,7 @@ record CreateFunctionExecutor(DdlExecutor ddl, RoutineStatement.CreateFunction c
     if (Polymorphism.isPolymorphic(type)) {
       throw SqlError.unsupported("a default of a polymorphic parameter", value.at());
     }
-    RowExpressions expressions = RowExpressions.over(ddl.view(), ddl.session(), null);
+    RowExpressions expressions = RowExpressions.over(editor.view(), editor.session(), null);
     BoundExpression bound =
         expressions.assigned(value, Objects.requireNonNullElse(written.name(), ""), type, -1);
     // The default is bound for each call that omits the argument, so binding could recurse forever.
@@ -222,15 +222,15 @@ record CreateFunctionExecutor(DdlExecutor ddl, RoutineStatement.CreateFunction c
       throw SqlError.unsupported(
           "a user-defined function in the default of a parameter", value.at());
     }
-    String text = StoredSql.of(value, bound, ddl.view());
+    String text = StoredSql.of(value, bound, editor.view());
     SqlType own = expressions.bind(value).type();
     return own.equals(type)
         ? text
-        : "(%s)::%s".formatted(text, DdlDeparser.typeName(type, List.of(), ddl.snapshot()));
+        : "(%s)::%s".formatted(text, DdlDeparser.typeName(type, List.of(), editor.snapshot()));
   }
 
   private SqlType type(TypeName name) {
-    SqlType type = new TypeBinder(ddl.view()).bind(name).type();
+    SqlType type = new TypeBinder(editor.view()).bind(name).type();
     boolean polymorphic = Polymorphism.isSupported(type) && !create.procedure();
     if ((type.category() == 'P' && !type.isRow() && !polymorphic) || type.equals(Types.UNKNOWN)) {
       throw SqlError.unsupported(
@@ -245,17 +245,17 @@ record CreateFunctionExecutor(DdlExecutor ddl, RoutineStatement.CreateFunction c
     if (type.isRow()
         || type.elementOid() == Types.RECORD.oid()
         || RowTypes.relation(type.oid()) != 0) {
-      CatalogVersionGate.requireRowResults(ddl.storage());
+      CatalogVersionGate.requireRowResults(editor.storage());
     }
     return type.declaredOid();
   }
 
   private boolean isRelation(TypeName name) {
     List<String> parts = name.name().parts();
-    SqlType type = ddl.view().type(parts);
+    SqlType type = editor.view().type(parts);
     return !name.percentType()
         && (type == null || RowTypes.relation(type.oid()) != 0)
-        && ddl.view().find(parts) != null;
+        && editor.view().find(parts) != null;
   }
 
   private Result result(List<Parameter> parameters) {
@@ -264,10 +264,10 @@ record CreateFunctionExecutor(DdlExecutor ddl, RoutineStatement.CreateFunction c
     if (!outputs.isEmpty()) {
       int type = outputs.size() == 1 ? outputs.getFirst().type() : Types.RECORD.oid();
       if (returns != null
-          && new TypeBinder(ddl.view()).bind(returns).type().declaredOid() != type) {
+          && new TypeBinder(editor.view()).bind(returns).type().declaredOid() != type) {
         throw invalid(
             "function result type must be %s because of OUT parameters"
-                .formatted(ddl.snapshot().type(type)));
+                .formatted(editor.snapshot().type(type)));
       }
       return new Result(type, 0);
     }
@@ -278,14 +278,14 @@ record CreateFunctionExecutor(DdlExecutor ddl, RoutineStatement.CreateFunction c
       throw invalid("function result type must be specified");
     }
     if (isRelation(returns) && returns.arrayBounds().isEmpty()) {
-      Relation relation = Objects.requireNonNull(ddl.view().find(returns.name().parts()));
+      Relation relation = Objects.requireNonNull(editor.view().find(returns.name().parts()));
       if (SchemaDescriptor.isTemporary((Descriptor) relation)) {
         throw SqlError.unsupported(
             "a function that returns rows of a temporary table", returns.at());
       }
       return new Result(Types.RECORD.oid(), relation.id());
     }
-    SqlType type = new TypeBinder(ddl.view()).bind(returns).type();
+    SqlType type = new TypeBinder(editor.view()).bind(returns).type();
     boolean special = (type.equals(Types.VOID) || type.equals(Types.TRIGGER)) && !returns.setOf();
     return new Result(special || type.isComposite() ? type.oid() : outputTypeOid(type(returns)), 0);
   }

@@ -28,10 +28,10 @@ import java.util.List;
 /// Executes the catalog change of `CREATE INDEX`. A {@link io.halcyon.sql.table.BackfillPlan}
 /// backfills the entries.
 final class CreateIndexExecutor {
-  private final DdlExecutor ddl;
+  private final CatalogEditor editor;
 
-  CreateIndexExecutor(DdlExecutor ddl) {
-    this.ddl = ddl;
+  CreateIndexExecutor(CatalogEditor editor) {
+    this.editor = editor;
   }
 
   /// @param autocommit whether the statement runs in autocommit mode
@@ -41,29 +41,34 @@ final class CreateIndexExecutor {
           SqlState.ACTIVE_SQL_TRANSACTION,
           "CREATE INDEX CONCURRENTLY cannot run inside a transaction block");
     }
-    if (create.concurrently() && ddl.tableOrMaterializedView(create.table().name()).partitioned()) {
+    if (create.concurrently()
+        && ObjectLookup.tableOrMaterializedView(editor.view(), create.table().name())
+            .partitioned()) {
       throw SqlError.unsupported("CREATE INDEX CONCURRENTLY on a partitioned table")
           .withHint(
               "Create it ON ONLY the table, then index each partition and attach those indexes.");
     }
-    var _ = ddl.rewritePlanFor(ddl.tableOrMaterializedView(create.table().name()));
+    var _ =
+        editor.rewritePlanFor(
+            ObjectLookup.tableOrMaterializedView(editor.view(), create.table().name()));
     return add(create);
   }
 
   /// Adds an index to the catalog without planning a backfill.
   String add(TableStatement.CreateIndex create) {
-    IndexMethod method = IndexMethod.of(create, ddl);
-    TableDescriptor table = ddl.tableOrMaterializedView(create.table().name());
-    new TablePlacement(ddl).requireOfTable(table, create.parameters(), create.at());
+    IndexMethod method = IndexMethod.of(create, editor);
+    TableDescriptor table =
+        ObjectLookup.tableOrMaterializedView(editor.view(), create.table().name());
+    new TablePlacement(editor).requireOfTable(table, create.parameters(), create.at());
     IndexDescriptor index = buildDescriptor(create, method, table);
-    if (ddl.snapshot().isNameTaken(table.schema(), index.name())) {
-      ddl.skipOrThrow(create.ifNotExists(), DdlExecutor.duplicateRelation(index.name()));
+    if (editor.snapshot().isNameTaken(table.schema(), index.name())) {
+      editor.skipOrThrow(create.ifNotExists(), DdlErrors.duplicateRelation(index.name()));
       return "CREATE INDEX";
     }
     List<IndexDescriptor> indexes = new ArrayList<>(table.indexes());
     indexes.add(index);
     TableDescriptor changed = table.withIndexes(indexes, table.nextIndex() + 1);
-    ddl.put(changed);
+    editor.put(changed);
     return "CREATE INDEX";
   }
 
@@ -73,11 +78,11 @@ final class CreateIndexExecutor {
     if (!reindex.kind().matches("INDEX|TABLE") || !reindex.options().isEmpty()) {
       throw SqlError.unsupported("REINDEX with options, or of more than a table,", reindex.at());
     }
-    TableDescriptor table = DdlReadSet.targetTable(reindex, ddl.view());
+    TableDescriptor table = DdlReadSet.targetTable(reindex, editor.view());
     if (table == null
-        && ddl.view().find(reindex.name().parts()) == null
-        && ddl.view().tableOfIndex(reindex.name().parts()) == null) {
-      throw DdlExecutor.undefinedRelation(reindex.name());
+        && editor.view().find(reindex.name().parts()) == null
+        && editor.view().tableOfIndex(reindex.name().parts()) == null) {
+      throw DdlErrors.undefinedRelation(reindex.name());
     }
     if (table == null) {
       throw new SqlError(
@@ -87,11 +92,12 @@ final class CreateIndexExecutor {
                   reindex.name().last(),
                   reindex.kind().equals("INDEX") ? "an index" : "a table or materialized view"));
     }
-    ddl.snapshot()
+    editor
+        .snapshot()
         .partitions()
         .descendants(table)
-        .forEach(each -> ddl.rewritePlanFor(each).markForRewrite());
-    TableRewritePlan plan = ddl.rewritePlanFor(table);
+        .forEach(each -> editor.rewritePlanFor(each).markForRewrite());
+    TableRewritePlan plan = editor.rewritePlanFor(table);
     table.indexes().stream()
         .filter(index -> index.vector() != null && index.name().equals(reindex.name().last()))
         .findAny()
@@ -103,8 +109,8 @@ final class CreateIndexExecutor {
     List<IndexDescriptor> indexes = new ArrayList<>(table.indexes());
     indexes.remove(index);
     indexes.add(index.renumbered(table.nextIndex()));
-    ddl.put(table.withIndexes(indexes, table.nextIndex() + 1));
-    StorageIdAllocator.drop(ddl.transaction().storage(), table, index);
+    editor.put(table.withIndexes(indexes, table.nextIndex() + 1));
+    StorageIdAllocator.drop(editor.transaction().storage(), table, index);
   }
 
   /// Returns the part that an element contributes to a generated index name.
@@ -116,8 +122,8 @@ final class CreateIndexExecutor {
   /// Returns the descriptor of the new index, numbered as the table's next index.
   IndexDescriptor buildDescriptor(
       TableStatement.CreateIndex create, IndexMethod method, TableDescriptor table) {
-    RelationDescriptor relation = table.relation(ddl.snapshot().schemaName(table.schema()));
-    RowExpressions expressions = RowExpressions.over(ddl.view(), ddl.session(), relation);
+    RelationDescriptor relation = table.relation(editor.snapshot().schemaName(table.schema()));
+    RowExpressions expressions = RowExpressions.over(editor.view(), editor.session(), relation);
     List<IndexDescriptor.Part> parts = new ArrayList<>();
     List<String> names = new ArrayList<>();
     for (IndexElement element : create.elements()) {
@@ -151,11 +157,11 @@ final class CreateIndexExecutor {
         withShardKey(
             table,
             new IndexDescriptor(
-                ddl.newId(),
+                editor.newId(),
                 table.nextIndex(),
                 given == null
                     ? DefaultObjectNames.relation(
-                        ddl.snapshot(), table.schema(), List.of(), table.name(), names, "idx")
+                        editor.snapshot(), table.schema(), List.of(), table.name(), names, "idx")
                     : given,
                 create.unique(),
                 false,
@@ -191,7 +197,7 @@ final class CreateIndexExecutor {
       }
       type = type.collated(Collation.C.withExplicit(true));
     }
-    return new StoredCollations(ddl).ofPart(part, type, table);
+    return new StoredCollations(editor.view(), editor.storage()).ofPart(part, type, table);
   }
 
   private IndexDescriptor.Part part(
@@ -228,7 +234,7 @@ final class CreateIndexExecutor {
     if (!ImmutableExpressions.isImmutable(bound)) {
       throw new SqlError(SqlState.INVALID_OBJECT_DEFINITION, notImmutable(what));
     }
-    return StoredSql.of(written, bound, ddl.view());
+    return StoredSql.of(written, bound, editor.view());
   }
 
   /// @param what `expression` or `predicate`

@@ -10,7 +10,6 @@ import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bind.TypeBinder;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.RelationDescriptor;
-import io.halcyon.sql.bytes.ValueCodec;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
@@ -41,10 +40,10 @@ final class CreateTableExecutor {
 
   private static final String HIDDEN_DEFAULT = "gen_random_uuid()";
 
-  private final DdlExecutor ddl;
+  private final CatalogEditor editor;
 
-  CreateTableExecutor(DdlExecutor ddl) {
-    this.ddl = ddl;
+  CreateTableExecutor(CatalogEditor editor) {
+    this.editor = editor;
   }
 
   /// A column, with those of its constraints that are stored on the table.
@@ -52,24 +51,27 @@ final class CreateTableExecutor {
 
   String create(TableStatement.CreateTable create) {
     rejectUnsupported(create);
-    new StorageHints(ddl)
+    new StorageHints(editor)
         .validateTableOptions(create.parameters().options(), create.partitionBy() != null);
     SchemaDescriptor place =
-        ddl.schemaForNewRelation(create.name(), create.persistence(), create.ifNotExists());
+        new RelationSchemas(editor)
+            .schemaForNewRelation(create.name(), create.persistence(), create.ifNotExists());
     if (place == null) {
       return "CREATE TABLE";
     }
     String name = create.name().last();
     // Ids for the table, its primary index, and some sequences and constraints.
-    ddl.transaction().ids().expect(Math.min(IDS_EXPECTED_MAX, 2 + 2 * create.elements().size()));
-    int id = ddl.newId();
+    editor.transaction().ids().expect(Math.min(IDS_EXPECTED_MAX, 2 + 2 * create.elements().size()));
+    int id = editor.newId();
     TableStatement.PartitionOf of = create.partitionOf();
     PartitionDdlExecutor partition =
-        of == null ? null : new PartitionDdlExecutor(ddl, ddl.table(of.parent()));
+        of == null
+            ? null
+            : new PartitionDdlExecutor(editor, ObjectLookup.table(editor.view(), of.parent()));
     List<ColumnDescriptor> columns = partition == null ? new ArrayList<>() : partition.columns();
     List<ColumnDescriptor> overrides = new ArrayList<>();
     List<Constraint> constraints = new ArrayList<>();
-    LikeClauseExpander likeClauses = new LikeClauseExpander(ddl);
+    LikeClauseExpander likeClauses = new LikeClauseExpander(editor);
     for (TableStatement.TableElement element : likeClauses.expand(create.elements())) {
       switch (element) {
         case TableStatement.Column column when partition != null -> {
@@ -106,9 +108,10 @@ final class CreateTableExecutor {
     table = withConstraints(table, constraints, distribution);
     if (create.partitionBy() != null) {
       constraints.forEach(PartitionRecursion::requireInheritable);
-      table = table.partitionedBy(new PartitionKeys(ddl, table).bind(create.partitionBy()));
+      table = table.partitionedBy(new PartitionKeys(editor, table).bind(create.partitionBy()));
     }
-    ddl.transaction()
+    editor
+        .transaction()
         .edit()
         .put(
             resolveExpressions(
@@ -120,22 +123,22 @@ final class CreateTableExecutor {
                             each -> each.id() == column.id() && each.defaultText() != null)));
     likeClauses.copyIndexesAndComments(place, name);
     if (partition != null) {
-      partition.adopt(ddl.snapshot().table(id), Objects.requireNonNull(of).bound());
+      partition.adopt(editor.snapshot().table(id), Objects.requireNonNull(of).bound());
     }
     return "CREATE TABLE";
   }
 
   private TableDescriptor withConstraints(
       TableDescriptor table, List<Constraint> constraints, List<String> distribution) {
-    ConstraintBuilder builder = new ConstraintBuilder(ddl, table);
+    ConstraintBuilder builder = new ConstraintBuilder(editor, table);
     List<Constraint> keys = distinctKeys(constraints);
     builder.addPrimaryKey(keys, distribution);
     keys.forEach(builder::addKey);
     constraints.forEach(builder::addExclusion);
     builder.addChecks(constraints);
     // A foreign key may reference the table itself, so the table must be in the catalog first.
-    ddl.transaction().edit().put(builder.table());
-    ddl.transaction().catalogChanged();
+    editor.transaction().edit().put(builder.table());
+    editor.transaction().catalogChanged();
     constraints.forEach(constraint -> builder.addForeignKey(constraint, true));
     return builder.table();
   }
@@ -213,9 +216,9 @@ final class CreateTableExecutor {
     ColumnDefinitionValidator.requireConsistent(column, serial != null, tableName);
     TypeBinder.Typed typed =
         serial == null
-            ? new TypeBinder(ddl.view()).bind(typeName)
+            ? new TypeBinder(editor.view()).bind(typeName)
             : new TypeBinder.Typed(Objects.requireNonNull(Types.find(serial)), -1);
-    requireStorable(typed.type(), column.name(), column.at());
+    ColumnRules.requireStorable(typed.type(), column.name(), column.at());
     boolean notNull = serial != null;
     String defaultText = null;
     Generated generated = Generated.NO;
@@ -229,9 +232,9 @@ final class CreateTableExecutor {
       switch (constraint.body()) {
         case Constraint.Nullability(boolean nullable) -> notNull = !nullable;
         case Constraint.DefaultValue(Expression value) ->
-            defaultText = StoredSql.unresolved(value, ddl.view());
+            defaultText = StoredSql.unresolved(value, editor.view());
         case Constraint.Generated(Expression value) -> {
-          defaultText = StoredSql.unresolved(value, ddl.view());
+          defaultText = StoredSql.unresolved(value, editor.view());
           generated = Generated.STORED;
         }
         case Constraint.Identity(boolean always, var options) -> {
@@ -274,7 +277,8 @@ final class CreateTableExecutor {
         new ColumnDescriptor(
             id,
             column.name(),
-            new StoredCollations(ddl).declared(typed.type(), column.constraints()),
+            new StoredCollations(editor.view(), editor.storage())
+                .declared(typed.type(), column.constraints()),
             typed.modifier(),
             notNull,
             defaultText,
@@ -287,16 +291,6 @@ final class CreateTableExecutor {
 
   private static Constraint named(Constraint constraint, Constraint.Body body) {
     return new Constraint(constraint.at(), constraint.name(), body, constraint.attributes());
-  }
-
-  /// @throws SqlError if a column cannot have this type
-  static void requireStorable(SqlType type, String column, Position at) {
-    requireNoPseudoType(type, column);
-    boolean plain =
-        type.kind() == SqlType.Kind.BASE || type.kind() == SqlType.Kind.ENUM || type.isRanges();
-    if (!plain || !ValueCodec.writes(type)) {
-      throw SqlError.unsupported("a column of type " + type, at);
-    }
   }
 
   private static @Nullable String serial(TypeName type) {
@@ -322,16 +316,19 @@ final class CreateTableExecutor {
     String name =
         given == null
             ? DefaultObjectNames.relation(
-                ddl.snapshot(), place.id(), List.of(), table, List.of(column), "seq")
+                editor.snapshot(), place.id(), List.of(), table, List.of(column), "seq")
             : given.last();
     if (given != null && given.parts().size() > 1) {
       SequenceDdlExecutor.requireSameSchema(
-          ddl.view().schemaForNew(given.parts()).id(), place.id());
+          editor.view().schemaForNew(given.parts()).id(), place.id());
     }
     SequenceDescriptor made =
-        SequenceDdlExecutor.of(ddl.newId(), place.id(), name, type, options)
+        SequenceDdlExecutor.of(editor.newId(), place.id(), name, type, options)
             .ownedBy(tableId, columnId);
-    ddl.transaction().edit().put(new SequenceDdlExecutor(ddl).withInitialPosition(made, options));
+    editor
+        .transaction()
+        .edit()
+        .put(new SequenceDdlExecutor(editor).withInitialPosition(made, options));
     return "nextval(" + StoredSql.regclassReference(made.id()) + ")";
   }
 
@@ -344,15 +341,15 @@ final class CreateTableExecutor {
       @Nullable TableDescriptor parent) {
     if (SchemaDescriptor.isTemporary(made)) {
       TablePlacement.requireNoneOfTemporary(tablespace);
-      ddl.transaction().temporary().atCommit(made, onCommit);
-      return made.stored(ddl.transaction().temporary().nextNumber());
+      editor.transaction().temporary().atCommit(made, onCommit);
+      return made.stored(editor.transaction().temporary().nextNumber());
     }
     if (onCommit != TableStatement.OnCommit.UNSPECIFIED) {
       throw new SqlError(
           SqlState.INVALID_TABLE_DEFINITION, "ON COMMIT can only be used on temporary tables");
     }
-    int group = new TablePlacement(ddl).ofNew(tablespace, parent, made.uses());
-    return group == 0 ? made : made.stored(ddl.newStorageId(made, group));
+    int group = new TablePlacement(editor).ofNew(tablespace, parent, made.uses());
+    return group == 0 ? made : made.stored(editor.newStorageId(made, group));
   }
 
   /// Builds a table without constraints.
@@ -364,17 +361,17 @@ final class CreateTableExecutor {
       List<ColumnDescriptor> columns,
       TableStatement.TableParameters parameters,
       @Nullable Materialized view) {
-    new StorageHints(ddl).validateTableOptions(parameters.options(), false);
-    TableDescriptor plain = new TableDescriptor(ddl.newId(), place.id(), name, columns);
+    new StorageHints(editor).validateTableOptions(parameters.options(), false);
+    TableDescriptor plain = new TableDescriptor(editor.newId(), place.id(), name, columns);
     TableDescriptor table =
         withStorageId(
             view == null ? plain : plain.materializing(view),
             parameters.onCommit(),
-            new TablePlacement(ddl).ignores(parameters.tablespace())
+            new TablePlacement(editor).ignores(parameters.tablespace())
                 ? null
                 : parameters.tablespace(),
             null);
-    ConstraintBuilder builder = new ConstraintBuilder(ddl, table);
+    ConstraintBuilder builder = new ConstraintBuilder(editor, table);
     builder.addPrimaryKey(List.of(), List.of());
     return builder.table();
   }
@@ -393,34 +390,16 @@ final class CreateTableExecutor {
     return keys.build();
   }
 
-  /// Binds a default expression and returns its stored form.
-  ///
-  /// @param column the name of the column or domain that has the default
-  static String resolveDefault(
-      DdlExecutor ddl, String text, String column, SqlType type, int modifier) {
-    Expression written = StoredSql.parseUnresolved(text);
-    try {
-      RowExpressions overNothing = RowExpressions.over(ddl.view(), ddl.session(), null);
-      return StoredSql.of(
-          written, overNothing.assigned(written, column, type, modifier), ddl.view());
-    } catch (SqlError e) {
-      throw e.sqlState().equals(SqlState.UNDEFINED_COLUMN)
-          ? new SqlError(
-              SqlState.FEATURE_NOT_SUPPORTED, "cannot use column reference in DEFAULT expression")
-          : e;
-    }
-  }
-
   /// Binds all defaults and checks of a table, so that no invalid expression is stored.
   ///
   /// @param written selects the columns whose defaults are still unresolved text from this
   ///   statement
   /// @return the table with those defaults in stored form
   TableDescriptor resolveExpressions(TableDescriptor table, Predicate<ColumnDescriptor> written) {
-    RelationDescriptor relation = table.relation(ddl.snapshot().schemaName(table.schema()));
+    RelationDescriptor relation = table.relation(editor.snapshot().schemaName(table.schema()));
     // Expressions that are already stored do not use this session's search path.
-    CatalogView stored = SystemTables.viewForStoredSql(ddl.snapshot());
-    RowExpressions overRow = RowExpressions.over(stored, ddl.session(), relation);
+    CatalogView stored = SystemTables.viewForStoredSql(editor.snapshot());
+    RowExpressions overRow = RowExpressions.over(stored, editor.session(), relation);
     TableDescriptor settled = table;
     for (ColumnDescriptor column : table.columns()) {
       String text = column.defaultText();
@@ -440,8 +419,9 @@ final class CreateTableExecutor {
                   table,
                   column,
                   written.test(column) ? StoredSql.parseUnresolved(text) : StoredSql.parse(text),
-                  written.test(column) ? ddl.view() : stored)
-              : resolveDefault(ddl, text, column.name(), column.sqlType(), column.modifier());
+                  written.test(column) ? editor.view() : stored)
+              : ColumnRules.resolveDefault(
+                  editor, text, column.name(), column.sqlType(), column.modifier());
       if (written.test(column)) {
         settled =
             settled.changing(column.id(), known -> known.withDefault(kept, known.generated()));
@@ -455,8 +435,8 @@ final class CreateTableExecutor {
 
   private String resolveGenerationExpression(
       TableDescriptor table, ColumnDescriptor column, Expression written, CatalogView names) {
-    RelationDescriptor relation = table.relation(ddl.snapshot().schemaName(table.schema()));
-    RowExpressions overRow = RowExpressions.over(names, ddl.session(), relation);
+    RelationDescriptor relation = table.relation(editor.snapshot().schemaName(table.schema()));
+    RowExpressions overRow = RowExpressions.over(names, editor.session(), relation);
     BoundExpression bound =
         overRow.assigned(written, column.name(), column.sqlType(), column.modifier());
     for (String name : new ReferencedColumnFinder(table, names).find(written)) {
@@ -473,13 +453,5 @@ final class CreateTableExecutor {
           SqlState.INVALID_OBJECT_DEFINITION, "generation expression is not immutable");
     }
     return StoredSql.of(written, bound, names);
-  }
-
-  static void requireNoPseudoType(SqlType type, String column) {
-    if (type.kind() == SqlType.Kind.PSEUDO) {
-      throw new SqlError(
-          SqlState.INVALID_TABLE_DEFINITION,
-          "column \"%s\" has pseudo-type %s".formatted(column, type));
-    }
   }
 }

@@ -7,7 +7,6 @@ import io.halcyon.sql.ast.Persistence;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.ast.TableStatement.CheckOption;
-import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.bind.QueryBinder;
 import io.halcyon.sql.bind.UpdatableViews;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
@@ -27,7 +26,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Executes `CREATE VIEW` and changes view options.
-record CreateViewExecutor(DdlExecutor ddl) {
+record CreateViewExecutor(CatalogEditor editor) {
   String create(TableStatement.CreateView create) {
     Query query = create.recursive() ? recursion(create) : create.query();
     if (create.query().changesRows()) {
@@ -37,15 +36,15 @@ record CreateViewExecutor(DdlExecutor ddl) {
     }
 
     DmlPrivilegeChecker dmlChecker =
-        new DmlPrivilegeChecker(ddl.view(), ddl.session()).withoutPolicies();
+        new DmlPrivilegeChecker(editor.view(), editor.session()).withoutPolicies();
     ResolvedLiterals literals = new ResolvedLiterals();
     List<OutputColumn> columns =
-        QueryBinder.bind(query, dmlChecker, ddl.session(), literals::add).columns();
-    List<String> names = DdlExecutor.columnNames(columns, create.columns());
+        QueryBinder.bind(query, dmlChecker, editor.session(), literals::add).columns();
+    List<String> names = ColumnRules.columnNames(columns, create.columns());
     for (int i = 0; i < names.size(); i++) {
-      CreateTableExecutor.requireNoPseudoType(columns.get(i).type(), names.get(i));
+      ColumnRules.requireNoPseudoType(columns.get(i).type(), names.get(i));
     }
-    String text = ViewQuery.text(query, literals, dmlChecker, ddl);
+    String text = ViewQuery.text(query, literals, dmlChecker, editor.view(), editor.session());
     SchemaDescriptor place = place(create, dmlChecker.readsTemporary());
     ViewDescriptor replaced = replaced(create, place);
     boolean checks = create.checkOption() != CheckOption.NONE;
@@ -55,7 +54,7 @@ record CreateViewExecutor(DdlExecutor ddl) {
     }
     ViewDescriptor created =
         new ViewDescriptor(
-            replaced == null ? ddl.newId() : replaced.id(),
+            replaced == null ? editor.newId() : replaced.id(),
             place.id(),
             create.name().last(),
             names,
@@ -68,9 +67,9 @@ record CreateViewExecutor(DdlExecutor ddl) {
             checks ? create.checkOption() : null,
             replaced == null ? null : replaced.comment(),
             replaced == null ? List.of() : replaced.triggers(),
-            new StoredCollations(ddl).ofView(names, columns));
+            new StoredCollations(editor.view(), editor.storage()).ofView(names, columns));
     if (replaced != null) {
-      new DependencyValidator(ddl).requireReplaceable(replaced, names, columns, created.uses());
+      new DependencyValidator(editor).requireReplaceable(replaced, names, columns, created.uses());
     }
     put(with(created, create.options(), false));
     return "CREATE VIEW";
@@ -78,11 +77,11 @@ record CreateViewExecutor(DdlExecutor ddl) {
 
   private SchemaDescriptor place(TableStatement.CreateView create, boolean readsTemporary) {
     if (readsTemporary && create.persistence() != Persistence.TEMPORARY) {
-      ddl.notice("view \"%s\" will be a temporary view".formatted(create.name().last()));
+      editor.notice("view \"%s\" will be a temporary view".formatted(create.name().last()));
     }
     try {
-      return ddl.schemaFor(
-          create.name(), readsTemporary ? Persistence.TEMPORARY : create.persistence());
+      return new RelationSchemas(editor)
+          .schemaFor(create.name(), readsTemporary ? Persistence.TEMPORARY : create.persistence());
     } catch (SqlError e) {
       throw e.withoutPosition();
     }
@@ -92,15 +91,15 @@ record CreateViewExecutor(DdlExecutor ddl) {
   private @Nullable ViewDescriptor replaced(
       TableStatement.CreateView create, SchemaDescriptor place) {
     String name = create.name().last();
-    Relation there = create.orReplace() ? ddl.snapshot().relation(place.id(), name) : null;
+    Relation there = create.orReplace() ? editor.snapshot().relation(place.id(), name) : null;
     if (there instanceof ViewDescriptor view) {
       return view;
     }
     if (there != null) {
       throw new SqlError(SqlState.WRONG_OBJECT_TYPE, "\"%s\" is not a view".formatted(name));
     }
-    if (ddl.snapshot().isNameTaken(place.id(), name)) {
-      throw DdlExecutor.duplicateRelation(name);
+    if (editor.snapshot().isNameTaken(place.id(), name)) {
+      throw DdlErrors.duplicateRelation(name);
     }
     return null;
   }
@@ -134,12 +133,12 @@ record CreateViewExecutor(DdlExecutor ddl) {
   }
 
   private void put(ViewDescriptor view) {
-    ddl.transaction().edit().put(view);
+    editor.transaction().edit().put(view);
     String unfit =
         view.check() == null
             ? null
             : UpdatableViews.unfitForChecks(
-                ddl.snapshot().described(view), ddl.view(), ddl.session());
+                editor.snapshot().described(view), editor.view(), editor.session());
     if (unfit != null) {
       throw new SqlError(
               SqlState.FEATURE_NOT_SUPPORTED,
@@ -163,11 +162,11 @@ record CreateViewExecutor(DdlExecutor ddl) {
     for (Option option : given) {
       String name = option.name();
       if (name.equals(ViewDescriptor.CHECK)) {
-        check = reset ? null : check(text(option));
+        check = reset ? null : check(OptionText.of(option));
       } else if (reset) {
         options.remove(name);
       } else {
-        options.put(name, BooleanText.read(text(option)));
+        options.put(name, BooleanText.read(OptionText.of(option)));
       }
     }
     return view.with(options, check);
@@ -182,18 +181,6 @@ record CreateViewExecutor(DdlExecutor ddl) {
                   SqlState.INVALID_PARAMETER_VALUE,
                   "invalid value for enum option \"check_option\": " + text)
               .withDetail("Valid values are \"local\" and \"cascaded\".");
-    };
-  }
-
-  static String text(Option option) {
-    return switch (option.value()) {
-      case null -> "true";
-      case Option.Word(String word) -> word;
-      case Option.Reserved(String word) -> word;
-      case Option.Text(String written) -> written;
-      case Option.Numeral(String digits) -> digits;
-      case Option.TypeValue(TypeName word) -> word.name().last();
-      default -> "";
     };
   }
 }

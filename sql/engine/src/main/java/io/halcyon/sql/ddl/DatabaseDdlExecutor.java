@@ -25,7 +25,7 @@ import java.util.Objects;
 import java.util.Set;
 
 /// Executes DDL on databases (docs/adr/0071).
-record DatabaseDdlExecutor(DdlExecutor ddl) {
+record DatabaseDdlExecutor(CatalogEditor editor) {
   /// Sessions get five seconds to exit, as in PostgreSQL.
   private static final int POLLS_MAX = 50;
 
@@ -33,24 +33,24 @@ record DatabaseDdlExecutor(DdlExecutor ddl) {
 
   /// @param autocommit whether the statement runs outside an explicit transaction
   String create(ObjectStatement.CreateDatabase create, boolean autocommit) {
-    requireAutocommit("CREATE DATABASE", autocommit);
+    DdlErrors.requireAutocommit("CREATE DATABASE", autocommit);
     requireCreateDb("create database");
     requireNameUnused(create.name());
-    DatabaseOptions options = new DatabaseOptions(ddl, create.options());
+    DatabaseOptions options = new DatabaseOptions(editor, create.options());
     RoleDescriptor owner =
-        Owners.requireMembership(ddl.snapshot(), ddl.session(), options.owner(create.at()));
-    int id = ddl.transaction().ids().take(2);
+        Owners.requireMembership(editor.snapshot(), editor.session(), options.owner(create.at()));
+    int id = editor.transaction().ids().take(2);
     SchemaDescriptor first = SchemaDescriptor.publicOf(id, id + 1);
     edit().put(options.applyTo(DatabaseDescriptor.of(id, create.name()), true));
     edit().put(first);
-    edit().put(ddl.snapshot().publicRole().with(first.id(), Set.of(Privilege.USAGE)));
+    edit().put(editor.snapshot().publicRole().with(first.id(), Set.of(Privilege.USAGE)));
     Owners.transfer(edit(), Set.of(id, first.id()), owner);
     return "CREATE DATABASE";
   }
 
   String alter(ObjectStatement.AlterDatabase alter) {
     DatabaseDescriptor database =
-        new DatabaseOptions(ddl, alter.options()).applyTo(requireOwned(alter.name()), false);
+        new DatabaseOptions(editor, alter.options()).applyTo(requireOwned(alter.name()), false);
     if (!database.allowsConnections() && (isCurrent(database) || isDefault(database))) {
       throw new SqlError(
           SqlState.INVALID_PARAMETER_VALUE,
@@ -80,21 +80,21 @@ record DatabaseDdlExecutor(DdlExecutor ddl) {
   String changeOwner(ObjectStatement.SetOwner set) {
     DatabaseDescriptor database = requireOwned(set.object());
     requireCreateDb("change owner of database");
-    CatalogSnapshot inside = ddl.snapshot().in(database.id());
+    CatalogSnapshot inside = editor.snapshot().in(database.id());
     Set<Integer> given = new HashSet<>(Set.of(database.id()));
     SchemaDescriptor first = inside.schema(SchemaDescriptor.PUBLIC_NAME);
     if (first != null && inside.owner(first.id()).id() == inside.owner(database.id()).id()) {
       given.add(first.id());
     }
     Owners.transfer(
-        edit(), given, Owners.requireMembership(ddl.snapshot(), ddl.session(), set.owner()));
+        edit(), given, Owners.requireMembership(editor.snapshot(), editor.session(), set.owner()));
     return "ALTER DATABASE";
   }
 
   String refreshCollation(ObjectRef object) {
     DatabaseDescriptor database = requireOwned(object);
     Collation old = Objects.requireNonNullElse(database.collation(), Collation.DEFAULT);
-    new CollationDdlExecutor(ddl).reportRefresh(old);
+    new CollationDdlExecutor(editor).reportRefresh(old);
     if (old.outdated()) {
       edit().put(database.collated(old.refreshed()));
     }
@@ -108,9 +108,9 @@ record DatabaseDdlExecutor(DdlExecutor ddl) {
 
   /// Drops a database and all objects in it, regardless of their owners.
   String drop(ObjectStatement.DropDatabase drop, boolean autocommit) {
-    requireAutocommit("DROP DATABASE", autocommit);
-    if (ddl.snapshot().database(drop.name()) == null) {
-      ddl.skipOrThrow(drop.ifExists(), DatabaseDescriptor.missing(drop.name()));
+    DdlErrors.requireAutocommit("DROP DATABASE", autocommit);
+    if (editor.snapshot().database(drop.name()) == null) {
+      editor.skipOrThrow(drop.ifExists(), DatabaseDescriptor.missing(drop.name()));
       return "DROP DATABASE";
     }
     DatabaseDescriptor database = requireOwned(drop.name());
@@ -122,13 +122,13 @@ record DatabaseDdlExecutor(DdlExecutor ddl) {
           .withHint("DROP SCHEMA … CASCADE empties it.");
     }
     awaitUnused(database, drop.force());
-    CatalogSnapshot inside = ddl.snapshot().in(database.id());
+    CatalogSnapshot inside = editor.snapshot().in(database.id());
     List<Integer> dropped = new ArrayList<>(List.of(database.id()));
     for (Descriptor object : inside.all()) {
       if (inside.databaseOf(object) == database.id()) {
         dropped.add(object.id());
         if (object instanceof TableDescriptor table) {
-          StorageIdAllocator.drop(ddl.transaction().storage(), table);
+          StorageIdAllocator.drop(editor.transaction().storage(), table);
         }
       }
     }
@@ -141,7 +141,7 @@ record DatabaseDdlExecutor(DdlExecutor ddl) {
   ///
   /// @param force whether to terminate the sessions and ignore routers that do not respond
   private void awaitUnused(DatabaseDescriptor database, boolean force) {
-    SessionServices services = ddl.session().services();
+    SessionServices services = editor.session().services();
     for (int polls = 1; ; polls++) {
       Sessions.Listing listing = services.sessions().list();
       List<Sessions.Report> others =
@@ -180,11 +180,15 @@ record DatabaseDdlExecutor(DdlExecutor ddl) {
   }
 
   private void terminate(List<Sessions.Report> sessions) {
-    SessionPrivileges privileges = new SessionPrivileges(ddl.snapshot(), ddl.session());
+    SessionPrivileges privileges = new SessionPrivileges(editor.snapshot(), editor.session());
     sessions.forEach(each -> privileges.requireSignal(each.processId(), each.peer().user()));
     for (Sessions.Report each : sessions) {
       var _ =
-          ddl.session().services().sessions().signal(each.processId(), Sessions.Signal.TERMINATE);
+          editor
+              .session()
+              .services()
+              .sessions()
+              .signal(each.processId(), Sessions.Signal.TERMINATE);
     }
   }
 
@@ -193,13 +197,13 @@ record DatabaseDdlExecutor(DdlExecutor ddl) {
   }
 
   private DatabaseDescriptor requireOwned(String name) {
-    DatabaseDescriptor database = ddl.snapshot().requireDatabase(name);
-    ddl.privilegeChecker().requireOwner(database.id());
+    DatabaseDescriptor database = editor.snapshot().requireDatabase(name);
+    editor.privilegeChecker().requireOwner(database.id());
     return database;
   }
 
   private boolean isCurrent(DatabaseDescriptor database) {
-    return database.id() == ddl.snapshot().database().id();
+    return database.id() == editor.snapshot().database().id();
   }
 
   private static boolean isDefault(DatabaseDescriptor database) {
@@ -207,26 +211,19 @@ record DatabaseDdlExecutor(DdlExecutor ddl) {
   }
 
   private void requireCreateDb(String action) {
-    if (!ddl.privilegeChecker().mayCreateDatabases()) {
+    if (!editor.privilegeChecker().mayCreateDatabases()) {
       throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to " + action);
     }
   }
 
   private void requireNameUnused(String name) {
-    if (ddl.snapshot().database(name) != null) {
+    if (editor.snapshot().database(name) != null) {
       throw new SqlError(
           SqlState.DUPLICATE_DATABASE, "database \"%s\" already exists".formatted(name));
     }
   }
 
-  static void requireAutocommit(String statement, boolean autocommit) {
-    if (!autocommit) {
-      throw new SqlError(
-          SqlState.ACTIVE_SQL_TRANSACTION, statement + " cannot run inside a transaction block");
-    }
-  }
-
   private CatalogEdit edit() {
-    return ddl.transaction().edit();
+    return editor.transaction().edit();
   }
 }

@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Set;
 
 /// The options of `CREATE DATABASE` and `ALTER DATABASE`.
-record DatabaseOptions(DdlExecutor ddl, List<Option> options) {
+record DatabaseOptions(CatalogEditor editor, List<Option> options) {
   private static final Set<String> CHANGEABLE =
       Set.of("allow_connections", "connection_limit", "is_template", "tablespace");
 
@@ -44,7 +44,7 @@ record DatabaseOptions(DdlExecutor ddl, List<Option> options) {
       if (option.name().equals("allow_connections")) {
         changed = changed.allowingConnections(isDefault(option) || truth(option));
       } else if (option.name().equals("tablespace") && !isDefault(option)) {
-        changed = new TablePlacement(ddl).move(changed, text(option));
+        changed = new TablePlacement(editor).move(changed, text(option));
       } else if (!isDefault(option)) {
         check(option);
       }
@@ -56,7 +56,7 @@ record DatabaseOptions(DdlExecutor ddl, List<Option> options) {
   }
 
   private boolean hasCollations() {
-    return ddl.storage().clusterVersion() >= CatalogVersionGate.COLLATIONS;
+    return editor.storage().clusterVersion() >= CatalogVersionGate.COLLATIONS;
   }
 
   private void check(Option option) {
@@ -84,7 +84,7 @@ record DatabaseOptions(DdlExecutor ddl, List<Option> options) {
           "icu_locale",
           "collation_version" -> {
         if (!hasCollations() && !value.matches("c|cutf8|posix|libc")) {
-          ddl.notice(
+          editor.notice(
               "%s \"%s\" has no effect here: texts are ordered by code points, as with \"C\""
                   .formatted(option.name().toUpperCase(Locale.ROOT), text(option)));
         }

@@ -36,13 +36,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Rejects DDL that would break dependent objects. The catalog stores expressions and queries as
 /// text; if one no longer bound, its table or view could not even be read.
-record DependencyValidator(DdlExecutor ddl) {
+record DependencyValidator(CatalogEditor editor) {
   /// Requires that all stored SQL that bound in the earlier catalog still binds, and that new
   /// stored SQL binds too.
   ///
   /// @throws SqlError 2BP01 if it does not
   void validate(CatalogSnapshot before, List<DescriptorDiff> differences) {
-    CatalogSnapshot after = ddl.snapshot();
+    CatalogSnapshot after = editor.snapshot();
     String outdated = new PinnedFunctions(before).outdatedIn(after);
     if (outdated != null) {
       throw new SqlError(
@@ -85,7 +85,7 @@ record DependencyValidator(DdlExecutor ddl) {
         each ->
             each.oldDescriptor() instanceof SchemaDescriptor was
                 && !was.name().equals(each.latest().name()))) {
-      return ddl.snapshot().all();
+      return editor.snapshot().all();
     }
     if (!Lists.any(
         differences,
@@ -94,7 +94,7 @@ record DependencyValidator(DdlExecutor ddl) {
                 || affectsViews(each.oldDescriptor(), each.newDescriptor()))) {
       return DescriptorDiff.written(differences);
     }
-    return new Dependents(ddl.snapshot())
+    return new Dependents(editor.snapshot())
         .transitive(
             differences.stream()
                 .flatMap(DescriptorDiff::versions)
@@ -126,7 +126,7 @@ record DependencyValidator(DdlExecutor ddl) {
         && now instanceof Relation is
         && (was.schema() != is.schema()
             || Lists.any(
-                ddl.snapshot().dependents(is.id()),
+                editor.snapshot().dependents(is.id()),
                 each ->
                     each instanceof FunctionDescriptor function
                         && function.relations().contains(is.id())));
@@ -153,7 +153,7 @@ record DependencyValidator(DdlExecutor ddl) {
     try {
       if (object instanceof TableDescriptor table) {
         var _ = layout(table, catalog);
-        var _ = new DependentPolicies(ddl).bind(table, catalog);
+        var _ = new DependentPolicies(editor).bind(table, catalog);
       }
       if (object instanceof Relation view && view.query() != null) {
         var _ = bind(view, catalog);
@@ -174,7 +174,7 @@ record DependencyValidator(DdlExecutor ddl) {
 
   private void requireFunctionsPinnable(TableDescriptor table, CatalogSnapshot catalog) {
     if (layout(table, catalog).callsFunctions()) {
-      CatalogVersionGate.requireSealedCalls(ddl.storage());
+      CatalogVersionGate.requireSealedCalls(editor.storage());
     }
     for (FunctionDescriptor function : new PinnedFunctions(catalog).of(table)) {
       // Other sessions cannot see a temporary table, and might replace the function.
@@ -194,9 +194,10 @@ record DependencyValidator(DdlExecutor ddl) {
   /// Binds a view's query. Other objects that it names, such as a sequence, are resolved as they
   /// would be for a reader of the view.
   BoundQuery bind(Relation view, CatalogSnapshot catalog) {
-    CatalogView along = new CatalogView(catalog, ddl.session().searchPath(), SystemTables.byName());
+    CatalogView along =
+        new CatalogView(catalog, editor.session().searchPath(), SystemTables.byName());
     Query query = (Query) Parser.stored(String.valueOf(view.query()));
-    return QueryBinder.bind(query, along.inside(view), ddl.session());
+    return QueryBinder.bind(query, along.inside(view), editor.session());
   }
 
   /// Requires that a view's new query is compatible for the view's existing readers.
@@ -214,7 +215,7 @@ record DependencyValidator(DdlExecutor ddl) {
             SqlState.INVALID_TABLE_DEFINITION,
             "cannot change name of view column \"%s\" to \"%s\"".formatted(name, names.get(i)));
       }
-      SqlType type = ddl.snapshot().type(view.types().get(i));
+      SqlType type = editor.snapshot().type(view.types().get(i));
       int modifier = view.modifiers().get(i);
       OutputColumn now = columns.get(i);
       // Earlier releases stored a table's row type as `record`.
@@ -228,7 +229,7 @@ record DependencyValidator(DdlExecutor ddl) {
                     TypeNames.display(type, modifier),
                     TypeNames.display(now.type(), now.modifier())));
       }
-      if (!view.typeOf(i, ddl.snapshot()).collatesLike(now.type())) {
+      if (!view.typeOf(i, editor.snapshot()).collatesLike(now.type())) {
         throw new SqlError(
             SqlState.INVALID_TABLE_DEFINITION,
             "cannot change collation of view column \"%s\"".formatted(name));
@@ -245,7 +246,7 @@ record DependencyValidator(DdlExecutor ddl) {
     return relations.stream()
         .anyMatch(id ->
             id == view
-                || (ddl.snapshot().find(id) instanceof ViewDescriptor other
+                || (editor.snapshot().find(id) instanceof ViewDescriptor other
                     && reachesView(other.uses(), view)));
   }
 }

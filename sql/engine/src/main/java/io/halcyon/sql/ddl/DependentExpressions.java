@@ -20,18 +20,18 @@ import org.jspecify.annotations.Nullable;
 /// and returns an empty list.
 ///
 /// @param names tests whether a stored expression references the object
-record DependentExpressions(DdlExecutor ddl, Predicate<String> names, boolean cascade) {
+record DependentExpressions(CatalogEditor editor, Predicate<String> names, boolean cascade) {
   /// Processes all tables and domains that depend on the object.
   ///
   /// @param what describes the object in messages
   /// @param droppedTogether objects that are removed in the same statement
   List<String> removeAll(int object, String what, Set<Integer> droppedTogether) {
     List<String> parts = new ArrayList<>();
-    for (Descriptor user : ddl.snapshot().dependents(object)) {
+    for (Descriptor user : editor.snapshot().dependents(object)) {
       if (user.id() == object || droppedTogether.contains(user.id())) {
         continue;
       }
-      switch (ddl.snapshot().find(user.id())) {
+      switch (editor.snapshot().find(user.id())) {
         case TableDescriptor table ->
             parts.addAll(
                 removeFrom(
@@ -57,11 +57,11 @@ record DependentExpressions(DdlExecutor ddl, Predicate<String> names, boolean ca
     if (!cascade || parts.isEmpty()) {
       return parts;
     }
-    parts.forEach(ddl::recordCascade);
+    parts.forEach(editor.cascadeEffects()::recordDrop);
     if (whole) {
-      new TypeEditor(ddl).remove(domain, true, droppedTogether);
+      new TypeRemover(editor).remove(domain, true, droppedTogether);
     } else {
-      new EnumDdlExecutor(ddl)
+      new EnumDdlExecutor(editor)
           .putChanged(
               domain.withChecks(Lists.filter(domain.checks(), each -> !checks.contains(each))));
     }
@@ -105,10 +105,11 @@ record DependentExpressions(DdlExecutor ddl, Predicate<String> names, boolean ca
     if (!cascade || needsIdentity || parts.isEmpty()) {
       return parts;
     }
-    parts.forEach(ddl::recordCascade);
-    ddl.transaction().edit().put(left.next());
-    indexes.forEach(index -> new DropExecutor(ddl).remove(ddl.snapshot().table(table.id()), index));
-    generated.forEach(column -> new TypeEditor(ddl).removeColumn(table, column));
+    parts.forEach(editor.cascadeEffects()::recordDrop);
+    editor.transaction().edit().put(left.next());
+    indexes.forEach(
+        index -> new DropExecutor(editor).remove(editor.snapshot().table(table.id()), index));
+    generated.forEach(column -> new DropExecutor(editor).removeColumn(table, column));
     return List.of();
   }
 

@@ -22,12 +22,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Preserves the meaning of row-level security policies when the relations that they reference
 /// change. Policies are stored as text, so they are rebound and compared, as in {@link
 /// DependentViews}. A policy that resolved to a different column of the same name would admit
 /// different rows.
-record DependentPolicies(DdlExecutor ddl) {
+record DependentPolicies(CatalogEditor editor) {
   /// A policy with its table.
   record TablePolicy(TableDescriptor table, Policy policy) {
     String described() {
@@ -43,7 +44,7 @@ record DependentPolicies(DdlExecutor ddl) {
   BoundQuery bind(Condition condition, TableDescriptor table, CatalogSnapshot catalog) {
     CatalogView names =
         SystemTables.viewForStoredSql(catalog).inside(condition.asView(table, catalog));
-    SessionContext session = SessionContext.FOR_TEXTS.with(ddl.session().services());
+    SessionContext session = SessionContext.FOR_TEXTS.with(editor.session().services());
     return new BoundQuery.Filter(
         new BoundQuery.SingleRow(),
         RowExpressions.ofPolicy(names, session, table.relation(catalog.schemaName(table.schema())))
@@ -60,7 +61,7 @@ record DependentPolicies(DdlExecutor ddl) {
 
   /// Returns the policies that belong to a relation or reference it.
   private List<TablePolicy> policiesAffectedBy(int relation) {
-    CatalogSnapshot catalog = ddl.snapshot();
+    CatalogSnapshot catalog = editor.snapshot();
     return Stream.concat(
             Stream.ofNullable(catalog.find(relation)), catalog.dependents(relation).stream())
         .filter(TableDescriptor.class::isInstance)
@@ -111,9 +112,8 @@ record DependentPolicies(DdlExecutor ddl) {
       return Lists.map(dependents, each -> each.described() + " depends on " + dropped);
     }
     for (TablePolicy each : dependents) {
-      ddl.recordCascade(each.described());
-      new PolicyDdlExecutor(ddl)
-          .replace(ddl.snapshot().table(each.table().id()), each.policy(), null);
+      editor.cascadeEffects().recordDrop(each.described());
+      replace(editor.snapshot().table(each.table().id()), each.policy(), null);
     }
     return List.of();
   }
@@ -132,11 +132,10 @@ record DependentPolicies(DdlExecutor ddl) {
           tablePolicy,
           tablePolicy.policy().changing(old -> rewrite(tablePolicy, old, others, name, newName)));
     }
-    others.forEach(ddl::put);
+    others.forEach(editor::put);
     changed.forEach((tablePolicy, policy) -> {
       if (!policy.equals(tablePolicy.policy())) {
-        new PolicyDdlExecutor(ddl)
-            .replace(ddl.snapshot().table(tablePolicy.table().id()), tablePolicy.policy(), policy);
+        replace(editor.snapshot().table(tablePolicy.table().id()), tablePolicy.policy(), policy);
       }
     });
   }
@@ -182,9 +181,13 @@ record DependentPolicies(DdlExecutor ddl) {
   /// their descriptors in the catalog.
   private boolean hasSameMeaning(
       TablePolicy tablePolicy, Condition current, Condition candidate, List<Descriptor> others) {
-    CatalogSnapshot catalog = ddl.snapshot().with(others, List.of());
+    CatalogSnapshot catalog = editor.snapshot().with(others, List.of());
     return ColumnsRead.same(
-        () -> bind(current, tablePolicy.table(), ddl.snapshot()),
+        () -> bind(current, tablePolicy.table(), editor.snapshot()),
         () -> bind(candidate, catalog.table(tablePolicy.table().id()), catalog));
+  }
+
+  void replace(TableDescriptor table, @Nullable Policy old, @Nullable Policy now) {
+    editor.put(table.secured(table.security().replacing(old, now)));
   }
 }

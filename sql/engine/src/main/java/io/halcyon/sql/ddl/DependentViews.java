@@ -19,20 +19,20 @@ import java.util.stream.Stream;
 /// A view is stored as text, so it is rebound and compared. A view does not read a column, in any
 /// way, if it has the same meaning with that column hidden.
 final class DependentViews {
-  private final DdlExecutor ddl;
+  private final CatalogEditor editor;
   private final TableDescriptor table;
 
-  DependentViews(DdlExecutor ddl, TableDescriptor table) {
-    this.ddl = ddl;
+  DependentViews(CatalogEditor editor, TableDescriptor table) {
+    this.editor = editor;
     this.table = table;
   }
 
   private Stream<Relation> all() {
-    return referencing(ddl, table);
+    return referencing(editor, table);
   }
 
-  private static Stream<Relation> referencing(DdlExecutor ddl, Relation table) {
-    return ddl.snapshot().dependents(table.id()).stream()
+  private static Stream<Relation> referencing(CatalogEditor editor, Relation table) {
+    return editor.snapshot().dependents(table.id()).stream()
         .flatMap(each ->
             each instanceof Relation view && view.uses().contains(table.id())
                 ? Stream.of(view)
@@ -43,7 +43,7 @@ final class DependentViews {
   List<Relation> reading(ColumnDescriptor column) {
     TableDescriptor without = table.changing(column.id(), ColumnDescriptor::hiding);
     return all()
-        .filter(view -> !hasSameMeaning(ddl, view, narrowed(view, column), without))
+        .filter(view -> !hasSameMeaning(editor, view, narrowed(view, column), without))
         .toList();
   }
 
@@ -52,19 +52,19 @@ final class DependentViews {
   ///
   /// @throws SqlError 0A000 if no rewrite preserves the meaning of a view
   static List<Relation> rewriteForRename(
-      DdlExecutor ddl, Relation before, Relation after, String name, String newName) {
+      CatalogEditor editor, Relation before, Relation after, String name, String newName) {
     List<String> names =
-        ddl.snapshot().described(before).outputs().stream()
+        editor.snapshot().described(before).outputs().stream()
             .map(OutputColumn::name)
             .filter(each -> !each.isEmpty())
             .toList();
     List<Relation> changed = new ArrayList<>();
-    for (Relation view : referencing(ddl, before).toList()) {
+    for (Relation view : referencing(editor, before).toList()) {
       Relation same =
           new ViewQueryRewriter(view, before.id())
               .renaming(names, name, newName)
               .map(view::saying)
-              .filter(each -> hasSameMeaning(ddl, view, each, after))
+              .filter(each -> hasSameMeaning(editor, view, each, after))
               .findFirst()
               .orElseThrow(() ->
                   SqlError.unsupported(
@@ -81,7 +81,7 @@ final class DependentViews {
   /// Updates the views when a column that none of them reads is dropped. Each view records how many
   /// of the table's leading columns it sees.
   void updateForDroppedColumn(ColumnDescriptor column) {
-    all().forEach(view -> ddl.transaction().edit().put((Descriptor) narrowed(view, column)));
+    all().forEach(view -> editor.transaction().edit().put((Descriptor) narrowed(view, column)));
   }
 
   private Relation narrowed(Relation view, ColumnDescriptor column) {
@@ -94,12 +94,12 @@ final class DependentViews {
   }
 
   private static boolean hasSameMeaning(
-      DdlExecutor ddl, Relation view, Relation candidate, Relation other) {
-    CatalogSnapshot catalog = ddl.snapshot().with(List.of((Descriptor) other), List.of());
-    DependencyValidator validator = new DependencyValidator(ddl);
+      CatalogEditor editor, Relation view, Relation candidate, Relation other) {
+    CatalogSnapshot catalog = editor.snapshot().with(List.of((Descriptor) other), List.of());
+    DependencyValidator validator = new DependencyValidator(editor);
     BoundQuery current;
     try {
-      current = validator.bind(view, ddl.snapshot());
+      current = validator.bind(view, editor.snapshot());
     } catch (SqlError e) {
       throw new SqlError(
               SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,

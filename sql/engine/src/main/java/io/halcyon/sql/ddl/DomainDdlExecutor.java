@@ -33,12 +33,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Executes `CREATE DOMAIN` and `ALTER DOMAIN`.
 final class DomainDdlExecutor {
-  private final DdlExecutor ddl;
+  private final CatalogEditor editor;
   private final EnumDdlExecutor types;
 
-  DomainDdlExecutor(DdlExecutor ddl) {
-    this.ddl = ddl;
-    this.types = new EnumDdlExecutor(ddl);
+  DomainDdlExecutor(CatalogEditor editor) {
+    this.editor = editor;
+    this.types = new EnumDdlExecutor(editor);
   }
 
   /// Returns the domain with the given name.
@@ -56,7 +56,7 @@ final class DomainDdlExecutor {
 
   String create(ObjectStatement.CreateDomain create) {
     String name = create.name().last();
-    SchemaDescriptor place = ddl.view().schemaForNew(create.name().parts());
+    SchemaDescriptor place = editor.view().schemaForNew(create.name().parts());
     types.requireNameUnused(place.id(), name);
     TypeBinder.Typed baseType = typed(create.type());
     if (baseType.type().kind() == SqlType.Kind.PSEUDO) {
@@ -64,13 +64,13 @@ final class DomainDdlExecutor {
           SqlState.DATATYPE_MISMATCH,
           "\"%s\" is not a valid base type for a domain".formatted(baseType.type().name()));
     }
-    CreateTableExecutor.requireStorable(baseType.type(), name, create.type().at());
+    ColumnRules.requireStorable(baseType.type(), name, create.type().at());
     if (baseType.type().domain() != null) {
       throw SqlError.unsupported("a domain over a domain", create.type().at());
     }
     DomainDescriptor created =
         new DomainDescriptor(
-            ddl.newId(),
+            editor.newId(),
             place.id(),
             name,
             baseType.type().oid(),
@@ -79,7 +79,9 @@ final class DomainDdlExecutor {
             null,
             List.of(),
             null,
-            new StoredCollations(ddl).declared(baseType.type(), create.constraints()).collation());
+            new StoredCollations(editor.view(), editor.storage())
+                .declared(baseType.type(), create.constraints())
+                .collation());
     Boolean nullable = null;
     for (Constraint constraint : create.constraints()) {
       switch (constraint.body()) {
@@ -102,23 +104,23 @@ final class DomainDdlExecutor {
         default -> created = withCheck(created, constraint);
       }
     }
-    ddl.transaction().edit().put(created);
+    editor.transaction().edit().put(created);
     return "CREATE DOMAIN";
   }
 
   private TypeBinder.Typed typed(TypeName name) {
     try {
-      return new TypeBinder(ddl.view()).bind(name);
+      return new TypeBinder(editor.view()).bind(name);
     } catch (SqlError e) {
       throw e.withoutPosition();
     }
   }
 
   private DomainDescriptor withDefault(DomainDescriptor domain, Expression value) {
-    SqlType type = ddl.snapshot().type(domain.type());
+    SqlType type = editor.snapshot().type(domain.type());
     return domain.withDefault(
-        CreateTableExecutor.resolveDefault(
-            ddl, Printer.print(value), domain.name(), type, domain.modifier()));
+        ColumnRules.resolveDefault(
+            editor, Printer.print(value), domain.name(), type, domain.modifier()));
   }
 
   /// @throws SqlError if a domain cannot have this kind of constraint
@@ -144,7 +146,10 @@ final class DomainDdlExecutor {
     try {
       bound =
           RowExpressions.ofValue(
-                  ddl.snapshot().type(domain.type()), domain.modifier(), ddl.view(), ddl.session())
+                  editor.snapshot().type(domain.type()),
+                  domain.modifier(),
+                  editor.view(),
+                  editor.session())
               .condition(condition);
       StoredSql.requireNoSubquery(bound, "check constraint");
       if (!UserCalls.in(List.of(bound)).isEmpty()) {
@@ -169,7 +174,7 @@ final class DomainDdlExecutor {
     List<CheckDescriptor> checks = new ArrayList<>(domain.checks());
     checks.add(
         new CheckDescriptor(
-            ddl.newId(), name, StoredSql.of(condition, bound, ddl.view()), true, List.of()));
+            editor.newId(), name, StoredSql.of(condition, bound, editor.view()), true, List.of()));
     return domain.withChecks(checks);
   }
 
@@ -179,7 +184,7 @@ final class DomainDdlExecutor {
   }
 
   String alter(TableStatement.AlterTable alter) {
-    DomainDescriptor domain = find(ddl.view(), alter.name());
+    DomainDescriptor domain = find(editor.view(), alter.name());
     for (AlterAction action : alter.actions()) {
       domain =
           switch (action) {
@@ -220,7 +225,7 @@ final class DomainDdlExecutor {
     List<CheckDescriptor> kept =
         domain.checks().stream().filter(check -> !check.name().equals(drop.name())).toList();
     if (kept.size() == domain.checks().size()) {
-      ddl.skipOrThrow(drop.ifExists(), noConstraint(domain, drop.name()));
+      editor.skipOrThrow(drop.ifExists(), noConstraint(domain, drop.name()));
     }
     return domain.withChecks(kept);
   }
@@ -245,9 +250,9 @@ final class DomainDdlExecutor {
   ///
   /// @param message a format string that takes the column name and the table name
   private void validateExistingValues(DomainDescriptor domain, String state, String message) {
-    EvaluationContext context = Executor.contextWithoutTables(ddl.session());
-    SqlType type = domain.type(ddl.snapshot().type(domain.type()), "");
-    for (TableDescriptor table : ddl.snapshot().tablesUsing(domain)) {
+    EvaluationContext context = Executor.contextWithoutTables(editor.session());
+    SqlType type = domain.type(editor.snapshot().type(domain.type()), "");
+    for (TableDescriptor table : editor.snapshot().tablesUsing(domain)) {
       for (ColumnDescriptor column : table.columns()) {
         if (!domain.isUsedBy(column)) {
           continue;
@@ -257,7 +262,8 @@ final class DomainDdlExecutor {
         DomainCheck check =
             check(array ? Objects.requireNonNull(DomainDescriptor.arrayOf(type)) : type);
         try {
-          ddl.transaction()
+          editor
+              .transaction()
               .tables()
               .forEach(
                   table.id(),
@@ -275,7 +281,7 @@ final class DomainDdlExecutor {
   private DomainCheck check(SqlType type) {
     Domain domain = Objects.requireNonNull(type.domain());
     return new DomainCheck(
-        domain, RowExpressions.over(ddl.view(), ddl.session(), null).conditions(type));
+        domain, RowExpressions.over(editor.view(), editor.session(), null).conditions(type));
   }
 
   /// Returns whether a value satisfies the type's domain constraints; true if the type is not a
@@ -283,7 +289,7 @@ final class DomainDdlExecutor {
   boolean allows(SqlType type, @Nullable Object value) {
     try {
       if (type.domain() != null) {
-        EvaluationContext context = Executor.contextWithoutTables(ddl.session());
+        EvaluationContext context = Executor.contextWithoutTables(editor.session());
         check(type).require(Vector.repeat(type.physicalType(), value, 1), 1, context);
       }
       return true;

@@ -1,13 +1,13 @@
 package io.halcyon.sql.ddl;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.ast.DataStatement;
+import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.ObjectKind;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.RoleStatement;
-import io.halcyon.sql.ast.TableRef;
+import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Dependencies;
@@ -18,7 +18,6 @@ import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.PartitionTrees;
 import io.halcyon.sql.catalog.Relation;
-import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
@@ -26,6 +25,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
+import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.role.Owners;
@@ -38,7 +38,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Executes `DROP` and `TRUNCATE`.
+/// Executes `DROP` for schemas, relations and indexes, and `DROP OWNED`.
 final class DropExecutor {
   /// Object kinds that have no built-in objects and cannot be created, so `IF EXISTS` always skips
   /// them.
@@ -53,16 +53,14 @@ final class DropExecutor {
           ObjectKind.STATISTICS,
           ObjectKind.SUBSCRIPTION);
 
-  private final DdlExecutor ddl;
+  private final CatalogEditor editor;
 
-  DropExecutor(DdlExecutor ddl) {
-    this.ddl = ddl;
+  DropExecutor(CatalogEditor editor) {
+    this.editor = editor;
   }
 
   String drop(ObjectStatement.Drop drop) {
-    if (TypeEditor.edits(drop.kind())) {
-      return new TypeEditor(ddl).drop(drop);
-    }
+
     if (drop.ifExists() && UNSUPPORTED.contains(drop.kind())) {
       drop.objects().forEach(this::skipUnsupported);
       return "DROP " + drop.kind().words();
@@ -94,7 +92,7 @@ final class DropExecutor {
           default -> throw SqlError.unsupported("DROP " + object.kind().words(), object.at());
         };
     String kind = object.kind().words().toLowerCase(Locale.ROOT);
-    ddl.skipOrThrow(
+    editor.skipOrThrow(
         true,
         new SqlError(SqlState.UNDEFINED_OBJECT, "%s \"%s\" does not exist".formatted(kind, name)));
   }
@@ -103,17 +101,18 @@ final class DropExecutor {
   /// because dropping a parent also drops its partitions.
   private int depth(ObjectRef object) {
     return object instanceof ObjectRef.Named(_, _, QualifiedName name)
-            && ddl.view().find(name.parts()) instanceof TableDescriptor table
-        ? ddl.snapshot().partitions().ancestors(table).size()
+            && editor.view().find(name.parts()) instanceof TableDescriptor table
+        ? editor.snapshot().partitions().ancestors(table).size()
         : 0;
   }
 
   /// Executes `DROP OWNED`: drops relations first, then the types of their columns, then the
   /// schemas of both.
   String dropOwned(RoleStatement.DropOwned drop) {
-    List<Descriptor> owned = Owners.revokeAll(ddl.transaction(), ddl.session(), drop.roles());
-    new PolicyDdlExecutor(ddl).removeRoles(drop.roles());
-    ddl.cascadeEffects()
+    List<Descriptor> owned = Owners.revokeAll(editor.transaction(), editor.session(), drop.roles());
+    new PolicyDdlExecutor(editor).removeRoles(drop.roles());
+    editor
+        .cascadeEffects()
         .run(
             user -> owned.forEach(each -> user.requireOwner(each.id())),
             () -> removeOwned(owned, drop));
@@ -135,34 +134,34 @@ final class DropExecutor {
     Set<Integer> droppedTogether = new HashSet<>();
     objects.forEach(object -> droppedTogether.add(object.id()));
     for (Descriptor object : objects) {
-      if (ddl.snapshot().find(object.id()) instanceof Relation relation) {
+      if (editor.snapshot().find(object.id()) instanceof Relation relation) {
         remove(relation, cascade, droppedTogether);
       }
     }
     for (Descriptor object : objects) {
-      if (ddl.snapshot().find(object.id()) instanceof FunctionDescriptor function) {
-        new FunctionEditor(ddl).remove(function, cascade, droppedTogether);
+      if (editor.snapshot().find(object.id()) instanceof FunctionDescriptor function) {
+        new FunctionRemover(editor).remove(function, cascade, droppedTogether);
       }
     }
     // Descending ids: a domain is always newer than its base type.
     for (Descriptor object :
         objects.stream().sorted(Comparator.comparingInt(each -> -each.id())).toList()) {
-      if (ddl.snapshot().find(object.id()) instanceof UserDefinedType type) {
-        new TypeEditor(ddl).remove(type, cascade, droppedTogether);
+      if (editor.snapshot().find(object.id()) instanceof UserDefinedType type) {
+        new TypeRemover(editor).remove(type, cascade, droppedTogether);
       }
     }
     for (Descriptor object : objects) {
       if (object instanceof CollationDescriptor collation) {
-        new CollationDdlExecutor(ddl).remove(collation, cascade);
+        new CollationRemover(editor).remove(collation, cascade);
       }
     }
   }
 
   private void dropRelation(QualifiedName name, ObjectStatement.Drop drop) {
     String kind = drop.kind().words().toLowerCase(Locale.ROOT);
-    Relation found = ddl.view().find(name.parts());
+    Relation found = editor.view().find(name.parts());
     if (found == null) {
-      ddl.skipOrThrow(
+      editor.skipOrThrow(
           drop.ifExists(),
           new SqlError(
               SqlState.UNDEFINED_TABLE,
@@ -178,19 +177,21 @@ final class DropExecutor {
     Set<Integer> droppedTogether = new HashSet<>();
     for (ObjectRef object : drop.objects()) {
       if (object instanceof ObjectRef.Named(_, _, QualifiedName other)) {
-        Relation also = ddl.view().find(other.parts());
+        Relation also = editor.view().find(other.parts());
         if (also != null) {
           droppedTogether.add(also.id());
         }
         if (also instanceof TableDescriptor table) {
-          ddl.snapshot()
+          editor
+              .snapshot()
               .partitions()
               .descendants(table)
               .forEach(each -> droppedTogether.add(each.id()));
         }
       }
     }
-    ddl.cascadeEffects()
+    editor
+        .cascadeEffects()
         .runDrop(found.id(), found.schema(), () -> remove(found, drop.cascade(), droppedTogether));
   }
 
@@ -203,7 +204,7 @@ final class DropExecutor {
       removeOne(relation, cascade, droppedTogether);
       return;
     }
-    PartitionTrees trees = ddl.snapshot().partitions();
+    PartitionTrees trees = editor.snapshot().partitions();
     List<TableDescriptor> subtree = trees.subtree(table);
     Set<Integer> all = new HashSet<>(droppedTogether);
     subtree.forEach(each -> all.add(each.id()));
@@ -211,7 +212,8 @@ final class DropExecutor {
     for (TableDescriptor ancestor :
         Lists.filter(trees.ancestors(table), each -> !all.contains(each.id()))) {
       for (TableDescriptor child :
-          Lists.filter(ddl.snapshot().referring(ancestor.id()), each -> !all.contains(each.id()))) {
+          Lists.filter(
+              editor.snapshot().referring(ancestor.id()), each -> !all.contains(each.id()))) {
         removeOrListForeignKeys(
             child, key -> key.table() == ancestor.id(), table.described(), cascade, dependents);
       }
@@ -222,9 +224,9 @@ final class DropExecutor {
 
   private void removeOne(Relation relation, boolean cascade, Set<Integer> droppedTogether) {
     // The row type of a view cannot be resolved once the type of one of its columns is gone.
-    for (Descriptor other : ddl.snapshot().dependents(relation.id())) {
+    for (Descriptor other : editor.snapshot().dependents(relation.id())) {
       if (droppedTogether.contains(other.id())
-          && ddl.snapshot().find(other.id()) instanceof ViewDescriptor view
+          && editor.snapshot().find(other.id()) instanceof ViewDescriptor view
           && Lists.any(view.types(), type -> RowTypes.relation(type) == relation.id())) {
         remove(view, cascade, droppedTogether);
       }
@@ -232,7 +234,7 @@ final class DropExecutor {
     List<String> dependents =
         cascade ? new ArrayList<>() : describeDependentViews(relation, droppedTogether);
     dependents.addAll(
-        new FunctionEditor(ddl)
+        new FunctionRemover(editor)
             .removeWith(
                 relation.id(),
                 each -> each.relations().contains(relation.id()),
@@ -240,14 +242,14 @@ final class DropExecutor {
                 cascade,
                 includingView(droppedTogether, relation)));
     dependents.addAll(
-        new DependentPolicies(ddl).removeDependentsOf(relation, cascade, droppedTogether));
-    for (Descriptor other : new Dependents(ddl.snapshot()).of((Descriptor) relation)) {
+        new DependentPolicies(editor).removeDependentsOf(relation, cascade, droppedTogether));
+    for (Descriptor other : new Dependents(editor.snapshot()).of((Descriptor) relation)) {
       switch (other) {
         case Relation view
             when cascade
                 && Dependencies.needs(view).contains(relation.id())
                 && !droppedTogether.contains(view.id())
-                && ddl.snapshot().find(view.id()) != null ->
+                && editor.snapshot().find(view.id()) != null ->
             cascadeTo(view, includingView(droppedTogether, relation));
         case TableDescriptor table
             when table.id() != relation.id() && !droppedTogether.contains(table.id()) ->
@@ -264,15 +266,15 @@ final class DropExecutor {
     }
     dependents.addAll(
         new DependentExpressions(
-                ddl, text -> Dependencies.relationsIn(text).contains(relation.id()), cascade)
+                editor, text -> Dependencies.relationsIn(text).contains(relation.id()), cascade)
             .removeAll(relation.id(), relation.described(), droppedTogether));
     requireNoDependents(dependents, relation.described());
-    ddl.transaction().edit().remove(relation.id());
-    for (SequenceDescriptor sequence : ddl.snapshot().sequencesOf(relation.id())) {
+    editor.transaction().edit().remove(relation.id());
+    for (SequenceDescriptor sequence : editor.snapshot().sequencesOf(relation.id())) {
       remove(sequence, cascade, droppedTogether);
     }
     if (relation instanceof TableDescriptor table) {
-      StorageIdAllocator.drop(ddl.transaction().storage(), table);
+      StorageIdAllocator.drop(editor.transaction().storage(), table);
     }
   }
 
@@ -289,7 +291,7 @@ final class DropExecutor {
 
   /// Removes a relation because a relation that it reads is being dropped.
   void cascadeTo(Relation dependent, Set<Integer> droppedTogether) {
-    ddl.recordCascade(dependent.described());
+    editor.cascadeEffects().recordDrop(dependent.described());
     remove(dependent, true, droppedTogether);
   }
 
@@ -305,7 +307,7 @@ final class DropExecutor {
 
   /// Removes the sequences owned by a dropped column.
   void removeSequences(int table, int column, boolean cascade) {
-    for (SequenceDescriptor sequence : ddl.snapshot().sequencesOf(table)) {
+    for (SequenceDescriptor sequence : editor.snapshot().sequencesOf(table)) {
       if (sequence.ownerColumn() == column) {
         remove(sequence, cascade, Set.of());
       }
@@ -333,15 +335,16 @@ final class DropExecutor {
     List<String> dependents =
         removeOrListForeignKeysTo(
             table, key -> key.referenced().contains(column.id()), part, cascade);
-    dependents.addAll(new TriggerDdlExecutor(ddl).removeDependentsOf(table, column, part, cascade));
     dependents.addAll(
-        new DependentPolicies(ddl)
-            .removeDependentsOf(ddl.snapshot().table(table.id()), column, part, cascade));
-    for (Relation view : new DependentViews(ddl, table).reading(column)) {
+        new TriggerDdlExecutor(editor).removeDependentsOf(table, column, part, cascade));
+    dependents.addAll(
+        new DependentPolicies(editor)
+            .removeDependentsOf(editor.snapshot().table(table.id()), column, part, cascade));
+    for (Relation view : new DependentViews(editor, table).reading(column)) {
       if (!cascade) {
         dependents.add(view.described() + " depends on " + part);
         dependents.addAll(describeDependentViews(view, Set.of()));
-      } else if (ddl.snapshot().find(view.id()) != null) {
+      } else if (editor.snapshot().find(view.id()) != null) {
         cascadeTo(view, Set.of());
       }
     }
@@ -356,7 +359,7 @@ final class DropExecutor {
       String needed,
       boolean cascade) {
     List<String> dependents = new ArrayList<>();
-    for (TableDescriptor child : ddl.snapshot().referring(table.id())) {
+    for (TableDescriptor child : editor.snapshot().referring(table.id())) {
       removeOrListForeignKeys(
           child,
           key -> key.table() == table.id() && needing.test(key),
@@ -370,7 +373,7 @@ final class DropExecutor {
   /// Returns descriptions of the views that depend on a relation, directly or transitively.
   private List<String> describeDependentViews(Relation read, Set<Integer> droppedTogether) {
     List<String> found = new ArrayList<>();
-    for (Descriptor other : ddl.snapshot().dependents(read.id())) {
+    for (Descriptor other : editor.snapshot().dependents(read.id())) {
       if (other instanceof Relation view
           && Dependencies.needs(view).contains(read.id())
           && !droppedTogether.contains(view.id())) {
@@ -393,30 +396,30 @@ final class DropExecutor {
       if (!needing.test(key)) {
         kept.add(key);
       } else if (cascade) {
-        ddl.recordCascade(what);
+        editor.cascadeEffects().recordDrop(what);
       } else {
         dependents.add(what + " depends on " + dropped);
       }
     }
     if (cascade && kept.size() < table.foreignKeys().size()) {
-      ddl.transaction().edit().put(table.withForeignKeys(kept).next());
+      editor.transaction().edit().put(table.withForeignKeys(kept).next());
     }
   }
 
   private void dropSchema(QualifiedName name, ObjectStatement.Drop drop) {
-    SchemaDescriptor found = ddl.snapshot().schema(name.last());
+    SchemaDescriptor found = editor.snapshot().schema(name.last());
     if (found == null) {
-      ddl.skipOrThrow(
+      editor.skipOrThrow(
           drop.ifExists(),
           new SqlError(
               SqlState.INVALID_SCHEMA_NAME, "schema \"%s\" does not exist".formatted(name.last())));
       return;
     }
-    ddl.cascadeEffects().runAlter(found.id(), () -> remove(found, drop.cascade()));
+    editor.cascadeEffects().runAlter(found.id(), () -> remove(found, drop.cascade()));
   }
 
   private void remove(SchemaDescriptor found, boolean cascade) {
-    List<Descriptor> inside = ddl.snapshot().inSchema(found.id());
+    List<Descriptor> inside = editor.snapshot().inSchema(found.id());
     if (!inside.isEmpty() && !cascade) {
       throw new SqlError(
               SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
@@ -425,27 +428,29 @@ final class DropExecutor {
     }
     for (Descriptor object : inside) {
       if (!(object instanceof SequenceDescriptor sequence && sequence.ownerTable() != 0)) {
-        ddl.recordCascade(
-            switch (object) {
-              case Relation relation -> relation.described();
-              case FunctionDescriptor function ->
-                  "function " + ddl.snapshot().routines().described(function);
-              case CollationDescriptor _ -> "collation " + object.name();
-              default -> "type " + object.name();
-            });
+        editor
+            .cascadeEffects()
+            .recordDrop(
+                switch (object) {
+                  case Relation relation -> relation.described();
+                  case FunctionDescriptor function ->
+                      "function " + editor.snapshot().routines().described(function);
+                  case CollationDescriptor _ -> "collation " + object.name();
+                  default -> "type " + object.name();
+                });
       }
     }
     removeAll(inside, true);
     if (found.id() == SchemaDescriptor.PUBLIC.id()) {
-      ddl.transaction().edit().put(ddl.snapshot().database().withoutImpliedPublic());
+      editor.transaction().edit().put(editor.snapshot().database().withoutImpliedPublic());
     }
-    ddl.transaction().edit().remove(found.id());
+    editor.transaction().edit().remove(found.id());
   }
 
   private void dropIndex(QualifiedName name, ObjectStatement.Drop drop) {
-    TableDescriptor table = ddl.view().tableOfIndex(name.parts());
+    TableDescriptor table = editor.view().tableOfIndex(name.parts());
     if (table == null) {
-      ddl.skipOrThrow(
+      editor.skipOrThrow(
           drop.ifExists(),
           new SqlError(
               SqlState.UNDEFINED_OBJECT, "index \"%s\" does not exist".formatted(name.last())));
@@ -464,79 +469,31 @@ final class DropExecutor {
     Runnable removal =
         () -> {
           removeForeignKeysTo(table, index, "index " + index.name(), drop.cascade());
-          remove(ddl.snapshot().table(table.id()), index);
+          remove(editor.snapshot().table(table.id()), index);
         };
-    ddl.cascadeEffects().runDrop(table.id(), table.schema(), removal);
+    editor.cascadeEffects().runDrop(table.id(), table.schema(), removal);
   }
 
   /// Removes an index of a table.
   void remove(TableDescriptor table, IndexDescriptor index) {
     List<IndexDescriptor> kept = new ArrayList<>(table.indexes());
     kept.remove(index);
-    ddl.transaction().edit().put(table.withIndexes(kept, table.nextIndex()).next());
-    StorageIdAllocator.drop(ddl.transaction().storage(), table, index);
+    editor.transaction().edit().put(table.withIndexes(kept, table.nextIndex()).next());
+    StorageIdAllocator.drop(editor.transaction().storage(), table, index);
   }
 
-  /// Executes `TRUNCATE`. Each table gets a new storage id, and the rows under the old id are
-  /// purged later.
-  String truncate(DataStatement.Truncate truncate) {
-    Set<Integer> chosen = new HashSet<>();
-    List<TableDescriptor> tables = new ArrayList<>();
-    for (TableRef.Relation relation : truncate.tables()) {
-      TableDescriptor table = ddl.table(relation.name());
-      if (relation.only() && table.partitioned()) {
-        throw new SqlError(SqlState.WRONG_OBJECT_TYPE, "cannot truncate only a partitioned table");
-      }
-      addSubtree(table, chosen, tables);
-    }
-    for (int i = 0; i < tables.size(); i++) {
-      for (TableDescriptor child :
-          ddl.snapshot().partitions().withAncestors(tables.get(i)).stream()
-              .flatMap(each -> ddl.snapshot().referring(each.id()).stream())
-              .toList()) {
-        if (chosen.contains(child.id())) {
-          continue;
-        }
-        if (!truncate.cascade()) {
-          throw new SqlError(
-                  SqlState.FEATURE_NOT_SUPPORTED,
-                  "cannot truncate a table referenced in a foreign key constraint")
-              .withDetail(
-                  "Table \"%s\" references \"%s\".".formatted(child.name(), tables.get(i).name()))
-              .withHint(
-                  "Truncate table \"%s\" at the same time, or use TRUNCATE ... CASCADE."
-                      .formatted(child.name()));
-        }
-        ddl.notice("truncate cascades to table \"%s\"".formatted(child.name()));
-        addSubtree(child, chosen, tables);
-      }
-    }
-    // The privilege on a partitioned table covers its partitions.
-    Lists.filter(tables, table -> !chosen.contains(table.parent()))
-        .forEach(table -> ddl.privilegeChecker().requireOn(Privilege.TRUNCATE, table.id()));
-    tables.forEach(ddl.transaction().tableModifier().triggers()::fireBeforeTruncate);
-    for (TableDescriptor table : tables) {
-      if (truncate.restartIdentity()) {
-        restartSequences(table);
-      }
-      ddl.cascadeEffects()
-          .run(
-              _ -> {},
-              () -> ddl.transaction().edit().put(table.stored(ddl.newStorageId(table)).next()));
-      StorageIdAllocator.drop(ddl.transaction().storage(), table);
-    }
-    return "TRUNCATE TABLE";
-  }
+  /// Drops a column because an object that it needs is being dropped.
 
-  private void addSubtree(
-      TableDescriptor table, Set<Integer> chosen, List<TableDescriptor> tables) {
-    tables.addAll(
-        Lists.filter(ddl.snapshot().partitions().subtree(table), each -> chosen.add(each.id())));
-  }
-
-  private void restartSequences(TableDescriptor table) {
-    for (SequenceDescriptor sequence : ddl.snapshot().sequencesOf(table.id())) {
-      ddl.transaction().edit().put(new SequenceDdlExecutor(ddl).restarted(sequence, null));
+  void removeColumn(TableDescriptor table, ColumnDescriptor column) {
+    if (!(editor.snapshot().find(table.id()) instanceof TableDescriptor now)
+        || !Lists.any(now.columns(), each -> each.id() == column.id())) {
+      return; // already dropped with the parent's column
     }
+    Position at = new Position(0);
+    QualifiedName name =
+        new QualifiedName(at, List.of(editor.snapshot().schemaName(table.schema()), table.name()));
+    AlterAction drop = new AlterAction.DropColumn(at, false, column.name(), true);
+    editor.runSubcommand(
+        new TableStatement.AlterTable(at, ObjectKind.TABLE, false, name, true, List.of(drop)));
   }
 }

@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
 /// Executes `ALTER TABLE … DISABLE TRIGGER` and `ENABLE TRIGGER`. `ALL` includes the system
 /// triggers that PostgreSQL would have on each side of a foreign key. Test fixtures and
 /// `pg_restore` disable those to write rows in any order. Enabling them again validates nothing.
-record EnableTriggerExecutor(DdlExecutor ddl) {
+record EnableTriggerExecutor(CatalogEditor editor) {
   void execute(TableDescriptor table, AlterAction.Simple action) {
     QualifiedName name = action.name();
     if (name != null && table.trigger(name.last()) == null) {
@@ -24,15 +24,16 @@ record EnableTriggerExecutor(DdlExecutor ddl) {
     boolean off = action.action().startsWith("DISABLE");
     for (TriggerDescriptor each : table.triggers()) {
       if (name == null || name.last().equals(each.name())) {
-        ddl.put(
-            ddl.snapshot()
+        editor.put(
+            editor
+                .snapshot()
                 .table(table.id())
                 .replacing(each, each.with(each.name(), !off, each.comment())));
       }
     }
     if (action.action().endsWith("ALL")) {
-      change(ddl.snapshot().table(table.id()), key -> key.disabled(off, key.parentDisabled()));
-      for (TableDescriptor child : ddl.snapshot().referring(table.id())) {
+      change(editor.snapshot().table(table.id()), key -> key.disabled(off, key.parentDisabled()));
+      for (TableDescriptor child : editor.snapshot().referring(table.id())) {
         change(
             child, key -> key.table() == table.id() ? key.disabled(key.childDisabled(), off) : key);
       }
@@ -43,7 +44,7 @@ record EnableTriggerExecutor(DdlExecutor ddl) {
     if (child.foreignKeys().isEmpty()) {
       return;
     }
-    if (!ddl.session().services().superuser()) {
+    if (!editor.session().services().superuser()) {
       throw new SqlError(
               SqlState.INSUFFICIENT_PRIVILEGE,
               "permission denied: the triggers of foreign keys are system triggers")
@@ -51,6 +52,6 @@ record EnableTriggerExecutor(DdlExecutor ddl) {
               "Only a superuser may enable or disable them. DEFERRABLE constraints can be "
                   + "deferred instead.");
     }
-    ddl.put(child.withForeignKeys(child.foreignKeys().stream().map(change).toList()));
+    editor.put(child.withForeignKeys(child.foreignKeys().stream().map(change).toList()));
   }
 }

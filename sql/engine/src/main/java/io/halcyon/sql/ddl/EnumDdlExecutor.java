@@ -32,10 +32,10 @@ import java.util.Set;
 final class EnumDdlExecutor {
   private static final int LABEL_BYTES_MAX = 63;
 
-  private final DdlExecutor ddl;
+  private final CatalogEditor editor;
 
-  EnumDdlExecutor(DdlExecutor ddl) {
-    this.ddl = ddl;
+  EnumDdlExecutor(CatalogEditor editor) {
+    this.editor = editor;
   }
 
   String create(ObjectStatement.CreateType create) {
@@ -43,10 +43,10 @@ final class EnumDdlExecutor {
       throw SqlError.unsupported("a user-defined range, base or shell type", create.at());
     }
     String name = create.name().last();
-    SchemaDescriptor place = ddl.view().schemaForNew(create.name().parts());
+    SchemaDescriptor place = editor.view().schemaForNew(create.name().parts());
     requireNameUnused(place.id(), name);
     // One id for the type, one for its array type and one for each label.
-    int first = ddl.transaction().ids().take(texts.size() + 2);
+    int first = editor.transaction().ids().take(texts.size() + 2);
     List<Label> labels = new ArrayList<>();
     Set<String> known = new HashSet<>();
     for (String text : texts) {
@@ -64,8 +64,8 @@ final class EnumDdlExecutor {
 
   /// @throws SqlError if a type has that name, or a relation does, whose row type would collide
   void requireNameUnused(int place, String name) {
-    if (ddl.snapshot().userType(place, name) != null
-        || ddl.snapshot().relation(place, name) != null) {
+    if (editor.snapshot().userType(place, name) != null
+        || editor.snapshot().relation(place, name) != null) {
       throw new SqlError(SqlState.DUPLICATE_OBJECT, "type \"%s\" already exists".formatted(name));
     }
   }
@@ -79,11 +79,11 @@ final class EnumDdlExecutor {
 
   /// Returns the enum with the given name.
   EnumDescriptor find(QualifiedName name) {
-    if (ddl.view().userType(name.parts()) instanceof EnumDescriptor found) {
+    if (editor.view().userType(name.parts()) instanceof EnumDescriptor found) {
       return found;
     }
     String written = String.join(".", name.parts());
-    if (ddl.view().type(name.parts()) != null) {
+    if (editor.view().type(name.parts()) != null) {
       throw new SqlError(SqlState.WRONG_OBJECT_TYPE, "%s is not an enum".formatted(written));
     }
     throw new SqlError(SqlState.UNDEFINED_OBJECT, "type \"%s\" does not exist".formatted(written));
@@ -94,7 +94,7 @@ final class EnumDdlExecutor {
     requireShort(add.value());
     List<Label> labels = new ArrayList<>(found.labels());
     if (indexOf(labels, add.value()) >= 0) {
-      ddl.skipOrThrow(add.ifNotExists(), duplicate(add.value()));
+      editor.skipOrThrow(add.ifNotExists(), duplicate(add.value()));
       return "ALTER TYPE";
     }
     int at = labels.size();
@@ -106,7 +106,7 @@ final class EnumDdlExecutor {
       }
       at = add.before() ? beside : beside + 1;
     }
-    labels.add(at, new Label(ddl.newId(), add.value(), between(labels, at, add.at())));
+    labels.add(at, new Label(editor.newId(), add.value(), between(labels, at, add.at())));
     putChanged(found.with(labels));
     return "ALTER TYPE";
   }
@@ -142,7 +142,7 @@ final class EnumDdlExecutor {
     }
     Label old = labels.get(at);
     labels.set(at, new Label(old.id(), rename.newValue(), old.place()));
-    CatalogSnapshot before = ddl.snapshot();
+    CatalogSnapshot before = editor.snapshot();
     for (TableDescriptor table : before.tablesUsing(found)) {
       if (!new PinnedFunctions(before).of(table).isEmpty()) {
         throw SqlError.unsupported(
@@ -151,7 +151,7 @@ final class EnumDdlExecutor {
             .withHint("Drop its indexes and generated columns that call functions first.");
       }
     }
-    ddl.cascadeEffects().runAlter(found.id(), () -> relabel(found, labels, before));
+    editor.cascadeEffects().runAlter(found.id(), () -> relabel(found, labels, before));
     return "ALTER TYPE";
   }
 
@@ -171,7 +171,7 @@ final class EnumDdlExecutor {
   private TableDescriptor rewriteLabels(
       TableDescriptor table, UserDefinedType type, CatalogSnapshot before) {
     SessionContext session = SessionContext.FOR_TEXTS;
-    CatalogSnapshot after = ddl.snapshot();
+    CatalogSnapshot after = editor.snapshot();
     RowExpressions old =
         RowExpressions.over(
             new CatalogView(before, session.searchPath(), Map.of()),
@@ -228,12 +228,12 @@ final class EnumDdlExecutor {
     Runnable change =
         () -> {
           put(type);
-          ddl.snapshot().tablesUsing(type).forEach(table -> put(table.next()));
+          editor.snapshot().tablesUsing(type).forEach(table -> put(table.next()));
         };
-    ddl.cascadeEffects().runAlter(type.id(), change);
+    editor.cascadeEffects().runAlter(type.id(), change);
   }
 
   private void put(Descriptor descriptor) {
-    ddl.transaction().edit().put(descriptor);
+    editor.transaction().edit().put(descriptor);
   }
 }

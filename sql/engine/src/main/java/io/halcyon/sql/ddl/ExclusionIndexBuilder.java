@@ -18,7 +18,7 @@ import java.util.Set;
 
 /// Builds the index that implements an `EXCLUDE` constraint
 /// (docs/internals/sql-execution.md#constraints).
-record ExclusionIndexBuilder(DdlExecutor ddl, TableDescriptor table) {
+record ExclusionIndexBuilder(CatalogEditor editor, TableDescriptor table) {
 
   /// Returns the constraint's index, numbered as the table's next index.
   IndexDescriptor index(Constraint constraint, Constraint.Exclusion written, String name) {
@@ -30,10 +30,10 @@ record ExclusionIndexBuilder(DdlExecutor ddl, TableDescriptor table) {
     TableStatement.CreateIndex create = asIndex(constraint, written, name);
     method.requireSupportedFeatures(create);
     LocalOption.refuseForConstraint(written.parameters());
-    new TablePlacement(ddl).requireOfTable(table, written.parameters(), constraint.at());
+    new TablePlacement(editor).requireOfTable(table, written.parameters(), constraint.at());
     method.requireParameters(written.parameters());
     IndexDescriptor plain =
-        new CreateIndexExecutor(ddl).buildDescriptor(create, IndexMethod.BTREE, table);
+        new CreateIndexExecutor(editor).buildDescriptor(create, IndexMethod.BTREE, table);
     List<IndexDescriptor.Part> parts = new ArrayList<>();
     for (IndexDescriptor.Part part : plain.parts()) {
       Constraint.ExclusionElement element = written.elements().get(parts.size());

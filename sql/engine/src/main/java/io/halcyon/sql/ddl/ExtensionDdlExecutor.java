@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Executes DDL on extensions, with which migrations and dumps often begin. Extensions are built
 /// in, so nothing is installed or removed (see {@link Extension}). A schema only records the
 /// extensions created in it, so that dumps include them.
-record ExtensionDdlExecutor(DdlExecutor ddl) {
+record ExtensionDdlExecutor(CatalogEditor editor) {
   String create(ObjectStatement.CreateExtension create) {
     Extension extension = Extension.named(create.name()).orElseThrow(() -> missing(create.name()));
     String place = null;
@@ -32,7 +32,7 @@ record ExtensionDdlExecutor(DdlExecutor ddl) {
             case Option.Text(String text) -> text;
             case null, default -> "";
           };
-      if (option.name().equals("schema") && !ddl.view().hasSchema(value)) {
+      if (option.name().equals("schema") && !editor.view().hasSchema(value)) {
         throw new SqlError(
             SqlState.INVALID_SCHEMA_NAME, "schema \"%s\" does not exist".formatted(value));
       }
@@ -44,11 +44,11 @@ record ExtensionDdlExecutor(DdlExecutor ddl) {
             .withHint("Version %s is built in.".formatted(extension.version()));
       }
     }
-    SchemaDescriptor into = place == null ? firstOnPath() : ddl.snapshot().schema(place);
+    SchemaDescriptor into = place == null ? firstOnPath() : editor.snapshot().schema(place);
     if (into != null && mayRecord(extension, into)) {
       List<String> all = new ArrayList<>(into.extensions());
       all.add(extension.sqlName());
-      ddl.transaction().edit().put(into.withExtensions(all));
+      editor.transaction().edit().put(into.withExtensions(all));
     } else {
       notice(extension, "skipping");
     }
@@ -56,8 +56,8 @@ record ExtensionDdlExecutor(DdlExecutor ddl) {
   }
 
   private @Nullable SchemaDescriptor firstOnPath() {
-    for (String name : ddl.view().searchPath()) {
-      SchemaDescriptor found = ddl.snapshot().schema(name);
+    for (String name : editor.view().searchPath()) {
+      SchemaDescriptor found = editor.snapshot().schema(name);
       if (found != null && !SchemaDescriptor.isTemporary(found)) {
         return found;
       }
@@ -68,20 +68,21 @@ record ExtensionDdlExecutor(DdlExecutor ddl) {
   private boolean mayRecord(Extension extension, SchemaDescriptor into) {
     return extension != Extension.PLPGSQL
         && !SchemaDescriptor.isTemporary(into)
-        && CatalogVersionGate.hasExtensions(ddl.storage())
+        && CatalogVersionGate.hasExtensions(editor.storage())
         && (extension != Extension.PG_STAT_STATEMENTS
-            || ddl.storage().clusterVersion() >= CatalogVersionGate.STATEMENT_STATISTICS)
-        && InstalledExtensions.recordedSchema(extension, ddl.snapshot()) == null
-        && PrivilegeChecker.of(ddl.snapshot(), ddl.session())
+            || editor.storage().clusterVersion() >= CatalogVersionGate.STATEMENT_STATISTICS)
+        && InstalledExtensions.recordedSchema(extension, editor.snapshot()) == null
+        && PrivilegeChecker.of(editor.snapshot(), editor.session())
             .hasPrivilege(Privilege.CREATE, into.id());
   }
 
   private void removeRecord(Extension extension) {
-    SchemaDescriptor place = InstalledExtensions.recordedSchema(extension, ddl.snapshot());
-    if (place != null && PrivilegeChecker.of(ddl.snapshot(), ddl.session()).owns(place.id())) {
+    SchemaDescriptor place = InstalledExtensions.recordedSchema(extension, editor.snapshot());
+    if (place != null
+        && PrivilegeChecker.of(editor.snapshot(), editor.session()).owns(place.id())) {
       List<String> others =
           Lists.filter(place.extensions(), name -> !name.equals(extension.sqlName()));
-      ddl.transaction().edit().put(place.withExtensions(others));
+      editor.transaction().edit().put(place.withExtensions(others));
     } else {
       notice(extension, "and stays");
     }
@@ -100,7 +101,7 @@ record ExtensionDdlExecutor(DdlExecutor ddl) {
     for (ObjectRef object : drop.objects()) {
       Extension.named(name(object))
           .ifPresentOrElse(
-              this::removeRecord, () -> ddl.skipOrThrow(drop.ifExists(), unknown(object)));
+              this::removeRecord, () -> editor.skipOrThrow(drop.ifExists(), unknown(object)));
     }
     return "DROP EXTENSION";
   }
@@ -122,6 +123,6 @@ record ExtensionDdlExecutor(DdlExecutor ddl) {
   }
 
   private void notice(Extension extension, String consequence) {
-    ddl.notice("extension \"%s\" is built in, %s".formatted(extension.sqlName(), consequence));
+    editor.notice("extension \"%s\" is built in, %s".formatted(extension.sqlName(), consequence));
   }
 }

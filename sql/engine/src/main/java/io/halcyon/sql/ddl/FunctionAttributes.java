@@ -24,7 +24,7 @@ final class FunctionAttributes {
 
   /// @param before supplies the attributes that the statement omits; null for a new function
   FunctionAttributes(
-      DdlExecutor ddl,
+      CatalogEditor editor,
       List<Option> attributes,
       @Nullable FunctionDescriptor before,
       boolean procedure) {
@@ -42,18 +42,19 @@ final class FunctionAttributes {
     strict = before != null && before.strict();
     definer = before != null && before.definer();
     settings = before == null ? Map.of() : before.settings();
-    attributes.forEach(each -> take(each, ddl));
+    attributes.forEach(each -> take(each, editor));
     if (definer && !settings.containsKey("search_path")) {
-      ddl.notice(
+      editor.notice(
           "callers control name resolution in this SECURITY DEFINER routine: add SET "
               + "search_path");
     }
   }
 
-  private void take(Option attribute, DdlExecutor ddl) {
+  private void take(Option attribute, CatalogEditor editor) {
     if (attribute.value() instanceof Option.Setting(SessionStatement change)) {
       settings =
-          StoredSettings.changed(settings, change, ddl.session(), ddl.storage().clusterVersion());
+          StoredSettings.changed(
+              settings, change, editor.session(), editor.storage().clusterVersion());
       return;
     }
     String words = attribute.name().toUpperCase(Locale.ROOT);
@@ -69,7 +70,7 @@ final class FunctionAttributes {
         // No user-defined function is leakproof.
       }
       case "cost", "rows", "parallel", "leakproof" ->
-          ddl.notice(words + " of a function has no effect here");
+          editor.notice(words + " of a function has no effect here");
       default -> throw SqlError.unsupported("a function with " + words, attribute.at());
     }
   }

@@ -16,7 +16,8 @@ import java.util.function.Supplier;
 
 /// Determines which stored expressions of a table call one specific function. A call of an overload
 /// does not count, because the overload may have a different owner.
-record FunctionCallFinder(DdlExecutor ddl, FunctionDescriptor function, TableDescriptor table) {
+record FunctionCallFinder(
+    CatalogEditor editor, FunctionDescriptor function, TableDescriptor table) {
   /// @param text the stored expression of a default, a check or an index
   boolean inExpression(String text) {
     return in(text, () -> UserCalls.in(List.of(expressions().bind(StoredSql.parse(text)))));
@@ -34,18 +35,19 @@ record FunctionCallFinder(DdlExecutor ddl, FunctionDescriptor function, TableDes
   boolean inPolicy(Policy.Condition condition) {
     return in(
         condition.text(),
-        () -> UserCalls.in(new DependentPolicies(ddl).bind(condition, table, ddl.snapshot())));
+        () ->
+            UserCalls.in(new DependentPolicies(editor).bind(condition, table, editor.snapshot())));
   }
 
   private boolean in(String text, Supplier<Set<Integer>> called) {
-    CatalogSnapshot catalog = ddl.snapshot();
+    CatalogSnapshot catalog = editor.snapshot();
     return Dependencies.calls(text, function, catalog)
         && (catalog.routines().named(function.schema(), function.name()).size() == 1
             || called.get().contains(function.id()));
   }
 
   private RowExpressions expressions() {
-    CatalogSnapshot catalog = ddl.snapshot();
+    CatalogSnapshot catalog = editor.snapshot();
     return RowExpressions.over(
         SystemTables.viewForStoredSql(catalog),
         SessionContext.FOR_TEXTS,

@@ -25,7 +25,7 @@ import java.util.Locale;
 import java.util.Set;
 
 /// Validates a function definition, and that it may replace an existing one.
-record FunctionChecks(DdlExecutor ddl) {
+record FunctionChecks(CatalogEditor editor) {
   /// Validates a definition. The body is checked only for syntax. With `check_function_bodies` off,
   /// as during the restore of a dump, an error in the body is only a notice.
   void check(FunctionDescriptor function) {
@@ -57,17 +57,17 @@ record FunctionChecks(DdlExecutor ddl) {
         requireResult(function, Scripts.parse(function.body()).statements());
       }
     } catch (SqlError e) {
-      if (!"off".equals(ddl.session().services().setting("check_function_bodies"))) {
+      if (!"off".equals(editor.session().services().setting("check_function_bodies"))) {
         throw e.withoutPosition();
       }
-      ddl.notice(
+      editor.notice(
           "function \"%s\" will fail when it is called: %s"
               .formatted(function.name(), e.message()));
     }
   }
 
   private void checkShadowing(FunctionDescriptor function, Step.Block block) {
-    SessionServices services = ddl.session().services();
+    SessionServices services = editor.session().services();
     Severity severity = PlpgsqlSettings.Check.SHADOWED_VARIABLES.severity(services::setting);
     if (severity == Severity.NONE || "off".equals(services.setting("check_function_bodies"))) {
       return;
@@ -83,11 +83,11 @@ record FunctionChecks(DdlExecutor ddl) {
 
   /// Requires that the arguments of a call determine a polymorphic type.
   private void requireDetermined(FunctionDescriptor function, int oid) {
-    SqlType type = ddl.snapshot().type(oid);
+    SqlType type = editor.snapshot().type(oid);
     if (Polymorphism.isPolymorphic(type)
         && !Lists.any(
             function.argumentTypes(),
-            each -> Polymorphism.determines(ddl.snapshot().type(each), type))) {
+            each -> Polymorphism.determines(editor.snapshot().type(each), type))) {
       String inputs =
           Polymorphism.isRange(type)
               ? "anyrange or anymultirange"

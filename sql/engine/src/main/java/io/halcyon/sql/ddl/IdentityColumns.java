@@ -16,10 +16,10 @@ import java.util.Set;
 
 /// Adds, alters and drops the identity property of columns.
 final class IdentityColumns {
-  private final DdlExecutor ddl;
+  private final CatalogEditor editor;
 
-  IdentityColumns(DdlExecutor ddl) {
-    this.ddl = ddl;
+  IdentityColumns(CatalogEditor editor) {
+    this.editor = editor;
   }
 
   /// Returns the table with the column turned into an identity column, and creates its sequence.
@@ -38,9 +38,9 @@ final class IdentityColumns {
           "column \"%s\" of relation \"%s\" %s".formatted(column.name(), table.name(), problem));
     }
     SchemaDescriptor place =
-        (SchemaDescriptor) Objects.requireNonNull(ddl.snapshot().find(table.schema()));
+        (SchemaDescriptor) Objects.requireNonNull(editor.snapshot().find(table.schema()));
     String next =
-        new CreateTableExecutor(ddl)
+        new CreateTableExecutor(editor)
             .createOwnedSequence(
                 column.name(),
                 column.sqlType(),
@@ -71,7 +71,10 @@ final class IdentityColumns {
         default -> ofSequence.add(change);
       }
     }
-    ddl.transaction().edit().put(new SequenceDdlExecutor(ddl).withOptions(sequence, ofSequence));
+    editor
+        .transaction()
+        .edit()
+        .put(new SequenceDdlExecutor(editor).withOptions(sequence, ofSequence));
     ColumnDescriptor altered = column.withDefault(column.defaultText(), kind);
     return table.changing(column.id(), _ -> altered);
   }
@@ -81,36 +84,18 @@ final class IdentityColumns {
     SequenceDescriptor sequence = sequence(table, column);
     TableDescriptor plain =
         table.changing(column.id(), known -> known.withDefault(null, Generated.NO));
-    ddl.transaction().edit().put(plain.next());
-    new DropExecutor(ddl).remove(sequence, false, Set.of());
-  }
-
-  /// @throws SqlError if the sequence belongs to an identity column, from which it cannot be
-  ///   detached
-  void requireNotIdentitySequence(SequenceDescriptor sequence) {
-    if (ddl.snapshot().find(sequence.ownerTable()) instanceof TableDescriptor table
-        && isIdentitySequenceOf(sequence, table.columnById(sequence.ownerColumn()))) {
-      throw new SqlError(
-              SqlState.FEATURE_NOT_SUPPORTED, "cannot change ownership of identity sequence")
-          .withDetail(
-              "Sequence \"%s\" is linked to table \"%s\"."
-                  .formatted(sequence.name(), table.name()));
-    }
+    editor.transaction().edit().put(plain.next());
+    new DropExecutor(editor).remove(sequence, false, Set.of());
   }
 
   private SequenceDescriptor sequence(TableDescriptor table, ColumnDescriptor column) {
-    return ddl.snapshot().sequencesOf(table.id()).stream()
-        .filter(sequence -> isIdentitySequenceOf(sequence, column))
+    return editor.snapshot().sequencesOf(table.id()).stream()
+        .filter(sequence -> SequenceDdlExecutor.isIdentitySequenceOf(sequence, column))
         .findFirst()
         .orElseThrow(() ->
             new SqlError(
                 SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                 "column \"%s\" of relation \"%s\" is not an identity column"
                     .formatted(column.name(), table.name())));
-  }
-
-  private static boolean isIdentitySequenceOf(
-      SequenceDescriptor sequence, ColumnDescriptor column) {
-    return column.identity() && StoredSql.usesSequence(column, sequence.id());
   }
 }

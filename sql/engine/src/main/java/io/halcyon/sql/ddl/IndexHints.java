@@ -16,24 +16,24 @@ import java.util.stream.Stream;
 
 /// Executes `ALTER INDEX` with statistics targets and storage parameters. Like {@link
 /// StorageHints}, they are validated and have no effect.
-record IndexHints(DdlExecutor ddl) {
+record IndexHints(CatalogEditor editor) {
   /// Executes the statement if it only sets hints on an existing index. Returns whether it did.
   boolean accept(TableStatement.AlterTable alter) {
     List<String> name = alter.name().parts();
     boolean mayBeIndex =
         alter.kind() == ObjectKind.INDEX
-            || (alter.kind() == ObjectKind.TABLE && ddl.view().find(name) == null);
+            || (alter.kind() == ObjectKind.TABLE && editor.view().find(name) == null);
     if (!mayBeIndex || !alter.actions().stream().allMatch(IndexHints::isHint)) {
       return false;
     }
-    TableDescriptor table = ddl.view().tableOfIndex(name);
+    TableDescriptor table = editor.view().tableOfIndex(name);
     if (table == null) {
-      if (!alter.ifExists() && ddl.view().relation(name) == null) {
-        throw DdlExecutor.undefinedRelation(alter.name());
+      if (!alter.ifExists() && editor.view().relation(name) == null) {
+        throw DdlErrors.undefinedRelation(alter.name());
       }
       return false;
     }
-    PrivilegeChecker.of(ddl.snapshot(), ddl.session()).requireOwner(table.id());
+    PrivilegeChecker.of(editor.snapshot(), editor.session()).requireOwner(table.id());
     IndexDescriptor index = Objects.requireNonNull(table.index(name.getLast()));
     for (AlterAction action : alter.actions()) {
       if (action instanceof AlterAction.NumberedStatistics statistics) {
@@ -53,7 +53,7 @@ record IndexHints(DdlExecutor ddl) {
       }
     }
     if (action.reset()) {
-      new StorageHints(ddl).reset(action.options());
+      new StorageHints(editor).reset(action.options());
       return;
     }
     // The declared access method is not stored, so the parameters of any method that yields such an
@@ -62,7 +62,7 @@ record IndexHints(DdlExecutor ddl) {
         index.inverted()
             ? Stream.of(AccessMethod.GIN, AccessMethod.GIST)
             : Stream.of(AccessMethod.BTREE, AccessMethod.BRIN, AccessMethod.GIST);
-    new StorageHints(ddl)
+    new StorageHints(editor)
         .set(action.options(), methods.flatMap(each -> each.parameters().stream()).toList());
   }
 
@@ -73,7 +73,7 @@ record IndexHints(DdlExecutor ddl) {
 
   private void statistics(
       TableDescriptor table, IndexDescriptor index, AlterAction.NumberedStatistics action) {
-    new StorageHints(ddl).statistics(action.target());
+    new StorageHints(editor).statistics(action.target());
     List<Integer> columns = new ArrayList<>(index.writtenColumns());
     columns.addAll(index.include());
     if (action.column() < 1 || action.column() > columns.size()) {

@@ -35,7 +35,7 @@ enum IndexMethod {
   /// Returns the method that supports every lookup of the requested access method.
   ///
   /// @throws SqlError 0A000 if there is none, or it lacks a feature that the statement uses
-  static IndexMethod of(TableStatement.CreateIndex create, DdlExecutor ddl) {
+  static IndexMethod of(TableStatement.CreateIndex create, CatalogEditor editor) {
     AccessMethod requested = AccessMethod.named(create.method());
     requested.requireSupportedFeatures(create);
     requested.requireParameters(create.parameters());
@@ -46,7 +46,7 @@ enum IndexMethod {
           case HNSW -> HNSW;
           case IVFFLAT -> IVFFLAT;
           case GIST, SPGIST -> {
-            if (Lists.any(create.elements(), each -> typeOf(each, create, ddl).isRanges())) {
+            if (Lists.any(create.elements(), each -> typeOf(each, create, editor).isRanges())) {
               yield BTREE;
             }
             if (requested != AccessMethod.GIST
@@ -54,7 +54,7 @@ enum IndexMethod {
                     .allMatch(each ->
                         isOfTrigrams(each)
                             || Set.of(Types.TSVECTOR, Types.HSTORE)
-                                .contains(typeOf(each, create, ddl)))) {
+                                .contains(typeOf(each, create, editor)))) {
               throw SqlError.unsupported(
                       "index method \"" + requested.sqlName() + "\"", create.at())
                   .withHint("Supported access methods are btree, gin, hnsw and ivfflat.");
@@ -64,7 +64,7 @@ enum IndexMethod {
         };
     AccessMethod used = method.accessMethod();
     if (used != requested) {
-      ddl.notice(
+      editor.notice(
           "an index by method \"%s\" is made as a %s"
               .formatted(requested.sqlName(), used.sqlName()));
       used.requireSupportedFeatures(create);
@@ -82,10 +82,14 @@ enum IndexMethod {
   }
 
   private static SqlType typeOf(
-      IndexElement element, TableStatement.CreateIndex create, DdlExecutor ddl) {
+      IndexElement element, TableStatement.CreateIndex create, CatalogEditor editor) {
     RelationDescriptor table =
-        ddl.snapshot().described(ddl.tableOrMaterializedView(create.table().name()));
-    return RowExpressions.over(ddl.view(), ddl.session(), table).bind(element.expression()).type();
+        editor
+            .snapshot()
+            .described(ObjectLookup.tableOrMaterializedView(editor.view(), create.table().name()));
+    return RowExpressions.over(editor.view(), editor.session(), table)
+        .bind(element.expression())
+        .type();
   }
 
   /// Returns the key part with its operator class. For vectors, {@link VectorIndexDefinition} sets

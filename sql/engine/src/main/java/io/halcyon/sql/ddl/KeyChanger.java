@@ -19,22 +19,22 @@ import org.jspecify.annotations.Nullable;
 /// Rows are stored under their primary key, or under a hidden key. Every primary key change
 /// therefore rewrites the table and all its indexes. The old data is purged in the background.
 final class KeyChanger {
-  private final DdlExecutor ddl;
+  private final CatalogEditor editor;
 
-  KeyChanger(DdlExecutor ddl) {
-    this.ddl = ddl;
+  KeyChanger(CatalogEditor editor) {
+    this.editor = editor;
   }
 
   /// Executes `ADD PRIMARY KEY`.
   void add(TableDescriptor table, Constraint constraint, List<String> distributeBy) {
     Constraint.Key key = (Constraint.Key) constraint.body();
     requireNoKey(table, constraint);
-    key.columns().forEach(name -> AlterTableExecutor.requireColumn(table, name));
+    key.columns().forEach(name -> ObjectLookup.requireColumn(table, name));
     List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
     columns.remove(table.ordinal(table.primary().columns().getFirst()));
-    ddl.put(
+    editor.put(
         keyed(table.withColumns(columns, table.nextColumn()), List.of(constraint), distributeBy));
-    ddl.rewritePlanFor(table).markForRewrite();
+    editor.rewritePlanFor(table).markForRewrite();
   }
 
   private static void requireNoKey(TableDescriptor table, Constraint constraint) {
@@ -48,14 +48,14 @@ final class KeyChanger {
 
   /// Drops a primary key that nothing references. Its columns stay `NOT NULL`.
   void drop(TableDescriptor table) {
-    var _ = ddl.rewritePlanFor(table);
+    var _ = editor.rewritePlanFor(table);
     TableDescriptor made = keyed(table, List.of(), List.of());
-    ddl.put(made);
+    editor.put(made);
     int hidden = made.primary().columns().getFirst();
     BoundExpression value =
-        ddl.transaction().layout(table.id()).defaults().get(made.ordinal(hidden));
-    ddl.rewritePlanFor(table).setValue(hidden, Objects.requireNonNull(value), false);
-    ddl.rewritePlanFor(table).markForRewrite();
+        editor.transaction().layout(table.id()).defaults().get(made.ordinal(hidden));
+    editor.rewritePlanFor(table).setValue(hidden, Objects.requireNonNull(value), false);
+    editor.rewritePlanFor(table).markForRewrite();
   }
 
   /// Returns the table with a new primary index.
@@ -65,7 +65,7 @@ final class KeyChanger {
       TableDescriptor table, List<Constraint> key, List<String> distributeBy) {
     List<IndexDescriptor> others = table.indexes().subList(1, table.indexes().size());
     ConstraintBuilder builder =
-        new ConstraintBuilder(ddl, table.withIndexes(others, table.nextIndex()));
+        new ConstraintBuilder(editor, table.withIndexes(others, table.nextIndex()));
     builder.addPrimaryKey(key, distributeBy);
     TableDescriptor made = builder.table();
     List<IndexDescriptor> placed = new ArrayList<>(List.of(made.primary()));
@@ -83,16 +83,16 @@ final class KeyChanger {
       if (attributes.mayWait() && isReferredTo(table, index)) {
         throw ConstraintBuilder.deferrableKeyReferenced(table);
       }
-      ddl.put(
+      editor.put(
           table.changingIndex(
               index.number(),
               known -> known.named(name).asConstraint(attributes.mayWait(), attributes.waits())));
       return;
     }
     requireNoKey(table, constraint);
-    new DropExecutor(ddl).remove(table, index);
-    for (TableDescriptor child : ddl.snapshot().referring(table.id())) {
-      ddl.put(
+    new DropExecutor(editor).remove(table, index);
+    for (TableDescriptor child : editor.snapshot().referring(table.id())) {
+      editor.put(
           child.withForeignKeys(
               child.foreignKeys().stream()
                   .map(each ->
@@ -101,17 +101,17 @@ final class KeyChanger {
                           : each)
                   .toList()));
     }
-    ddl.transaction().catalogChanged();
+    editor.transaction().catalogChanged();
     List<String> columns = index.columns().stream().map(id -> table.columnById(id).name()).toList();
     Constraint.Key spelled = new Constraint.Key(true, false, columns, null, key.parameters());
     add(
-        ddl.snapshot().table(table.id()),
+        editor.snapshot().table(table.id()),
         new Constraint(constraint.at(), name, spelled, constraint.attributes()),
         List.of());
   }
 
   private boolean isReferredTo(TableDescriptor table, IndexDescriptor index) {
-    return ddl.snapshot().referring(table.id()).stream()
+    return editor.snapshot().referring(table.id()).stream()
         .flatMap(child -> child.foreignKeys().stream())
         .anyMatch(key -> key.table() == table.id() && key.index() == index.number());
   }
@@ -119,8 +119,8 @@ final class KeyChanger {
   private IndexDescriptor fitForKey(TableDescriptor table, String name, Position at) {
     IndexDescriptor index = table.index(name);
     if (index == null) {
-      String place = ddl.snapshot().schemaName(table.schema());
-      throw ddl.view().tableOfIndex(List.of(place, name)) == null
+      String place = editor.snapshot().schemaName(table.schema());
+      throw editor.view().tableOfIndex(List.of(place, name)) == null
           ? new SqlError(
               SqlState.UNDEFINED_OBJECT, "index \"%s\" does not exist".formatted(name), at)
           : new SqlError(

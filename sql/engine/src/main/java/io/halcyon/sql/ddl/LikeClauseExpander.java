@@ -1,6 +1,5 @@
 package io.halcyon.sql.ddl;
 
-import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.ast.TableStatement.TableElement;
@@ -18,11 +17,11 @@ import java.util.List;
 
 /// Expands the `LIKE` clauses of one `CREATE TABLE`.
 final class LikeClauseExpander {
-  private final DdlExecutor ddl;
+  private final CatalogEditor editor;
   private final List<TableDeparser> sources = new ArrayList<>();
 
-  LikeClauseExpander(DdlExecutor ddl) {
-    this.ddl = ddl;
+  LikeClauseExpander(CatalogEditor editor) {
+    this.editor = editor;
   }
 
   /// Returns the table elements with each `LIKE` replaced by the elements that it copies.
@@ -42,12 +41,13 @@ final class LikeClauseExpander {
   }
 
   private TableDeparser source(TableStatement.Like like) {
-    if (ddl.view().find(like.table().parts()) instanceof ViewDescriptor) {
+    if (editor.view().find(like.table().parts()) instanceof ViewDescriptor) {
       throw SqlError.unsupported("LIKE a view", like.at());
     }
-    TableDescriptor table = ddl.tableOrMaterializedView(like.table());
-    PrivilegeChecker.of(ddl.snapshot(), ddl.session()).requireOn(Privilege.SELECT, table.id());
-    return new TableDeparser(table, ddl.snapshot(), kind -> includes(like, kind));
+    TableDescriptor table = ObjectLookup.tableOrMaterializedView(editor.view(), like.table());
+    PrivilegeChecker.of(editor.snapshot(), editor.session())
+        .requireOn(Privilege.SELECT, table.id());
+    return new TableDeparser(table, editor.snapshot(), kind -> includes(like, kind));
   }
 
   /// The last option that mentions a kind wins.
@@ -72,12 +72,13 @@ final class LikeClauseExpander {
     String name = QuotedName.joined(List.of(place.name(), table));
     for (TableDeparser source : sources) {
       for (String statement : source.followUpStatements(name)) {
-        ddl.transaction().catalogChanged();
+        editor.transaction().catalogChanged();
         Statement parsed = Parser.stored(statement);
-        var _ =
-            parsed instanceof TableStatement.CreateIndex index
-                ? new CreateIndexExecutor(ddl).add(index)
-                : new Renamer(ddl).comment((ObjectStatement.Comment) parsed);
+        if (parsed instanceof TableStatement.CreateIndex index) {
+          var _ = new CreateIndexExecutor(editor).add(index);
+        } else {
+          editor.runSubcommand(parsed);
+        }
       }
     }
   }

@@ -56,21 +56,8 @@ final class LocalOption {
     return !given.isEmpty() && isTrue(given.getFirst()) ? given.getFirst() : null;
   }
 
-  /// Returns the value of any index parameter as it was written.
-  static String text(Option option) {
-    return switch (option.value()) {
-      case null -> "true";
-      case Option.Word(String word) -> word;
-      case Option.Reserved(String word) -> word;
-      case Option.Text(String quoted) -> quoted;
-      case Option.Numeral(String number) -> number;
-      case Option.TypeValue(var type) -> type.name().last();
-      default -> "";
-    };
-  }
-
   private static boolean isTrue(Option option) {
-    String text = text(option);
+    String text = OptionText.of(option);
     return switch (text.toLowerCase(Locale.ROOT)) {
       case "true", "t", "on", "yes", "y", "1" -> true;
       case "false", "f", "off", "no", "n", "0" -> false;

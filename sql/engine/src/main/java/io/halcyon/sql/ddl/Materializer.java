@@ -44,7 +44,7 @@ public final class Materializer {
   private final DdlTransaction transaction;
   private final SessionContext session;
   private final Loader loader;
-  private final DdlExecutor ddl;
+  private final CatalogEditor editor;
 
   /// Writes all rows of a table.
   public interface Loader {
@@ -57,7 +57,7 @@ public final class Materializer {
     this.transaction = transaction;
     this.session = session;
     this.loader = loader;
-    this.ddl = new DdlExecutor(transaction, session, storage);
+    this.editor = CatalogEditor.withoutSubcommands(transaction, session, storage);
   }
 
   /// Creates a table or materialized view from a query.
@@ -71,12 +71,13 @@ public final class Materializer {
       EvaluationContext context) {
     String tag = create.materializedView() ? "CREATE MATERIALIZED VIEW" : "CREATE TABLE AS";
     SchemaDescriptor place =
-        ddl.schemaForNewRelation(create.name(), create.persistence(), create.ifNotExists());
+        new RelationSchemas(editor)
+            .schemaForNewRelation(create.name(), create.persistence(), create.ifNotExists());
     if (place == null) {
       return Outcome.of(tag);
     }
     TableDescriptor table =
-        new CreateTableExecutor(ddl)
+        new CreateTableExecutor(editor)
             .buildWithoutConstraints(
                 place,
                 create.name().last(),
@@ -101,7 +102,8 @@ public final class Materializer {
           SqlState.FEATURE_NOT_SUPPORTED,
           "materialized views must not use data-modifying statements in WITH");
     }
-    DmlPrivilegeChecker dmlChecker = new DmlPrivilegeChecker(ddl.view(), session).withoutPolicies();
+    DmlPrivilegeChecker dmlChecker =
+        new DmlPrivilegeChecker(editor.view(), session).withoutPolicies();
     ResolvedLiterals literals = new ResolvedLiterals();
     var _ = QueryBinder.bind(query, dmlChecker, session, literals::add);
     if (dmlChecker.readsTemporary()) {
@@ -110,14 +112,14 @@ public final class Materializer {
           "materialized views must not use temporary tables or views");
     }
     return new Materialized(
-        ViewQuery.text(query, literals, dmlChecker, ddl),
+        ViewQuery.text(query, literals, dmlChecker, editor.view(), editor.session()),
         dmlChecker.relations(),
         dmlChecker.names(),
         create.withData());
   }
 
   private List<ColumnDescriptor> stored(List<OutputColumn> columns, List<String> given) {
-    List<String> names = DdlExecutor.columnNames(columns, given);
+    List<String> names = ColumnRules.columnNames(columns, given);
     List<ColumnDescriptor> stored = new ArrayList<>();
     for (OutputColumn column : columns) {
       SqlType single = column.type().isArray() ? Types.elementOf(column.type()) : column.type();
@@ -128,7 +130,7 @@ public final class Materializer {
           new ColumnDescriptor(
               stored.size() + 1,
               names.get(stored.size()),
-              new StoredCollations(ddl)
+              new StoredCollations(editor.view(), editor.storage())
                   .derived(
                       column.type().equals(Types.UNKNOWN) ? Types.TEXT : column.type(),
                       names.get(stored.size())),
@@ -148,7 +150,7 @@ public final class Materializer {
     TableDescriptor found =
         view.find(refresh.name().parts()) instanceof TableDescriptor table ? table : null;
     if (found == null && view.find(refresh.name().parts()) == null) {
-      throw DdlExecutor.undefinedRelation(refresh.name());
+      throw DdlErrors.undefinedRelation(refresh.name());
     }
     if (found == null || found.materialized() == null) {
       throw new SqlError(
@@ -203,7 +205,7 @@ public final class Materializer {
     TableDescriptor old = transaction.snapshot().table(id);
     Materialized view = Objects.requireNonNull(old.materialized());
     TableDescriptor table =
-        old.stored(ddl.newStorageId(old)).materializing(view.holding(refresh.withData())).next();
+        old.stored(editor.newStorageId(old)).materializing(view.holding(refresh.withData())).next();
     CatalogSnapshot before = transaction.snapshot();
     transaction.edit().put(table);
     StorageIdAllocator.drop(transaction.storage(), old);

@@ -14,23 +14,23 @@ import java.util.Locale;
 
 /// Executes `ALTER … OWNER TO`.
 final class OwnerChanger {
-  private final DdlExecutor ddl;
+  private final CatalogEditor editor;
 
-  OwnerChanger(DdlExecutor ddl) {
-    this.ddl = ddl;
+  OwnerChanger(CatalogEditor editor) {
+    this.editor = editor;
   }
 
   String alter(ObjectStatement.SetOwner set) {
     ObjectKind kind = set.object().kind();
     if (kind == ObjectKind.DATABASE) {
-      return new DatabaseDdlExecutor(ddl).changeOwner(set);
+      return new DatabaseDdlExecutor(editor).changeOwner(set);
     }
     switch (set.object()) {
       case ObjectRef.Named(_, ObjectKind named, QualifiedName name)
           when named == ObjectKind.SCHEMA -> {
-        SchemaDescriptor found = ddl.snapshot().schema(name.last());
+        SchemaDescriptor found = editor.snapshot().schema(name.last());
         if (found == null) {
-          throw Renamer.noSchema(name.last());
+          throw DdlErrors.noSchema(name.last());
         }
         changeOwner(found, set.owner());
       }
@@ -41,13 +41,13 @@ final class OwnerChanger {
               || named == ObjectKind.SEQUENCE ->
           changeOwner(name, set.owner());
       case ObjectRef of when FunctionEditor.edits(kind) ->
-          changeOwner(new FunctionEditor(ddl).find(of), set.owner());
+          changeOwner(new FunctionEditor(editor).find(of), set.owner());
       case ObjectRef of when kind == ObjectKind.COLLATION ->
-          changeOwner(new CollationDdlExecutor(ddl).find(of), set.owner());
+          changeOwner(new CollationDdlExecutor(editor).find(of), set.owner());
       case ObjectRef of when kind == ObjectKind.TABLESPACE ->
-          changeOwner(new TablespaceDdlExecutor(ddl).owned(of), set.owner());
+          changeOwner(new TablespaceDdlExecutor(editor).owned(of), set.owner());
       case ObjectRef of when TypeEditor.edits(kind) ->
-          changeOwner(new TypeEditor(ddl).find(of), set.owner());
+          changeOwner(new TypeEditor(editor).find(of), set.owner());
       default ->
           throw SqlError.unsupported(
               "OWNER TO of a " + kind.words().toLowerCase(Locale.ROOT), set.at());
@@ -57,14 +57,14 @@ final class OwnerChanger {
 
   /// Transfers a table, view or sequence to a role.
   void changeOwner(QualifiedName name, RoleSpec owner) {
-    Relation found = ddl.view().find(name.parts());
+    Relation found = editor.view().find(name.parts());
     if (found == null) {
-      throw DdlExecutor.undefinedRelation(name);
+      throw DdlErrors.undefinedRelation(name);
     }
     changeOwner((Descriptor) found, owner);
   }
 
   private void changeOwner(Descriptor object, RoleSpec owner) {
-    Owners.changeOwner(ddl.transaction(), ddl.session(), object, owner);
+    Owners.changeOwner(editor.transaction(), editor.session(), object, owner);
   }
 }

@@ -22,16 +22,16 @@ import java.util.Objects;
 
 /// Evaluates `FOR VALUES`, and checks it against the other partitions of a table.
 final class PartitionBounds {
-  private final DdlExecutor ddl;
+  private final CatalogEditor editor;
   private final TableDescriptor parent;
   private final PartitionScheme scheme;
   private final String name;
 
   /// @param name the name of the new partition
-  PartitionBounds(DdlExecutor ddl, TableDescriptor parent, String name) {
-    this.ddl = ddl;
+  PartitionBounds(CatalogEditor editor, TableDescriptor parent, String name) {
+    this.editor = editor;
     this.parent = parent;
-    this.scheme = ddl.snapshot().partitions().scheme(parent);
+    this.scheme = editor.snapshot().partitions().scheme(parent);
     this.name = name;
   }
 
@@ -139,7 +139,7 @@ final class PartitionBounds {
     int column = Objects.requireNonNull(parent.partitionKey()).parts().get(part).column();
     SqlType type = scheme.types().get(part);
     BoundExpression bound =
-        RowExpressions.over(ddl.view(), ddl.session(), null)
+        RowExpressions.over(editor.view(), editor.session(), null)
             .convertible(written, type, column == 0 ? -1 : parent.columnById(column).modifier());
     if (bound == null) {
       throw new SqlError(
@@ -149,7 +149,7 @@ final class PartitionBounds {
     }
     StoredSql.requireNoSubquery(bound, "partition bound");
     return Objects.requireNonNullElse(
-        CompiledExpression.value(bound, Executor.contextWithoutTables(ddl.session())),
+        CompiledExpression.value(bound, Executor.contextWithoutTables(editor.session())),
         Special.NULL);
   }
 

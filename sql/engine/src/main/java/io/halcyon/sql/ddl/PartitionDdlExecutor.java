@@ -22,9 +22,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /// Executes `PARTITION OF`, `ATTACH PARTITION` and `DETACH PARTITION`. No row moves between tables.
-record PartitionDdlExecutor(DdlExecutor ddl, TableDescriptor parent) {
+record PartitionDdlExecutor(CatalogEditor editor, TableDescriptor parent) {
   PartitionDdlExecutor {
-    ddl.privilegeChecker().requireOwner(parent.id());
+    editor.privilegeChecker().requireOwner(parent.id());
     if (!parent.partitioned()) {
       throw new SqlError(
           SqlState.INVALID_OBJECT_DEFINITION,
@@ -47,7 +47,7 @@ record PartitionDdlExecutor(DdlExecutor ddl, TableDescriptor parent) {
       List<ColumnDescriptor> columns, TableStatement.Column written, SchemaDescriptor place) {
     int ordinal =
         Lists.map(columns, ColumnDescriptor::name)
-            .indexOf(AlterTableExecutor.requireColumn(parent, written.name()).name());
+            .indexOf(ObjectLookup.requireColumn(parent, written.name()).name());
     ColumnDescriptor column = columns.get(ordinal);
     if (Lists.any(
         written.constraints(),
@@ -67,7 +67,7 @@ record PartitionDdlExecutor(DdlExecutor ddl, TableDescriptor parent) {
             null,
             List.of());
     CreateTableExecutor.ColumnWithConstraints defined =
-        new CreateTableExecutor(ddl)
+        new CreateTableExecutor(editor)
             .buildColumn(
                 new TableStatement.Column(
                     written.at(), written.name(), any, null, written.constraints()),
@@ -85,27 +85,27 @@ record PartitionDdlExecutor(DdlExecutor ddl, TableDescriptor parent) {
 
   /// Executes `ATTACH PARTITION`.
   void attach(TableDescriptor table, TableStatement.PartitionBound bound) {
-    ddl.privilegeChecker().requireOwner(table.id());
+    editor.privilegeChecker().requireOwner(table.id());
     if (table.partition() != null) {
       throw new SqlError(
           SqlState.WRONG_OBJECT_TYPE, "\"%s\" is already a partition".formatted(table.name()));
     }
-    if (ddl.snapshot().partitions().isWithin(parent, table.id())) {
+    if (editor.snapshot().partitions().isWithin(parent, table.id())) {
       throw new SqlError(SqlState.DUPLICATE_TABLE, "circular inheritance not allowed");
     }
     PartitionRules.requireColumnsOf(parent, table, SqlState.DATATYPE_MISMATCH);
-    new PartitionInheritance(ddl, parent, table.id()).requireChecks();
-    var _ = ddl.rewritePlanFor(table);
-    new TablePlacement(ddl).attach(table, parent);
+    new PartitionInheritance(editor, parent, table.id()).requireChecks();
+    var _ = editor.rewritePlanFor(table);
+    new TablePlacement(editor).attach(table, parent);
     link(table, bound);
-    requireRows(ddl.snapshot().table(table.id()), "partition constraint of relation");
-    new PartitionInheritance(ddl, parent, table.id()).inherit(_ -> true);
+    requireRows(editor.snapshot().table(table.id()), "partition constraint of relation");
+    new PartitionInheritance(editor, parent, table.id()).inherit(_ -> true);
   }
 
   /// Attaches a table that the statement has just created.
   void adopt(TableDescriptor table, TableStatement.PartitionBound bound) {
     link(table, bound);
-    new PartitionInheritance(ddl, parent, table.id()).inherit(_ -> true);
+    new PartitionInheritance(editor, parent, table.id()).inherit(_ -> true);
   }
 
   private void link(TableDescriptor table, TableStatement.PartitionBound written) {
@@ -115,11 +115,11 @@ record PartitionDdlExecutor(DdlExecutor ddl, TableDescriptor parent) {
           "a partition of \"%s\" must be %s"
               .formatted(parent.name(), parent.temporary() ? "temporary" : "permanent"));
     }
-    PartitionBound bound = new PartitionBounds(ddl, parent, table.name()).bind(written);
-    TableDescriptor fallback = ddl.snapshot().partitions().scheme(parent).defaultPartition();
+    PartitionBound bound = new PartitionBounds(editor, parent, table.name()).bind(written);
+    TableDescriptor fallback = editor.snapshot().partitions().scheme(parent).defaultPartition();
     // Two transactions that add partitions must conflict: their bounds might overlap.
-    ddl.put(parent);
-    ddl.put(table.withPartition(new Partition(parent.id(), bound, Map.of())));
+    editor.put(parent);
+    editor.put(table.withPartition(new Partition(parent.id(), bound, Map.of())));
     if (fallback != null) {
       requireRows(fallback, "updated partition constraint for default partition");
     }
@@ -136,13 +136,14 @@ record PartitionDdlExecutor(DdlExecutor ddl, TableDescriptor parent) {
 
   private PartitionValidator validator() {
     return new PartitionValidator(
-        ddl.transaction().tableModifier(), Executor.contextWithoutTables(ddl.session()));
+        editor.transaction().tableModifier(), Executor.contextWithoutTables(editor.session()));
   }
 
   /// Executes `DETACH PARTITION`. The table keeps its indexes and constraints but loses its
   /// inherited triggers.
   void detach(AlterAction.Simple action) {
-    TableDescriptor table = ddl.table(Objects.requireNonNull(action.name()));
+    TableDescriptor table =
+        ObjectLookup.table(editor.view(), Objects.requireNonNull(action.name()));
     if (table.parent() != parent.id()) {
       throw new SqlError(
           SqlState.UNDEFINED_TABLE,
@@ -155,8 +156,9 @@ record PartitionDdlExecutor(DdlExecutor ddl, TableDescriptor parent) {
           "partition \"%s\" has no pending detach".formatted(table.name()));
     }
     validator().requireUnreferenced(table);
-    ddl.put(parent);
-    ddl.cascadeEffects()
+    editor.put(parent);
+    editor
+        .cascadeEffects()
         .runAlter(
             parent.id(),
             () -> {
@@ -166,7 +168,7 @@ record PartitionDdlExecutor(DdlExecutor ddl, TableDescriptor parent) {
                   detached = detached.replacing(trigger, null);
                 }
               }
-              ddl.put(detached);
+              editor.put(detached);
             });
   }
 }

@@ -16,7 +16,7 @@ import java.util.Objects;
 
 /// Maintains partitioned indexes. The parent's index has no entries, and is valid while every
 /// partition has a valid index attached to it.
-record PartitionIndexes(DdlExecutor ddl) {
+record PartitionIndexes(CatalogEditor editor) {
   /// Returns a table's primary key as it would be declared.
   static Constraint primaryKey(TableDescriptor table) {
     return new Constraint(
@@ -42,7 +42,7 @@ record PartitionIndexes(DdlExecutor ddl) {
 
   /// Attaches a partition's equivalent index to the parent's index, creating one if there is none.
   void inherit(PartitionInheritance pair, IndexDescriptor index) {
-    TableDescriptor child = ddl.snapshot().table(pair.id());
+    TableDescriptor child = editor.snapshot().table(pair.id());
     IndexDescriptor own =
         child.indexes().stream()
             .filter(each ->
@@ -51,16 +51,16 @@ record PartitionIndexes(DdlExecutor ddl) {
                     && matches(pair, index, each))
             .findFirst()
             .orElseGet(() -> create(pair, index, child));
-    ddl.put(ddl.snapshot().table(child.id()).inheriting(own.id(), index.id()));
+    editor.put(editor.snapshot().table(child.id()).inheriting(own.id(), index.id()));
   }
 
   private IndexDescriptor create(
       PartitionInheritance pair, IndexDescriptor index, TableDescriptor child) {
     if (index.primary()) {
-      new KeyChanger(ddl).add(child, primaryKey(pair.parent()), distribution(pair.parent()));
-      return ddl.snapshot().table(child.id()).primary();
+      new KeyChanger(editor).add(child, primaryKey(pair.parent()), distribution(pair.parent()));
+      return editor.snapshot().table(child.id()).primary();
     }
-    IndexDescriptor copy = index.copy(ddl.newId(), child.nextIndex(), pair::column);
+    IndexDescriptor copy = index.copy(editor.newId(), child.nextIndex(), pair::column);
     List<String> words =
         new ArrayList<>(
             Lists.map(
@@ -76,13 +76,13 @@ record PartitionIndexes(DdlExecutor ddl) {
             child,
             copy.named(
                 DefaultObjectNames.relation(
-                    ddl.snapshot(),
+                    editor.snapshot(),
                     child.schema(),
                     List.of(),
                     child.name(),
                     words,
                     index.constraint() ? "key" : "idx")));
-    ddl.put(
+    editor.put(
         child.withIndexes(
             PartitionInheritance.appended(child.indexes(), own), child.nextIndex() + 1));
     return own;
@@ -109,20 +109,20 @@ record PartitionIndexes(DdlExecutor ddl) {
 
   /// Drops a partition's index because the parent's index was dropped.
   void drop(int table, int number) {
-    TableDescriptor child = ddl.snapshot().table(table);
+    TableDescriptor child = editor.snapshot().table(table);
     IndexDescriptor index = Objects.requireNonNull(child.indexNumbered(number));
-    new DropExecutor(ddl).removeForeignKeysTo(child, index, "index " + index.name(), false);
+    new DropExecutor(editor).removeForeignKeysTo(child, index, "index " + index.name(), false);
     if (index.primary()) {
-      new KeyChanger(ddl).drop(child);
+      new KeyChanger(editor).drop(child);
     } else {
-      new DropExecutor(ddl).remove(child, index);
+      new DropExecutor(editor).remove(child, index);
     }
   }
 
   /// Marks as invalid the indexes that a statement added to a table but not to its partitions.
   void invalidateNew(TableDescriptor was) {
-    TableDescriptor table = ddl.snapshot().table(was.id());
-    ddl.put(
+    TableDescriptor table = editor.snapshot().table(was.id());
+    editor.put(
         table.withIndexes(
             Lists.map(
                 table.indexes(),
@@ -156,44 +156,44 @@ record PartitionIndexes(DdlExecutor ddl) {
               "\"%s\" is not a partition of \"%s\".".formatted(child.name(), parent.name()));
     }
     if (child.inheritedFrom(own.id()) != 0
-        || ddl.snapshot().partitions().indexIn(child, parent, index) != null) {
+        || editor.snapshot().partitions().indexIn(child, parent, index) != null) {
       throw new SqlError(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, refusal)
           .withDetail("One of them is already attached to another index.");
     }
-    if (!matches(new PartitionInheritance(ddl, parent, child.id()), index, own)) {
+    if (!matches(new PartitionInheritance(editor, parent, child.id()), index, own)) {
       throw new SqlError(SqlState.INVALID_OBJECT_DEFINITION, refusal)
           .withDetail("The index definitions do not match.");
     }
-    ddl.put(child.inheriting(own.id(), index.id()));
+    editor.put(child.inheriting(own.id(), index.id()));
     validate(parent, index);
   }
 
   private TableDescriptor tableOf(QualifiedName index) {
-    TableDescriptor table = ddl.view().tableOfIndex(index.parts());
+    TableDescriptor table = editor.view().tableOfIndex(index.parts());
     if (table == null) {
-      throw DdlExecutor.undefinedRelation(index);
+      throw DdlErrors.undefinedRelation(index);
     }
-    ddl.privilegeChecker().requireOwner(table.id());
+    editor.privilegeChecker().requireOwner(table.id());
     return table;
   }
 
   /// Marks a partitioned index as valid once all partitions have theirs. The table descriptor is
   /// always written, so that two concurrent attachments cannot miss each other.
   private void validate(TableDescriptor table, IndexDescriptor index) {
-    PartitionTrees trees = ddl.snapshot().partitions();
+    PartitionTrees trees = editor.snapshot().partitions();
     boolean complete =
         trees.children(table).stream()
             .allMatch(child -> {
               IndexDescriptor own = trees.indexIn(child, table, index);
               return own != null && own.isPublic();
             });
-    ddl.put(
+    editor.put(
         complete
             ? table.changingIndex(
                 index.number(), each -> each.inState(IndexDescriptor.State.PUBLIC))
             : table);
     if (complete && table.partition() != null) {
-      TableDescriptor parent = ddl.snapshot().table(table.parent());
+      TableDescriptor parent = editor.snapshot().table(table.parent());
       Lists.filter(parent.indexes(), each -> each.id() == table.inheritedFrom(index.id()))
           .forEach(each -> validate(parent, each));
     }

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 /// partitions' changes from the result.
 ///
 /// @param id the id of the partition
-record PartitionInheritance(DdlExecutor ddl, TableDescriptor parent, int id) {
+record PartitionInheritance(CatalogEditor editor, TableDescriptor parent, int id) {
   /// Propagates a statement's changes from partitioned tables to their partitions.
-  static void propagate(DdlExecutor ddl, Statement statement, CatalogSnapshot before) {
+  static void propagate(CatalogEditor editor, Statement statement, CatalogSnapshot before) {
     boolean only =
         switch (statement) {
           case TableStatement.AlterTable alter ->
@@ -41,35 +41,35 @@ record PartitionInheritance(DdlExecutor ddl, TableDescriptor parent, int id) {
           case TableStatement.CreateIndex create -> create.table().only();
           default -> false;
         };
-    for (DescriptorDiff change : DescriptorDiff.between(before, ddl.snapshot())) {
+    for (DescriptorDiff change : DescriptorDiff.between(before, editor.snapshot())) {
       if (change.oldDescriptor() instanceof TableDescriptor was
           && was.partitioned()
           && change.newDescriptor() != null) {
-        ddl.transaction().catalogChanged();
+        editor.transaction().catalogChanged();
         // Privileges on the parent are checked with the statement's own change.
-        ddl.cascadeEffects().run(_ -> {}, () -> propagate(ddl, was, before, only));
+        editor.cascadeEffects().run(_ -> {}, () -> propagate(editor, was, before, only));
       }
     }
   }
 
   private static void propagate(
-      DdlExecutor ddl, TableDescriptor was, CatalogSnapshot before, boolean only) {
-    TableDescriptor table = ddl.snapshot().table(was.id());
+      CatalogEditor editor, TableDescriptor was, CatalogSnapshot before, boolean only) {
+    TableDescriptor table = editor.snapshot().table(was.id());
     if (parts(was).equals(parts(table))) {
       return;
     }
-    List<TableDescriptor> children = ddl.snapshot().partitions().children(table);
+    List<TableDescriptor> children = editor.snapshot().partitions().children(table);
     if (only && !children.isEmpty()) {
-      new PartitionIndexes(ddl).invalidateNew(was);
+      new PartitionIndexes(editor).invalidateNew(was);
     }
     for (TableDescriptor child : children) {
-      PartitionInheritance inheritance = new PartitionInheritance(ddl, table, child.id());
+      PartitionInheritance inheritance = new PartitionInheritance(editor, table, child.id());
       inheritance.follow(was, only);
       if (!only) {
         inheritance.inherit(index -> !Lists.any(was.indexes(), old -> old.id() == index.id()));
       }
       if (before.find(child.id()) instanceof TableDescriptor old && old.partitioned()) {
-        propagate(ddl, old, before, only);
+        propagate(editor, old, before, only);
       }
     }
   }
@@ -79,7 +79,7 @@ record PartitionInheritance(DdlExecutor ddl, TableDescriptor parent, int id) {
   }
 
   private TableDescriptor child() {
-    return ddl.snapshot().table(id);
+    return editor.snapshot().table(id);
   }
 
   private int counterpart(int ofParent) {
@@ -88,14 +88,14 @@ record PartitionInheritance(DdlExecutor ddl, TableDescriptor parent, int id) {
 
   /// Maps the id of a column from the parent to the partition.
   int column(int ofParent) {
-    return AlterTableExecutor.requireColumn(child(), parent.columnById(ofParent).name()).id();
+    return ObjectLookup.requireColumn(child(), parent.columnById(ofParent).name()).id();
   }
 
   /// Returns a normalized form that is equal for expressions that differ only in spelling.
   BoundExpression meaning(String text) {
     return Comparison.subject(
         RowExpressions.over(
-                SystemTables.viewForStoredSql(ddl.snapshot()),
+                SystemTables.viewForStoredSql(editor.snapshot()),
                 SessionContext.FOR_TEXTS,
                 child().relation(""))
             .bind(StoredSql.parse(text)));
@@ -109,7 +109,7 @@ record PartitionInheritance(DdlExecutor ddl, TableDescriptor parent, int id) {
   void inherit(Predicate<IndexDescriptor> indexes) {
     for (IndexDescriptor index : Lists.filter(parent.indexes(), indexes)) {
       if ((!index.primary() || parent.hasPrimaryKey()) && counterpart(index.id()) == 0) {
-        new PartitionIndexes(ddl).inherit(this, index);
+        new PartitionIndexes(editor).inherit(this, index);
       }
     }
     Lists.filter(parent.checks(), each -> counterpart(each.id()) == 0).forEach(this::inheritCheck);
@@ -117,7 +117,7 @@ record PartitionInheritance(DdlExecutor ddl, TableDescriptor parent, int id) {
         .forEach(this::inheritKey);
     for (TriggerDescriptor trigger : parent.triggers()) {
       if (trigger.eachRow() && counterpart(trigger.id()) == 0) {
-        putTrigger(null, trigger.copy(ddl.newId(), this::column), trigger);
+        putTrigger(null, trigger.copy(editor.newId(), this::column), trigger);
       }
     }
   }
@@ -150,14 +150,14 @@ record PartitionInheritance(DdlExecutor ddl, TableDescriptor parent, int id) {
     if (own == null) {
       own =
           new CheckDescriptor(
-              ddl.newId(),
+              editor.newId(),
               check.name(),
               check.condition(),
               check.validated(),
               check.columns() == null ? null : Lists.map(check.columns(), this::column));
       table = table.withChecks(appended(table.checks(), own));
     }
-    ddl.put(table.inheriting(own.id(), check.id()));
+    editor.put(table.inheriting(own.id(), check.id()));
   }
 
   private void inheritKey(ForeignKeyDescriptor key) {
@@ -165,7 +165,7 @@ record PartitionInheritance(DdlExecutor ddl, TableDescriptor parent, int id) {
     for (ForeignKeyDescriptor own : table.foreignKeys()) {
       if (table.inheritedFrom(own.id()) == 0
           && own.equals(key.copy(own.id(), this::column).named(own.name()))) {
-        ddl.put(table.inheriting(own.id(), key.id()));
+        editor.put(table.inheriting(own.id(), key.id()));
         return;
       }
     }
@@ -177,8 +177,8 @@ record PartitionInheritance(DdlExecutor ddl, TableDescriptor parent, int id) {
                 table.name(),
                 Lists.map(key.columns(), each -> parent.columnById(each).name()),
                 "fkey");
-    ForeignKeyDescriptor own = key.copy(ddl.newId(), this::column).named(name);
-    ddl.put(
+    ForeignKeyDescriptor own = key.copy(editor.newId(), this::column).named(name);
+    editor.put(
         table.withForeignKeys(appended(table.foreignKeys(), own)).inheriting(own.id(), key.id()));
   }
 
@@ -188,7 +188,7 @@ record PartitionInheritance(DdlExecutor ddl, TableDescriptor parent, int id) {
         child().triggers(), each -> each.name().equals(own.name()) && each.id() != own.id())) {
       throw TriggerDdlExecutor.duplicateTrigger(own.name(), child());
     }
-    ddl.put(child().replacing(old, own).inheriting(own.id(), ofParent.id()));
+    editor.put(child().replacing(old, own).inheriting(own.id(), ofParent.id()));
   }
 
   static <T> List<T> appended(List<T> list, T last) {
@@ -198,7 +198,7 @@ record PartitionInheritance(DdlExecutor ddl, TableDescriptor parent, int id) {
   /// Drops or changes the partition's inherited objects to match the parent's.
   private void follow(TableDescriptor was, boolean only) {
     TableDescriptor table = child();
-    var _ = ddl.rewritePlanFor(table);
+    var _ = editor.rewritePlanFor(table);
     TableDescriptor changed =
         table
             .withChecks(
@@ -217,7 +217,7 @@ record PartitionInheritance(DdlExecutor ddl, TableDescriptor parent, int id) {
                             ? own
                             : source.copy(own.id(), this::column).named(own.name())));
     if (!changed.equals(table)) {
-      ddl.put(changed);
+      editor.put(changed);
     }
     for (TriggerDescriptor old :
         Lists.filter(was.triggers(), each -> !parent.triggers().contains(each))) {
@@ -227,7 +227,7 @@ record PartitionInheritance(DdlExecutor ddl, TableDescriptor parent, int id) {
     for (IndexDescriptor own : table.indexes()) {
       int source = table.inheritedFrom(own.id());
       if (source != 0 && !Lists.any(parent.indexes(), each -> each.id() == source)) {
-        new PartitionIndexes(ddl).drop(id, own.number());
+        new PartitionIndexes(editor).drop(id, own.number());
       }
     }
   }
@@ -253,7 +253,7 @@ record PartitionInheritance(DdlExecutor ddl, TableDescriptor parent, int id) {
             .findAny()
             .orElse(null);
     if (source == null) {
-      ddl.put(child().replacing(own, null));
+      editor.put(child().replacing(own, null));
       return;
     }
     boolean enabled =

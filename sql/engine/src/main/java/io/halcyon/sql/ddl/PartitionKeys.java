@@ -22,7 +22,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Binds `PARTITION BY`.
-record PartitionKeys(DdlExecutor ddl, TableDescriptor table) {
+record PartitionKeys(CatalogEditor editor, TableDescriptor table) {
   private static final int PARTS_MAX = 32;
 
   PartitionKey bind(TableStatement.PartitionBy written) {
@@ -62,13 +62,13 @@ record PartitionKeys(DdlExecutor ddl, TableDescriptor table) {
     }
     Expression written = element.expression();
     BoundExpression bound =
-        RowExpressions.over(ddl.view(), ddl.session(), table.relation("")).bind(written);
+        RowExpressions.over(editor.view(), editor.session(), table.relation("")).bind(written);
     StoredSql.requireNoSubquery(bound, "partition key expression");
-    List<String> columns = new ReferencedColumnFinder(table, ddl.view()).find(written);
+    List<String> columns = new ReferencedColumnFinder(table, editor.view()).find(written);
     if (Lists.any(
         columns,
         name ->
-            AlterTableExecutor.requireColumn(table, name).generated()
+            ObjectLookup.requireColumn(table, name).generated()
                 == ColumnDescriptor.Generated.STORED)) {
       throw invalid("cannot use generated column in partition key").at(element.at());
     }
@@ -84,14 +84,16 @@ record PartitionKeys(DdlExecutor ddl, TableDescriptor table) {
       throw invalid("cannot use constant expression as partition key");
     }
     return new IndexDescriptor.Part(
-            0, StoredSql.of(written, bound, ddl.view()), bound.type().oid(), false, false)
+            0, StoredSql.of(written, bound, editor.view()), bound.type().oid(), false, false)
         .collated(pinned(bound.type()));
   }
 
   /// The partition key keeps the collation version under which rows were routed, even when its
   /// columns are reindexed.
   private @Nullable Collation pinned(SqlType type) {
-    return new StoredCollations(ddl).derived(type, "partition key").collation();
+    return new StoredCollations(editor.view(), editor.storage())
+        .derived(type, "partition key")
+        .collation();
   }
 
   private static SqlError invalid(String message) {
@@ -103,7 +105,7 @@ record PartitionKeys(DdlExecutor ddl, TableDescriptor table) {
   void requireUnused(String column, String verb) {
     PartitionKey key = table.partitionKey();
     ReferencedColumnFinder columns =
-        new ReferencedColumnFinder(table, SystemTables.viewForStoredSql(ddl.snapshot()));
+        new ReferencedColumnFinder(table, SystemTables.viewForStoredSql(editor.snapshot()));
     if (key != null
         && Lists.any(
             key.parts(),

@@ -10,7 +10,7 @@ import java.util.List;
 
 /// Decides which tables of a partition hierarchy an action of `ALTER TABLE` is applied to. Indexes,
 /// constraints and triggers are left to {@link PartitionInheritance}.
-record PartitionRecursion(DdlExecutor ddl, TableDescriptor table, boolean only) {
+record PartitionRecursion(CatalogEditor editor, TableDescriptor table, boolean only) {
   /// Returns the table and the partitions that the action recurses to, in processing order.
   ///
   /// @throws SqlError if partitioning does not allow the action
@@ -29,11 +29,12 @@ record PartitionRecursion(DdlExecutor ddl, TableDescriptor table, boolean only) 
     if (column == null || table.column(column) == null) {
       return List.of(table);
     }
-    List<TableDescriptor> all = only ? List.of(table) : ddl.snapshot().partitions().subtree(table);
+    List<TableDescriptor> all =
+        only ? List.of(table) : editor.snapshot().partitions().subtree(table);
     boolean drops = action instanceof AlterAction.DropColumn;
     if (drops || action instanceof AlterAction.SetType) {
       all.forEach(
-          each -> new PartitionKeys(ddl, each).requireUnused(column, drops ? "drop" : "alter"));
+          each -> new PartitionKeys(editor, each).requireUnused(column, drops ? "drop" : "alter"));
     }
     // The partitions' defaults depend on the sequence of the parent's column.
     return drops ? all.reversed() : all;
@@ -47,7 +48,7 @@ record PartitionRecursion(DdlExecutor ddl, TableDescriptor table, boolean only) 
           throw invalid("cannot alter inherited column \"%s\"".formatted(set.column()));
       case AlterAction.AddColumn _, AlterAction.SetType _, AlterAction.DropConstraint _
           when only
-              && !ddl.snapshot().partitions().children(table).isEmpty()
+              && !editor.snapshot().partitions().children(table).isEmpty()
               && !dropsKey(action) ->
           throw invalid("the partitions of \"%s\" must be changed too".formatted(table.name()))
               .withHint("Leave out ONLY.");

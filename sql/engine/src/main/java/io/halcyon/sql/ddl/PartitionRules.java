@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class PartitionRules {
   private PartitionRules() {}
 
-  static void validate(DdlExecutor ddl, CatalogSnapshot before) {
-    CatalogSnapshot after = ddl.snapshot();
+  static void validate(CatalogEditor editor, CatalogSnapshot before) {
+    CatalogSnapshot after = editor.snapshot();
     for (DescriptorDiff change : DescriptorDiff.between(before, after)) {
       if (!(change.newDescriptor() instanceof TableDescriptor table)
           || (!table.partitioned() && table.partition() == null)) {
@@ -34,7 +34,7 @@ final class PartitionRules {
         requireEnforceable(table, table.partitionKey());
       }
       if (table.partition() != null) {
-        requireInherited(ddl, after.table(table.parent()), table);
+        requireInherited(editor, after.table(table.parent()), table);
       }
       if (change.oldDescriptor() instanceof TableDescriptor was) {
         if (table.partition() != null) {
@@ -42,7 +42,10 @@ final class PartitionRules {
         }
         if (!was.columns().equals(table.columns())
             || !PartitionInheritance.parts(was).equals(PartitionInheritance.parts(table))) {
-          after.partitions().children(table).forEach(child -> requireInherited(ddl, table, child));
+          after
+              .partitions()
+              .children(table)
+              .forEach(child -> requireInherited(editor, table, child));
         }
       }
     }
@@ -116,7 +119,7 @@ final class PartitionRules {
   }
 
   private static void requireInherited(
-      DdlExecutor ddl, TableDescriptor parent, TableDescriptor child) {
+      CatalogEditor editor, TableDescriptor parent, TableDescriptor child) {
     requireColumnsOf(parent, child, SqlState.INVALID_TABLE_DEFINITION);
     for (CheckDescriptor check : parent.checks()) {
       if (!Lists.any(
@@ -133,7 +136,7 @@ final class PartitionRules {
         throw lacking(SqlState.INVALID_TABLE_DEFINITION, "constraint", key.name(), parent, child);
       }
     }
-    PartitionInheritance pair = new PartitionInheritance(ddl, parent, child.id());
+    PartitionInheritance pair = new PartitionInheritance(editor, parent, child.id());
     for (TriggerDescriptor trigger : Lists.filter(parent.triggers(), TriggerDescriptor::eachRow)) {
       if (!Lists.any(
           child.triggers(),

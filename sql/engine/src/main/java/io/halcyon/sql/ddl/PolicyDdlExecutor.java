@@ -28,13 +28,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Executes DDL for row-level security (docs/internals/catalog-and-ddl.md#row-level-security).
-record PolicyDdlExecutor(DdlExecutor ddl) {
+record PolicyDdlExecutor(CatalogEditor editor) {
   /// @param action the `ALTER TABLE` action, such as `NO FORCE ROW LEVEL SECURITY`
   void setRowSecurity(TableDescriptor table, String action) {
     requirePermanent(table);
     RowSecurity old = table.security();
     boolean ofForce = action.contains("FORCE");
-    ddl.put(
+    editor.put(
         table.secured(
             new RowSecurity(
                 ofForce ? old.enabled() : action.startsWith("ENABLE"),
@@ -56,18 +56,19 @@ record PolicyDdlExecutor(DdlExecutor ddl) {
     TableDescriptor table = table(create.table());
     requirePermanent(table);
     requireFree(table, create.name());
-    replace(
-        table,
-        null,
-        new Policy(
-            ddl.newId(),
-            create.name(),
-            command,
-            create.permissive(),
-            roles(create.roles(), List.of(RoleDescriptor.PUBLIC.id())),
-            condition(create.using(), table, null),
-            condition(create.check(), table, null),
-            null));
+    new DependentPolicies(editor)
+        .replace(
+            table,
+            null,
+            new Policy(
+                editor.newId(),
+                create.name(),
+                command,
+                create.permissive(),
+                roles(create.roles(), List.of(RoleDescriptor.PUBLIC.id())),
+                condition(create.using(), table, null),
+                condition(create.check(), table, null),
+                null));
     return "CREATE POLICY";
   }
 
@@ -75,22 +76,23 @@ record PolicyDdlExecutor(DdlExecutor ddl) {
     TableDescriptor table = table(alter.table());
     Policy old = existing(table, alter.name());
     requireClausesAllowed(old.command(), alter.using(), alter.check());
-    replace(
-        table,
-        old,
-        old.with(
-            roles(alter.roles(), old.roles()),
-            condition(alter.using(), table, old.using()),
-            condition(alter.check(), table, old.check())));
+    new DependentPolicies(editor)
+        .replace(
+            table,
+            old,
+            old.with(
+                roles(alter.roles(), old.roles()),
+                condition(alter.using(), table, old.using()),
+                condition(alter.check(), table, old.check())));
     return "ALTER POLICY";
   }
 
   String drop(ObjectStatement.Drop drop) {
     ObjectRef.OnTable named = (ObjectRef.OnTable) drop.objects().getFirst();
-    if (ddl.view().find(named.table().parts()) == null) {
-      ddl.skipOrThrow(drop.ifExists(), DdlExecutor.undefinedRelation(named.table()));
+    if (editor.view().find(named.table().parts()) == null) {
+      editor.skipOrThrow(drop.ifExists(), DdlErrors.undefinedRelation(named.table()));
     } else if (table(named.table()).security().policy(named.name()) == null) {
-      ddl.skipOrThrow(drop.ifExists(), missing(table(named.table()), named.name()));
+      editor.skipOrThrow(drop.ifExists(), missing(table(named.table()), named.name()));
     } else {
       change(named, _ -> null);
     }
@@ -112,33 +114,30 @@ record PolicyDdlExecutor(DdlExecutor ddl) {
   /// Removes roles from all policies, for `DROP OWNED`. A policy with no role left is dropped.
   void removeRoles(List<RoleSpec> leaving) {
     List<Integer> gone = roles(leaving, List.of());
-    for (TableDescriptor table : ddl.snapshot().secured()) {
+    for (TableDescriptor table : editor.snapshot().secured()) {
       for (Policy policy : table.security().policies()) {
         List<Integer> left = Lists.filter(policy.roles(), role -> !gone.contains(role));
         if (left.size() < policy.roles().size()) {
-          replace(
-              ddl.snapshot().table(table.id()),
-              policy,
-              left.isEmpty() ? null : policy.with(left, policy.using(), policy.check()));
+          new DependentPolicies(editor)
+              .replace(
+                  editor.snapshot().table(table.id()),
+                  policy,
+                  left.isEmpty() ? null : policy.with(left, policy.using(), policy.check()));
         }
       }
     }
   }
 
   private TableDescriptor table(QualifiedName name) {
-    TableDescriptor table = ddl.table(name);
-    ddl.privilegeChecker().requireOwner(table.id());
+    TableDescriptor table = ObjectLookup.table(editor.view(), name);
+    editor.privilegeChecker().requireOwner(table.id());
     return table;
   }
 
   private void change(ObjectRef.OnTable named, Function<Policy, @Nullable Policy> change) {
     TableDescriptor table = table(named.table());
     Policy old = existing(table, named.name());
-    replace(table, old, change.apply(old));
-  }
-
-  void replace(TableDescriptor table, @Nullable Policy old, @Nullable Policy now) {
-    ddl.put(table.secured(table.security().replacing(old, now)));
+    new DependentPolicies(editor).replace(table, old, change.apply(old));
   }
 
   private static Policy existing(TableDescriptor table, String name) {
@@ -176,7 +175,7 @@ record PolicyDdlExecutor(DdlExecutor ddl) {
   private List<Integer> roles(List<RoleSpec> named, List<Integer> otherwise) {
     List<Integer> ids =
         named.stream()
-            .map(spec -> RoleChanges.role(ddl.snapshot(), ddl.session(), spec).id())
+            .map(spec -> RoleChanges.role(editor.snapshot(), editor.session(), spec).id())
             .distinct()
             .toList();
     if (ids.contains(RoleDescriptor.PUBLIC.id())) {
@@ -191,9 +190,9 @@ record PolicyDdlExecutor(DdlExecutor ddl) {
       return otherwise;
     }
     DmlPrivilegeChecker dmlChecker =
-        new DmlPrivilegeChecker(ddl.view(), ddl.session()).withoutPolicies();
+        new DmlPrivilegeChecker(editor.view(), editor.session()).withoutPolicies();
     BoundExpression bound =
-        RowExpressions.ofPolicy(dmlChecker, ddl.session(), ddl.snapshot().described(table))
+        RowExpressions.ofPolicy(dmlChecker, editor.session(), editor.snapshot().described(table))
             .condition(written, "POLICY");
     if (dmlChecker.readsTemporary()) {
       throw SqlError.unsupported("a policy that reads a temporary table", written.at());
@@ -206,14 +205,14 @@ record PolicyDdlExecutor(DdlExecutor ddl) {
                 name,
                 new Policy.Used(
                     found.id(),
-                    ddl.snapshot().find(found.id()) instanceof TableDescriptor other
+                    editor.snapshot().find(found.id()) instanceof TableDescriptor other
                         ? other.nextColumn()
                         : found.columns())));
     Condition kept =
-        new Condition(StoredSql.ofPolicy(written, bound, dmlChecker, ddl.view()), names);
+        new Condition(StoredSql.ofPolicy(written, bound, dmlChecker, editor.view()), names);
     if (!ColumnsRead.same(
         () -> new BoundQuery.Filter(new BoundQuery.SingleRow(), bound),
-        () -> new DependentPolicies(ddl).bind(kept, table, ddl.snapshot()))) {
+        () -> new DependentPolicies(editor).bind(kept, table, editor.snapshot()))) {
       throw SqlError.unsupported("a policy that tells tables apart by their schemas", written.at())
           .withHint("Give them aliases.");
     }

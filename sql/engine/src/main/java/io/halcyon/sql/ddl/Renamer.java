@@ -30,16 +30,16 @@ final class Renamer {
   private static final Set<ObjectKind> RELATIONS =
       Set.of(ObjectKind.TABLE, ObjectKind.VIEW, ObjectKind.MATERIALIZED_VIEW, ObjectKind.SEQUENCE);
 
-  private final DdlExecutor ddl;
+  private final CatalogEditor editor;
 
-  Renamer(DdlExecutor ddl) {
-    this.ddl = ddl;
+  Renamer(CatalogEditor editor) {
+    this.editor = editor;
   }
 
   String rename(ObjectStatement.Rename rename) {
     boolean attribute = rename.part() != null && rename.part().kind() == ObjectKind.ATTRIBUTE;
     if (TypeEditor.edits(rename.object().kind()) && !attribute) {
-      return new TypeEditor(ddl).rename(rename);
+      return new TypeEditor(editor).rename(rename);
     }
     if (!(rename.object() instanceof ObjectRef.Named(_, ObjectKind kind, QualifiedName name))) {
       throw SqlError.unsupported("RENAME of this kind of object", rename.at());
@@ -56,9 +56,9 @@ final class Renamer {
     if (!RELATIONS.contains(kind)) {
       throw SqlError.unsupported(tag + " … RENAME", rename.at());
     }
-    Relation found = ddl.view().find(name.parts());
+    Relation found = editor.view().find(name.parts());
     if (found == null) {
-      ddl.skipOrThrow(rename.ifExists(), DdlExecutor.undefinedRelation(name));
+      editor.skipOrThrow(rename.ifExists(), DdlErrors.undefinedRelation(name));
       return tag;
     }
     requireKind(found, kind);
@@ -69,11 +69,12 @@ final class Renamer {
     requireFree(found.schema(), rename.newName());
     if (found instanceof TableDescriptor table) {
       TableDescriptor renamed = table.named(table.schema(), rename.newName());
-      ddl.cascadeEffects()
+      editor
+          .cascadeEffects()
           .runAlter(
               table.id(),
               () ->
-                  new DependentPolicies(ddl)
+                  new DependentPolicies(editor)
                       .rename(renamed, List.of(), table.name(), renamed.name()));
     } else {
       put(renamed(found, found.schema(), rename.newName()));
@@ -89,17 +90,12 @@ final class Renamer {
     };
   }
 
-  static SqlError noSchema(String name) {
-    return new SqlError(
-        SqlState.INVALID_SCHEMA_NAME, "schema \"%s\" does not exist".formatted(name));
-  }
-
   private void put(Descriptor descriptor) {
-    ddl.transaction().edit().put(descriptor);
+    editor.transaction().edit().put(descriptor);
   }
 
   private void requireFree(int place, String name) {
-    if (ddl.snapshot().isNameTaken(place, name)) {
+    if (editor.snapshot().isNameTaken(place, name)) {
       throw new SqlError(
           SqlState.DUPLICATE_TABLE, "relation \"%s\" already exists".formatted(name));
     }
@@ -115,11 +111,11 @@ final class Renamer {
   }
 
   private void renameSchema(QualifiedName name, ObjectStatement.Rename rename) {
-    SchemaDescriptor found = ddl.snapshot().schema(name.last());
+    SchemaDescriptor found = editor.snapshot().schema(name.last());
     if (found == null || SchemaDescriptor.isTemporary(found)) {
-      throw noSchema(name.last());
+      throw DdlErrors.noSchema(name.last());
     }
-    if (!ddl.isSchemaNameUnused(rename.newName())) {
+    if (!new SchemaDdlExecutor(editor).isNameUnused(rename.newName())) {
       throw new SqlError(
           SqlState.DUPLICATE_SCHEMA, "schema \"%s\" already exists".formatted(rename.newName()));
     }
@@ -129,9 +125,9 @@ final class Renamer {
   }
 
   private void renameIndex(QualifiedName name, ObjectStatement.Rename rename) {
-    TableDescriptor table = ddl.view().tableOfIndex(name.parts());
+    TableDescriptor table = editor.view().tableOfIndex(name.parts());
     if (table == null) {
-      ddl.skipOrThrow(rename.ifExists(), DdlExecutor.undefinedRelation(name));
+      editor.skipOrThrow(rename.ifExists(), DdlErrors.undefinedRelation(name));
       return;
     }
     requireFree(table.schema(), rename.newName());
@@ -144,8 +140,8 @@ final class Renamer {
     if (part.kind() == ObjectKind.COLUMN) {
       renameColumn(relation, part.name(), rename.newName());
       if (relation instanceof TableDescriptor table) {
-        for (TableDescriptor each : ddl.snapshot().partitions().descendants(table)) {
-          renameColumn(ddl.snapshot().table(each.id()), part.name(), rename.newName());
+        for (TableDescriptor each : editor.snapshot().partitions().descendants(table)) {
+          renameColumn(editor.snapshot().table(each.id()), part.name(), rename.newName());
         }
       }
     } else if (part.kind() == ObjectKind.CONSTRAINT && relation instanceof TableDescriptor table) {
@@ -162,7 +158,7 @@ final class Renamer {
           case TableDescriptor table -> {
             ColumnDescriptor column = table.column(name);
             if (column == null) {
-              throw AlterTableExecutor.noColumn(table, name);
+              throw DdlErrors.noColumn(table, name);
             }
             yield renamedColumn(table, column, newName);
           }
@@ -180,15 +176,18 @@ final class Renamer {
                   .withDetail("This operation is not supported for sequences.");
         };
     if (Lists.any(
-        ddl.snapshot().described(relation).outputs(), each -> each.name().equals(newName))) {
+        editor.snapshot().described(relation).outputs(), each -> each.name().equals(newName))) {
       throw new SqlError(
           SqlState.DUPLICATE_COLUMN,
           "column \"%s\" of relation \"%s\" already exists".formatted(newName, relation.name()));
     }
-    List<Relation> views = DependentViews.rewriteForRename(ddl, relation, renamed, name, newName);
-    ddl.cascadeEffects()
+    List<Relation> views =
+        DependentViews.rewriteForRename(editor, relation, renamed, name, newName);
+    editor
+        .cascadeEffects()
         .runAlter(
-            relation.id(), () -> new DependentPolicies(ddl).rename(renamed, views, name, newName));
+            relation.id(),
+            () -> new DependentPolicies(editor).rename(renamed, views, name, newName));
   }
 
   private static TableDescriptor renamedColumn(
@@ -237,39 +236,39 @@ final class Renamer {
   }
 
   String move(ObjectStatement.SetSchema move) {
-    SchemaDescriptor place = ddl.snapshot().schema(move.schema());
+    SchemaDescriptor place = editor.snapshot().schema(move.schema());
     if (place == null) {
-      throw noSchema(move.schema());
+      throw DdlErrors.noSchema(move.schema());
     }
     requirePermanent(place.id());
     if (FunctionEditor.edits(move.object().kind())) {
-      return new FunctionEditor(ddl).move(move.object(), place, null);
+      return new FunctionEditor(editor).move(move.object(), place, null);
     }
     if (move.object().kind() == ObjectKind.COLLATION) {
-      return new CollationDdlExecutor(ddl).move(move.object(), place, null);
+      return new CollationDdlExecutor(editor).move(move.object(), place, null);
     }
     if (TypeEditor.edits(move.object().kind())) {
-      return new TypeEditor(ddl).move(move, place);
+      return new TypeEditor(editor).move(move, place);
     }
     if (!(move.object() instanceof ObjectRef.Named(_, ObjectKind kind, QualifiedName name))) {
       throw SqlError.unsupported("SET SCHEMA of this kind of object", move.at());
     }
-    Relation found = ddl.view().find(name.parts());
+    Relation found = editor.view().find(name.parts());
     if (found == null) {
-      ddl.skipOrThrow(move.ifExists(), DdlExecutor.undefinedRelation(name));
+      editor.skipOrThrow(move.ifExists(), DdlErrors.undefinedRelation(name));
       return "ALTER " + kind.words();
     }
     requireKind(found, kind);
     requirePermanent(found.schema());
     if (found.schema() != place.id()) {
       List<Relation> moved = new ArrayList<>(List.of(found));
-      moved.addAll(ddl.snapshot().sequencesOf(found.id()));
+      moved.addAll(editor.snapshot().sequencesOf(found.id()));
       List<String> names = new ArrayList<>(moved.stream().map(Relation::name).toList());
       if (found instanceof TableDescriptor table) {
         table.indexes().forEach(index -> names.add(index.name()));
       }
       for (String taken : names) {
-        if (ddl.snapshot().isNameTaken(place.id(), taken)) {
+        if (editor.snapshot().isNameTaken(place.id(), taken)) {
           throw new SqlError(
               SqlState.DUPLICATE_TABLE,
               "relation \"%s\" already exists in schema \"%s\"".formatted(taken, place.name()));
@@ -292,12 +291,12 @@ final class Renamer {
   String comment(ObjectStatement.Comment comment) {
     String text = comment.text();
     if (TypeEditor.edits(comment.target().kind())) {
-      return new TypeEditor(ddl).comment(comment.target(), text);
+      return new TypeEditor(editor).comment(comment.target(), text);
     }
     if (comment.target() instanceof ObjectRef.OnTable named
         && named.kind() == ObjectKind.CONSTRAINT
         && !named.onDomain()) {
-      TableDescriptor table = ddl.table(named.table());
+      TableDescriptor table = ObjectLookup.table(editor.view(), named.table());
       Integer id = table.constraint(named.name());
       if (id == null) {
         throw new SqlError(
@@ -312,33 +311,33 @@ final class Renamer {
       throw SqlError.unsupported("COMMENT ON this kind of object", comment.at());
     }
     switch (kind) {
-      case TABLE -> put(ddl.table(name).commented(text).next());
+      case TABLE -> put(ObjectLookup.table(editor.view(), name).commented(text).next());
       case MATERIALIZED_VIEW -> {
-        TableDescriptor view = ddl.tableOrMaterializedView(name);
+        TableDescriptor view = ObjectLookup.tableOrMaterializedView(editor.view(), name);
         requireKind(view, kind);
         put(view.commented(text).next());
       }
       case VIEW -> {
-        Relation view = ddl.view().find(name.parts());
+        Relation view = editor.view().find(name.parts());
         if (view == null) {
-          throw DdlExecutor.undefinedRelation(name);
+          throw DdlErrors.undefinedRelation(name);
         }
         requireKind(view, kind);
         put(((ViewDescriptor) view).commented(text));
       }
       case COLUMN -> commentColumn(name, text);
       case INDEX -> {
-        TableDescriptor table = ddl.view().tableOfIndex(name.parts());
+        TableDescriptor table = editor.view().tableOfIndex(name.parts());
         if (table == null) {
-          throw DdlExecutor.undefinedRelation(name);
+          throw DdlErrors.undefinedRelation(name);
         }
         IndexDescriptor index = Objects.requireNonNull(table.index(name.last()));
         put(table.changingIndex(index.number(), known -> known.commented(text)).next());
       }
       case SCHEMA -> {
-        SchemaDescriptor found = ddl.snapshot().schema(name.last());
+        SchemaDescriptor found = editor.snapshot().schema(name.last());
         if (found == null) {
-          throw noSchema(name.last());
+          throw DdlErrors.noSchema(name.last());
         }
         put(
             new SchemaDescriptor(
@@ -355,10 +354,10 @@ final class Renamer {
   private void commentColumn(QualifiedName name, @Nullable String text) {
     List<String> parts = name.parts();
     QualifiedName of = new QualifiedName(name.at(), parts.subList(0, parts.size() - 1));
-    TableDescriptor table = ddl.tableOrMaterializedView(of);
+    TableDescriptor table = ObjectLookup.tableOrMaterializedView(editor.view(), of);
     ColumnDescriptor column = table.column(name.last());
     if (column == null) {
-      throw AlterTableExecutor.noColumn(table, name.last());
+      throw DdlErrors.noColumn(table, name.last());
     }
     put(table.changing(column.id(), known -> known.commented(text)).next());
   }

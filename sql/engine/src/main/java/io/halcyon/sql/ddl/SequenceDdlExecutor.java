@@ -21,32 +21,33 @@ import org.jspecify.annotations.Nullable;
 
 /// Executes `CREATE SEQUENCE` and `ALTER SEQUENCE`.
 final class SequenceDdlExecutor {
-  private final DdlExecutor ddl;
+  private final CatalogEditor editor;
 
-  SequenceDdlExecutor(DdlExecutor ddl) {
-    this.ddl = ddl;
+  SequenceDdlExecutor(CatalogEditor editor) {
+    this.editor = editor;
   }
 
   String create(TableStatement.CreateSequence create) {
     SchemaDescriptor place =
-        ddl.schemaForNewRelation(create.name(), create.persistence(), create.ifNotExists());
+        new RelationSchemas(editor)
+            .schemaForNewRelation(create.name(), create.persistence(), create.ifNotExists());
     if (place != null) {
       Values values = new SequenceOptions(typeOf(create.options())).values(create.options());
       SequenceDescriptor made =
-          SequenceDescriptor.of(ddl.newId(), place.id(), create.name().last(), values);
+          SequenceDescriptor.of(editor.newId(), place.id(), create.name().last(), values);
       put(withInitialPosition(withOwnedBy(made, create.options()), create.options()));
     }
     return "CREATE SEQUENCE";
   }
 
   private void put(SequenceDescriptor sequence) {
-    ddl.transaction().edit().put(sequence);
+    editor.transaction().edit().put(sequence);
   }
 
   private @Nullable SqlType typeOf(List<Option> options) {
     for (Option option : options) {
       if (option.name().equals("as") && option.value() instanceof Option.TypeValue(var name)) {
-        return new TypeBinder(ddl.view()).bind(name).type();
+        return new TypeBinder(editor.view()).bind(name).type();
       }
     }
     return null;
@@ -66,10 +67,11 @@ final class SequenceDdlExecutor {
               .withHint("Specify OWNED BY table.column or OWNED BY NONE.");
         }
         TableDescriptor table =
-            ddl.table(new QualifiedName(name.at(), parts.subList(0, parts.size() - 1)));
+            ObjectLookup.table(
+                editor.view(), new QualifiedName(name.at(), parts.subList(0, parts.size() - 1)));
         ColumnDescriptor column = table.column(parts.getLast());
         if (column == null) {
-          throw AlterTableExecutor.noColumn(table, parts.getLast());
+          throw DdlErrors.noColumn(table, parts.getLast());
         }
         requireSameSchema(sequence.schema(), table.schema());
         return sequence.ownedBy(table.id(), column.id());
@@ -89,14 +91,14 @@ final class SequenceDdlExecutor {
   }
 
   String alter(TableStatement.AlterSequence alter) {
-    Relation found = ddl.view().find(alter.name().parts());
+    Relation found = editor.view().find(alter.name().parts());
     if (found == null && alter.ifExists()) {
-      SkipNotices.skip(DdlExecutor.undefinedRelation(alter.name()), ddl.session());
+      SkipNotices.skip(DdlErrors.undefinedRelation(alter.name()), editor.session());
       return "ALTER SEQUENCE";
     }
     if (!(found instanceof SequenceDescriptor sequence)) {
       throw found == null
-          ? DdlExecutor.undefinedRelation(alter.name())
+          ? DdlErrors.undefinedRelation(alter.name())
           : new SqlError(
               SqlState.WRONG_OBJECT_TYPE,
               "\"%s\" is not a sequence".formatted(alter.name().last()));
@@ -105,7 +107,7 @@ final class SequenceDdlExecutor {
         withOwnedBy(withOptions(sequence, alter.options()), alter.options());
     if (altered.ownerTable() != sequence.ownerTable()
         || altered.ownerColumn() != sequence.ownerColumn()) {
-      new IdentityColumns(ddl).requireNotIdentitySequence(sequence);
+      requireNotIdentitySequence(sequence);
     }
     put(altered);
     return "ALTER SEQUENCE";
@@ -126,7 +128,7 @@ final class SequenceDdlExecutor {
       return withCopiedCounter(changed);
     }
     if (changed.min() > sequence.min() || changed.max() < sequence.max()) {
-      requireInBounds(changed, ddl.session().services().sequencePosition(sequence.id()).last());
+      requireInBounds(changed, editor.session().services().sequencePosition(sequence.id()).last());
     }
     // A new start value applies at the next restart, even if no value has been used yet.
     return changed.start() == sequence.start()
@@ -138,7 +140,7 @@ final class SequenceDdlExecutor {
   /// Otherwise the values issued in the new direction would be issued again after a rollback, and
   /// to other sessions in the meantime.
   private SequenceDescriptor withCopiedCounter(SequenceDescriptor sequence) {
-    SessionServices services = ddl.session().services();
+    SessionServices services = editor.session().services();
     SessionServices.SequencePosition now = services.sequencePosition(sequence.id());
     SequenceDescriptor moved = restarted(sequence, now.last());
     services.placeSequence(moved, now);
@@ -163,7 +165,7 @@ final class SequenceDdlExecutor {
     if (from != null) {
       requireInBounds(sequence, from);
     }
-    return ddl.withNewCounter(sequence, from);
+    return editor.withNewCounter(sequence, from);
   }
 
   private static void requireInBounds(SequenceDescriptor sequence, long from) {
@@ -204,5 +206,22 @@ final class SequenceDdlExecutor {
             max,
             values.cache(),
             values.cycle()));
+  }
+
+  /// @throws SqlError if the sequence belongs to an identity column, from which it cannot be
+  ///   detached
+  private void requireNotIdentitySequence(SequenceDescriptor sequence) {
+    if (editor.snapshot().find(sequence.ownerTable()) instanceof TableDescriptor table
+        && isIdentitySequenceOf(sequence, table.columnById(sequence.ownerColumn()))) {
+      throw new SqlError(
+              SqlState.FEATURE_NOT_SUPPORTED, "cannot change ownership of identity sequence")
+          .withDetail(
+              "Sequence \"%s\" is linked to table \"%s\"."
+                  .formatted(sequence.name(), table.name()));
+    }
+  }
+
+  static boolean isIdentitySequenceOf(SequenceDescriptor sequence, ColumnDescriptor column) {
+    return column.identity() && StoredSql.usesSequence(column, sequence.id());
   }
 }

@@ -15,7 +15,7 @@ import java.util.Objects;
 /// Validates PostgreSQL's storage, vacuum and statistics options for tables. They never change a
 /// query result and have nothing to tune here, but rejecting them would break migrations. The
 /// client gets a notice that they have no effect.
-record StorageHints(DdlExecutor ddl) {
+record StorageHints(CatalogEditor editor) {
   /// Returns whether an `ALTER TABLE` action only sets such an option.
   static boolean isHint(AlterAction action) {
     return switch (action) {
@@ -36,7 +36,7 @@ record StorageHints(DdlExecutor ddl) {
           validateColumnOption(
               change, Objects.requireNonNull(table.column(change.column())).sqlType());
       case AlterAction.Simple simple ->
-          ddl.notice(simple.action() + " has no effect: all tables are durable");
+          editor.notice(simple.action() + " has no effect: all tables are durable");
       default -> throw new IllegalArgumentException("no hint: " + action);
     }
   }
@@ -44,7 +44,7 @@ record StorageHints(DdlExecutor ddl) {
   void validateTableOptions(List<Option> options, boolean partitioned) {
     // Definitions from PostgreSQL 11 and earlier contain `oids = false`.
     for (Option option : options) {
-      if (option.name().equals("oids") && BooleanText.read(LocalOption.text(option))) {
+      if (option.name().equals("oids") && BooleanText.read(OptionText.of(option))) {
         throw new SqlError(
             SqlState.FEATURE_NOT_SUPPORTED, "tables declared WITH OIDS are not supported");
       }
@@ -119,6 +119,6 @@ record StorageHints(DdlExecutor ddl) {
   }
 
   private void noticeNoEffect(String what) {
-    ddl.notice(what + " has no effect");
+    editor.notice(what + " has no effect");
   }
 }

@@ -131,7 +131,7 @@ record StorageParameter(String name, Kind kind, double min, double max, List<Str
       if (!seen.add(option.name())) {
         throw invalid("parameter \"%s\" specified more than once".formatted(option.name()));
       }
-      parameter.requireValid(LocalOption.text(option));
+      parameter.requireValid(OptionText.of(option));
     }
   }
 

@@ -7,6 +7,7 @@ import io.halcyon.sql.bind.Collations;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.ClusterVersionSource;
 import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -20,7 +21,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which collations columns, domains, views and indexes are stored with.
-record StoredCollations(DdlExecutor ddl) {
+record StoredCollations(CatalogView view, ClusterVersionSource cluster) {
 
   /// Returns the type of a column or domain, with any `COLLATE` clause among its constraints
   /// applied.
@@ -32,7 +33,7 @@ record StoredCollations(DdlExecutor ddl) {
           throw new SqlError(
               SqlState.SYNTAX_ERROR, "multiple COLLATE clauses not allowed", constraint.at());
         }
-        named = new Collations(ddl.view()).named(type, name, constraint.at());
+        named = new Collations(view).named(type, name, constraint.at());
       }
     }
     return stored(named == null ? type : named);
@@ -62,12 +63,10 @@ record StoredCollations(DdlExecutor ddl) {
   /// Returns a type with the current version of its collation. Older cluster versions do not record
   /// `COLLATE "C"`, which changes nothing there.
   SqlType stored(SqlType type) {
-    Collation collation =
-        new Collations(ddl.view()).orDefault(type).implicitlyCollated().collation();
+    Collation collation = new Collations(view).orDefault(type).implicitlyCollated().collation();
     if (collation == null
         || collation.equals(Collation.DEFAULT)
-        || (!collation.linguistic()
-            && ddl.storage().clusterVersion() < CatalogVersionGate.COLLATIONS)) {
+        || (!collation.linguistic() && cluster.clusterVersion() < CatalogVersionGate.COLLATIONS)) {
       return type.collated(null);
     }
     return type.collated(collation.refreshed());
@@ -82,7 +81,7 @@ record StoredCollations(DdlExecutor ddl) {
     boolean inherited =
         part.column() == 0
             ? !wanted.hasLinguisticOrder()
-                && ddl.storage().clusterVersion() < CatalogVersionGate.COLLATIONS
+                && cluster.clusterVersion() < CatalogVersionGate.COLLATIONS
             : table.columnById(part.column()).sqlType().collatesLike(wanted);
     return part.collated(collation == null || inherited ? null : collation.refreshed());
   }

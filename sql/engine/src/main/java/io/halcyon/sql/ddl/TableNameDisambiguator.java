@@ -8,6 +8,7 @@ import io.halcyon.sql.bind.ColumnsRead;
 import io.halcyon.sql.bind.QueryBinder;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.printer.Printer;
@@ -23,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// @param tables the query's unaliased tables, each as schema and name
 record TableNameDisambiguator(List<List<String>> tables, CatalogView names) implements Spelling {
   /// Returns the query text with the aliases added, or unchanged if they would alter its meaning.
-  static String disambiguate(String text, DdlExecutor ddl) {
+  static String disambiguate(String text, CatalogView names, SessionContext session) {
     Query query = parse(text);
-    CatalogView names = ddl.view();
+
     Set<List<String>> tables = new LinkedHashSet<>();
     var _ =
         Printer.print(
@@ -44,8 +45,8 @@ record TableNameDisambiguator(List<List<String>> tables, CatalogView names) impl
     boolean same =
         aliased.equals(text)
             || ColumnsRead.same(
-                () -> QueryBinder.bind(query, names, ddl.session()),
-                () -> QueryBinder.bind(parse(aliased), names, ddl.session()));
+                () -> QueryBinder.bind(query, names, session),
+                () -> QueryBinder.bind(parse(aliased), names, session));
     return same ? aliased : text;
   }
 

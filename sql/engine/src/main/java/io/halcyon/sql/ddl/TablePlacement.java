@@ -17,7 +17,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the placement groups of new tables, and moves tables between groups.
-record TablePlacement(DdlExecutor ddl) {
+record TablePlacement(CatalogEditor editor) {
 
   /// Returns the group of a new table or materialized view.
   ///
@@ -31,7 +31,7 @@ record TablePlacement(DdlExecutor ddl) {
     if (parent != null && (parent.group() != 0 || ofDatabase() != 0)) {
       return parent.group();
     }
-    String preset = ddl.session().services().setting("default_tablespace");
+    String preset = editor.session().services().setting("default_tablespace");
     if (preset != null && !preset.isEmpty() && !ignores(preset)) {
       if (tablespaces().named(preset) == null
           && !preset.equals(TablespaceDescriptor.DEFAULT_NAME)) {
@@ -59,7 +59,7 @@ record TablePlacement(DdlExecutor ddl) {
       return false;
     }
     String warning = "tablespace \"%s\" does not exist, so the data is not pinned".formatted(name);
-    ddl.session().services().notice(new SqlError(SqlState.WARNING, warning));
+    editor.session().services().notice(new SqlError(SqlState.WARNING, warning));
     return true;
   }
 
@@ -76,8 +76,8 @@ record TablePlacement(DdlExecutor ddl) {
   private void requireCreate(int group) {
     TablespaceDescriptor tablespace = tablespaces().ofGroup(group);
     if (tablespace != null) {
-      ddl.privilegeChecker().require(RoleDescriptor.Privilege.CREATE, tablespace.id());
-    } else if (!ddl.privilegeChecker().isSuperuser()) {
+      editor.privilegeChecker().require(RoleDescriptor.Privilege.CREATE, tablespace.id());
+    } else if (!editor.privilegeChecker().isSuperuser()) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for tablespace pg_default");
     }
@@ -106,14 +106,14 @@ record TablePlacement(DdlExecutor ddl) {
       requireNoneOfTemporary(name);
       return;
     }
-    ddl.privilegeChecker().requireOwner(table.id());
+    editor.privilegeChecker().requireOwner(table.id());
     move(only ? List.of(table) : withFollowers(table), permitted(name));
   }
 
   /// Moves an unpinned table that is being attached into the tablespace of its parent.
   void attach(TableDescriptor table, TableDescriptor parent) {
     if (table.group() == 0 && parent.group() != 0) {
-      ddl.notice(
+      editor.notice(
           "moving \"%s\" to tablespace \"%s\""
               .formatted(table.name(), tablespaces().nameOf(parent.group())));
       move(withFollowers(table), parent.group());
@@ -122,7 +122,7 @@ record TablePlacement(DdlExecutor ddl) {
 
   private List<TableDescriptor> withFollowers(TableDescriptor table) {
     return Lists.filter(
-        ddl.snapshot().partitions().subtree(table), each -> each.group() == table.group());
+        editor.snapshot().partitions().subtree(table), each -> each.group() == table.group());
   }
 
   /// Returns the database with a new default tablespace. Tables in the old tablespace move only if
@@ -134,7 +134,7 @@ record TablePlacement(DdlExecutor ddl) {
       return database;
     }
     requireCreate(to);
-    if (database.id() == ddl.snapshot().database().id()) {
+    if (database.id() == editor.snapshot().database().id()) {
       move(tablespaces().tablesIn(from), to);
     }
     TablespaceDescriptor target = tablespaces().ofGroup(to);
@@ -142,7 +142,7 @@ record TablePlacement(DdlExecutor ddl) {
   }
 
   private void move(List<TableDescriptor> tables, int group) {
-    tables.forEach(table -> ddl.rewritePlanFor(table).moveTo(group));
+    tables.forEach(table -> editor.rewritePlanFor(table).moveTo(group));
     if (group != 0) {
       warnOfCopies(tables, group);
     }
@@ -152,14 +152,15 @@ record TablePlacement(DdlExecutor ddl) {
     Set<Integer> ids = Set.copyOf(Lists.map(moved, TableDescriptor::id));
     List<TableDescriptor> read =
         moved.stream()
-            .flatMap(table -> ddl.snapshot().partitions().withAncestors(table).stream())
+            .flatMap(table -> editor.snapshot().partitions().withAncestors(table).stream())
             .toList();
-    for (Descriptor dependent : new Dependents(ddl.snapshot()).transitive(read)) {
+    for (Descriptor dependent : new Dependents(editor.snapshot()).transitive(read)) {
       if (dependent instanceof TableDescriptor view
           && view.materialized() != null
           && view.group() != group
           && !ids.contains(view.id())) {
-        ddl.session()
+        editor
+            .session()
             .services()
             .notice(
                 new SqlError(
@@ -171,10 +172,10 @@ record TablePlacement(DdlExecutor ddl) {
   }
 
   private int ofDatabase() {
-    return tablespaces().groupOf(ddl.snapshot().database());
+    return tablespaces().groupOf(editor.snapshot().database());
   }
 
   private Tablespaces tablespaces() {
-    return ddl.snapshot().tablespaces();
+    return editor.snapshot().tablespaces();
   }
 }

@@ -54,10 +54,10 @@ final class TableRewritePlan {
   }
 
   /// Gives the table a new storage id if it is to be rewritten. Called after all actions.
-  void assignStorageId(DdlExecutor ddl) {
+  void assignStorageId(CatalogEditor editor) {
     if (rewrites) {
-      TableDescriptor table = ddl.snapshot().table(before().id());
-      ddl.put(StoredCollations.refreshed(table).stored(ddl.newStorageId(table, group)));
+      TableDescriptor table = editor.snapshot().table(before().id());
+      editor.put(StoredCollations.refreshed(table).stored(editor.newStorageId(table, group)));
     }
   }
 

@@ -17,18 +17,18 @@ import java.util.Objects;
 import java.util.Set;
 
 /// Executes DDL on tablespaces.
-record TablespaceDdlExecutor(DdlExecutor ddl) {
+record TablespaceDdlExecutor(CatalogEditor editor) {
   /// @param autocommit whether the statement runs outside an explicit transaction
   String create(ObjectStatement.CreateTablespace create, boolean autocommit) {
-    DatabaseDdlExecutor.requireAutocommit("CREATE TABLESPACE", autocommit);
+    DdlErrors.requireAutocommit("CREATE TABLESPACE", autocommit);
     String name = create.name();
-    if (!ddl.privilegeChecker().isSuperuser()) {
+    if (!editor.privilegeChecker().isSuperuser()) {
       throw new SqlError(
               SqlState.INSUFFICIENT_PRIVILEGE,
               "permission denied to create tablespace \"%s\"".formatted(name))
           .withHint("Only superusers create tablespaces.");
     }
-    if (ddl.storage().clusterVersion() < CatalogVersionGate.TABLESPACES) {
+    if (editor.storage().clusterVersion() < CatalogVersionGate.TABLESPACES) {
       throw CatalogVersionGate.versionTooLow();
     }
     if (name.startsWith("pg_")) {
@@ -45,17 +45,17 @@ record TablespaceDdlExecutor(DdlExecutor ddl) {
     }
     RoleDescriptor owner =
         Owners.requireMembership(
-            ddl.snapshot(),
-            ddl.session(),
+            editor.snapshot(),
+            editor.session(),
             Objects.requireNonNullElse(
                 create.owner(), new RoleSpec(create.at(), RoleSpec.Kind.CURRENT_USER, "")));
     PlacementOptions options =
         TablespaceOptions.apply(PlacementOptions.NONE, create.options(), false);
     TablespaceDescriptor created =
-        new TablespaceRules(ddl.storage()).create(ddl.newId(), name, options);
-    TablespaceRules.requireReserved(ddl.transaction().storage(), created);
-    ddl.put(created);
-    Owners.transfer(ddl.transaction().edit(), Set.of(created.id()), owner);
+        new TablespaceRules(editor.storage()).create(editor.newId(), name, options);
+    TablespaceRules.requireReserved(editor.transaction().storage(), created);
+    editor.put(created);
+    Owners.transfer(editor.transaction().edit(), Set.of(created.id()), owner);
     return "CREATE TABLESPACE";
   }
 
@@ -65,18 +65,19 @@ record TablespaceDdlExecutor(DdlExecutor ddl) {
     TablespaceDescriptor old = owned(alter.name());
     PlacementOptions options =
         TablespaceOptions.apply(old.options(), alter.options(), alter.reset());
-    if (!options.labels().equals(old.options().labels()) && !ddl.privilegeChecker().isSuperuser()) {
+    if (!options.labels().equals(old.options().labels())
+        && !editor.privilegeChecker().isSuperuser()) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE,
           "must be superuser to change the labels of a tablespace");
     }
-    ddl.storage().placement().check(options);
-    ddl.put(old.with(options));
+    editor.storage().placement().check(options);
+    editor.put(old.with(options));
     return "ALTER TABLESPACE";
   }
 
   String comment(ObjectStatement.Comment comment) {
-    ddl.put(owned(comment.target()).commented(comment.text()));
+    editor.put(owned(comment.target()).commented(comment.text()));
     return "COMMENT";
   }
 
@@ -84,21 +85,22 @@ record TablespaceDdlExecutor(DdlExecutor ddl) {
     for (ObjectRef object : drop.objects()) {
       String name = ((ObjectRef.Named) object).name().last();
       if (tablespaces().named(name) == null && !name.equals(TablespaceDescriptor.DEFAULT_NAME)) {
-        ddl.skipOrThrow(drop.ifExists(), TablespaceDescriptor.missing(name));
+        editor.skipOrThrow(drop.ifExists(), TablespaceDescriptor.missing(name));
         continue;
       }
       TablespaceDescriptor tablespace = owned(name);
       requireEmpty(tablespace);
-      TablespaceRules.release(ddl.transaction().storage(), tablespace);
-      ddl.transaction().edit().remove(tablespace.id());
+      TablespaceRules.release(editor.transaction().storage(), tablespace);
+      editor.transaction().edit().remove(tablespace.id());
     }
     return "DROP TABLESPACE";
   }
 
   private void requireEmpty(TablespaceDescriptor tablespace) {
-    for (DatabaseDescriptor database : ddl.snapshot().databases()) {
+    for (DatabaseDescriptor database : editor.snapshot().databases()) {
       if (database.tablespace() == tablespace.id()
-          || !ddl.snapshot()
+          || !editor
+              .snapshot()
               .in(database.id())
               .tablespaces()
               .tablesIn(tablespace.group())
@@ -117,11 +119,11 @@ record TablespaceDdlExecutor(DdlExecutor ddl) {
 
   private TablespaceDescriptor owned(String name) {
     TablespaceDescriptor found = tablespaces().require(name);
-    ddl.privilegeChecker().requireOwner(found.id());
+    editor.privilegeChecker().requireOwner(found.id());
     return found;
   }
 
   private Tablespaces tablespaces() {
-    return ddl.snapshot().tablespaces();
+    return editor.snapshot().tablespaces();
   }
 }

@@ -57,7 +57,7 @@ final class TablespaceOptions {
   }
 
   private static String text(Option option) {
-    String text = LocalOption.text(option).strip();
+    String text = OptionText.of(option).strip();
     if (text.isEmpty()
         || text.length() > VALUE_LENGTH_MAX
         || text.chars().anyMatch(Character::isISOControl)) {

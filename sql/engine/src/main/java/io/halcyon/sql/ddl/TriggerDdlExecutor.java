@@ -31,12 +31,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Executes DDL on triggers (docs/adr/0072).
-record TriggerDdlExecutor(DdlExecutor ddl) {
+record TriggerDdlExecutor(CatalogEditor editor) {
   String create(RoutineStatement.CreateTrigger create) {
     requireSupported(create);
     Relation table = targetRelation(create.table());
     requireAllowedOn(create, table);
-    ddl.privilegeChecker().require(Privilege.TRIGGER, table.id());
+    editor.privilegeChecker().require(Privilege.TRIGGER, table.id());
     TriggerDescriptor old = table.trigger(create.name());
     if (old != null && !create.orReplace()) {
       throw duplicateTrigger(create.name(), table);
@@ -56,7 +56,7 @@ record TriggerDdlExecutor(DdlExecutor ddl) {
     TransitionNames transitions = TransitionNames.of(create);
     TriggerDescriptor made =
         new TriggerDescriptor(
-            old == null ? ddl.newId() : old.id(),
+            old == null ? editor.newId() : old.id(),
             create.name(),
             function(create, events).id(),
             create.timing().equals("BEFORE"),
@@ -77,12 +77,14 @@ record TriggerDdlExecutor(DdlExecutor ddl) {
   }
 
   private Relation targetRelation(QualifiedName name) {
-    return ddl.view().find(name.parts()) instanceof ViewDescriptor view ? view : ddl.table(name);
+    return editor.view().find(name.parts()) instanceof ViewDescriptor view
+        ? view
+        : ObjectLookup.table(editor.view(), name);
   }
 
   private void replace(
       Relation relation, @Nullable TriggerDescriptor old, @Nullable TriggerDescriptor now) {
-    ddl.put(
+    editor.put(
         relation instanceof ViewDescriptor view
             ? view.replacing(old, now)
             : ((TableDescriptor) relation).replacing(old, now));
@@ -91,7 +93,7 @@ record TriggerDdlExecutor(DdlExecutor ddl) {
   private static int column(TableDescriptor table, String name) {
     ColumnDescriptor column = table.column(name);
     if (column == null) {
-      throw AlterTableExecutor.noColumn(table, name);
+      throw DdlErrors.noColumn(table, name);
     }
     return column.id();
   }
@@ -158,7 +160,7 @@ record TriggerDdlExecutor(DdlExecutor ddl) {
   private FunctionDescriptor function(RoutineStatement.CreateTrigger create, Set<Event> events) {
     List<String> name = create.function().parts();
     FunctionDescriptor builtIn = BuiltInTriggers.named(name);
-    if (builtIn == null || !ddl.view().visibleUserFunctions(name).isEmpty()) {
+    if (builtIn == null || !editor.view().visibleUserFunctions(name).isEmpty()) {
       return function(create.function());
     }
     if (!create.timing().equals("BEFORE")
@@ -177,15 +179,15 @@ record TriggerDdlExecutor(DdlExecutor ddl) {
   private FunctionDescriptor function(QualifiedName name) {
     String written = String.join(".", name.parts());
     FunctionDescriptor function =
-        ddl.view().visibleUserFunctions(name.parts()).stream()
+        editor.view().visibleUserFunctions(name.parts()).stream()
             .filter(each -> !each.procedure() && each.argumentTypes().isEmpty())
             .findAny()
             .orElseThrow(() ->
                 new SqlError(
                     SqlState.UNDEFINED_FUNCTION,
                     "function %s() does not exist".formatted(written)));
-    ddl.privilegeChecker().require(Privilege.USAGE, function.schema());
-    ddl.privilegeChecker().require(Privilege.EXECUTE, function.id());
+    editor.privilegeChecker().require(Privilege.USAGE, function.schema());
+    editor.privilegeChecker().require(Privilege.EXECUTE, function.id());
     if (function.result() != Types.TRIGGER.oid()) {
       throw new SqlError(
           SqlState.INVALID_OBJECT_DEFINITION,
@@ -201,10 +203,10 @@ record TriggerDdlExecutor(DdlExecutor ddl) {
       return null;
     }
     BoundExpression bound =
-        RowExpressions.over(ddl.view(), ddl.session(), null)
+        RowExpressions.over(editor.view(), editor.session(), null)
             .ofTriggers(table.relation(""))
             .condition(written);
-    String text = StoredSql.ofTrigger(written, bound, ddl.view());
+    String text = StoredSql.ofTrigger(written, bound, editor.view());
     int width = table.columns().size();
     for (int column : columnsIn(bound)) {
       boolean old = column < width;
@@ -255,10 +257,10 @@ record TriggerDdlExecutor(DdlExecutor ddl) {
 
   String drop(ObjectStatement.Drop drop) {
     ObjectRef.OnTable named = (ObjectRef.OnTable) drop.objects().getFirst();
-    if (ddl.view().find(named.table().parts()) == null) {
-      ddl.skipOrThrow(drop.ifExists(), DdlExecutor.undefinedRelation(named.table()));
+    if (editor.view().find(named.table().parts()) == null) {
+      editor.skipOrThrow(drop.ifExists(), DdlErrors.undefinedRelation(named.table()));
     } else if (targetRelation(named.table()).trigger(named.name()) == null) {
-      ddl.skipOrThrow(drop.ifExists(), missing(named.name(), targetRelation(named.table())));
+      editor.skipOrThrow(drop.ifExists(), missing(named.name(), targetRelation(named.table())));
     } else {
       change(named, _ -> null);
     }
@@ -306,8 +308,8 @@ record TriggerDdlExecutor(DdlExecutor ddl) {
               && !StoredSql.renameColumn(text, column.name(), column.name() + "_").equals(text);
       String what = "trigger %s on table %s".formatted(trigger.name(), table.name());
       if ((names || trigger.columns().contains(column.id())) && cascade) {
-        ddl.recordCascade(what);
-        ddl.put(ddl.snapshot().table(table.id()).replacing(trigger, null));
+        editor.cascadeEffects().recordDrop(what);
+        editor.put(editor.snapshot().table(table.id()).replacing(trigger, null));
       } else if (names || trigger.columns().contains(column.id())) {
         dependents.add(what + " depends on " + part);
       }

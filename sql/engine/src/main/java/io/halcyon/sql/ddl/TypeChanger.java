@@ -41,7 +41,7 @@ final class TypeChanger {
   private static final Set<SqlType> TEXTS = Set.of(Types.TEXT, Types.VARCHAR);
   private static final Set<SqlType> WHOLE = Set.of(Types.INT2, Types.INT4, Types.INT8);
 
-  private final DdlExecutor ddl;
+  private final CatalogEditor editor;
   private final TableRewritePlan plan;
   private final TableDescriptor table;
   private final ColumnDescriptor column;
@@ -50,22 +50,22 @@ final class TypeChanger {
   private final int modifier;
 
   /// @throws SqlError if there is no such column, or no such type
-  TypeChanger(DdlExecutor ddl, TableDescriptor table, AlterAction.SetType set) {
+  TypeChanger(CatalogEditor editor, TableDescriptor table, AlterAction.SetType set) {
     ColumnDescriptor found = table.column(set.column());
-    this.plan = ddl.rewritePlanFor(table);
+    this.plan = editor.rewritePlanFor(table);
     ColumnDescriptor old = plan.before().column(set.column());
     if (found == null || old == null || old.id() != found.id()) {
-      throw AlterTableExecutor.noColumn(table, set.column());
+      throw DdlErrors.noColumn(table, set.column());
     }
-    TypeBinder.Typed typed = new TypeBinder(ddl.view()).bind(set.type());
-    CreateTableExecutor.requireStorable(typed.type(), set.column(), set.type().at());
-    this.ddl = ddl;
+    TypeBinder.Typed typed = new TypeBinder(editor.view()).bind(set.type());
+    ColumnRules.requireStorable(typed.type(), set.column(), set.type().at());
+    this.editor = editor;
     this.table = table;
     this.column = found;
     this.set = set;
     this.type =
-        new StoredCollations(ddl)
-            .stored(new TypeBinder(ddl.view()).collated(typed.type(), set.collation()));
+        new StoredCollations(editor.view(), editor.storage())
+            .stored(new TypeBinder(editor.view()).collated(typed.type(), set.collation()));
     this.modifier = typed.modifier();
   }
 
@@ -96,7 +96,7 @@ final class TypeChanger {
     if (column.identity()) {
       sequence();
     }
-    ddl.put(changed);
+    editor.put(changed);
     if (!same) {
       boolean equal =
           set.using() == null && WHOLE.contains(column.sqlType()) && WHOLE.contains(type);
@@ -112,9 +112,9 @@ final class TypeChanger {
   /// columns that change together.
   void finish() {
     try {
-      TableDescriptor changed = withTypedIndexes(ddl.snapshot().table(table.id()));
-      var _ = new CreateTableExecutor(ddl).resolveExpressions(changed, _ -> false);
-      ddl.put(changed);
+      TableDescriptor changed = withTypedIndexes(editor.snapshot().table(table.id()));
+      var _ = new CreateTableExecutor(editor).resolveExpressions(changed, _ -> false);
+      editor.put(changed);
     } catch (SqlError e) {
       // The error position refers to stored SQL, not to this statement.
       throw e.withoutPosition();
@@ -124,7 +124,7 @@ final class TypeChanger {
   private TableDescriptor withTypedIndexes(TableDescriptor changed) {
     RowExpressions expressions =
         RowExpressions.over(
-            SystemTables.viewForStoredSql(ddl.snapshot()), ddl.session(), relation(changed));
+            SystemTables.viewForStoredSql(editor.snapshot()), editor.session(), relation(changed));
     List<IndexDescriptor> indexes = new ArrayList<>();
     for (IndexDescriptor index : changed.indexes()) {
       IndexDescriptor typed =
@@ -143,7 +143,7 @@ final class TypeChanger {
   }
 
   private RelationDescriptor relation(TableDescriptor of) {
-    return of.relation(ddl.snapshot().schemaName(of.schema()));
+    return of.relation(editor.snapshot().schemaName(of.schema()));
   }
 
   /// Binds the expression that computes the column's new value.
@@ -152,7 +152,7 @@ final class TypeChanger {
     Expression written =
         using == null ? new Expression.ColumnRef(set.at(), List.of(column.name()), false) : using;
     RowExpressions expressions =
-        RowExpressions.transforming(ddl.view(), ddl.session(), relation(plan.before()));
+        RowExpressions.transforming(editor.view(), editor.session(), relation(plan.before()));
     BoundExpression value = expressions.convertible(written, type, modifier);
     String display = TypeNames.display(type, modifier);
     if (value == null && using != null) {
@@ -193,7 +193,7 @@ final class TypeChanger {
       }
     }
     List<DependentPolicies.TablePolicy> policies =
-        new DependentPolicies(ddl).reading(table, column);
+        new DependentPolicies(editor).reading(table, column);
     if (!policies.isEmpty()) {
       throw new SqlError(
               SqlState.FEATURE_NOT_SUPPORTED,
@@ -202,7 +202,7 @@ final class TypeChanger {
               "%s depends on column \"%s\""
                   .formatted(policies.getFirst().described(), column.name()));
     }
-    List<Relation> views = new DependentViews(ddl, table).reading(column);
+    List<Relation> views = new DependentViews(editor, table).reading(column);
     if (!views.isEmpty()) {
       throw new SqlError(
               SqlState.FEATURE_NOT_SUPPORTED,
@@ -216,7 +216,7 @@ final class TypeChanger {
   private boolean uses(String expression) {
     BoundExpression bound =
         RowExpressions.over(
-                SystemTables.viewForStoredSql(ddl.snapshot()), ddl.session(), relation(table))
+                SystemTables.viewForStoredSql(editor.snapshot()), editor.session(), relation(table))
             .bind(StoredSql.parse(expression));
     return uses(bound);
   }
@@ -248,7 +248,7 @@ final class TypeChanger {
     // Keys that are not rewritten must keep their collation version.
     return stored.hasOutdatedKeys() && derived.collatesLike(stored)
         ? part
-        : new StoredCollations(ddl).ofPart(part, derived, changed);
+        : new StoredCollations(editor.view(), editor.storage()).ofPart(part, derived, changed);
   }
 
   private boolean isUnchanged(BoundExpression value) {
@@ -340,7 +340,7 @@ final class TypeChanger {
     String name =
         to.oid() < CatalogSnapshot.FIRST_USER_ID
             ? QuotedName.of(to.name())
-            : DdlDeparser.typeName(to.declaredAs(null), List.of(), ddl.snapshot());
+            : DdlDeparser.typeName(to.declaredAs(null), List.of(), editor.snapshot());
     return "CAST(%s AS %s)".formatted(Printer.print(operand), name);
   }
 
@@ -349,7 +349,7 @@ final class TypeChanger {
     ResolvedLiterals literals = new ResolvedLiterals();
     RowExpressions expressions =
         RowExpressions.over(
-            SystemTables.viewForStoredSql(ddl.snapshot()), ddl.session(), relation(of));
+            SystemTables.viewForStoredSql(editor.snapshot()), editor.session(), relation(of));
     expressions.onLiteral(literals::add);
     try {
       var _ = expressions.condition(condition);
@@ -380,7 +380,8 @@ final class TypeChanger {
     boolean literal = StoredSql.parse(text) instanceof Expression.StringLiteral;
     String meant = literal ? text + "::" + typeName() : text;
     RowExpressions expressions =
-        RowExpressions.over(SystemTables.viewForStoredSql(ddl.snapshot()), ddl.session(), null);
+        RowExpressions.over(
+            SystemTables.viewForStoredSql(editor.snapshot()), editor.session(), null);
     if (expressions.convertible(StoredSql.parse(meant), type, modifier) == null) {
       throw new SqlError(
           SqlState.DATATYPE_MISMATCH,
@@ -394,7 +395,7 @@ final class TypeChanger {
     SqlType old = column.sqlType();
     return old.details() == null
         ? TypeNames.display(old, column.modifier())
-        : DdlDeparser.typeName(old, List.of(), ddl.snapshot());
+        : DdlDeparser.typeName(old, List.of(), editor.snapshot());
   }
 
   private boolean ofColumn(List<Integer> columns) {
@@ -406,12 +407,12 @@ final class TypeChanger {
       TableDescriptor parent =
           key.table() == changed.id()
               ? changed
-              : (TableDescriptor) ddl.snapshot().find(key.table());
+              : (TableDescriptor) editor.snapshot().find(key.table());
       if (parent != null && (ofColumn(key.columns()) || parent.id() == changed.id())) {
         requireCompatible(changed, parent, key);
       }
     }
-    for (TableDescriptor child : ddl.snapshot().referring(changed.id())) {
+    for (TableDescriptor child : editor.snapshot().referring(changed.id())) {
       for (ForeignKeyDescriptor key : child.foreignKeys()) {
         if (child.id() != changed.id()
             && key.table() == changed.id()
@@ -441,9 +442,9 @@ final class TypeChanger {
 
   /// The sequence of an identity column has the column's type.
   private void sequence() {
-    for (SequenceDescriptor sequence : ddl.snapshot().sequencesOf(table.id())) {
+    for (SequenceDescriptor sequence : editor.snapshot().sequencesOf(table.id())) {
       if (sequence.ownerColumn() == column.id()) {
-        ddl.transaction().edit().put(SequenceDdlExecutor.retyped(sequence, type));
+        editor.transaction().edit().put(SequenceDdlExecutor.retyped(sequence, type));
       }
     }
   }

@@ -84,7 +84,7 @@ record VectorIndexDefinition(TableStatement.CreateIndex create, Method method) {
   }
 
   private static int value(Option option, Parameter parameter) {
-    String text = LocalOption.text(option);
+    String text = OptionText.of(option);
     if (!text.matches("[+-]?[0-9]{1,9}")) {
       throw invalid(
           "invalid value for integer option \"%s\": %s".formatted(option.name(), text), option);

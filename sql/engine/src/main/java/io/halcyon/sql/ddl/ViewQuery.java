@@ -9,6 +9,7 @@ import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.pgcatalog.DdlDeparser;
 import io.halcyon.sql.printer.Printer;
@@ -28,9 +29,13 @@ record ViewQuery(ResolvedLiterals literals, Map<Integer, Integer> calls, Catalog
     implements Spelling {
   /// Returns the text of a query that has been bound.
   static String text(
-      Query written, ResolvedLiterals literals, DmlPrivilegeChecker dmlChecker, DdlExecutor ddl) {
+      Query written,
+      ResolvedLiterals literals,
+      DmlPrivilegeChecker dmlChecker,
+      CatalogView view,
+      SessionContext session) {
     return TableNameDisambiguator.disambiguate(
-        Printer.print(written, new ViewQuery(literals, dmlChecker.calls(), ddl.view())), ddl);
+        Printer.print(written, new ViewQuery(literals, dmlChecker.calls(), view)), view, session);
   }
 
   @Override

@@ -15,7 +15,7 @@ import io.halcyon.sql.catalog.TableStatistics;
 import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.catalog.store.StatisticsStore;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.ddl.DdlExecutor;
+import io.halcyon.sql.ddl.ObjectLookup;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.monitor.Counter;
@@ -188,10 +188,10 @@ final class AnalyzeRunner {
       return wanted;
     }
     for (MaintenanceStatement.Relation relation : named) {
-      if (DdlExecutor.isSystemTable(view, relation.name())) {
+      if (ObjectLookup.isSystemTable(view, relation.name())) {
         continue;
       }
-      TableDescriptor table = DdlExecutor.tableOrMaterializedView(view, relation.name());
+      TableDescriptor table = ObjectLookup.tableOrMaterializedView(view, relation.name());
       for (TableDescriptor each : view.snapshot().partitions().subtree(table)) {
         wanted.put(
             each,
