@@ -37,7 +37,7 @@ public final class AclColumns {
   /// Returns the OID of a role, or null if no role has that name.
   public static @Nullable Long roleId(
       String name, CatalogSnapshot catalog, SessionContext session) {
-    return RoleRows.all(catalog).stream()
+    return roles(catalog).stream()
         .filter(role -> name(role, catalog, session).equals(name))
         .map(role -> (long) role.id())
         .findFirst()
@@ -48,7 +48,7 @@ public final class AclColumns {
   /// in place of the bootstrap superuser.
   static String name(RoleDescriptor role, CatalogSnapshot catalog, SessionContext session) {
     String user = SecurityContext.of(session).login();
-    return role.id() == PgServer.OWNER && catalog.role(user) == null ? user : role.name();
+    return role.id() == SystemOids.OWNER && catalog.role(user) == null ? user : role.name();
   }
 
   static String ownerName(int object, CatalogSnapshot catalog, SessionContext session) {
@@ -120,5 +120,9 @@ public final class AclColumns {
 
   static boolean isPublic(RoleDescriptor role) {
     return role.id() == RoleDescriptor.PUBLIC.id();
+  }
+
+  static List<RoleDescriptor> roles(CatalogSnapshot catalog) {
+    return catalog.roles().stream().filter(role -> !isPublic(role)).toList();
   }
 }

@@ -65,7 +65,7 @@ public record CatalogFunctionEvaluator(CatalogView reader, SessionContext sessio
           catalog().find((int) oid) instanceof TableDescriptor table && table.hasPrimaryKey()
               ? (Object) (long) table.primary().id()
               : null;
-      case TEMPORARY_SCHEMA -> PgServer.schemaId(SchemaDescriptor.TEMPORARY.name(), catalog());
+      case TEMPORARY_SCHEMA -> SystemOids.schemaId(SchemaDescriptor.TEMPORARY.name(), catalog());
       case SERIAL_SEQUENCE ->
           DdlDeparser.sequenceOf(
               RelationArgument.oid(arguments.getFirst(), session),

@@ -5,6 +5,7 @@ import io.halcyon.sql.ast.Constraint.ActionKind;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
@@ -32,6 +33,7 @@ import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
+import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
@@ -137,14 +139,14 @@ public final class DdlDeparser {
 
   /// Returns the OID of a schema, or null if no schema has that name.
   public static @Nullable Long schemaId(String name, CatalogSnapshot catalog) {
-    long id = PgServer.schemaId(name, catalog);
+    long id = SystemOids.schemaId(name, catalog);
     return id == 0 ? null : (Long) id;
   }
 
   /// Returns the SQL name of a schema, or null if no schema has that OID.
   public static @Nullable String schemaName(long oid, CatalogSnapshot catalog) {
     for (String name : List.of("pg_catalog", "information_schema")) {
-      if (PgServer.schemaId(name, catalog) == oid) {
+      if (SystemOids.schemaId(name, catalog) == oid) {
         return name;
       }
     }
@@ -221,7 +223,7 @@ public final class DdlDeparser {
           .orElse(null);
     }
     if (system.equals("pg_policy")) {
-      return PgPolicies.comment(oid, catalog);
+      return policyComment(oid, catalog);
     }
     if (system.equals("pg_constraint")) {
       return withConstraint(oid, catalog).stream()
@@ -412,7 +414,7 @@ public final class DdlDeparser {
       String nulls = usual ? "" : one.nullsFirst() ? " NULLS FIRST" : " NULLS LAST";
       String text = part(table, one, path, catalog);
       if (one.collation() != null && one.collation().explicit()) {
-        text += PgCollations.clause(one.collation(), path, catalog);
+        text += collateClause(one.collation(), path, catalog);
       }
       parts.add(
           asConstraint
@@ -605,5 +607,23 @@ public final class DdlDeparser {
 
   private static String action(String words, ActionKind action) {
     return action == ActionKind.NO_ACTION ? "" : words + action.name().replace('_', ' ');
+  }
+
+  /// Returns a `COLLATE` clause with a leading space, or an empty string for null.
+  static String collateClause(
+      @Nullable Collation collation, List<String> path, CatalogSnapshot catalog) {
+    return collation == null
+        ? ""
+        : " COLLATE " + new CatalogView(catalog, path, Map.of()).collationText(collation.oid());
+  }
+
+  /// Returns the comment on a policy, or null if there is none.
+  private static @Nullable String policyComment(int oid, CatalogSnapshot catalog) {
+    return catalog.secured().stream()
+        .flatMap(table -> table.security().policies().stream())
+        .filter(policy -> policy.id() == oid)
+        .flatMap(policy -> Stream.ofNullable(policy.comment()))
+        .findAny()
+        .orElse(null);
   }
 }

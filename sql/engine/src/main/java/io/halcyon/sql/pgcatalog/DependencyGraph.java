@@ -145,7 +145,7 @@ final class DependencyGraph {
         .all()
         .forEach((extension, schema) -> {
           ObjectAddress own = EXTENSION.at(extension.oid());
-          needs(own, SCHEMA.at(PgServer.schemaId(schema, catalog)));
+          needs(own, SCHEMA.at(SystemOids.schemaId(schema, catalog)));
           for (SqlType type :
               Lists.filter(
                   Types.all(), each -> Extension.has(each) && Extension.of(each) == extension)) {

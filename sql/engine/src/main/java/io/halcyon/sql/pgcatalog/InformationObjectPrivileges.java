@@ -55,7 +55,7 @@ record InformationObjectPrivileges(
   private void routines() {
     for (SystemRow each : SystemRow.of("pg_proc", catalog, session)) {
       if (each.number("oid") >= CatalogSnapshot.FIRST_USER_ID) {
-        String schema = PgServer.schemaName(each.number("pronamespace"), catalog);
+        String schema = SystemOids.schemaName(each.number("pronamespace"), catalog);
         String name = each.text("proname");
         grants(
             "f",
@@ -110,7 +110,7 @@ record InformationObjectPrivileges(
     return rows.qualified(
         target,
         session,
-        PgServer.schemaName(object.number(prefix + "namespace"), catalog),
+        SystemOids.schemaName(object.number(prefix + "namespace"), catalog),
         object.text(prefix + "name"));
   }
 

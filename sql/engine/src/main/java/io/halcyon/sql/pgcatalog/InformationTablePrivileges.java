@@ -33,7 +33,7 @@ final class InformationTablePrivileges {
   }
 
   private static List<RoleDescriptor> own(CatalogSnapshot catalog, SessionContext session) {
-    return RoleRows.all(catalog).stream()
+    return AclColumns.roles(catalog).stream()
         .filter(PrivilegeChecker.of(catalog, session)::hasPrivilegesOf)
         .toList();
   }

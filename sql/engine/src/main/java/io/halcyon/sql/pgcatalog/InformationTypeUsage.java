@@ -47,7 +47,8 @@ final class InformationTypeUsage {
     for (SystemRow column : SystemRow.of("columns", catalog, session)) {
       if (column.get("domain_schema") instanceof String schema) {
         UserDefinedType domain =
-            catalog.userType((int) PgServer.schemaId(schema, catalog), column.text("domain_name"));
+            catalog.userType(
+                (int) SystemOids.schemaId(schema, catalog), column.text("domain_name"));
         if (domain != null && user.owns(domain.id())) {
           var _ = rows.next().copy(column);
         }

@@ -94,7 +94,7 @@ final class ObjectDirectory {
           row.number("oid"),
           new Entry(
               noun,
-              schema == 0 ? "" : PgServer.schemaName(schema, catalog),
+              schema == 0 ? "" : SystemOids.schemaName(schema, catalog),
               String.valueOf(row.get(kind.nameColumn)),
               kind == ObjectClass.CONSTRAINT && parent == 0 ? row.number("contypid") : parent));
     }

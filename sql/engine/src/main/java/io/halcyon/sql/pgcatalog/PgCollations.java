@@ -1,14 +1,11 @@
 package io.halcyon.sql.pgcatalog;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.PredefinedCollations;
 import io.halcyon.sql.type.SqlType;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +23,8 @@ final class PgCollations {
           rows,
           each,
           Objects.requireNonNull(PredefinedCollations.name(each.oid())),
-          PgServer.PG_CATALOG,
-          PgServer.OWNER);
+          SystemOids.PG_CATALOG,
+          SystemOids.OWNER);
     }
     for (CollationDescriptor own : catalog.ofKind(CollationDescriptor.class)) {
       row(rows, own.definition(), own.name(), own.schema(), catalog.owner(own.id()).id());
@@ -78,12 +75,5 @@ final class PgCollations {
                   "collation_schema", own == null ? "pg_catalog" : catalog.schemaName(own.schema()))
               .set("collation_name", own == null ? PredefinedCollations.name(oid) : own.name());
     }
-  }
-
-  /// Returns a `COLLATE` clause with a leading space, or an empty string for null.
-  static String clause(@Nullable Collation collation, List<String> path, CatalogSnapshot catalog) {
-    return collation == null
-        ? ""
-        : " COLLATE " + new CatalogView(catalog, path, Map.of()).collationText(collation.oid());
   }
 }

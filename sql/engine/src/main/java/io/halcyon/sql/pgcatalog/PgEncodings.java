@@ -31,8 +31,8 @@ final class PgEncodings {
         var _ =
             rows.next()
                 .copy(row)
-                .set("connamespace", PgServer.PG_CATALOG)
-                .set("conowner", PgServer.OWNER);
+                .set("connamespace", SystemOids.PG_CATALOG)
+                .set("conowner", SystemOids.OWNER);
       }
     }
   }
@@ -42,7 +42,7 @@ final class PgEncodings {
         "information_schema." + name,
         (catalog, session, rows) -> {
           for (SystemRow each : SystemRow.of("pg_collation", catalog, session)) {
-            String schema = PgServer.schemaName(each.number("collnamespace"), catalog);
+            String schema = SystemOids.schemaName(each.number("collnamespace"), catalog);
             var _ =
                 rows.next()
                     .qualified("collation", session, schema, each.text("collname"))

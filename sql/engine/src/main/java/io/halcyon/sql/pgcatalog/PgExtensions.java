@@ -24,8 +24,8 @@ final class PgExtensions {
           rows.next()
               .set("oid", extension.oid())
               .set("extname", extension.sqlName())
-              .set("extowner", PgServer.OWNER)
-              .set("extnamespace", PgServer.schemaId(installed.schemaOf(extension), catalog))
+              .set("extowner", SystemOids.OWNER)
+              .set("extnamespace", SystemOids.schemaId(installed.schemaOf(extension), catalog))
               .set("extrelocatable", false)
               .set("extversion", extension.version());
     }

@@ -138,7 +138,7 @@ final class PgFunctions {
             rows.next()
                 .set("oid", oid)
                 .set("lanname", name)
-                .set("lanowner", PgServer.OWNER)
+                .set("lanowner", SystemOids.OWNER)
                 .set("lanispl", oid == PLPGSQL)
                 .set("lanpltrusted", oid != INTERNAL)
                 .all(0, "lanplcallfoid", "laninline", "lanvalidator"));
@@ -228,9 +228,9 @@ final class PgFunctions {
             .set(
                 "pronamespace",
                 function.name().startsWith("_pg_")
-                    ? PgServer.INFORMATION_SCHEMA
-                    : PgServer.PG_CATALOG)
-            .set("proowner", PgServer.OWNER)
+                    ? SystemOids.INFORMATION_SCHEMA
+                    : SystemOids.PG_CATALOG)
+            .set("proowner", SystemOids.OWNER)
             .set("prolang", INTERNAL)
             .set("procost", 1.0)
             .set("prorows", function.returnsSet() ? 1000.0 : 0.0)
@@ -299,8 +299,8 @@ final class PgFunctions {
             rows.next()
                 .set("oid", operator.id())
                 .set("oprname", operator.symbol())
-                .set("oprnamespace", PgServer.PG_CATALOG)
-                .set("oprowner", PgServer.OWNER)
+                .set("oprnamespace", SystemOids.PG_CATALOG)
+                .set("oprowner", SystemOids.OWNER)
                 .set("oprkind", left == null ? "l" : "b")
                 .set("oprleft", left == null ? 0 : left.oid())
                 .set("oprright", operator.right().oid())

@@ -44,7 +44,7 @@ final class PgInitialPrivileges {
   }
 
   private static void fill(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    add(rows, ObjectClass.SCHEMA, PgServer.PG_CATALOG, ofSchemas(catalog, session));
+    add(rows, ObjectClass.SCHEMA, SystemOids.PG_CATALOG, ofSchemas(catalog, session));
     for (SystemTable table : SystemTables.all()) {
       if (table.relation().schema().equals("pg_catalog")) {
         add(rows, ObjectClass.RELATION, table.relation().id(), of(table, catalog, session));

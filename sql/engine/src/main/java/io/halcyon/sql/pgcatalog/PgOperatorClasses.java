@@ -151,8 +151,8 @@ final class PgOperatorClasses {
               .set("oid", each.oid())
               .set("opcmethod", each.method())
               .set("opcname", each.name())
-              .set("opcnamespace", PgServer.PG_CATALOG)
-              .set("opcowner", PgServer.OWNER)
+              .set("opcnamespace", SystemOids.PG_CATALOG)
+              .set("opcowner", SystemOids.OWNER)
               .set("opcfamily", each.family())
               .set("opcintype", each.type())
               .set("opcdefault", each.isDefault())
@@ -170,8 +170,8 @@ final class PgOperatorClasses {
                 .set("oid", each.family())
                 .set("opfmethod", each.method())
                 .set("opfname", each.name())
-                .set("opfnamespace", PgServer.PG_CATALOG)
-                .set("opfowner", PgServer.OWNER)
+                .set("opfnamespace", SystemOids.PG_CATALOG)
+                .set("opfowner", SystemOids.OWNER)
                 .copy(RecordedRows.find("pg_opfamily", each.family()));
       }
     }

@@ -11,7 +11,6 @@ import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// `pg_policy` and `pg_policies`. Stateless.
@@ -92,15 +91,5 @@ final class PgPolicies {
         + ExpressionDeparser.deparse(
             now, ExpressionDeparser.NameScope.table(table), session.searchPath(), catalog)
         + ")";
-  }
-
-  /// Returns the comment on a policy, or null if there is none.
-  static @Nullable String comment(int oid, CatalogSnapshot catalog) {
-    return catalog.secured().stream()
-        .flatMap(table -> table.security().policies().stream())
-        .filter(policy -> policy.id() == oid)
-        .flatMap(policy -> Stream.ofNullable(policy.comment()))
-        .findAny()
-        .orElse(null);
   }
 }

@@ -67,7 +67,7 @@ final class PgRelations {
     for (SystemTable table : SystemTables.all()) {
       RelationDescriptor relation = table.relation();
       int width = relation.columns().size();
-      long schema = PgServer.schemaId(relation.schema(), catalog);
+      long schema = SystemOids.schemaId(relation.schema(), catalog);
       String kind = table.view() ? "v" : "r";
       relation(rows, relation.id(), relation.name(), schema, kind, width);
       var _ =
@@ -155,7 +155,7 @@ final class PgRelations {
             .set("oid", id)
             .set("relname", name)
             .set("relnamespace", schema)
-            .set("relowner", PgServer.OWNER)
+            .set("relowner", SystemOids.OWNER)
             .set("relfilenode", kind.equals("v") || kind.equals("c") ? 0 : id)
             .set("reltuples", -1.0)
             .set("relpersistence", schema == SchemaDescriptor.TEMPORARY.id() ? "t" : "p")

@@ -21,10 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The tables of `pg_catalog` about schemas, databases and comments. Stateless.
 final class PgServer {
-  static final long OWNER = 10;
-  static final long PG_CATALOG = 11;
-
-  static final long INFORMATION_SCHEMA = 13_000;
   private static final long TRIGGERS = 2620;
 
   private PgServer() {}
@@ -51,29 +47,9 @@ final class PgServer {
         SystemTable.of("pg_catalog.pg_description", PgServer::descriptions));
   }
 
-  /// Returns the OID of a schema, or 0 if it does not exist.
-  static long schemaId(String name, CatalogSnapshot catalog) {
-    return switch (name) {
-      case "pg_catalog" -> PG_CATALOG;
-      case "information_schema" -> INFORMATION_SCHEMA;
-      default -> {
-        SchemaDescriptor schema = catalog.schema(name);
-        yield schema == null ? 0 : schema.id();
-      }
-    };
-  }
-
-  /// The inverse of {@link #schemaId}.
-  static String schemaName(long id, CatalogSnapshot catalog) {
-    if (id == PG_CATALOG) {
-      return "pg_catalog";
-    }
-    return id == INFORMATION_SCHEMA ? "information_schema" : catalog.schemaName((int) id);
-  }
-
   private static void schemas(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     for (String name : List.of("pg_catalog", "information_schema")) {
-      schema(rows, schemaId(name, catalog), name);
+      schema(rows, SystemOids.schemaId(name, catalog), name);
       var _ = rows.set("nspacl", PgInitialPrivileges.ofSchemas(catalog, session));
     }
     for (Descriptor descriptor : catalog.all()) {
@@ -87,7 +63,7 @@ final class PgServer {
   }
 
   private static void schema(SystemRows rows, long id, String name) {
-    var _ = rows.next().set("oid", id).set("nspname", name).set("nspowner", OWNER);
+    var _ = rows.next().set("oid", id).set("nspname", name).set("nspowner", SystemOids.OWNER);
   }
 
   private static void descriptions(

@@ -85,7 +85,7 @@ final class PgStatStatements {
     if (role != null) {
       return role.id();
     }
-    return session.services().authenticated() ? null : PgServer.OWNER;
+    return session.services().authenticated() ? null : SystemOids.OWNER;
   }
 
   private static void figures(Counters counters, SystemRows rows) {

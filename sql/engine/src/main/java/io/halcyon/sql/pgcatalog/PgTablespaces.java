@@ -21,7 +21,7 @@ final class PgTablespaces {
         rows.next()
             .set("oid", TablespaceDescriptor.DEFAULT_ID)
             .set("spcname", TablespaceDescriptor.DEFAULT_NAME)
-            .set("spcowner", PgServer.OWNER);
+            .set("spcowner", SystemOids.OWNER);
     for (TablespaceDescriptor tablespace : catalog.tablespaces().all()) {
       List<String> options = tablespace.options().asSql();
       var _ =

@@ -33,7 +33,7 @@ final class PgTextSearch {
                 rows.next()
                     .set("oid", PARSER)
                     .set("prsname", "default")
-                    .set("prsnamespace", PgServer.PG_CATALOG)
+                    .set("prsnamespace", SystemOids.PG_CATALOG)
                     .all(0, "prsstart", "prstoken", "prsend", "prsheadline", "prslextype")),
         SystemTable.of(
             "pg_catalog.pg_ts_template",
@@ -54,7 +54,7 @@ final class PgTextSearch {
         rows.next()
             .set("oid", oid)
             .set("tmplname", name)
-            .set("tmplnamespace", PgServer.PG_CATALOG)
+            .set("tmplnamespace", SystemOids.PG_CATALOG)
             .all(0, "tmplinit", "tmpllexize");
   }
 
@@ -63,8 +63,8 @@ final class PgTextSearch {
         rows.next()
             .set("oid", each.oid())
             .set("cfgname", each.sqlName())
-            .set("cfgnamespace", PgServer.PG_CATALOG)
-            .set("cfgowner", PgServer.OWNER)
+            .set("cfgnamespace", SystemOids.PG_CATALOG)
+            .set("cfgowner", SystemOids.OWNER)
             .set("cfgparser", PARSER);
   }
 
@@ -78,8 +78,8 @@ final class PgTextSearch {
         rows.next()
             .set("oid", dictionaryOf(each))
             .set("dictname", each.sqlName() + (stems ? "_stem" : ""))
-            .set("dictnamespace", PgServer.PG_CATALOG)
-            .set("dictowner", PgServer.OWNER)
+            .set("dictnamespace", SystemOids.PG_CATALOG)
+            .set("dictowner", SystemOids.OWNER)
             .set("dicttemplate", stems ? SNOWBALL_TEMPLATE : SIMPLE_TEMPLATE)
             .set(
                 "dictinitoption",

@@ -47,13 +47,13 @@ final class PgTypes {
           rows,
           type,
           Extension.has(type)
-              ? PgServer.schemaId(installed.schemaOf(Extension.of(type)), catalog)
-              : PgServer.PG_CATALOG,
-          PgServer.OWNER);
+              ? SystemOids.schemaId(installed.schemaOf(Extension.of(type)), catalog)
+              : SystemOids.PG_CATALOG,
+          SystemOids.OWNER);
     }
     for (SystemTable table : SystemTables.all()) {
-      long schema = PgServer.schemaId(table.relation().schema(), catalog);
-      withArray(rows, table.rowType(), schema, PgServer.OWNER, table.relation().id());
+      long schema = SystemOids.schemaId(table.relation().schema(), catalog);
+      withArray(rows, table.rowType(), schema, SystemOids.OWNER, table.relation().id());
     }
     for (Descriptor descriptor : catalog.all()) {
       if (descriptor instanceof EnumDescriptor listed) {

@@ -25,7 +25,7 @@ final class RoleRows {
   private RoleRows() {}
 
   static void roles(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    for (RoleDescriptor role : all(catalog)) {
+    for (RoleDescriptor role : AclColumns.roles(catalog)) {
       var _ =
           role(role, AclColumns.name(role, catalog, session), rows)
               .set("rolpassword", HIDDEN)
@@ -38,7 +38,7 @@ final class RoleRows {
     if (!PrivilegeChecker.of(catalog, session).isSuperuser()) {
       throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for table pg_authid");
     }
-    for (RoleDescriptor role : all(catalog)) {
+    for (RoleDescriptor role : AclColumns.roles(catalog)) {
       var _ =
           role(role, AclColumns.name(role, catalog, session), rows)
               .set("rolpassword", role.password());
@@ -62,7 +62,7 @@ final class RoleRows {
   }
 
   static void users(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    for (RoleDescriptor role : all(catalog)) {
+    for (RoleDescriptor role : AclColumns.roles(catalog)) {
       if (role.is(Attribute.LOGIN)) {
         var _ =
             rows.next()
@@ -94,12 +94,13 @@ final class RoleRows {
 
   static void groups(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     Map<Integer, List<Long>> members = new HashMap<>();
-    for (RoleDescriptor role : all(catalog)) {
+    for (RoleDescriptor role : AclColumns.roles(catalog)) {
       role.memberOf()
           .forEach(group ->
               members.computeIfAbsent(group, _ -> new ArrayList<>()).add((long) role.id()));
     }
-    for (RoleDescriptor role : Lists.filter(all(catalog), each -> !each.is(Attribute.LOGIN))) {
+    for (RoleDescriptor role :
+        Lists.filter(AclColumns.roles(catalog), each -> !each.is(Attribute.LOGIN))) {
       var _ =
           rows.next()
               .set("groname", AclColumns.name(role, catalog, session))
@@ -109,13 +110,13 @@ final class RoleRows {
   }
 
   static void members(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    for (RoleDescriptor role : all(catalog)) {
+    for (RoleDescriptor role : AclColumns.roles(catalog)) {
       for (int group : role.memberOf()) {
         var _ =
             rows.next()
                 .set("roleid", group)
                 .set("member", role.id())
-                .set("grantor", PgServer.OWNER)
+                .set("grantor", SystemOids.OWNER)
                 .set("admin_option", false);
       }
     }
@@ -137,9 +138,5 @@ final class RoleRows {
             });
       }
     }
-  }
-
-  static List<RoleDescriptor> all(CatalogSnapshot catalog) {
-    return catalog.roles().stream().filter(role -> !AclColumns.isPublic(role)).toList();
   }
 }

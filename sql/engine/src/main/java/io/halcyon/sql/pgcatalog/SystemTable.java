@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param view whether it is a view in PostgreSQL
 /// @param shared whether it has the same rows in all databases
-record SystemTable(
+public record SystemTable(
     RelationDescriptor relation, boolean view, boolean shared, SqlType rowType, Source source) {
   /// Produces the rows.
   interface Source {

@@ -28,52 +28,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.ServiceLoader;
 import java.util.function.DoublePredicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads system tables, and delegates all other tables to storage. An instance serves one
 /// statement.
 public final class SystemTables implements Tables {
   private static final List<SystemTable> ALL =
-      Stream.of(
-              PgRelations.tables(),
-              PgConstraints.tables(),
-              PgDependencies.tables(),
-              PgTypes.tables(),
-              PgOperatorClasses.tables(),
-              PgSharedDependencies.tables(),
-              PgTextSearch.tables(),
-              PgSettings.tables(),
-              PgInitialPrivileges.tables(),
-              PgEncodings.tables(),
-              PgFunctions.tables(),
-              PgServer.tables(),
-              PgViews.tables(),
-              PgDefaultAcl.tables(),
-              PgExtensions.tables(),
-              PgTriggers.tables(),
-              PgPartitions.tables(),
-              PgPolicies.tables(),
-              PgSession.tables(),
-              PgStatistics.tables(),
-              PgStatTables.tables(),
-              PgStatDatabases.tables(),
-              PgStatStatements.tables(),
-              IndexAdvice.tables(),
-              PgEmpty.tables(),
-              PgLocks.tables(),
-              JobRows.tables(),
-              ActivityRows.tables(),
-              InformationSchema.tables(),
-              InformationTablePrivileges.tables(),
-              InformationColumns.tables(),
-              InformationTypeUsage.tables(),
-              InformationDependencies.tables(),
-              InformationObjectPrivileges.tables(),
-              InformationConstraints.tables())
-          .flatMap(List::stream)
+      ServiceLoader.load(SystemTableProvider.class, SystemTables.class.getClassLoader()).stream()
+          .flatMap(provider -> provider.get().tables().stream())
           .toList();
   private static final Map<Long, SystemTable> BY_ID = new HashMap<>();
   private static final Map<String, Map<String, RelationDescriptor>> BY_NAME = new HashMap<>();

@@ -101,7 +101,7 @@ public final class TableDeparser {
     return QuotedName.of(column.name())
         + " "
         + typeName
-        + PgCollations.clause(column.collation(), List.of(), catalog)
+        + DdlDeparser.collateClause(column.collation(), List.of(), catalog)
         + (column.notNull() ? " NOT NULL" : "")
         + value(column);
   }

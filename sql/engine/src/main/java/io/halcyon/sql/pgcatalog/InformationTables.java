@@ -1,0 +1,21 @@
+package io.halcyon.sql.pgcatalog;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Provides the views of `information_schema`.
+public final class InformationTables implements SystemTableProvider {
+  @Override
+  public List<SystemTable> tables() {
+    return Stream.of(
+            InformationSchema.tables(),
+            InformationTablePrivileges.tables(),
+            InformationColumns.tables(),
+            InformationTypeUsage.tables(),
+            InformationDependencies.tables(),
+            InformationObjectPrivileges.tables(),
+            InformationConstraints.tables())
+        .flatMap(List::stream)
+        .toList();
+  }
+}

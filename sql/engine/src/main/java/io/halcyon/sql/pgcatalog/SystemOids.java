@@ -1,0 +1,38 @@
+package io.halcyon.sql.pgcatalog;
+
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+
+/// The OIDs of the bootstrap role and of the schemas that the catalog does not store. Stateless.
+final class SystemOids {
+
+  static final long OWNER = 10;
+
+  static final long PG_CATALOG = 11;
+
+  static final long INFORMATION_SCHEMA = 13_000;
+
+  private SystemOids() {}
+
+  /// Returns the OID of a schema, or 0 if it does not exist.
+  static long schemaId(String name, CatalogSnapshot catalog) {
+    return switch (name) {
+      case "pg_catalog" -> SystemOids.PG_CATALOG;
+      case "information_schema" -> SystemOids.INFORMATION_SCHEMA;
+      default -> {
+        SchemaDescriptor schema = catalog.schema(name);
+        yield schema == null ? 0 : schema.id();
+      }
+    };
+  }
+
+  /// The inverse of {@link #schemaId}.
+  static String schemaName(long id, CatalogSnapshot catalog) {
+    if (id == SystemOids.PG_CATALOG) {
+      return "pg_catalog";
+    }
+    return id == SystemOids.INFORMATION_SCHEMA
+        ? "information_schema"
+        : catalog.schemaName((int) id);
+  }
+}
