@@ -2,6 +2,9 @@ package io.halcyon.router.feed;
 
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
+import io.halcyon.sql.auth.privilege.KeyAccess;
+import io.halcyon.sql.auth.privilege.KeyPrivileges;
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
@@ -9,9 +12,6 @@ import io.halcyon.sql.engine.ChangefeedSchema;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.privilege.KeyAccess;
-import io.halcyon.sql.privilege.KeyPrivileges;
-import io.halcyon.sql.privilege.PrivilegeChecker;
 
 /// Checks that a change feed's caller may read its sources. Thread-safe; blocks.
 record ChangefeedPrivileges(Access access, DistributedSqlEngine engine, Caller caller) {

@@ -12,7 +12,7 @@ import io.halcyon.router.txn.kv.KvTransactions.Requester;
 import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.trace.CurrentSpan;
 import io.halcyon.rpc.trace.TraceSpan;
-import io.halcyon.sql.privilege.KeyAccess;
+import io.halcyon.sql.auth.privilege.KeyAccess;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;

@@ -16,8 +16,8 @@ import io.halcyon.proto.v1.ReleaseRequest;
 import io.halcyon.proto.v1.ReleaseResponse;
 import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.lease.Locks;
+import io.halcyon.sql.auth.privilege.KeyAccess;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
-import io.halcyon.sql.privilege.KeyAccess;
 import java.util.List;
 import java.util.function.Supplier;
 

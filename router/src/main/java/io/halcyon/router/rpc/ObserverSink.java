@@ -8,7 +8,7 @@ import io.halcyon.router.kv.UserKeys;
 import io.halcyon.router.watch.WatchSink;
 import io.halcyon.router.watch.WatchTarget;
 import io.halcyon.rpc.Failures;
-import io.halcyon.sql.privilege.KeyAccess;
+import io.halcyon.sql.auth.privilege.KeyAccess;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

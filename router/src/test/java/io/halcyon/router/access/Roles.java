@@ -2,11 +2,11 @@ package io.halcyon.router.access;
 
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.testing.FakeClock;
+import io.halcyon.sql.auth.login.ScramVerifier;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
-import io.halcyon.sql.role.ScramVerifier;
 import io.halcyon.sql.text.scalar.Calendar;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -19,7 +19,7 @@ import io.halcyon.router.txn.TransactionMetadata;
 import io.halcyon.router.txn.Transactions;
 import io.halcyon.router.txn.TxnFailures;
 import io.halcyon.router.txn.shard.TxnShardClient;
-import io.halcyon.sql.privilege.KeyAccess;
+import io.halcyon.sql.auth.privilege.KeyAccess;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.CoordinatorConfig;
 import io.halcyon.txn.coordinator.Isolation;

@@ -9,7 +9,7 @@ import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.txn.Strand;
 import io.halcyon.router.txn.TxnFailures;
 import io.halcyon.router.txn.shard.TxnShardClient;
-import io.halcyon.sql.privilege.KeyAccess;
+import io.halcyon.sql.auth.privilege.KeyAccess;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

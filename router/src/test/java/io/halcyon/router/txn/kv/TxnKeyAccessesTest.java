@@ -16,7 +16,7 @@ import io.halcyon.proto.v1.TxnPut;
 import io.halcyon.proto.v1.TxnRequest;
 import io.halcyon.proto.v1.TxnScan;
 import io.halcyon.proto.v1.Write;
-import io.halcyon.sql.privilege.KeyAccess;
+import io.halcyon.sql.auth.privilege.KeyAccess;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -15,7 +15,7 @@ import io.halcyon.sql.catalog.TableStatistics;
 import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.catalog.store.StatisticsStore;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.ddl.ObjectLookup;
+import io.halcyon.sql.ddl.edit.ObjectLookup;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.monitor.Counter;

@@ -7,7 +7,7 @@ import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.DdlExecutor;
-import io.halcyon.sql.table.BackfillPlan;
+import io.halcyon.sql.table.backfill.BackfillPlan;
 import io.halcyon.sql.text.PosixZone;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;

@@ -1,6 +1,11 @@
 package io.halcyon.sql.engine;
 
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.auth.privilege.KeyDescriber;
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
+import io.halcyon.sql.auth.privilege.ReplicationRole;
+import io.halcyon.sql.auth.privilege.SessionPrivileges;
+import io.halcyon.sql.auth.privilege.SetRole;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -37,11 +42,6 @@ import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.pgcatalog.SystemTables;
-import io.halcyon.sql.privilege.KeyDescriber;
-import io.halcyon.sql.privilege.PrivilegeChecker;
-import io.halcyon.sql.privilege.ReplicationRole;
-import io.halcyon.sql.privilege.SessionPrivileges;
-import io.halcyon.sql.privilege.SetRole;
 import io.halcyon.sql.settings.PlpgsqlSettings;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.text.scalar.Calendar;

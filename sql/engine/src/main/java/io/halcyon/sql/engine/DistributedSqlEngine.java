@@ -2,6 +2,7 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.auth.login.SessionStartup;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.store.StatisticsCache;
@@ -12,7 +13,6 @@ import io.halcyon.sql.memory.SpillSpace;
 import io.halcyon.sql.monitor.LocalStatistics;
 import io.halcyon.sql.notify.NotificationFeed;
 import io.halcyon.sql.notify.SessionNotifications;
-import io.halcyon.sql.role.SessionStartup;
 import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;

@@ -1,11 +1,11 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.privilege.PrivilegeChecker;
 import java.util.List;
 
 /// Decides which errors may reveal rows that policies or privileges hide from a user. Stateless.

@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
@@ -9,9 +10,8 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;
-import io.halcyon.sql.pgcatalog.DdlDeparser;
-import io.halcyon.sql.privilege.PrivilegeChecker;
-import io.halcyon.sql.table.IndexEntries;
+import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
+import io.halcyon.sql.table.backfill.IndexEntries;
 import java.util.function.Supplier;
 
 /// Runs `bt_index_check`: compares an index with its table in a current snapshot of committed data.

@@ -18,7 +18,7 @@ import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.WaitTimer;
-import io.halcyon.sql.table.BackfillPlan;
+import io.halcyon.sql.table.backfill.BackfillPlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.halcyon.sql.engine;
 
 import io.halcyon.sql.ast.MaintenanceStatement;
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobReport;
 import io.halcyon.sql.catalog.store.JobRun;
 import io.halcyon.sql.catalog.store.JobStore;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.privilege.PrivilegeChecker;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.util.List;

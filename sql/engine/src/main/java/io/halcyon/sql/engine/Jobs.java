@@ -11,7 +11,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.table.BackfillPlan;
+import io.halcyon.sql.table.backfill.BackfillPlan;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;

@@ -16,7 +16,7 @@ import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
-import io.halcyon.sql.table.TableLoad;
+import io.halcyon.sql.table.write.TableLoad;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
@@ -10,7 +11,6 @@ import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.TriggerContext;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.memory.MemoryBudget;
-import io.halcyon.sql.privilege.PrivilegeChecker;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.RoutineSession;
 import io.halcyon.sql.settings.Settings;

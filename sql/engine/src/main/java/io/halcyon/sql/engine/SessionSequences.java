@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor.Generated;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
@@ -10,8 +11,7 @@ import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.SessionServices.SequencePosition;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.pgcatalog.RelationArgument;
-import io.halcyon.sql.privilege.PrivilegeChecker;
+import io.halcyon.sql.pgcatalog.schema.RelationArgument;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;

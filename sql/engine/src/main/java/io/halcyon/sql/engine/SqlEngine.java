@@ -1,7 +1,7 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.sql.auth.login.SessionStartup;
 import io.halcyon.sql.monitor.LocalStatistics;
-import io.halcyon.sql.role.SessionStartup;
 import io.halcyon.sql.statement.EngineSession;
 
 /// The entry point of the SQL engine, which opens an engine session for each connection.

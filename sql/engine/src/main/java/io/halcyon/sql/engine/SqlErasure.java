@@ -21,7 +21,7 @@ import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.ScanPage;
 import io.halcyon.sql.storage.StorageTransaction.ScanRequest;
-import io.halcyon.sql.table.MovedRows;
+import io.halcyon.sql.table.scan.MovedRows;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;

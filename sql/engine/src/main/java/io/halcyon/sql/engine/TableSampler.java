@@ -19,7 +19,7 @@ import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.memory.ExpressionMemory;
 import io.halcyon.sql.plan.logical.Comparisons;
 import io.halcyon.sql.statistics.Sample;
-import io.halcyon.sql.table.TableReader;
+import io.halcyon.sql.table.scan.TableReader;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;

@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.auth.check.DmlPrivilegeChecker;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.UserCalls;
@@ -20,14 +21,13 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.Folding;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;
-import io.halcyon.sql.role.DmlPrivilegeChecker;
 import io.halcyon.sql.statement.RowSink;
 import io.halcyon.sql.table.ColumnMapping;
 import io.halcyon.sql.table.GeneratedColumns;
 import io.halcyon.sql.table.PartitionRouter;
 import io.halcyon.sql.table.RowConstraints;
 import io.halcyon.sql.table.TableLayout;
-import io.halcyon.sql.table.Triggers;
+import io.halcyon.sql.table.dml.Triggers;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;

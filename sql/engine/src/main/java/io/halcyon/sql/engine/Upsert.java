@@ -14,7 +14,7 @@ import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.table.TableLayout;
-import io.halcyon.sql.table.Triggers;
+import io.halcyon.sql.table.dml.Triggers;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;

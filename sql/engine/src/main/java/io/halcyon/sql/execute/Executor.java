@@ -7,6 +7,7 @@ import io.halcyon.sql.bound.VolatileCalls;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.execute.operator.BatchSources;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.plan.explain.ExecutionProfile;

@@ -7,6 +7,7 @@ import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.Folding;
 import io.halcyon.sql.evaluate.GroupStates;
+import io.halcyon.sql.execute.operator.BatchSources;
 import io.halcyon.sql.fragment.JoinCounts;
 import io.halcyon.sql.fragment.JoinStep;
 import io.halcyon.sql.memory.OperatorMemory;

@@ -6,6 +6,7 @@ import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.execute.operator.BatchSources;
 import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.memory.SpillFile;
 import io.halcyon.sql.plan.logical.LockPlan;

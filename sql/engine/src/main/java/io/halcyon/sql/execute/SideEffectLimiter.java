@@ -3,6 +3,7 @@ package io.halcyon.sql.execute;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.bound.VolatileCalls;
+import io.halcyon.sql.execute.operator.BatchSources;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
 import java.util.List;

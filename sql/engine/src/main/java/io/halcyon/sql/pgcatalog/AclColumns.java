@@ -1,6 +1,7 @@
 package io.halcyon.sql.pgcatalog;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.auth.privilege.Acl;
 import io.halcyon.sql.catalog.AclEntry;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
@@ -9,7 +10,6 @@ import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.privilege.Acl;
 import io.halcyon.sql.text.scalar.AclText;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
@@ -46,19 +46,19 @@ public final class AclColumns {
 
   /// Returns a role's display name. Without authentication, a login name that has no role is shown
   /// in place of the bootstrap superuser.
-  static String name(RoleDescriptor role, CatalogSnapshot catalog, SessionContext session) {
+  public static String name(RoleDescriptor role, CatalogSnapshot catalog, SessionContext session) {
     String user = SecurityContext.of(session).login();
     return role.id() == SystemOids.OWNER && catalog.role(user) == null ? user : role.name();
   }
 
-  static String ownerName(int object, CatalogSnapshot catalog, SessionContext session) {
+  public static String ownerName(int object, CatalogSnapshot catalog, SessionContext session) {
     return name(catalog.owner(object), catalog, session);
   }
 
   /// Returns an object's ACL, or null if it equals the default.
   ///
   /// @param kind the object's kind, as for {@link AclText#ofNew}
-  static @Nullable SqlArray acl(
+  public static @Nullable SqlArray acl(
       int object, String kind, CatalogSnapshot catalog, SessionContext session) {
     List<String> usual = AclText.ofNew(kind, ownerName(object, catalog, session));
     List<String> items = ofColumn(object, AclEntry.WHOLE, catalog, session);
@@ -69,19 +69,19 @@ public final class AclColumns {
   }
 
   /// Returns a database's ACL, or null if it equals the default.
-  static @Nullable SqlArray acl(
+  public static @Nullable SqlArray acl(
       DatabaseDescriptor database, CatalogSnapshot catalog, SessionContext session) {
     return acl(database.id(), "d", catalog, session);
   }
 
   /// Returns a function's ACL, or null if it equals the default.
-  static @Nullable SqlArray acl(
+  public static @Nullable SqlArray acl(
       FunctionDescriptor function, CatalogSnapshot catalog, SessionContext session) {
     return acl(function.id(), "f", catalog, session);
   }
 
   /// Returns a column's ACL, or null if it is empty.
-  static @Nullable SqlArray columnAcl(
+  public static @Nullable SqlArray columnAcl(
       int relation, int column, CatalogSnapshot catalog, SessionContext session) {
     List<String> items =
         Acl.hasEntries(catalog, relation)
@@ -99,7 +99,8 @@ public final class AclColumns {
   }
 
   /// Returns an `aclitem` for each pair of grantee and grantor.
-  static List<String> items(List<Acl.Item> all, CatalogSnapshot catalog, SessionContext session) {
+  public static List<String> items(
+      List<Acl.Item> all, CatalogSnapshot catalog, SessionContext session) {
     Map<List<Integer>, List<Acl.Item>> pairs = new LinkedHashMap<>();
     all.forEach(each ->
         pairs
@@ -118,11 +119,11 @@ public final class AclColumns {
     return items;
   }
 
-  static boolean isPublic(RoleDescriptor role) {
+  public static boolean isPublic(RoleDescriptor role) {
     return role.id() == RoleDescriptor.PUBLIC.id();
   }
 
-  static List<RoleDescriptor> roles(CatalogSnapshot catalog) {
+  public static List<RoleDescriptor> roles(CatalogSnapshot catalog) {
     return catalog.roles().stream().filter(role -> !isPublic(role)).toList();
   }
 }

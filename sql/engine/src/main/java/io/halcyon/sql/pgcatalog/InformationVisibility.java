@@ -1,38 +1,38 @@
 package io.halcyon.sql.pgcatalog;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.auth.privilege.Acl;
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.privilege.Acl;
-import io.halcyon.sql.privilege.PrivilegeChecker;
 import java.util.List;
 import java.util.stream.Stream;
 
 /// The aspects of an object that `information_schema` can show. As in PostgreSQL, the owner sees
 /// all of them, and other roles see those that their privileges relate to.
-enum InformationVisibility {
+public enum InformationVisibility {
   /// The object's existence.
   NAME,
   COLUMNS,
   /// Constraints and triggers.
   CONSTRAINTS;
 
-  boolean isVisibleTo(PrivilegeChecker user, int object) {
+  public boolean isVisibleTo(PrivilegeChecker user, int object) {
     return user.owns(object)
         || Stream.of(Privilege.values())
             .anyMatch(each -> isRevealedBy(each) && user.hasAnyColumnPrivilege(each, object));
   }
 
   /// @param column the column's `attnum`
-  static boolean isColumnVisibleTo(PrivilegeChecker user, int relation, int column) {
+  public static boolean isColumnVisibleTo(PrivilegeChecker user, int relation, int column) {
     return user.owns(relation)
         || Lists.any(Acl.OF_COLUMNS, each -> user.hasColumnPrivilege(each, relation, column));
   }
 
   /// Returns the objects for which the session's user may see this aspect.
-  List<Descriptor> visibleObjects(CatalogSnapshot catalog, SessionContext session) {
+  public List<Descriptor> visibleObjects(CatalogSnapshot catalog, SessionContext session) {
     PrivilegeChecker user = PrivilegeChecker.of(catalog, session);
     return catalog.all().stream().filter(each -> isVisibleTo(user, each.id())).toList();
   }

@@ -3,8 +3,8 @@ package io.halcyon.sql.pgcatalog;
 /// An object as `pg_depend` refers to it.
 ///
 /// @param column the number of a relation's column; 0 for the whole object
-record ObjectAddress(ObjectClass kind, long id, int column) {
-  static ObjectAddress ofColumn(long relation, int column) {
+public record ObjectAddress(ObjectClass kind, long id, int column) {
+  public static ObjectAddress ofColumn(long relation, int column) {
     return new ObjectAddress(ObjectClass.RELATION, relation, column);
   }
 }

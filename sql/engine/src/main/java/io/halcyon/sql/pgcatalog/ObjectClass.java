@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 
 /// The kinds of object that `classid` columns refer to, each with the catalog columns that identify
 /// an object. A column name is empty if the catalog has no such column.
-enum ObjectClass {
+public enum ObjectClass {
   RELATION("pg_class", "relname", "relnamespace", ""),
   TYPE("pg_type", "typname", "typnamespace", ""),
   FUNCTION("pg_proc", "proname", "pronamespace", ""),
@@ -25,7 +25,7 @@ enum ObjectClass {
   DATABASE("pg_database", "datname", "", ""),
   ROLE("pg_authid", "rolname", "", "");
 
-  final String table;
+  public final String table;
   final String nameColumn;
   final String schemaColumn;
   final String parentColumn;
@@ -38,7 +38,7 @@ enum ObjectClass {
   }
 
   /// @throws SqlError 0A000 if no object class has that OID
-  static ObjectClass of(long oid) {
+  public static ObjectClass of(long oid) {
     return Stream.of(values())
         .filter(each -> each.oid() == oid)
         .findAny()
@@ -46,15 +46,15 @@ enum ObjectClass {
   }
 
   /// Returns the OID of its catalog.
-  long oid() {
+  public long oid() {
     return SystemTables.named(table).relation().id();
   }
 
-  String noun() {
+  public String noun() {
     return name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 
-  ObjectAddress at(long id) {
+  public ObjectAddress at(long id) {
     return new ObjectAddress(this, id, 0);
   }
 }

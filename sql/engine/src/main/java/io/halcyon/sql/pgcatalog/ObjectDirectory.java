@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /// Maps object addresses to names. Each object class is read from its system table once per catalog
 /// version and cached, because functions look objects up row by row. Thread-safe.
-final class ObjectDirectory {
+public final class ObjectDirectory {
   private static final Map<CatalogSnapshot, Cache> CACHES =
       Collections.synchronizedMap(new WeakHashMap<>());
   private static final Map<String, String> RELATION_NOUNS =
@@ -34,7 +34,7 @@ final class ObjectDirectory {
   /// @param noun the object's kind, as `pg_identify_object` reports it
   /// @param schema empty if it has none
   /// @param parent the OID of the table, domain or role that it belongs to; otherwise 0
-  record Entry(String noun, String schema, String name, long parent) {}
+  public record Entry(String noun, String schema, String name, long parent) {}
 
   /// Must not reference its catalog, or the weak key could never be garbage collected.
   private record Cache(
@@ -49,21 +49,21 @@ final class ObjectDirectory {
         CACHES.computeIfAbsent(catalog, _ -> new Cache(new ConcurrentHashMap<>(), new HashMap<>()));
   }
 
-  static ObjectDirectory of(CatalogSnapshot catalog) {
+  public static ObjectDirectory of(CatalogSnapshot catalog) {
     return new ObjectDirectory(catalog);
   }
 
-  Map<Long, Entry> all(ObjectClass kind) {
+  public Map<Long, Entry> all(ObjectClass kind) {
     return cache.objects().computeIfAbsent(kind, this::read);
   }
 
   /// Returns an object that is known to exist.
-  Entry get(ObjectAddress address) {
+  public Entry get(ObjectAddress address) {
     return Objects.requireNonNull(all(address.kind()).get(address.id()), address::toString);
   }
 
   /// Returns the names of a relation's columns by their numbers.
-  Map<Integer, String> columns(long relation) {
+  public Map<Integer, String> columns(long relation) {
     synchronized (cache) {
       if (cache.columns().isEmpty()) {
         for (SystemRow row : SystemRow.of("pg_attribute", catalog, SessionContext.FOR_TEXTS)) {

@@ -16,17 +16,17 @@ import org.jspecify.annotations.Nullable;
 
 /// Catalog rows recorded from PostgreSQL, loaded on first use from the resource named after the
 /// table. Thread-safe.
-final class RecordedRows {
+public final class RecordedRows {
   private static final Map<String, Map<Object, SystemRow>> TABLES = new ConcurrentHashMap<>();
 
   private RecordedRows() {}
 
   /// Returns the rows by their first column.
-  static Map<Object, SystemRow> of(String table) {
+  public static Map<Object, SystemRow> of(String table) {
     return TABLES.computeIfAbsent(table, RecordedRows::load);
   }
 
-  static @Nullable SystemRow find(String table, long oid) {
+  public static @Nullable SystemRow find(String table, long oid) {
     return of(table).get(oid);
   }
 

@@ -4,18 +4,18 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 
 /// The OIDs of the bootstrap role and of the schemas that the catalog does not store. Stateless.
-final class SystemOids {
+public final class SystemOids {
 
-  static final long OWNER = 10;
+  public static final long OWNER = 10;
 
-  static final long PG_CATALOG = 11;
+  public static final long PG_CATALOG = 11;
 
-  static final long INFORMATION_SCHEMA = 13_000;
+  public static final long INFORMATION_SCHEMA = 13_000;
 
   private SystemOids() {}
 
   /// Returns the OID of a schema, or 0 if it does not exist.
-  static long schemaId(String name, CatalogSnapshot catalog) {
+  public static long schemaId(String name, CatalogSnapshot catalog) {
     return switch (name) {
       case "pg_catalog" -> SystemOids.PG_CATALOG;
       case "information_schema" -> SystemOids.INFORMATION_SCHEMA;
@@ -27,7 +27,7 @@ final class SystemOids {
   }
 
   /// The inverse of {@link #schemaId}.
-  static String schemaName(long id, CatalogSnapshot catalog) {
+  public static String schemaName(long id, CatalogSnapshot catalog) {
     if (id == SystemOids.PG_CATALOG) {
       return "pg_catalog";
     }

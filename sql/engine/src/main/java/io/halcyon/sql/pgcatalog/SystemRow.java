@@ -10,35 +10,35 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A row of a system table, with access by column name.
-record SystemRow(Map<String, Integer> ordinals, @Nullable Object[] values) {
+public record SystemRow(Map<String, Integer> ordinals, @Nullable Object[] values) {
   /// Returns the rows of a system table, from which another one is derived.
   ///
   /// @param table a name in `pg_catalog` if it begins with `pg_`, otherwise in `information_schema`
-  static List<SystemRow> of(String table, CatalogSnapshot catalog, SessionContext session) {
+  public static List<SystemRow> of(String table, CatalogSnapshot catalog, SessionContext session) {
     SystemTable source = SystemTables.named(table);
     SystemRows rows = new SystemRows(source.relation());
     source.source().fill(catalog, session, rows);
     return rows.named();
   }
 
-  @Nullable Object get(String column) {
+  public @Nullable Object get(String column) {
     return values[Objects.requireNonNull(ordinals.get(column), column)];
   }
 
-  String text(String column) {
+  public String text(String column) {
     return (String) Objects.requireNonNull(get(column), column);
   }
 
-  long number(String column) {
+  public long number(String column) {
     return ((Number) Objects.requireNonNull(get(column), column)).longValue();
   }
 
-  boolean is(String column) {
+  public boolean is(String column) {
     return Boolean.TRUE.equals(get(column));
   }
 
   /// Returns the items of an ACL column; none if it is NULL.
-  List<AclItem> acl(String column) {
+  public List<AclItem> acl(String column) {
     return get(column) instanceof SqlArray items ? AclItem.all(items) : List.of();
   }
 }

@@ -17,7 +17,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the rows of a system table by column name. Unset columns are NULL. Not thread-safe.
-final class SystemRows {
+public final class SystemRows {
   private final RelationDescriptor relation;
   private final Map<String, Integer> ordinals = new HashMap<>();
   private final List<@Nullable Object[]> rows = new ArrayList<>();
@@ -31,7 +31,7 @@ final class SystemRows {
   }
 
   /// Begins the next row.
-  SystemRows next() {
+  public SystemRows next() {
     row = new @Nullable Object[relation.columns().size()];
     rows.add(row);
     return this;
@@ -39,7 +39,7 @@ final class SystemRows {
 
   /// Sets a column of the current row. An `Integer` is widened if necessary, and an ACL may be an
   /// array of text.
-  SystemRows set(String column, @Nullable Object value) {
+  public SystemRows set(String column, @Nullable Object value) {
     Integer ordinal = ordinals.get(column);
     if (ordinal == null) {
       throw new IllegalArgumentException("no column " + column + " in " + relation.name());
@@ -57,7 +57,7 @@ final class SystemRows {
   }
 
   /// Sets all columns of the types `int8`, `float8` and `numeric` to zero.
-  SystemRows zeros() {
+  public SystemRows zeros() {
     for (int i = 0; i < row.length; i++) {
       row[i] =
           switch (relation.columns().get(i).type().name()) {
@@ -71,7 +71,7 @@ final class SystemRows {
   }
 
   /// Sets several columns to the same value.
-  SystemRows all(@Nullable Object value, String... columns) {
+  public SystemRows all(@Nullable Object value, String... columns) {
     for (String column : columns) {
       var _ = set(column, value);
     }
@@ -83,7 +83,7 @@ final class SystemRows {
   }
 
   /// Copies the same-named columns from a row of another table. Does nothing for null.
-  SystemRows copy(@Nullable SystemRow other) {
+  public SystemRows copy(@Nullable SystemRow other) {
     if (other != null) {
       other.ordinals().keySet().stream()
           .filter(ordinals::containsKey)
@@ -93,7 +93,7 @@ final class SystemRows {
   }
 
   /// Sets the three columns by which `information_schema` names an object.
-  SystemRows qualified(String prefix, SessionContext session, String schema, String name) {
+  public SystemRows qualified(String prefix, SessionContext session, String schema, String name) {
     return set(prefix + "_catalog", session.database())
         .set(prefix + "_schema", schema)
         .set(prefix + "_name", name);
@@ -103,7 +103,7 @@ final class SystemRows {
     return rows.stream().map(values -> new SystemRow(ordinals, values)).toList();
   }
 
-  void removeDuplicates() {
+  public void removeDuplicates() {
     Set<List<@Nullable Object>> seen = new HashSet<>();
     rows.removeIf(values -> !seen.add(Arrays.asList(values)));
   }

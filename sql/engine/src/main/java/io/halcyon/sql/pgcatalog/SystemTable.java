@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public record SystemTable(
     RelationDescriptor relation, boolean view, boolean shared, SqlType rowType, Source source) {
   /// Produces the rows.
-  interface Source {
+  public interface Source {
     void fill(CatalogSnapshot catalog, SessionContext session, SystemRows rows);
   }
 
@@ -37,12 +37,12 @@ public record SystemTable(
   }
 
   /// @param name the schema-qualified name
-  static SystemTable of(String name, Source source) {
+  public static SystemTable of(String name, Source source) {
     return of(Objects.requireNonNull(DEFINITIONS.get(name), name), source);
   }
 
   /// Returns a PostgreSQL system table with extra columns appended.
-  static SystemTable extended(String name, String columns, Source source) {
+  public static SystemTable extended(String name, String columns, Source source) {
     String[] row = Objects.requireNonNull(DEFINITIONS.get(name), name).clone();
     row[4] += "," + columns;
     return of(row, source);
@@ -52,7 +52,7 @@ public record SystemTable(
   ///
   /// @param oid an OID that no other relation has
   /// @param columns comma-separated pairs of name and type
-  static SystemTable custom(int oid, String name, String columns, Source source) {
+  public static SystemTable custom(int oid, String name, String columns, Source source) {
     String rowType = Integer.toString(oid + OWN_OIDS);
     String arrayType = Integer.toString(oid + 2 * OWN_OIDS);
     return of(
@@ -77,7 +77,7 @@ public record SystemTable(
     return new SystemTable(relation, row[3].equals("v"), row[7].equals("1"), rowType, source);
   }
 
-  List<@Nullable Object[]> rows(CatalogSnapshot catalog, SessionContext session) {
+  public List<@Nullable Object[]> rows(CatalogSnapshot catalog, SessionContext session) {
     SystemRows rows = new SystemRows(relation);
     source.fill(catalog, session, rows);
     return rows.list();

@@ -64,12 +64,12 @@ public final class SystemTables implements Tables {
     this.catalog = catalog;
   }
 
-  static List<SystemTable> all() {
+  public static List<SystemTable> all() {
     return ALL;
   }
 
   /// @param name a name in `pg_catalog` if it begins with `pg_`, otherwise in `information_schema`
-  static SystemTable named(String name) {
+  public static SystemTable named(String name) {
     String schema = name.startsWith("pg_") ? "pg_catalog" : "information_schema";
     RelationDescriptor relation =
         Objects.requireNonNull(BY_NAME.getOrDefault(schema, Map.of()).get(name), name);

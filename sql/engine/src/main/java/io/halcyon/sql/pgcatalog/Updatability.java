@@ -28,7 +28,7 @@ public record Updatability(@Nullable BitSet columns) {
   }
 
   /// Returns whether rows can be inserted and updated.
-  boolean hasAssignableColumns() {
+  public boolean hasAssignableColumns() {
     return columns != null && !columns.isEmpty();
   }
 

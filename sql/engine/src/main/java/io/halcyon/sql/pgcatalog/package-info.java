@@ -1,5 +1,6 @@
 /// The system catalogs `pg_catalog` and `information_schema`, computed from the catalog when they
-/// are read. Start with {@link io.halcyon.sql.pgcatalog.SystemTables}.
+/// are read. This package holds the registry and the row builders. It knows no particular table:
+/// the subpackages provide them. Start with {@link io.halcyon.sql.pgcatalog.SystemTables}.
 @NullMarked
 package io.halcyon.sql.pgcatalog;
 

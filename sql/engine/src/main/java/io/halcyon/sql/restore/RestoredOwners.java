@@ -1,6 +1,7 @@
 package io.halcyon.sql.restore;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.auth.role.Owners;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
@@ -10,7 +11,6 @@ import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
-import io.halcyon.sql.role.Owners;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -14,7 +14,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.monitor.StatementText;
 import io.halcyon.sql.parser.Scripts;
-import io.halcyon.sql.pgcatalog.DdlDeparser;
+import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.TypedValue;

@@ -14,7 +14,7 @@ import io.halcyon.sql.context.TriggerContext;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.pgcatalog.DeparsingServices;
+import io.halcyon.sql.pgcatalog.deparse.DeparsingServices;
 import io.halcyon.sql.settings.SettingValues;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.statement.StatementExecutor;

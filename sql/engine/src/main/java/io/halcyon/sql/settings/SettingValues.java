@@ -1,11 +1,11 @@
 package io.halcyon.sql.settings;
 
+import io.halcyon.sql.auth.privilege.ReplicationRole;
 import io.halcyon.sql.context.VectorSettings;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.plan.logical.RuleName;
-import io.halcyon.sql.privilege.ReplicationRole;
 import io.halcyon.sql.search.Configuration;
 import io.halcyon.sql.text.Trigrams;
 import io.halcyon.sql.text.scalar.Encoding;

@@ -1,12 +1,12 @@
 package io.halcyon.sql.settings;
 
 import io.halcyon.sql.ast.SessionStatement;
+import io.halcyon.sql.auth.privilege.ReplicationRole;
 import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
-import io.halcyon.sql.privilege.ReplicationRole;
 import io.halcyon.sql.text.scalar.BytesText;
 import java.util.Locale;
 import java.util.Map;

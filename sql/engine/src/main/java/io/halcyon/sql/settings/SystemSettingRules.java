@@ -1,8 +1,8 @@
 package io.halcyon.sql.settings;
 
+import io.halcyon.sql.auth.privilege.ReplicationRole;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.privilege.ReplicationRole;
 import java.util.Objects;
 import java.util.Set;
 

@@ -9,21 +9,21 @@ import java.util.List;
 ///
 /// @param centres empty for an untrained index, whose only list is number 0
 /// @param trainedOn how many vectors the index had when the centroids were computed
-record Centroids(List<DenseVector> centres, long trainedOn) {
-  static final Centroids UNTRAINED = new Centroids(List.of(), 0);
+public record Centroids(List<DenseVector> centres, long trainedOn) {
+  public static final Centroids UNTRAINED = new Centroids(List.of(), 0);
 
-  Centroids {
+  public Centroids {
     centres = List.copyOf(centres);
   }
 
-  int lists() {
+  public int lists() {
     return Math.max(1, centres.size());
   }
 
   /// Returns the list whose centroid is nearest by Euclidean distance; ties go to the lowest
   /// number. Updates locate existing entries by this computation, so it is part of the stored
   /// format.
-  int listOf(DenseVector point) {
+  public int listOf(DenseVector point) {
     int best = 0;
     float least = Float.POSITIVE_INFINITY;
     for (int list = 0; list < centres.size(); list++) {

@@ -67,7 +67,7 @@ public final class ColumnMapping {
   }
 
   /// Returns whether the partition has a counterpart of one of the table's columns.
-  boolean has(int ordinal) {
+  public boolean has(int ordinal) {
     return ordinal(ordinal) != ABSENT;
   }
 
@@ -83,7 +83,7 @@ public final class ColumnMapping {
         : null;
   }
 
-  Vector constants(int ordinal, int rows) {
+  public Vector constants(int ordinal, int rows) {
     return Vector.repeat(
         table.columns().get(ordinal).sqlType().physicalType(), constant(ordinal), rows);
   }
@@ -94,7 +94,7 @@ public final class ColumnMapping {
   }
 
   /// Converts rows of the table to the partition's column layout.
-  Batch toPartition(Batch rows) {
+  public Batch toPartition(Batch rows) {
     return rearranged(
         rows,
         up,
@@ -110,7 +110,7 @@ public final class ColumnMapping {
   }
 
   /// Returns the same access to the partition, without the columns that it lacks.
-  TableAccess toPartition(TableAccess access, CatalogSnapshot catalog) {
+  public TableAccess toPartition(TableAccess access, CatalogSnapshot catalog) {
     RelationDescriptor relation = catalog.described(partition);
     return new TableAccess(
         access.relation().columns().size() > down.length ? relation.withStoredValues() : relation,

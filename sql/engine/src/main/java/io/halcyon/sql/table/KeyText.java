@@ -11,10 +11,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Keys as PostgreSQL's messages show them: `(a, b)=(1, x)`. Stateless.
-final class KeyText {
+public final class KeyText {
   private KeyText() {}
 
-  static String of(
+  public static String of(
       TableDescriptor table,
       List<Integer> ordinals,
       @Nullable Object[] row,
@@ -31,7 +31,7 @@ final class KeyText {
         context);
   }
 
-  static String of(
+  public static String of(
       List<String> names,
       List<SqlType> types,
       @Nullable Object[] values,
@@ -48,7 +48,7 @@ final class KeyText {
   }
 
   /// Returns the display names of an index's parts.
-  static List<String> names(TableDescriptor table, IndexDescriptor index) {
+  public static List<String> names(TableDescriptor table, IndexDescriptor index) {
     return Lists.map(
         index.written(),
         part ->

@@ -42,13 +42,13 @@ public record PartitionRouter(
     }
 
     /// Returns the slice's rows in the leaf's column layout.
-    Batch of(Batch all) {
+    public Batch of(Batch all) {
       return mapping.toPartition(
           places.length == all.size() ? all : all.select(places, places.length));
     }
   }
 
-  PartitionTrees trees() {
+  public PartitionTrees trees() {
     return catalog.get().partitions();
   }
 
@@ -84,7 +84,7 @@ public record PartitionRouter(
   }
 
   /// Splits rows that were read from a partitioned table by the partitions that they came from.
-  List<Slice> origins(TableDescriptor table, Batch rows) {
+  public List<Slice> origins(TableDescriptor table, Batch rows) {
     Vector oids = rows.columns().get(table.ordinal(PartitionKey.TABLE_OID));
     int[] leaves = new int[rows.size()];
     Arrays.setAll(leaves, row -> ((Long) Objects.requireNonNull(oids.get(row))).intValue());
@@ -113,7 +113,7 @@ public record PartitionRouter(
 
   /// Returns for each row the id of its leaf, or of the partitioned table that has no partition for
   /// the row.
-  int[] descend(TableDescriptor table, Batch rows, EvaluationContext context) {
+  public int[] descend(TableDescriptor table, Batch rows, EvaluationContext context) {
     int[] found = children(table, rows, context);
     for (Slice slice : group(table, found, false)) {
       if (slice.leaf().partitioned() && slice.leaf().id() != table.id()) {

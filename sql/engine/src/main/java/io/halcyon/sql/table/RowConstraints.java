@@ -35,7 +35,7 @@ public final class RowConstraints {
 
   /// @param columns selects the columns whose domain and `NOT NULL` are checked
   /// @param counted selects the `CHECK` constraints
-  RowConstraints(
+  public RowConstraints(
       TableLayout layout,
       String schema,
       EvaluationContext context,
@@ -86,7 +86,7 @@ public final class RowConstraints {
   }
 
   /// Checks existing rows during a schema change.
-  void requireOfExisting(Batch rows) {
+  public void requireOfExisting(Batch rows) {
     RowViolation violation = firstViolation(rows);
     if (violation != null) {
       throw error(

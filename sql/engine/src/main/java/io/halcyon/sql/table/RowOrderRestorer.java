@@ -11,13 +11,13 @@ import java.util.function.IntUnaryOperator;
 
 /// Restores the original batch order of rows that were processed partition by partition. Owned by
 /// one thread.
-final class RowOrderRestorer {
+public final class RowOrderRestorer {
   private final List<Batch> parts = new ArrayList<>();
   // Maps a row's position in the original batch to its position in the concatenated parts.
   private final Map<Integer, Integer> order = new TreeMap<>();
 
   /// @param positions returns each row's position in the original batch
-  void add(Batch rows, IntUnaryOperator positions) {
+  public void add(Batch rows, IntUnaryOperator positions) {
     parts.add(rows);
     for (int row = 0; row < rows.size(); row++) {
       order.put(positions.applyAsInt(row), order.size());
@@ -25,11 +25,11 @@ final class RowOrderRestorer {
   }
 
   /// Returns the original positions of the added rows, ascending.
-  int[] positions() {
+  public int[] positions() {
     return order.keySet().stream().mapToInt(Integer::intValue).toArray();
   }
 
-  Batch rows(List<OutputColumn> columns) {
+  public Batch rows(List<OutputColumn> columns) {
     return Batches.concat(parts, columns)
         .select(order.values().stream().mapToInt(Integer::intValue).toArray(), order.size());
   }

@@ -108,7 +108,7 @@ public final class TableLayout {
   }
 
   /// Returns the context in which a statement evaluates the {@link #invariants}.
-  EvaluationContext invariantContext(EvaluationContext statement) {
+  public EvaluationContext invariantContext(EvaluationContext statement) {
     if (callsFunctions) {
       return statement.in(statement.session().services().sealed(table));
     }
@@ -121,17 +121,17 @@ public final class TableLayout {
   }
 
   /// Returns the ordinals of the columns of the unique indexes that a foreign key can reference.
-  List<Integer> keyColumns() {
+  public List<Integer> keyColumns() {
     return keyColumns;
   }
 
   /// Returns whether one of the {@link #keyColumns} differs between two versions of a row.
-  boolean changesKey(Batch before, Batch after, int row) {
+  public boolean changesKey(Batch before, Batch after, int row) {
     return hasChanged(table, before, after, row, keyColumns);
   }
 
   /// Returns the storage keys of rows. Only their primary key columns are read.
-  List<byte[]> primaryKeys(Batch batch) {
+  public List<byte[]> primaryKeys(Batch batch) {
     List<byte[]> keys = new ArrayList<>(batch.size());
     for (int row = 0; row < batch.size(); row++) {
       keys.add(key(rows(), batch, row));
@@ -140,7 +140,7 @@ public final class TableLayout {
   }
 
   /// Returns a row's key in an index without expressions.
-  byte[] key(EntryLayout index, Batch batch, int row) {
+  public byte[] key(EntryLayout index, Batch batch, int row) {
     @Nullable Object[] values = new @Nullable Object[table.columns().size()];
     for (EntryLayout.KeyPart part : index.order()) {
       values[part.ordinal()] = batch.columns().get(part.ordinal()).get(row);
@@ -150,7 +150,7 @@ public final class TableLayout {
 
   /// Returns the ordinals of the columns that no index, foreign key, domain or generated column
   /// depends on.
-  Set<Integer> independentColumns() {
+  public Set<Integer> independentColumns() {
     return independentColumns;
   }
 
@@ -192,7 +192,7 @@ public final class TableLayout {
   }
 
   /// Returns the parts of the partition key; empty unless the table is partitioned.
-  List<BoundExpression> partitionKey() {
+  public List<BoundExpression> partitionKey() {
     return indexed.partitionKey();
   }
 
@@ -247,31 +247,31 @@ public final class TableLayout {
   }
 
   /// Returns the {@link RowKeyMapping} of an ordered secondary index.
-  byte[] rowKeyMapping(EntryLayout index) {
+  public byte[] rowKeyMapping(EntryLayout index) {
     return rowKeyMappings.computeIfAbsent(
         index.index().number(), _ -> RowKeyMapping.encode(index, rows()));
   }
 
-  VectorIndex vectorIndex(int number) {
+  public VectorIndex vectorIndex(int number) {
     return vectorIndexes.computeIfAbsent(number, _ -> new VectorIndex(indexNumbered(number)));
   }
 
   /// Returns the layout of the primary index, whose entries are the rows.
-  EntryLayout rows() {
+  public EntryLayout rows() {
     return indexed.primary().entries();
   }
 
   /// Returns all indexes, the primary one first.
-  List<IndexLayout> indexes() {
+  public List<IndexLayout> indexes() {
     return indexed.indexes();
   }
 
-  IndexLayout indexNumbered(int number) {
+  public IndexLayout indexNumbered(int number) {
     return indexed.indexNumbered(number);
   }
 
   /// Returns the part of the layout that the planner uses.
-  IndexedTable indexed() {
+  public IndexedTable indexed() {
     return indexed;
   }
 
@@ -331,7 +331,7 @@ public final class TableLayout {
   }
 
   /// Returns the predicates of the table's `CHECK` constraints, in order.
-  List<BoundExpression> checks() {
+  public List<BoundExpression> checks() {
     return checks;
   }
 
@@ -355,7 +355,7 @@ public final class TableLayout {
   }
 
   /// As in PostgreSQL, an update from 1.5 to 1.50 counts as a change.
-  static boolean hasChanged(
+  public static boolean hasChanged(
       TableDescriptor table, Batch before, Batch after, int row, List<Integer> ordinals) {
     return Lists.any(
         ordinals,

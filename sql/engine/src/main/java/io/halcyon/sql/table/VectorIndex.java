@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Invariant: centroids are written only to a new shadow index, before its first entry, and never
 /// change. They can therefore be cached once they are found. Thread-safe.
-final class VectorIndex {
+public final class VectorIndex {
   private static final long CENTROIDS = -1;
   private static final int PIECE_BYTES = 256 << 10;
 
@@ -36,33 +36,33 @@ final class VectorIndex {
     this.layout = layout;
   }
 
-  IndexLayout layout() {
+  public IndexLayout layout() {
     return layout;
   }
 
-  VectorIndexOptions options() {
+  public VectorIndexOptions options() {
     return Objects.requireNonNull(layout.index().vector());
   }
 
   /// Returns the point that represents a vector in clustering. For the cosine distance it is
   /// normalized.
-  DenseVector point(DenseVector vector) {
+  public DenseVector point(DenseVector vector) {
     return layout.distance() == VectorDistance.COSINE ? vector.normalized() : vector;
   }
 
   /// Returns the numbers of all lists in the order in which a search reads them.
-  int[] probeOrder(Centroids centroids, DenseVector query) {
+  public int[] probeOrder(Centroids centroids, DenseVector query) {
     return centroids.ranked(
         point(query),
         layout.distance() == VectorDistance.COSINE ? VectorDistance.L2 : layout.distance());
   }
 
-  KeyRange list(int number) {
+  public KeyRange list(int number) {
     return new KeyRange(prefix(number).toBytes(), prefix(number + 1L).toBytes(), null);
   }
 
   /// Returns the range of all entries, without the centroids.
-  KeyRange allLists() {
+  public KeyRange allLists() {
     return new KeyRange(prefix(0).toBytes(), layout.entries().all().end(), null);
   }
 
@@ -78,7 +78,7 @@ final class VectorIndex {
   }
 
   /// @param reader returns the values of keys in a snapshot that has the index
-  Centroids centroids(Function<List<byte[]>, List<byte @Nullable []>> reader) {
+  public Centroids centroids(Function<List<byte[]>, List<byte @Nullable []>> reader) {
     Centroids known = cached;
     if (known != null) {
       return known;
@@ -107,7 +107,7 @@ final class VectorIndex {
     return known;
   }
 
-  void store(Centroids centroids, KeyLoad load) {
+  public void store(Centroids centroids, KeyLoad load) {
     int pieces = 0;
     ByteSink piece = new ByteSink();
     for (int list = 0; list < centroids.centres().size(); list++) {

@@ -3,9 +3,9 @@ package io.halcyon.sql.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.sql.auth.login.SessionStartup;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.role.SessionStartup;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

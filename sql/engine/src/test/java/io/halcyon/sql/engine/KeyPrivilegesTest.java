@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.sql.auth.privilege.KeyAccess;
+import io.halcyon.sql.auth.privilege.KeyPrivileges;
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.printer.Printer;
-import io.halcyon.sql.privilege.KeyAccess;
-import io.halcyon.sql.privilege.KeyPrivileges;
-import io.halcyon.sql.privilege.PrivilegeChecker;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.sql.auth.login.ScramVerifier;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.printer.Printer;
-import io.halcyon.sql.role.ScramVerifier;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -2,6 +2,7 @@ package io.halcyon.sql.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.sql.table.backfill.KMeans;
 import io.halcyon.sql.value.DenseVector;
 import io.halcyon.sql.value.VectorDistance;
 import java.util.List;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// A role: a user, a group, or both. Ownership and privileges are recorded with the role, by object
 /// id. Ids are never reused, so leftover entries for a dropped object have no effect.
 ///
-/// @param password the password verifier (`sql.role.ScramVerifier`); null if there is none
+/// @param password the password verifier (`sql.auth.login.ScramVerifier`); null if there is none
 /// @param connections the session limit at each router; {@link #UNLIMITED} for none
 /// @param requests the limit on requests per second at each router; 0 for none
 /// @param memberOf the ids of the roles whose privileges it has

@@ -31,7 +31,7 @@ public enum CatalogIndex {
   NEXT_JOB(15),
   /// Contains no keys. A router deletes keys in it during warm-up.
   SCRATCH(16),
-  /// See `sql.table.MovedRows`.
+  /// See `sql.table.scan.MovedRows`.
   MOVED_ROWS(17),
   /// See {@link AdvisoryLockStore}.
   ADVISORY_WAITS(18),

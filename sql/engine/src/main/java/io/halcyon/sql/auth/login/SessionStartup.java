@@ -1,0 +1,75 @@
+package io.halcyon.sql.auth.login;
+
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.settings.PlpgsqlSettings;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The database and initial settings of a session that has been authorized to connect.
+///
+/// @param stored the settings stored for its role and its database
+public record SessionStartup(
+    DatabaseDescriptor database, Map<String, String> stored, boolean superuser) {
+  /// Authorizes a user to connect to a database.
+  ///
+  /// @param name the database name; empty for the default database
+  /// @param authenticated whether the user's identity was verified
+  /// @throws SqlError 3D000 if the database does not exist, 55000 if it accepts no connections,
+  ///   42501 if the user lacks `CONNECT`
+  public static SessionStartup of(
+      CatalogSnapshot catalog, String name, String user, boolean authenticated) {
+    PrivilegeChecker privilegeChecker = PrivilegeChecker.of(catalog, user, authenticated);
+    RoleDescriptor role = privilegeChecker.role();
+    DatabaseDescriptor database = catalog.database(name);
+    // Given neither a user nor a database, as in `psql -h localhost`, clients send the login name
+    // for both.
+    boolean unspecified = name.isEmpty() || (name.equals(user) && role == null && !authenticated);
+    if (database == null && unspecified) {
+      database = catalog.whole().database();
+    }
+    if (database == null) {
+      throw DatabaseDescriptor.missing(name)
+          .withHint(
+              "Connect to \"%s\" and use CREATE DATABASE to create other databases."
+                  .formatted(catalog.whole().database().name()));
+    }
+    if (!database.allowsConnections()) {
+      throw new SqlError(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          "database \"%s\" is not currently accepting connections".formatted(database.name()));
+    }
+    if (!privilegeChecker.hasPrivilege(Privilege.CONNECT, database.id())) {
+      throw new SqlError(
+              SqlState.INSUFFICIENT_PRIVILEGE,
+              "permission denied for database \"%s\"".formatted(database.name()))
+          .withDetail("User does not have CONNECT privilege.");
+    }
+    // Later entries take precedence, as in PostgreSQL.
+    Map<String, String> stored = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    stored.putAll(catalog.publicRole().settings());
+    stored.putAll(database.settingsOf(catalog.publicRole()));
+    if (role != null) {
+      stored.putAll(role.settings());
+      stored.putAll(database.settingsOf(role));
+    }
+    return new SessionStartup(database, stored, privilegeChecker.isSuperuser());
+  }
+
+  /// Returns the session's initial settings.
+  ///
+  /// @param requested the settings in the client's connection request
+  public Map<String, String> settings(Map<String, String> requested) {
+    requested.forEach(
+        (name, value) -> PlpgsqlSettings.requirePrivilege(name, value, () -> superuser));
+    Map<String, String> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    all.putAll(stored);
+    all.putAll(requested);
+    return all;
+  }
+}

@@ -1,0 +1,316 @@
+package io.halcyon.sql.auth.privilege;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.AclEntry;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CollationDescriptor;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TablespaceDescriptor;
+import io.halcyon.sql.catalog.UserDefinedType;
+import io.halcyon.sql.context.SecurityContext;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Checks a user's privileges against one version of the catalog. Immutable.
+public final class PrivilegeChecker {
+  private final CatalogSnapshot catalog;
+  private final @Nullable RoleDescriptor role;
+  private final boolean superuser;
+  private final List<RoleDescriptor> effectiveRoles;
+
+  private PrivilegeChecker(
+      CatalogSnapshot catalog, @Nullable RoleDescriptor role, boolean superuser) {
+    this.catalog = catalog;
+    this.role = role;
+    this.superuser = superuser;
+    this.effectiveRoles = superuser ? List.of() : closure(catalog, role, true);
+  }
+
+  /// Returns the checker for a session's current user. Without authentication, a user name that has
+  /// no role is a superuser, as every user was before roles existed.
+  ///
+  /// @throws SqlError if the session has set a role that it may not assume
+  public static PrivilegeChecker of(CatalogSnapshot catalog, SessionContext session) {
+    SecurityContext.Reason reason = SecurityContext.of(session).reason();
+    if (reason == SecurityContext.Reason.ROLE) {
+      SetRole.require(catalog, session, session.user());
+    }
+    return of(
+        catalog,
+        session.user(),
+        reason != SecurityContext.Reason.LOGIN || session.services().authenticated());
+  }
+
+  public static PrivilegeChecker of(CatalogSnapshot catalog, String user, boolean authenticated) {
+    RoleDescriptor role = catalog.role(user);
+    boolean trusted = role == null && !authenticated;
+    return new PrivilegeChecker(
+        catalog, role, trusted || (role != null && role.is(Attribute.SUPERUSER)));
+  }
+
+  /// Returns the checker for a named role, or for `PUBLIC` if no role has that name.
+  public static PrivilegeChecker of(CatalogSnapshot catalog, String name) {
+    return of(catalog, name, true);
+  }
+
+  /// Returns the checker for an object's {@linkplain CatalogSnapshot#owner owner}.
+  public static PrivilegeChecker ofOwner(CatalogSnapshot catalog, int object) {
+    RoleDescriptor owner = catalog.owner(object);
+    boolean first = owner.id() == RoleDescriptor.FIRST.id();
+    return new PrivilegeChecker(catalog, owner, first || owner.is(Attribute.SUPERUSER));
+  }
+
+  /// Returns a role, all roles that it is transitively a member of, and `PUBLIC`.
+  ///
+  /// @param inherited whether to include only roles whose privileges it has without `SET ROLE`
+  private static List<RoleDescriptor> closure(
+      CatalogSnapshot catalog, @Nullable RoleDescriptor role, boolean inherited) {
+    List<RoleDescriptor> found = new ArrayList<>();
+    Deque<RoleDescriptor> next = new ArrayDeque<>();
+    next.add(catalog.publicRole());
+    if (role != null) {
+      next.add(role);
+    }
+    while (!next.isEmpty()) {
+      RoleDescriptor each = next.remove();
+      if (!Lists.any(found, known -> known.id() == each.id())) {
+        found.add(each);
+        if (inherited && each.is(Attribute.NO_INHERIT)) {
+          continue;
+        }
+        for (int group : each.memberOf()) {
+          if (catalog.find(group) instanceof RoleDescriptor other) {
+            next.add(other);
+          }
+        }
+      }
+    }
+    return found;
+  }
+
+  public boolean isSuperuser() {
+    return superuser;
+  }
+
+  /// Returns whether the user is a superuser, or can act as one by `SET ROLE`.
+  public boolean mayBeSuperuser() {
+    return superuser
+        || Lists.any(closure(catalog, role, false), each -> each.is(Attribute.SUPERUSER));
+  }
+
+  /// Returns the checker for another role.
+  public PrivilegeChecker of(RoleDescriptor other) {
+    return of(catalog, other.name());
+  }
+
+  /// Returns the user's role, or null if the user has none.
+  public @Nullable RoleDescriptor role() {
+    return role;
+  }
+
+  /// Returns whether the user is the given role or inherits its privileges.
+  public boolean hasPrivilegesOf(RoleDescriptor other) {
+    return superuser || effectiveRoles.stream().anyMatch(each -> each.id() == other.id());
+  }
+
+  /// Returns whether the user may act as a role.
+  public boolean isMemberOf(RoleDescriptor other) {
+    return superuser || Lists.any(closure(catalog, role, false), each -> each.id() == other.id());
+  }
+
+  /// Returns whether the table's row-level security policies apply to the user.
+  public boolean isSubjectToPoliciesOf(TableDescriptor table) {
+    return table.security().enabled()
+        && !superuser
+        && !(role != null && role.is(Attribute.BYPASS_ROW_SECURITY))
+        && (table.security().forced() || !owns(table.id()));
+  }
+
+  /// Returns false if `row_security` is off, so that a statement must fail instead of being
+  /// filtered by policies.
+  public static boolean isRowSecurityOn(SessionContext session) {
+    return !"off".equals(session.services().setting("row_security"));
+  }
+
+  /// Returns whether a policy for the given roles applies to the user.
+  public boolean hasAnyRole(List<Integer> roles) {
+    return Lists.any(effectiveRoles, each -> roles.contains(each.id()));
+  }
+
+  public boolean mayCreateRoles() {
+    return superuser || (role != null && role.is(Attribute.CREATE_ROLE));
+  }
+
+  public boolean mayCreateDatabases() {
+    return superuser || (role != null && role.is(Attribute.CREATE_DATABASE));
+  }
+
+  /// Returns the user's privileges on keys of the key-value interface.
+  public KeyPrivileges keyPrivileges() {
+    return superuser ? KeyPrivileges.ALL : KeyPrivileges.of(effectiveRoles);
+  }
+
+  public boolean owns(int object) {
+    return superuser
+        || Lists.any(effectiveRoles, each -> catalog.grantee(each, object).owns().contains(object));
+  }
+
+  public boolean hasPrivilege(Privilege privilege, int object) {
+    return superuser
+        || object == SchemaDescriptor.TEMPORARY.id()
+        || Lists.any(effectiveRoles, each -> catalog.grantee(each, object).has(privilege, object))
+        || isShared(privilege, object)
+        || (catalog.find(object) instanceof DatabaseDescriptor database
+            && database.ofEverybody().contains(privilege))
+        || (privilege == Privilege.EXECUTE
+            && catalog.find(object) instanceof FunctionDescriptor function
+            && !function.restricted());
+  }
+
+  private boolean isShared(Privilege privilege, int object) {
+    SchemaDescriptor temporary = catalog.temporarySchemaOf(object);
+    return temporary != null && temporary.accessTo(object).allowsEverybody(privilege);
+  }
+
+  /// @throws SqlError 42501 if the user lacks the privilege
+  public void require(Privilege privilege, int object) {
+    if (!hasPrivilege(privilege, object)) {
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for " + describe(object));
+    }
+  }
+
+  /// @param column the column's `attnum`
+  public boolean hasColumnPrivilege(Privilege privilege, int relation, int column) {
+    return hasPrivilege(privilege, relation)
+        || hasEntry(relation, each -> each.covers(privilege, column));
+  }
+
+  public boolean hasAnyColumnPrivilege(Privilege privilege, int relation) {
+    return hasPrivilege(privilege, relation)
+        || hasEntry(relation, each -> each.privilege() == privilege);
+  }
+
+  /// Returns whether the user has the grant option on a column, or on a {@linkplain AclEntry#WHOLE
+  /// whole} object.
+  public boolean mayGrant(Privilege privilege, int object, int column) {
+    return owns(object)
+        || hasEntry(object, each -> each.grantable() && each.covers(privilege, column));
+  }
+
+  private boolean hasEntry(int object, Predicate<AclEntry> wanted) {
+    return Lists.any(
+        effectiveRoles, each -> Lists.any(catalog.grantee(each, object).entriesOn(object), wanted));
+  }
+
+  /// Returns the id of the role as which the user grants or revokes: the owner, or else the first
+  /// of the user's roles that holds the most of the needed grant options.
+  public int grantor(Set<Privilege> privileges, int object, int column) {
+    if (owns(object)) {
+      return catalog.owner(object).id();
+    }
+    int best = Objects.requireNonNullElse(role, catalog.publicRole()).id();
+    for (RoleDescriptor each : effectiveRoles) {
+      if (grantOptions(each.id(), privileges, object, column).size()
+          > grantOptions(best, privileges, object, column).size()) {
+        best = each.id();
+      }
+    }
+    return best;
+  }
+
+  /// Returns the subset of `privileges` that the user may grant as the role `grantor`.
+  public List<Privilege> grantOptions(
+      int grantor, Set<Privilege> privileges, int object, int column) {
+    Set<AclEntry> held =
+        catalog.find(grantor) instanceof RoleDescriptor found
+            ? catalog.grantee(found, object).entriesOn(object)
+            : Set.of();
+    return Lists.filter(
+        privileges,
+        privilege ->
+            owns(object)
+                || Lists.any(held, each -> each.grantable() && each.covers(privilege, column)));
+  }
+
+  /// Requires a privilege on the given columns, by `attnum`, or on at least one column if none is
+  /// given.
+  ///
+  /// @throws SqlError 42501 if the user lacks it
+  public void requireColumns(Privilege privilege, int relation, Collection<Integer> columns) {
+    if (!hasAnyColumnPrivilege(privilege, relation)
+        || Lists.any(columns, column -> !hasColumnPrivilege(privilege, relation, column))) {
+      require(privilege, relation);
+    }
+  }
+
+  /// @throws SqlError 42501 if the user lacks `USAGE` on the relation's schema
+  public void requireSchemaOf(int relation) {
+    if (!superuser && catalog.find(relation) instanceof Relation found) {
+      require(Privilege.USAGE, found.schema());
+    }
+  }
+
+  /// Like {@link #requireColumns}, but also requires `USAGE` on the relation's schema.
+  public void requireOn(Privilege privilege, int relation, Collection<Integer> columns) {
+    requireSchemaOf(relation);
+    requireColumns(privilege, relation, columns);
+  }
+
+  /// Like {@link #require}, but also requires `USAGE` on the relation's schema.
+  public void requireOn(Privilege privilege, int relation) {
+    requireSchemaOf(relation);
+    require(privilege, relation);
+  }
+
+  /// @throws SqlError 42501 if the user does not own an object
+  public void requireOwner(int object) {
+    if (!owns(object)) {
+      throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "must be owner of " + describe(object));
+    }
+  }
+
+  public String describe(int object) {
+    Descriptor found = catalog.find(object);
+    return switch (found) {
+      case null -> "an object that is gone";
+      case Relation relation -> relation.described();
+      case DatabaseDescriptor database -> "database " + database.name();
+      case TablespaceDescriptor tablespace -> "tablespace " + tablespace.name();
+      case SchemaDescriptor schema -> "schema " + schema.name();
+      case UserDefinedType type -> "type " + type.name();
+      case CollationDescriptor collation -> "collation " + collation.name();
+      case FunctionDescriptor function -> function.kind() + " " + function.name();
+      case RoleDescriptor other -> "role " + other.name();
+    };
+  }
+
+  /// Returns a session's search path without the schemas on which its user lacks `USAGE`.
+  public static List<String> searchPath(CatalogSnapshot catalog, SessionContext session) {
+    PrivilegeChecker user = of(catalog, session.user(), session.services().authenticated());
+    return Lists.filter(
+        session.searchPath(),
+        name -> {
+          SchemaDescriptor schema = catalog.schema(name);
+          return schema == null || user.hasPrivilege(Privilege.USAGE, schema.id());
+        });
+  }
+}

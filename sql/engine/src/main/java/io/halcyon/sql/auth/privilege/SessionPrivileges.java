@@ -1,0 +1,41 @@
+package io.halcyon.sql.auth.privilege;
+
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+
+/// A user's privileges to inspect and signal other sessions, by PostgreSQL's rules. Immutable.
+public final class SessionPrivileges {
+  private final CatalogSnapshot catalog;
+  private final SessionContext session;
+  private final PrivilegeChecker user;
+
+  public SessionPrivileges(CatalogSnapshot catalog, SessionContext session) {
+    this.catalog = catalog;
+    this.session = session;
+    this.user = PrivilegeChecker.of(catalog, session);
+  }
+
+  /// Returns whether the user may see the activity and client address of a session of `owner`.
+  public boolean maySee(String owner) {
+    RoleDescriptor role = catalog.role(owner);
+    return user.isSuperuser() || (role != null && user.hasPrivilegesOf(role));
+  }
+
+  /// @throws SqlError 42501 if the user may not cancel or terminate a session of `owner`
+  public void requireSignal(int processId, String owner) {
+    boolean superuserOnly =
+        !user.isSuperuser() && PrivilegeChecker.of(catalog, owner).isSuperuser();
+    boolean allowed = !superuserOnly && maySee(owner);
+    session.services().auditHook().onAccess("SIGNAL", "session " + processId, allowed);
+    if (!allowed) {
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          superuserOnly
+              ? "must be a superuser to signal a superuser's session"
+              : "must be a member of the role whose session is signalled");
+    }
+  }
+}

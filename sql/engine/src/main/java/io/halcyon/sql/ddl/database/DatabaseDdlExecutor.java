@@ -1,0 +1,232 @@
+package io.halcyon.sql.ddl.database;
+
+import io.halcyon.sql.ast.ObjectRef;
+import io.halcyon.sql.ast.ObjectStatement;
+import io.halcyon.sql.auth.privilege.SessionPrivileges;
+import io.halcyon.sql.auth.role.Owners;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.CatalogEdit;
+import io.halcyon.sql.catalog.store.StorageIdAllocator;
+import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.context.Sessions;
+import io.halcyon.sql.ddl.edit.CatalogEditor;
+import io.halcyon.sql.ddl.edit.DdlErrors;
+import io.halcyon.sql.ddl.type.CollationDdlExecutor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.type.Collation;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/// Executes DDL on databases (docs/adr/0071).
+public record DatabaseDdlExecutor(CatalogEditor editor) {
+  /// Sessions get five seconds to exit, as in PostgreSQL.
+  private static final int POLLS_MAX = 50;
+
+  private static final double PAUSE_SECONDS = 0.1;
+
+  /// @param autocommit whether the statement runs outside an explicit transaction
+  public String create(ObjectStatement.CreateDatabase create, boolean autocommit) {
+    DdlErrors.requireAutocommit("CREATE DATABASE", autocommit);
+    requireCreateDb("create database");
+    requireNameUnused(create.name());
+    DatabaseOptions options = new DatabaseOptions(editor, create.options());
+    RoleDescriptor owner =
+        Owners.requireMembership(editor.snapshot(), editor.session(), options.owner(create.at()));
+    int id = editor.transaction().ids().take(2);
+    SchemaDescriptor first = SchemaDescriptor.publicOf(id, id + 1);
+    edit().put(options.applyTo(DatabaseDescriptor.of(id, create.name()), true));
+    edit().put(first);
+    edit().put(editor.snapshot().publicRole().with(first.id(), Set.of(Privilege.USAGE)));
+    Owners.transfer(edit(), Set.of(id, first.id()), owner);
+    return "CREATE DATABASE";
+  }
+
+  public String alter(ObjectStatement.AlterDatabase alter) {
+    DatabaseDescriptor database =
+        new DatabaseOptions(editor, alter.options()).applyTo(requireOwned(alter.name()), false);
+    if (!database.allowsConnections() && (isCurrent(database) || isDefault(database))) {
+      throw new SqlError(
+          SqlState.INVALID_PARAMETER_VALUE,
+          "cannot disallow connections for %s database"
+              .formatted(isCurrent(database) ? "current" : "the first"));
+    }
+    edit().put(database);
+    return "ALTER DATABASE";
+  }
+
+  /// Renames a database. The default database may be renamed from one of its own sessions, because
+  /// it may be the only database.
+  public String rename(ObjectStatement.Rename rename) {
+    DatabaseDescriptor database = requireOwned(rename.object());
+    requireCreateDb("rename database");
+    requireNameUnused(rename.newName());
+    if (isCurrent(database) && !isDefault(database)) {
+      throw new SqlError(SqlState.FEATURE_NOT_SUPPORTED, "current database cannot be renamed");
+    }
+    awaitUnused(database, false);
+    edit().put(database.named(rename.newName()));
+    return "ALTER DATABASE";
+  }
+
+  /// Changes the owner. Schema `public` follows if it had the same owner, like the objects of
+  /// `pg_database_owner` in PostgreSQL.
+  public String changeOwner(ObjectStatement.SetOwner set) {
+    DatabaseDescriptor database = requireOwned(set.object());
+    requireCreateDb("change owner of database");
+    CatalogSnapshot inside = editor.snapshot().in(database.id());
+    Set<Integer> given = new HashSet<>(Set.of(database.id()));
+    SchemaDescriptor first = inside.schema(SchemaDescriptor.PUBLIC_NAME);
+    if (first != null && inside.owner(first.id()).id() == inside.owner(database.id()).id()) {
+      given.add(first.id());
+    }
+    Owners.transfer(
+        edit(), given, Owners.requireMembership(editor.snapshot(), editor.session(), set.owner()));
+    return "ALTER DATABASE";
+  }
+
+  public String refreshCollation(ObjectRef object) {
+    DatabaseDescriptor database = requireOwned(object);
+    Collation old = Objects.requireNonNullElse(database.collation(), Collation.DEFAULT);
+    new CollationDdlExecutor(editor).reportRefresh(old);
+    if (old.outdated()) {
+      edit().put(database.collated(old.refreshed()));
+    }
+    return "ALTER DATABASE";
+  }
+
+  public String comment(ObjectStatement.Comment comment) {
+    edit().put(requireOwned(comment.target()).commented(comment.text()));
+    return "COMMENT";
+  }
+
+  /// Drops a database and all objects in it, regardless of their owners.
+  public String drop(ObjectStatement.DropDatabase drop, boolean autocommit) {
+    DdlErrors.requireAutocommit("DROP DATABASE", autocommit);
+    if (editor.snapshot().database(drop.name()) == null) {
+      editor.skipOrThrow(drop.ifExists(), DatabaseDescriptor.missing(drop.name()));
+      return "DROP DATABASE";
+    }
+    DatabaseDescriptor database = requireOwned(drop.name());
+    if (isCurrent(database)) {
+      throw new SqlError(SqlState.OBJECT_IN_USE, "cannot drop the currently open database");
+    }
+    if (isDefault(database)) {
+      throw SqlError.unsupported("dropping the default database")
+          .withHint("DROP SCHEMA … CASCADE empties it.");
+    }
+    awaitUnused(database, drop.force());
+    CatalogSnapshot inside = editor.snapshot().in(database.id());
+    List<Integer> dropped = new ArrayList<>(List.of(database.id()));
+    for (Descriptor object : inside.all()) {
+      if (inside.databaseOf(object) == database.id()) {
+        dropped.add(object.id());
+        if (object instanceof TableDescriptor table) {
+          StorageIdAllocator.drop(editor.transaction().storage(), table);
+        }
+      }
+    }
+    edit().removeAll(dropped);
+    return "DROP DATABASE";
+  }
+
+  /// Waits until no other session uses the database. This only guards against mistakes. A session
+  /// that connects afterwards is treated as for any concurrent DDL: its uncommitted work fails.
+  ///
+  /// @param force whether to terminate the sessions and ignore routers that do not respond
+  private void awaitUnused(DatabaseDescriptor database, boolean force) {
+    SessionServices services = editor.session().services();
+    for (int polls = 1; ; polls++) {
+      Sessions.Listing listing = services.sessions().list();
+      List<Sessions.Report> others =
+          listing.sessions().stream()
+              .filter(each ->
+                  each.peer().databaseId() == database.id()
+                      && each.processId() != services.processId())
+              .toList();
+      if (!force && !listing.silent().isEmpty()) {
+        throw inUse(database)
+            .withDetail(
+                "It may be in use: there is no response from %s."
+                    .formatted(String.join(", ", listing.silent())));
+      }
+      if (others.isEmpty()) {
+        return;
+      }
+      if (polls == POLLS_MAX) {
+        throw inUse(database)
+            .withDetail(
+                others.size() == 1
+                    ? "There is 1 other session using the database."
+                    : "There are %d other sessions using the database.".formatted(others.size()));
+      }
+      if (force) {
+        terminate(others);
+      }
+      services.sleep(PAUSE_SECONDS);
+    }
+  }
+
+  private static SqlError inUse(DatabaseDescriptor database) {
+    return new SqlError(
+        SqlState.OBJECT_IN_USE,
+        "database \"%s\" is being accessed by other users".formatted(database.name()));
+  }
+
+  private void terminate(List<Sessions.Report> sessions) {
+    SessionPrivileges privileges = new SessionPrivileges(editor.snapshot(), editor.session());
+    sessions.forEach(each -> privileges.requireSignal(each.processId(), each.peer().user()));
+    for (Sessions.Report each : sessions) {
+      var _ =
+          editor
+              .session()
+              .services()
+              .sessions()
+              .signal(each.processId(), Sessions.Signal.TERMINATE);
+    }
+  }
+
+  private DatabaseDescriptor requireOwned(ObjectRef object) {
+    return requireOwned(((ObjectRef.Named) object).name().last());
+  }
+
+  private DatabaseDescriptor requireOwned(String name) {
+    DatabaseDescriptor database = editor.snapshot().requireDatabase(name);
+    editor.privilegeChecker().requireOwner(database.id());
+    return database;
+  }
+
+  private boolean isCurrent(DatabaseDescriptor database) {
+    return database.id() == editor.snapshot().database().id();
+  }
+
+  private static boolean isDefault(DatabaseDescriptor database) {
+    return database.id() == DatabaseDescriptor.FIRST_ID;
+  }
+
+  private void requireCreateDb(String action) {
+    if (!editor.privilegeChecker().mayCreateDatabases()) {
+      throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to " + action);
+    }
+  }
+
+  private void requireNameUnused(String name) {
+    if (editor.snapshot().database(name) != null) {
+      throw new SqlError(
+          SqlState.DUPLICATE_DATABASE, "database \"%s\" already exists".formatted(name));
+    }
+  }
+
+  private CatalogEdit edit() {
+    return editor.transaction().edit();
+  }
+}

@@ -1,0 +1,129 @@
+package io.halcyon.sql.ddl.database;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.ObjectRef;
+import io.halcyon.sql.ast.ObjectStatement;
+import io.halcyon.sql.ast.Option;
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
+import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.ddl.edit.CatalogEditor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Extension;
+import io.halcyon.sql.pgcatalog.deparse.InstalledExtensions;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Executes DDL on extensions, with which migrations and dumps often begin. Extensions are built
+/// in, so nothing is installed or removed (see {@link Extension}). A schema only records the
+/// extensions created in it, so that dumps include them.
+public record ExtensionDdlExecutor(CatalogEditor editor) {
+  public String create(ObjectStatement.CreateExtension create) {
+    Extension extension = Extension.named(create.name()).orElseThrow(() -> missing(create.name()));
+    String place = null;
+    for (Option option : create.options()) {
+      String value =
+          switch (option.value()) {
+            case Option.Word(String word) -> word;
+            case Option.Text(String text) -> text;
+            case null, default -> "";
+          };
+      if (option.name().equals("schema") && !editor.view().hasSchema(value)) {
+        throw new SqlError(
+            SqlState.INVALID_SCHEMA_NAME, "schema \"%s\" does not exist".formatted(value));
+      }
+      place = option.name().equals("schema") ? value : place;
+      if (option.name().equals("version") && !value.equals(extension.version())) {
+        throw new SqlError(
+                SqlState.INVALID_PARAMETER_VALUE,
+                "extension \"%s\" has no version \"%s\"".formatted(create.name(), value))
+            .withHint("Version %s is built in.".formatted(extension.version()));
+      }
+    }
+    SchemaDescriptor into = place == null ? firstOnPath() : editor.snapshot().schema(place);
+    if (into != null && mayRecord(extension, into)) {
+      List<String> all = new ArrayList<>(into.extensions());
+      all.add(extension.sqlName());
+      editor.transaction().edit().put(into.withExtensions(all));
+    } else {
+      notice(extension, "skipping");
+    }
+    return "CREATE EXTENSION";
+  }
+
+  private @Nullable SchemaDescriptor firstOnPath() {
+    for (String name : editor.view().searchPath()) {
+      SchemaDescriptor found = editor.snapshot().schema(name);
+      if (found != null && !SchemaDescriptor.isTemporary(found)) {
+        return found;
+      }
+    }
+    return null;
+  }
+
+  private boolean mayRecord(Extension extension, SchemaDescriptor into) {
+    return extension != Extension.PLPGSQL
+        && !SchemaDescriptor.isTemporary(into)
+        && CatalogVersionGate.hasExtensions(editor.storage())
+        && (extension != Extension.PG_STAT_STATEMENTS
+            || editor.storage().clusterVersion() >= CatalogVersionGate.STATEMENT_STATISTICS)
+        && InstalledExtensions.recordedSchema(extension, editor.snapshot()) == null
+        && PrivilegeChecker.of(editor.snapshot(), editor.session())
+            .hasPrivilege(Privilege.CREATE, into.id());
+  }
+
+  private void removeRecord(Extension extension) {
+    SchemaDescriptor place = InstalledExtensions.recordedSchema(extension, editor.snapshot());
+    if (place != null
+        && PrivilegeChecker.of(editor.snapshot(), editor.session()).owns(place.id())) {
+      List<String> others =
+          Lists.filter(place.extensions(), name -> !name.equals(extension.sqlName()));
+      editor.transaction().edit().put(place.withExtensions(others));
+    } else {
+      notice(extension, "and stays");
+    }
+  }
+
+  private static SqlError missing(String name) {
+    return new SqlError(
+            SqlState.FEATURE_NOT_SUPPORTED, "extension \"%s\" is not available".formatted(name))
+        .withHint(
+            Arrays.stream(Extension.values())
+                .map(Extension::sqlName)
+                .collect(Collectors.joining(", ", "These are built in: ", ".")));
+  }
+
+  public String drop(ObjectStatement.Drop drop) {
+    for (ObjectRef object : drop.objects()) {
+      Extension.named(name(object))
+          .ifPresentOrElse(
+              this::removeRecord, () -> editor.skipOrThrow(drop.ifExists(), unknown(object)));
+    }
+    return "DROP EXTENSION";
+  }
+
+  public String comment(ObjectStatement.Comment comment) {
+    ObjectRef target = comment.target();
+    notice(
+        Extension.named(name(target)).orElseThrow(() -> unknown(target)), "and keeps its comment");
+    return "COMMENT";
+  }
+
+  private static String name(ObjectRef object) {
+    return ((ObjectRef.Named) object).name().last();
+  }
+
+  private static SqlError unknown(ObjectRef object) {
+    return new SqlError(
+        SqlState.UNDEFINED_OBJECT, "extension \"%s\" does not exist".formatted(name(object)));
+  }
+
+  private void notice(Extension extension, String consequence) {
+    editor.notice("extension \"%s\" is built in, %s".formatted(extension.sqlName(), consequence));
+  }
+}

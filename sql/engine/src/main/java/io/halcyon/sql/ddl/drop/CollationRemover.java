@@ -1,0 +1,130 @@
+package io.halcyon.sql.ddl.drop;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.ObjectRef;
+import io.halcyon.sql.ast.ObjectStatement;
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.bind.Collations;
+import io.halcyon.sql.catalog.CheckDescriptor;
+import io.halcyon.sql.catalog.CollationDescriptor;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.DomainDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.ddl.edit.CatalogEditor;
+import io.halcyon.sql.ddl.type.CollationDdlExecutor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/// Drops collations, with the objects that use them.
+public record CollationRemover(CatalogEditor editor) {
+
+  public String drop(ObjectStatement.Drop drop) {
+    for (ObjectRef object : drop.objects().stream().distinct().toList()) {
+      QualifiedName name = ((ObjectRef.Named) object).name();
+      if (editor.view().collation(name.parts()) == null) {
+        editor.skipOrThrow(drop.ifExists(), Collations.missing(name));
+      } else {
+        CollationDescriptor found = new CollationDdlExecutor(editor).find(object);
+        editor
+            .cascadeEffects()
+            .runDrop(found.id(), found.schema(), () -> remove(found, drop.cascade()));
+      }
+    }
+    return "DROP COLLATION";
+  }
+
+  void remove(CollationDescriptor collation, boolean cascade) {
+    String described = "collation " + collation.name();
+    List<String> left = new ArrayList<>();
+    for (Descriptor user : editor.snapshot().dependents(collation.id())) {
+      List<Dependent> uses = dependents(user.id(), collation);
+      // Removing one dependent may remove others, so the list is recomputed each time.
+      while (cascade && !uses.isEmpty()) {
+        editor.cascadeEffects().recordDrop(uses.getFirst().described());
+        uses.getFirst().removal().run();
+        uses = dependents(user.id(), collation);
+      }
+      uses.forEach(use -> left.add(use.described() + " depends on " + described));
+      Descriptor current = editor.snapshot().find(user.id());
+      if (uses.isEmpty() && current != null && collation.usedBy(current, editor.snapshot())) {
+        throw new SqlError(
+                SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+                "cannot drop %s because an expression of \"%s\" names it"
+                    .formatted(described, current.name()))
+            .withHint("Drop that default, policy, trigger or domain constraint first.");
+      }
+    }
+    DropExecutor.requireNoDependents(left, described);
+    editor.transaction().edit().remove(collation.id());
+  }
+
+  /// A dependent of the collation, with the action by which `CASCADE` removes it.
+  private record Dependent(String described, Runnable removal) {}
+
+  private List<Dependent> dependents(int object, CollationDescriptor collation) {
+    Descriptor user = editor.snapshot().find(object);
+    if (user == null || !collation.usedBy(user, editor.snapshot())) {
+      return List.of();
+    }
+    return switch (user) {
+      case TableDescriptor table
+          when table.query() == null
+              || (!collation.namedIn(List.of(table.query()), editor.snapshot())
+                  && !Lists.any(table.columns(), each -> collation.matches(each.collation()))) ->
+          dependentsIn(table, collation);
+      case Relation view ->
+          List.of(
+              new Dependent(
+                  view.described(), () -> new DropExecutor(editor).remove(view, true, Set.of())));
+      case DomainDescriptor domain when collation.matches(domain.collation()) ->
+          List.of(
+              new Dependent(
+                  "type " + domain.name(),
+                  () -> new TypeRemover(editor).remove(domain, true, Set.of())));
+      default -> List.of();
+    };
+  }
+
+  private List<Dependent> dependentsIn(TableDescriptor table, CollationDescriptor collation) {
+    List<Dependent> uses = new ArrayList<>();
+    for (ColumnDescriptor column : table.columns()) {
+      if (collation.matches(column.collation())) {
+        uses.add(
+            new Dependent(
+                "column %s of table %s".formatted(column.name(), table.name()),
+                () -> new DropExecutor(editor).removeColumn(table, column)));
+      }
+    }
+    for (IndexDescriptor index : table.indexes()) {
+      if (Lists.any(index.parts(), part -> collation.matches(part.collation()))
+          || collation.namedIn(index.texts(), editor.snapshot())) {
+        uses.add(
+            new Dependent(
+                "index " + index.name(),
+                () -> {
+                  new DropExecutor(editor)
+                      .removeForeignKeysTo(table, index, "index " + index.name(), true);
+                  new DropExecutor(editor).remove(editor.snapshot().table(table.id()), index);
+                }));
+      }
+    }
+    for (CheckDescriptor check : table.checks()) {
+      if (collation.namedIn(List.of(check.condition()), editor.snapshot())) {
+        uses.add(
+            new Dependent(
+                "constraint %s on table %s".formatted(check.name(), table.name()),
+                () ->
+                    editor.put(
+                        table.withChecks(
+                            Lists.filter(table.checks(), each -> each.id() != check.id())))));
+      }
+    }
+    return uses;
+  }
+}

@@ -1,0 +1,168 @@
+package io.halcyon.sql.ddl.drop;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.ObjectKind;
+import io.halcyon.sql.ast.ObjectRef;
+import io.halcyon.sql.ast.ObjectStatement;
+import io.halcyon.sql.bind.RoutineLookup;
+import io.halcyon.sql.catalog.Dependencies;
+import io.halcyon.sql.catalog.Dependents;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.DomainDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.ddl.dependency.FunctionCallFinder;
+import io.halcyon.sql.ddl.edit.CatalogEditor;
+import io.halcyon.sql.ddl.routine.FunctionEditor;
+import io.halcyon.sql.error.SqlError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/// Drops functions, procedures and aggregates, with the objects that call them.
+public record FunctionRemover(CatalogEditor editor) {
+
+  public String drop(ObjectStatement.Drop drop) {
+    List<FunctionDescriptor> named = new ArrayList<>();
+    RoutineLookup routines = new RoutineLookup(editor.view());
+    for (ObjectRef object : drop.objects()) {
+      SqlError noType = drop.ifExists() ? routines.missingType(object) : null;
+      FunctionDescriptor found = noType == null ? routines.lookUp(object) : null;
+      if (found == null) {
+        editor.skipOrThrow(drop.ifExists(), noType == null ? routines.missing(object) : noType);
+      } else if (found.aggregate() != null && drop.kind() == ObjectKind.FUNCTION) {
+        throw FunctionEditor.isAggregate(found)
+            .withHint("Use DROP AGGREGATE to drop aggregate functions.");
+      } else {
+        named.add(found);
+      }
+    }
+    Set<Integer> droppedTogether = Set.copyOf(Lists.map(named, FunctionDescriptor::id));
+    // Dropping one function may cascade to another, so all privileges are checked first.
+    named.forEach(each -> editor.cascadeEffects().runDrop(each.id(), each.schema(), () -> {}));
+    editor
+        .cascadeEffects()
+        .run(_ -> {}, () -> named.forEach(each -> remove(each, drop.cascade(), droppedTogether)));
+    return "DROP " + drop.kind().words();
+  }
+
+  /// Removes the functions whose signatures use a type or row type that is being dropped. Without
+  /// `cascade`, only returns their descriptions.
+  ///
+  /// @param what describes the dropped object in messages
+  /// @param droppedTogether objects that are removed in the same statement
+  List<String> removeWith(
+      int needed,
+      Predicate<FunctionDescriptor> needing,
+      String what,
+      boolean cascade,
+      Set<Integer> droppedTogether) {
+    List<String> dependents = new ArrayList<>();
+    for (Descriptor other : editor.snapshot().dependents(needed)) {
+      if (!(editor.snapshot().find(other.id()) instanceof FunctionDescriptor function
+          && needing.test(function))) {
+        continue;
+      }
+      String described = "function " + editor.snapshot().routines().described(function);
+      if (droppedTogether.contains(function.id())) {
+        remove(function, cascade, droppedTogether);
+      } else if (cascade) {
+        editor.cascadeEffects().recordDrop(described);
+        remove(function, true, droppedTogether);
+      } else {
+        dependents.add(described + " depends on " + what);
+      }
+    }
+    return dependents;
+  }
+
+  /// Removes a function, unless a cascade has already removed it.
+  ///
+  /// @param cascade whether to also drop the triggers, views, defaults, checks and indexes that
+  ///   call it
+  /// @param droppedTogether objects that are removed in the same statement
+  void remove(FunctionDescriptor function, boolean cascade, Set<Integer> droppedTogether) {
+    if (editor.snapshot().find(function.id()) == null) {
+      return;
+    }
+    String what = "function " + editor.snapshot().routines().described(function);
+    List<Descriptor> callers = new FunctionEditor(editor).callers(function);
+    List<String> dependents = new ArrayList<>();
+    for (Descriptor object : new Dependents(editor.snapshot()).of(function)) {
+      boolean calls = callers.contains(object);
+      boolean alsoDropped = droppedTogether.contains(object.id());
+      switch (editor.snapshot().find(object.id())) {
+        // The relation is removed later, and its removal may be the cause of this one.
+        case Relation _ when alsoDropped -> {}
+        case Relation view when calls && view.query() != null && cascade ->
+            new DropExecutor(editor).cascadeTo(view, droppedTogether);
+        case Relation view when calls && view.query() != null -> dependents.add(view.described());
+        case ViewDescriptor view -> dependents.addAll(removeTriggers(view, function, cascade));
+        case TableDescriptor table ->
+            dependents.addAll(removeUses(table, function, calls, cascade));
+        case FunctionDescriptor aggregate
+            when aggregate.supportFunctions().contains(function.id()) -> {
+          String described = "function " + editor.snapshot().routines().described(aggregate);
+          if (alsoDropped) {
+            remove(aggregate, cascade, droppedTogether);
+          } else if (cascade) {
+            editor.cascadeEffects().recordDrop(described);
+            remove(aggregate, true, droppedTogether);
+          } else {
+            dependents.add(described);
+          }
+        }
+        case DomainDescriptor domain when calls && !alsoDropped ->
+            dependents.addAll(
+                new DependentExpressions(
+                        editor,
+                        text -> Dependencies.calls(text, function, editor.snapshot()),
+                        cascade)
+                    .removeFrom(domain, droppedTogether));
+        case null, default -> {}
+      }
+    }
+    DropExecutor.requireNoDependents(
+        Lists.map(dependents, each -> each + " depends on " + what), what);
+    if (editor.snapshot().find(function.id()) != null) {
+      editor.transaction().edit().remove(function.id());
+    }
+  }
+
+  /// Returns descriptions of the view's triggers that use the function. With `cascade`, removes
+  /// them and returns an empty list.
+  private List<String> removeTriggers(
+      ViewDescriptor view, FunctionDescriptor function, boolean cascade) {
+    List<String> parts = new ArrayList<>();
+    ViewDescriptor left = view;
+    for (TriggerDescriptor trigger :
+        Lists.filter(view.triggers(), each -> each.function() == function.id())) {
+      parts.add("trigger %s on view %s".formatted(trigger.name(), view.name()));
+      left = left.replacing(trigger, null);
+    }
+    if (!cascade || parts.isEmpty()) {
+      return parts;
+    }
+    parts.forEach(editor.cascadeEffects()::recordDrop);
+    editor.transaction().edit().put(left);
+    return List.of();
+  }
+
+  /// Returns descriptions of the table's parts that use the function. With `cascade`, removes them
+  /// and returns an empty list.
+  private List<String> removeUses(
+      TableDescriptor table, FunctionDescriptor function, boolean inTexts, boolean cascade) {
+    FunctionCallFinder callFinder = new FunctionCallFinder(editor, function, table);
+    return new DependentExpressions(
+            editor, text -> inTexts && callFinder.inExpression(text), cascade)
+        .removeFrom(
+            table,
+            trigger ->
+                trigger.function() == function.id() || (inTexts && callFinder.inTrigger(trigger)),
+            policy -> inTexts && Lists.any(policy.conditions(), callFinder::inPolicy));
+  }
+}

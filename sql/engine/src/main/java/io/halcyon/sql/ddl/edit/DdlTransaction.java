@@ -1,0 +1,39 @@
+package io.halcyon.sql.ddl.edit;
+
+import io.halcyon.sql.ast.TableStatement.OnCommit;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.CatalogTransaction;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.dml.TableModifier;
+import io.halcyon.sql.table.scan.TableReader;
+
+/// The transaction of a DDL statement, which also reaches the rows of tables. Owned by the
+/// session's thread.
+public interface DdlTransaction extends CatalogTransaction {
+  StorageTransaction storage();
+
+  TableLayout layout(long id);
+
+  TableReader tables();
+
+  TableModifier tableModifier();
+
+  /// Returns the session's temporary tables.
+  Temporary temporary();
+
+  /// Tracks a session's temporary tables.
+  interface Temporary {
+    /// Allocates the storage id for a new temporary table.
+    int nextNumber();
+
+    /// Accounts for the total encoded size of the temporary tables' definitions.
+    ///
+    /// @throws SqlError 53200 if the definitions do not fit in memory
+    void defined(long bytes);
+
+    /// Sets a table's `ON COMMIT` action.
+    void atCommit(TableDescriptor table, OnCommit what);
+  }
+}

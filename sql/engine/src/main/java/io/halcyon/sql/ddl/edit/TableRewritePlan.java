@@ -1,0 +1,79 @@
+package io.halcyon.sql.ddl.edit;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.ddl.expression.ImmutableExpressions;
+import io.halcyon.sql.ddl.expression.StoredCollations;
+import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.backfill.BackfillPlan;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/// Collects the row changes that one statement's actions require of a table. The actions change
+/// only the descriptor; the rows are processed afterwards, in a single pass.
+public final class TableRewritePlan {
+  private final TableLayout before;
+  private final Map<Integer, BoundExpression> values = new HashMap<>();
+  private final Set<Integer> converted = new HashSet<>();
+  private boolean rewrites;
+  private int group;
+
+  /// @param before the table before the statement
+  TableRewritePlan(TableLayout before) {
+    this.before = before;
+    this.group = before.table().group();
+  }
+
+  /// Returns the table as it was before the statement.
+  public TableDescriptor before() {
+    return before.table();
+  }
+
+  /// Sets the value that a column gets if the table is rewritten.
+  ///
+  /// @param value an expression over the old row
+  /// @param equal whether the new value is logically equal to the old one
+  public void setValue(int column, BoundExpression value, boolean equal) {
+    values.put(column, value);
+    if (!equal) {
+      converted.add(column);
+    }
+  }
+
+  /// Marks the table for a rewrite.
+  public void markForRewrite() {
+    rewrites = true;
+  }
+
+  /// Plans to move the rows and index entries to a placement group.
+  public void moveTo(int target) {
+    rewrites |= target != group;
+    group = target;
+  }
+
+  /// Gives the table a new storage id if it is to be rewritten. Called after all actions.
+  public void assignStorageId(CatalogEditor editor) {
+    if (rewrites) {
+      TableDescriptor table = editor.snapshot().table(before().id());
+      editor.put(StoredCollations.refreshed(table).stored(editor.newStorageId(table, group)));
+    }
+  }
+
+  /// @param catalog the catalog after the statement
+  public BackfillPlan toBackfillPlan(CatalogSnapshot catalog) {
+    if (!rewrites) {
+      return new BackfillPlan(before, catalog, null);
+    }
+    values
+        .keySet()
+        .retainAll(
+            catalog.table(before().id()).columns().stream().map(ColumnDescriptor::id).toList());
+    boolean repeatable = values.values().stream().allMatch(ImmutableExpressions::isImmutable);
+    return new BackfillPlan(
+        before, catalog, new BackfillPlan.Rewrite(values, converted, repeatable));
+  }
+}

@@ -1,0 +1,119 @@
+package io.halcyon.sql.ddl.expression;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.Constraint;
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.bind.Collations;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.ClusterVersionSource;
+import io.halcyon.sql.catalog.CollationDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.type.Collation;
+import io.halcyon.sql.type.SqlType;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Decides which collations columns, domains, views and indexes are stored with.
+public record StoredCollations(CatalogView view, ClusterVersionSource cluster) {
+
+  /// Returns the type of a column or domain, with any `COLLATE` clause among its constraints
+  /// applied.
+  public SqlType declared(SqlType type, List<Constraint> constraints) {
+    SqlType named = null;
+    for (Constraint constraint : constraints) {
+      if (constraint.body() instanceof Constraint.Collation(var name)) {
+        if (named != null) {
+          throw new SqlError(
+              SqlState.SYNTAX_ERROR, "multiple COLLATE clauses not allowed", constraint.at());
+        }
+        named = new Collations(view).named(type, name, constraint.at());
+      }
+    }
+    return stored(named == null ? type : named);
+  }
+
+  /// Returns the stored type of a column that is derived from a query's output column.
+  public SqlType derived(SqlType type, String column) {
+    if (Collation.INDETERMINATE.equals(type.collation())) {
+      throw Collation.indeterminate("column \"%s\"".formatted(column));
+    }
+    return stored(type);
+  }
+
+  public Map<Integer, Collation> ofView(List<String> names, List<OutputColumn> columns) {
+    Map<Integer, Collation> collations = new HashMap<>();
+    for (int i = 0; i < columns.size(); i++) {
+      SqlType type = columns.get(i).type();
+      Collation collation =
+          type.collation() == null ? null : derived(type, names.get(i)).collation();
+      if (collation != null) {
+        collations.put(i, collation);
+      }
+    }
+    return collations;
+  }
+
+  /// Returns a type with the current version of its collation. Older cluster versions do not record
+  /// `COLLATE "C"`, which changes nothing there.
+  public SqlType stored(SqlType type) {
+    Collation collation = new Collations(view).orDefault(type).implicitlyCollated().collation();
+    if (collation == null
+        || collation.equals(Collation.DEFAULT)
+        || (!collation.linguistic() && cluster.clusterVersion() < CatalogVersionGate.COLLATIONS)) {
+      return type.collated(null);
+    }
+    return type.collated(collation.refreshed());
+  }
+
+  /// Returns the index key part with the collation of the `wanted` type.
+  public IndexDescriptor.Part ofPart(
+      IndexDescriptor.Part part, SqlType wanted, TableDescriptor table) {
+    if (Collation.INDETERMINATE.equals(wanted.collation())) {
+      throw Collation.indeterminate("index expression");
+    }
+    Collation collation = wanted.collation();
+    boolean inherited =
+        part.column() == 0
+            ? !wanted.hasLinguisticOrder()
+                && cluster.clusterVersion() < CatalogVersionGate.COLLATIONS
+            : table.columnById(part.column()).sqlType().collatesLike(wanted);
+    return part.collated(collation == null || inherited ? null : collation.refreshed());
+  }
+
+  /// Returns the table with the current versions of its collations. Its keys must be about to be
+  /// rewritten.
+  public static TableDescriptor refreshed(TableDescriptor table) {
+    return table
+        .withColumns(
+            Lists.map(table.columns(), each -> each.collated(refreshed(each.collation()))),
+            table.nextColumn())
+        .withIndexes(
+            Lists.map(
+                table.indexes(),
+                index ->
+                    index.withParts(
+                        Lists.map(
+                            index.parts(), each -> each.collated(refreshed(each.collation()))))),
+            table.nextIndex());
+  }
+
+  private static @Nullable Collation refreshed(@Nullable Collation collation) {
+    return collation == null ? null : collation.refreshed();
+  }
+
+  /// Returns a collation name for stored SQL, schema-qualified if the collation is user-defined.
+  static QualifiedName withSchema(QualifiedName name, CatalogView view) {
+    CollationDescriptor own = view.userCollation(name.parts());
+    return own == null
+        ? name
+        : new QualifiedName(
+            name.at(), List.of(view.snapshot().schemaName(own.schema()), own.name()));
+  }
+}

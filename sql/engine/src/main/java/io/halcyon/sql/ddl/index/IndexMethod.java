@@ -1,0 +1,127 @@
+package io.halcyon.sql.ddl.index;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.IndexElement;
+import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.bind.RowExpressions;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.OperatorClass;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.VectorIndexOptions;
+import io.halcyon.sql.ddl.edit.CatalogEditor;
+import io.halcyon.sql.ddl.edit.ObjectLookup;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The structure in which an index is stored, regardless of the PostgreSQL access method that the
+/// statement names.
+enum IndexMethod {
+  BTREE,
+  GIN,
+  HNSW,
+  IVFFLAT;
+
+  /// Returns the corresponding vector index method, or null if this is not one.
+  VectorIndexOptions.@Nullable Method vectorMethod() {
+    return switch (this) {
+      case HNSW -> VectorIndexOptions.Method.HNSW;
+      case IVFFLAT -> VectorIndexOptions.Method.IVFFLAT;
+      case BTREE, GIN -> null;
+    };
+  }
+
+  /// Returns the method that supports every lookup of the requested access method.
+  ///
+  /// @throws SqlError 0A000 if there is none, or it lacks a feature that the statement uses
+  static IndexMethod of(TableStatement.CreateIndex create, CatalogEditor editor) {
+    AccessMethod requested = AccessMethod.named(create.method());
+    requested.requireSupportedFeatures(create);
+    requested.requireParameters(create.parameters());
+    IndexMethod method =
+        switch (requested) {
+          case BTREE, HASH, BRIN -> BTREE;
+          case GIN -> GIN;
+          case HNSW -> HNSW;
+          case IVFFLAT -> IVFFLAT;
+          case GIST, SPGIST -> {
+            if (Lists.any(create.elements(), each -> typeOf(each, create, editor).isRanges())) {
+              yield BTREE;
+            }
+            if (requested != AccessMethod.GIST
+                || !create.elements().stream()
+                    .allMatch(each ->
+                        isOfTrigrams(each)
+                            || Set.of(Types.TSVECTOR, Types.HSTORE)
+                                .contains(typeOf(each, create, editor)))) {
+              throw SqlError.unsupported(
+                      "index method \"" + requested.sqlName() + "\"", create.at())
+                  .withHint("Supported access methods are btree, gin, hnsw and ivfflat.");
+            }
+            yield GIN;
+          }
+        };
+    AccessMethod used = method.accessMethod();
+    if (used != requested) {
+      editor.notice(
+          "an index by method \"%s\" is made as a %s"
+              .formatted(requested.sqlName(), used.sqlName()));
+      used.requireSupportedFeatures(create);
+    }
+    return method;
+  }
+
+  private AccessMethod accessMethod() {
+    return AccessMethod.valueOf(name());
+  }
+
+  private static boolean isOfTrigrams(IndexElement element) {
+    return element.operatorClass() != null
+        && element.operatorClass().last().equals("gist_trgm_ops");
+  }
+
+  private static SqlType typeOf(
+      IndexElement element, TableStatement.CreateIndex create, CatalogEditor editor) {
+    RelationDescriptor table =
+        editor
+            .snapshot()
+            .described(ObjectLookup.tableOrMaterializedView(editor.view(), create.table().name()));
+    return RowExpressions.over(editor.view(), editor.session(), table)
+        .bind(element.expression())
+        .type();
+  }
+
+  /// Returns the key part with its operator class. For vectors, {@link VectorIndexDefinition} sets
+  /// the class.
+  IndexDescriptor.Part withOperatorClass(
+      IndexDescriptor.Part part,
+      IndexElement element,
+      TableStatement.CreateIndex create,
+      TableDescriptor table) {
+    SqlType type = part.typeIn(table);
+    OperatorClassRules rules = new OperatorClassRules(AccessMethod.named(create.method()));
+    if (this == BTREE) {
+      rules.requireOrdered(element, type, create.unique());
+      rules.requireOptions(element);
+      return part;
+    }
+    accessMethod().refuseIf(type.isNondeterministic(), "nondeterministic collations");
+    rules.requireOptions(element);
+    String name = element.operatorClass() == null ? null : element.operatorClass().last();
+    if (vectorMethod() != null) {
+      return part;
+    }
+    if (name == null) {
+      return part.inverted(OperatorClass.usual(type));
+    }
+    OperatorClass named =
+        isOfTrigrams(element) ? OperatorClass.GIN_TRGM_OPS : OperatorClass.named(name, type);
+    if (named == null) {
+      throw rules.method().noClass(name);
+    }
+    return part.inverted(named);
+  }
+}

@@ -1,0 +1,294 @@
+package io.halcyon.sql.ddl.routine;
+
+import static io.halcyon.sql.ddl.routine.FunctionChecks.invalid;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.FunctionParameter;
+import io.halcyon.sql.ast.RoutineStatement;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.TypeName;
+import io.halcyon.sql.bind.RowExpressions;
+import io.halcyon.sql.bind.TypeBinder;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.Catalog;
+import io.halcyon.sql.bound.UserCalls;
+import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor.Language;
+import io.halcyon.sql.catalog.FunctionDescriptor.Mode;
+import io.halcyon.sql.catalog.FunctionDescriptor.Parameter;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.Routines;
+import io.halcyon.sql.catalog.RowTypes;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.ddl.edit.CatalogEditor;
+import io.halcyon.sql.ddl.expression.StoredSql;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Polymorphism;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
+import io.halcyon.sql.plpgsql.FunctionBodySummary;
+import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Executes `CREATE FUNCTION` and `CREATE PROCEDURE` (docs/adr/0072).
+public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.CreateFunction create) {
+  private static final int PARAMETERS_MAX = 100;
+
+  /// @param rowsOf the id of the relation whose row type is returned; 0 for none
+  private record Result(int type, int rowsOf) {}
+
+  public String run() {
+    SchemaDescriptor place = editor.view().schemaForNew(create.name().parts());
+    String name = create.name().last();
+    List<Parameter> parameters = parameters();
+    List<Integer> types =
+        parameters.stream().filter(each -> each.mode().takes()).map(Parameter::type).toList();
+    FunctionDescriptor old = editor.snapshot().routines().find(place.id(), name, types);
+    if (old != null && !create.orReplace()) {
+      throw new SqlError(
+          SqlState.DUPLICATE_FUNCTION,
+          "function \"%s\" already exists with same argument types".formatted(name));
+    }
+    FunctionDescriptor created = buildDescriptor(old, place, parameters);
+    new FunctionChecks(editor).check(created);
+    if (old != null) {
+      FunctionChecks.requireCompatibleSignature(old, created);
+    } else if (isBuiltIn(name) && !created.overloads()) {
+      editor.notice(
+          "until the upgrade is finalized, \"%s\" in a function's body means the built-in one: call this one as %s"
+              .formatted(name, QuotedName.joined(List.of(place.name(), name))));
+    }
+    new FunctionEditor(editor).put(created);
+    return create.procedure() ? "CREATE PROCEDURE" : "CREATE FUNCTION";
+  }
+
+  static boolean isBuiltIn(String name) {
+    return !Catalog.BUILT_IN.functions(List.of(name)).isEmpty();
+  }
+
+  private FunctionDescriptor buildDescriptor(
+      @Nullable FunctionDescriptor old, SchemaDescriptor place, List<Parameter> parameters) {
+    FunctionAttributes attributes =
+        new FunctionAttributes(editor, create.attributes(), null, create.procedure());
+    String body = body(attributes);
+    FunctionBodySummary summary = FunctionBodySummary.of(body);
+    Result result = result(parameters);
+    TypeName returns = create.returns();
+    return new FunctionDescriptor(
+        old == null ? editor.newId() : old.id(),
+        place.id(),
+        create.name().last(),
+        parameters,
+        result.type(),
+        result.rowsOf(),
+        !create.returnsTable().isEmpty() || (returns != null && returns.setOf()),
+        language(attributes),
+        body,
+        attributes.volatility,
+        attributes.strict,
+        attributes.settings,
+        summary.reach(),
+        summary.calls(),
+        old == null ? null : old.comment(),
+        create.procedure(),
+        attributes.definer,
+        old != null && old.restricted(),
+        isBuiltIn(create.name().last())
+            && editor.storage().clusterVersion() >= CatalogVersionGate.OVERLOADS,
+        null);
+  }
+
+  private Language language(FunctionAttributes attributes) {
+    String language =
+        attributes.language == null && create.body() != null ? "sql" : attributes.language;
+    if (create.body() != null && !"sql".equals(language)) {
+      throw invalid("inline SQL function body only valid for language SQL");
+    }
+    return switch (language) {
+      case null -> throw invalid("no language specified");
+      case "sql" -> Language.SQL;
+      case "plpgsql" -> Language.PLPGSQL;
+      default ->
+          throw SqlError.unsupported("language \"%s\"".formatted(language))
+              .withHint("Supported languages are sql and plpgsql.");
+    };
+  }
+
+  /// Returns the body as text. A SQL-standard body (`RETURN` or `BEGIN ATOMIC`) is stored like a
+  /// quoted one.
+  private String body(FunctionAttributes attributes) {
+    if ((attributes.body == null) == (create.body() == null)) {
+      throw invalid(
+          create.body() == null
+              ? "no function body specified"
+              : "duplicate function body specified");
+    }
+    return switch (create.body()) {
+      case null -> Objects.requireNonNull(attributes.body);
+      case RoutineStatement.ReturnBody(Expression value) -> "SELECT " + Printer.print(value);
+      case RoutineStatement.AtomicBody(List<Statement> statements) ->
+          statements.stream()
+              .map(each ->
+                  each instanceof RoutineStatement.Return(_, Expression value)
+                      ? "SELECT " + Printer.print(value)
+                      : Printer.print(each))
+              .collect(Collectors.joining(";\n"));
+    };
+  }
+
+  List<Parameter> parameters() {
+    List<Parameter> all = new ArrayList<>();
+    for (FunctionParameter written : create.parameters()) {
+      Mode mode =
+          written.mode() == FunctionParameter.Mode.DEFAULT
+              ? Mode.IN
+              : Mode.valueOf(written.mode().name());
+      SqlType type = type(written.type());
+      Parameter before =
+          all.stream().filter(each -> each.mode().takes()).reduce((_, last) -> last).orElse(null);
+      if (mode == Mode.VARIADIC && Routines.elementOf(type) == null) {
+        throw invalid("VARIADIC parameter must be an array");
+      }
+      if (create.procedure()
+          && mode == Mode.OUT
+          && before != null
+          && before.mode() == Mode.VARIADIC) {
+        throw invalid("VARIADIC parameter must be the last parameter");
+      }
+      if (create.procedure()
+          && mode == Mode.OUT
+          && before != null
+          && before.defaultText() != null) {
+        throw invalid("procedure OUT parameters cannot appear after one with a default value");
+      }
+      if (mode.takes() && before != null && before.mode() == Mode.VARIADIC) {
+        throw invalid("VARIADIC parameter must be the last input parameter");
+      }
+      if (mode.takes()
+          && before != null
+          && before.defaultText() != null
+          && written.defaultValue() == null) {
+        throw invalid("input parameters after one with a default value must also have defaults");
+      }
+      all.add(
+          new Parameter(
+              Objects.requireNonNullElse(written.name(), ""),
+              mode,
+              mode.gives() ? outputTypeOid(type) : type.declaredOid(),
+              defaultOf(written, mode, type)));
+    }
+    if (!create.returnsTable().isEmpty() && Lists.any(all, each -> each.mode().gives())) {
+      throw new SqlError(
+          SqlState.SYNTAX_ERROR, "OUT and INOUT arguments aren't allowed in TABLE functions");
+    }
+    create
+        .returnsTable()
+        .forEach(column ->
+            all.add(
+                new Parameter(
+                    column.name(), Mode.TABLE, outputTypeOid(type(column.type())), null)));
+    if (all.size() > PARAMETERS_MAX) {
+      throw new SqlError(
+          SqlState.TOO_MANY_ARGUMENTS,
+          "functions cannot have more than %d arguments".formatted(PARAMETERS_MAX));
+    }
+    return all;
+  }
+
+  private @Nullable String defaultOf(FunctionParameter written, Mode mode, SqlType type) {
+    Expression value = written.defaultValue();
+    if (value == null) {
+      return null;
+    }
+    if (!mode.takes()) {
+      throw invalid("only input parameters can have default values");
+    }
+    if (Polymorphism.isPolymorphic(type)) {
+      throw SqlError.unsupported("a default of a polymorphic parameter", value.at());
+    }
+    RowExpressions expressions = RowExpressions.over(editor.view(), editor.session(), null);
+    BoundExpression bound =
+        expressions.assigned(value, Objects.requireNonNullElse(written.name(), ""), type, -1);
+    // The default is bound for each call that omits the argument, so binding could recurse forever.
+    if (!UserCalls.in(List.of(bound)).isEmpty()) {
+      throw SqlError.unsupported(
+          "a user-defined function in the default of a parameter", value.at());
+    }
+    String text = StoredSql.of(value, bound, editor.view());
+    SqlType own = expressions.bind(value).type();
+    return own.equals(type)
+        ? text
+        : "(%s)::%s".formatted(text, DdlDeparser.typeName(type, List.of(), editor.snapshot()));
+  }
+
+  private SqlType type(TypeName name) {
+    SqlType type = new TypeBinder(editor.view()).bind(name).type();
+    boolean polymorphic = Polymorphism.isSupported(type) && !create.procedure();
+    if ((type.category() == 'P' && !type.isRow() && !polymorphic) || type.equals(Types.UNKNOWN)) {
+      throw SqlError.unsupported(
+          "the type %s in the signature of a function".formatted(type), name.at());
+    }
+    return type;
+  }
+
+  /// Returns the OID of an output parameter's or result's type. Row types need a cluster version
+  /// that supports them there.
+  private int outputTypeOid(SqlType type) {
+    if (type.isRow()
+        || type.elementOid() == Types.RECORD.oid()
+        || RowTypes.relation(type.oid()) != 0) {
+      CatalogVersionGate.requireRowResults(editor.storage());
+    }
+    return type.declaredOid();
+  }
+
+  private boolean isRelation(TypeName name) {
+    List<String> parts = name.name().parts();
+    SqlType type = editor.view().type(parts);
+    return !name.percentType()
+        && (type == null || RowTypes.relation(type.oid()) != 0)
+        && editor.view().find(parts) != null;
+  }
+
+  private Result result(List<Parameter> parameters) {
+    List<Parameter> outputs = Lists.filter(parameters, each -> each.mode().gives());
+    TypeName returns = create.returns();
+    if (!outputs.isEmpty()) {
+      int type = outputs.size() == 1 ? outputs.getFirst().type() : Types.RECORD.oid();
+      if (returns != null
+          && new TypeBinder(editor.view()).bind(returns).type().declaredOid() != type) {
+        throw invalid(
+            "function result type must be %s because of OUT parameters"
+                .formatted(editor.snapshot().type(type)));
+      }
+      return new Result(type, 0);
+    }
+    if (create.procedure()) {
+      return new Result(Types.VOID.oid(), 0);
+    }
+    if (returns == null) {
+      throw invalid("function result type must be specified");
+    }
+    if (isRelation(returns) && returns.arrayBounds().isEmpty()) {
+      Relation relation = Objects.requireNonNull(editor.view().find(returns.name().parts()));
+      if (SchemaDescriptor.isTemporary((Descriptor) relation)) {
+        throw SqlError.unsupported(
+            "a function that returns rows of a temporary table", returns.at());
+      }
+      return new Result(Types.RECORD.oid(), relation.id());
+    }
+    SqlType type = new TypeBinder(editor.view()).bind(returns).type();
+    boolean special = (type.equals(Types.VOID) || type.equals(Types.TRIGGER)) && !returns.setOf();
+    return new Result(special || type.isComposite() ? type.oid() : outputTypeOid(type(returns)), 0);
+  }
+}

@@ -1,0 +1,97 @@
+package io.halcyon.sql.pgcatalog.deparse;
+
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.bind.RowExpressions;
+import io.halcyon.sql.bound.Catalog;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.Dependencies;
+import io.halcyon.sql.catalog.DomainDescriptor;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.parser.ParserConfig;
+import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.printer.Spelling;
+import java.util.List;
+import java.util.Map;
+
+/// Formats stored expressions for display, so that they keep their meaning under the reader's
+/// search path, even in another database. Stateless.
+public final class ExpressionDeparser {
+
+  private ExpressionDeparser() {}
+
+  /// The scope in which an expression's names are resolved.
+  public interface NameScope {
+    NameScope NOTHING = names -> RowExpressions.over(names, SessionContext.FOR_TEXTS, null);
+
+    RowExpressions binder(CatalogView names);
+
+    /// Returns the scope of a table's columns, which also allows a policy's subqueries.
+    static NameScope table(Relation table) {
+      return names ->
+          RowExpressions.ofPolicy(
+              names, SessionContext.FOR_TEXTS, names.snapshot().described(table));
+    }
+
+    static NameScope trigger(Relation table) {
+      return names -> NOTHING.binder(names).ofTriggers(names.snapshot().described(table));
+    }
+
+    static NameScope value(DomainDescriptor domain) {
+      return names ->
+          RowExpressions.ofValue(
+              names.snapshot().type(domain.type()),
+              domain.modifier(),
+              names,
+              SessionContext.FOR_TEXTS);
+    }
+  }
+
+  /// @param stored the stored text, with sequences as OIDs and types in `public` unqualified
+  public static String deparse(
+      String stored, NameScope scope, List<String> path, CatalogSnapshot catalog) {
+    return Dependencies.replaceRegclasses(
+        ExtensionNameQualifier.ofExpression(
+            withSchemas(stored, path, catalog), scope, path, catalog),
+        id ->
+            catalog.find(id) instanceof Relation sequence ? named(sequence, path, catalog) : null);
+  }
+
+  /// Returns an expression over a table as `pg_get_expr` does: an operation is in parentheses.
+  public static String deparseParenthesized(
+      String stored, Relation table, List<String> path, CatalogSnapshot catalog) {
+    String text = deparse(stored, NameScope.table(table), path, catalog);
+    return new Parser(ParserConfig.DEFAULT).expression(stored) instanceof Expression.Operation
+        ? "(" + text + ")"
+        : text;
+  }
+
+  private static String named(Relation sequence, List<String> path, CatalogSnapshot catalog) {
+    String schema = catalog.schemaName(sequence.schema());
+    String name = QuotedName.along(path, schema, sequence.name());
+    return "'" + name.replace("'", "''") + "'::regclass";
+  }
+
+  private static String withSchemas(String stored, List<String> path, CatalogSnapshot catalog) {
+    if (path.contains("public")) {
+      return stored;
+    }
+    return Printer.print(
+        new Parser(ParserConfig.DEFAULT).expression(stored),
+        new Spelling() {
+          @Override
+          public QualifiedName type(QualifiedName name) {
+            boolean own =
+                name.parts().size() == 1
+                    && Catalog.BUILT_IN.type(name.parts()) == null
+                    && new CatalogView(catalog, List.of("public"), Map.of()).userType(name.parts())
+                        != null;
+            return own ? new QualifiedName(name.at(), List.of("public", name.last())) : name;
+          }
+        });
+  }
+}

@@ -1,0 +1,245 @@
+package io.halcyon.sql.pgcatalog.deparse;
+
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.bind.ResolvedFunctions;
+import io.halcyon.sql.bind.RowExpressions;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.CompositeDescriptor;
+import io.halcyon.sql.catalog.Dependencies;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.DomainDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.OperatorClass;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.function.Extension;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.parser.ParserConfig;
+import io.halcyon.sql.pgcatalog.SystemTables;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The extensions that a database has created or uses, each with its schema. PostgreSQL needs them
+/// before it can restore a dump. Immutable.
+///
+/// An extension that is used without `CREATE EXTENSION` is placed in the schema with which stored
+/// SQL qualifies its objects, or else in `public`.
+public final class InstalledExtensions {
+  private static final String SYSTEM = "pg_catalog";
+
+  /// Matches a string literal or comment, which is skipped, or a name with an optional qualifier
+  /// and opening parenthesis.
+  private static final Pattern NAME =
+      Pattern.compile("'[^']*+'|--[^\\n]*+|(?:\"?([\\w$]++)\"?\\.)?\"?([\\w$]++)\"?(\\s*+\\()?");
+
+  private static final Map<CatalogSnapshot, InstalledExtensions> CACHE =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
+  private final Map<Extension, String> schemas;
+
+  private InstalledExtensions(Map<Extension, String> schemas) {
+    this.schemas = Collections.unmodifiableMap(schemas);
+  }
+
+  public static InstalledExtensions of(CatalogSnapshot catalog) {
+    InstalledExtensions known = CACHE.get(catalog);
+    if (known == null) {
+      known = new InstalledExtensions(new Search(catalog).run());
+      CACHE.put(catalog, known);
+    }
+    return known;
+  }
+
+  /// Returns the schema in which `CREATE EXTENSION` recorded an extension, or null if there is
+  /// none.
+  public static @Nullable SchemaDescriptor recordedSchema(
+      Extension extension, CatalogSnapshot catalog) {
+    for (SchemaDescriptor schema : catalog.ofKind(SchemaDescriptor.class)) {
+      if (schema.extensions().contains(extension.sqlName())) {
+        return schema;
+      }
+    }
+    return null;
+  }
+
+  /// Returns the installed extensions with the names of their schemas.
+  public Map<Extension, String> all() {
+    return schemas;
+  }
+
+  /// Returns the name of an extension's schema, or `pg_catalog` if it is not installed.
+  public String schemaOf(Extension extension) {
+    return schemas.getOrDefault(extension, SYSTEM);
+  }
+
+  public boolean isOnPath(Extension extension, List<String> path) {
+    return schemaOf(extension).equals(SYSTEM) || path.contains(schemaOf(extension));
+  }
+
+  /// Returns the SQL name of an extension's object, qualified unless its schema is on the search
+  /// path.
+  public String name(Extension extension, String object, List<String> path) {
+    return isOnPath(extension, path)
+        ? QuotedName.of(object)
+        : QuotedName.joined(List.of(schemaOf(extension), object));
+  }
+
+  /// Returns whether a qualified name refers to a user-defined type.
+  static boolean isUserDefinedType(List<String> name, CatalogSnapshot catalog) {
+    SchemaDescriptor schema = name.size() == 2 ? catalog.schema(name.getFirst()) : null;
+    return schema != null && catalog.userType(schema.id(), name.getLast()) != null;
+  }
+
+  /// One scan of a catalog for uses of extensions.
+  private static final class Search {
+    private final CatalogSnapshot catalog;
+    private final Set<Extension> used = EnumSet.of(Extension.PLPGSQL);
+    private final Map<Extension, String> schemas = new EnumMap<>(Map.of(Extension.PLPGSQL, SYSTEM));
+
+    Search(CatalogSnapshot catalog) {
+      this.catalog = catalog;
+    }
+
+    Map<Extension, String> run() {
+      for (Extension extension : Extension.values()) {
+        SchemaDescriptor noted = recordedSchema(extension, catalog);
+        if (noted != null) {
+          used.add(extension);
+          schemas.put(extension, noted.name());
+        }
+      }
+      for (Descriptor object : catalog.all()) {
+        Dependencies.texts(object).forEach(this::inText);
+        inObject(object);
+      }
+      String usual =
+          catalog.schema(SchemaDescriptor.PUBLIC_NAME) == null
+              ? SYSTEM
+              : SchemaDescriptor.PUBLIC_NAME;
+      used.forEach(extension -> schemas.putIfAbsent(extension, usual));
+      return schemas;
+    }
+
+    private void inObject(Descriptor object) {
+      switch (object) {
+        case TableDescriptor table -> {
+          table.columns().forEach(column -> inType(column.type()));
+          table.indexes().forEach(index -> inIndex(table, index));
+        }
+        case ViewDescriptor view -> view.types().forEach(this::inType);
+        case DomainDescriptor domain -> inType(domain.type());
+        case CompositeDescriptor type -> type.attributes().forEach(each -> inType(each.type()));
+        case FunctionDescriptor function -> {
+          inType(function.result());
+          inText(function.body());
+          for (FunctionDescriptor.Parameter each : function.parameters()) {
+            inType(each.type());
+            inText(Objects.requireNonNullElse(each.defaultText(), ""));
+          }
+        }
+        default -> {
+          // Other objects reference no type.
+        }
+      }
+      if (object instanceof Relation relation
+          && !used.contains(Extension.PG_TRGM)
+          && comparesTrigrams(relation)) {
+        used.add(Extension.PG_TRGM);
+      }
+    }
+
+    private void inType(int oid) {
+      SqlType type = Types.find(oid);
+      if (type != null && Extension.has(type)) {
+        used.add(Extension.of(type));
+      }
+    }
+
+    private void inIndex(TableDescriptor table, IndexDescriptor index) {
+      for (IndexDescriptor.Part part : index.parts()) {
+        if (part.terms() == OperatorClass.GIN_TRGM_OPS) {
+          used.add(Extension.PG_TRGM);
+        } else if (part.terms() == OperatorClass.SCALAR) {
+          used.add(Extension.BTREE_GIN);
+        } else if (DdlDeparser.method(index).equals("gist") && !part.typeIn(table).isRanges()) {
+          used.add(Extension.BTREE_GIST);
+        }
+      }
+    }
+
+    private void inText(String text) {
+      for (Matcher found = NAME.matcher(text); found.find(); ) {
+        String name = Objects.requireNonNullElse(found.group(2), "").toLowerCase(Locale.ROOT);
+        if (Extension.hasView(name)) {
+          used.add(Extension.PG_STAT_STATEMENTS);
+        }
+        SqlType type = Types.find(name);
+        Extension extension =
+            type != null && Extension.has(type)
+                ? Extension.of(type)
+                : found.group(3) == null ? null : Extension.ofFunctions(name);
+        if (name.equals(Types.VECTOR.name()) && !isCastToVector(text, found)) {
+          continue;
+        }
+        if (extension != null && catalog.routines().named(name).isEmpty()) {
+          used.add(extension);
+          String schema = found.group(1);
+          if (schema != null && catalog.schema(schema) != null) {
+            schemas.putIfAbsent(extension, schema);
+          }
+        }
+      }
+    }
+
+    /// Only a cast counts as a use, because many columns and some user-defined types are named
+    /// `vector`.
+    private boolean isCastToVector(String text, Matcher name) {
+      boolean cast =
+          text.startsWith("::", name.start() - "::".length())
+              || (text.startsWith(" AS ", name.start() - " AS ".length())
+                  && (name.group(3) != null || text.startsWith(")", name.end())));
+      String schema = Objects.requireNonNullElse(name.group(1), SchemaDescriptor.PUBLIC_NAME);
+      return cast && !isUserDefinedType(List.of(schema, Types.VECTOR.name()), catalog);
+    }
+
+    /// Binds the stored SQL, because only the operand types distinguish the trigram operator `%`
+    /// from modulo.
+    private boolean comparesTrigrams(Relation relation) {
+      CatalogView names = SystemTables.viewForStoredSql(catalog);
+      for (String text : Dependencies.texts((Descriptor) relation)) {
+        if (!text.contains(" % ") && !text.contains(".%)") && !text.contains("<->")) {
+          continue;
+        }
+        ResolvedFunctions found =
+            text.equals(relation.query())
+                ? ResolvedFunctions.of(
+                    (Query) Parser.stored(text), names.inside(relation), SessionContext.FOR_TEXTS)
+                : RowExpressions.ofPolicy(
+                        names, SessionContext.FOR_TEXTS, catalog.described(relation))
+                    .resolutions(new Parser(ParserConfig.DEFAULT).expression(text));
+        if (found.uses(Extension.PG_TRGM)) {
+          return true;
+        }
+      }
+      return false;
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package io.halcyon.sql.pgcatalog.monitoring;
+
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.sql.catalog.store.Job;
+import io.halcyon.sql.catalog.store.JobListing;
+import io.halcyon.sql.catalog.store.JobRun;
+import io.halcyon.sql.pgcatalog.SystemRows;
+import io.halcyon.sql.pgcatalog.SystemTable;
+import io.halcyon.sql.text.scalar.Calendar;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// `halcyon_jobs`, which `SHOW JOBS` reads. Stateless.
+final class JobRows {
+  private JobRows() {}
+
+  static List<SystemTable> tables() {
+    return List.of(
+        SystemTable.custom(
+            9_001,
+            "halcyon_jobs",
+            "job_id int4,status text,table_name name,rows_done int8,fraction_completed float4,user_name name,"
+                + "created timestamptz,finished timestamptz,resumed int4,error text,statement text",
+            (_, session, rows) -> {
+              if (session.services() instanceof JobListing listing) {
+                listing
+                    .jobs(session.user())
+                    .forEach(report -> add(report.job(), report.run(), rows));
+              }
+            }));
+  }
+
+  private static void add(Job job, @Nullable JobRun run, SystemRows rows) {
+    var _ =
+        rows.next()
+            .set("job_id", job.id())
+            .set("status", job.state().name().toLowerCase(Locale.ROOT))
+            .set("table_name", job.table())
+            .set("user_name", job.asker().user())
+            .set("created", job.asker().micros())
+            .set("resumed", job.resumed())
+            .set("statement", job.statement());
+    Job.End end = job.end();
+    if (end != null) {
+      Job.StoredError problem = end.problem();
+      var _ =
+          rows.set("rows_done", end.rows())
+              .set("fraction_completed", problem == null ? 1.0 : null)
+              .set("finished", Calendar.ofUnixMillis(HlcTimestamp.millisOf(end.timestamp())))
+              .set("error", problem == null ? null : problem.message());
+    } else if (run != null) {
+      var _ =
+          rows.set("rows_done", run.rows())
+              .set("fraction_completed", fraction(run.checkpoint()))
+              .set("error", run.trouble());
+    }
+  }
+
+  /// Returns the estimated progress, or NULL if the table has no statistics. It stays below 1,
+  /// because statistics may be stale and completion is not certain yet.
+  private static @Nullable Double fraction(JobRun.@Nullable Checkpoint reached) {
+    if (reached == null) {
+      return 0.0;
+    }
+    if (reached.next() != null && reached.rowsExpected() == 0) {
+      return null;
+    }
+    long percent =
+        reached.next() == null ? 99 : Math.min(99, 100 * reached.rows() / reached.rowsExpected());
+    return (double) (percent / 100f);
+  }
+}

@@ -1,0 +1,25 @@
+package io.halcyon.sql.pgcatalog.monitoring;
+
+import io.halcyon.sql.pgcatalog.SystemTable;
+import io.halcyon.sql.pgcatalog.SystemTableProvider;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Provides the views of statistics, locks, jobs and sessions.
+public final class MonitoringTables implements SystemTableProvider {
+  @Override
+  public List<SystemTable> tables() {
+    return Stream.of(
+            PgStatistics.tables(),
+            PgStatTables.tables(),
+            PgStatDatabases.tables(),
+            PgStatStatements.tables(),
+            IndexAdvice.tables(),
+            PgEmpty.tables(),
+            PgLocks.tables(),
+            JobRows.tables(),
+            ActivityRows.tables())
+        .flatMap(List::stream)
+        .toList();
+  }
+}

@@ -1,0 +1,171 @@
+package io.halcyon.sql.pgcatalog.schema;
+
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CompositeDescriptor;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.DomainDescriptor;
+import io.halcyon.sql.catalog.EnumDescriptor;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.RowTypes;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.function.Extension;
+import io.halcyon.sql.pgcatalog.RecordedRows;
+import io.halcyon.sql.pgcatalog.SystemOids;
+import io.halcyon.sql.pgcatalog.SystemRows;
+import io.halcyon.sql.pgcatalog.SystemTable;
+import io.halcyon.sql.pgcatalog.SystemTables;
+import io.halcyon.sql.pgcatalog.deparse.DefaultValueDeparser;
+import io.halcyon.sql.pgcatalog.deparse.InstalledExtensions;
+import io.halcyon.sql.type.RangeType;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeDetails.Label;
+import io.halcyon.sql.type.Types;
+import java.util.List;
+import java.util.Objects;
+
+/// `pg_type`, `pg_enum` and `pg_range`. Stateless.
+final class PgTypes {
+
+  private PgTypes() {}
+
+  static List<SystemTable> tables() {
+    return List.of(
+        SystemTable.of("pg_catalog.pg_type", PgTypes::types),
+        SystemTable.of("pg_catalog.pg_enum", PgTypes::labels),
+        SystemTable.of("pg_catalog.pg_range", (_, _, rows) -> ranges(rows)));
+  }
+
+  private static void ranges(SystemRows rows) {
+    for (RangeType type : RangeType.values()) {
+      var _ =
+          rows.next()
+              .set("rngtypid", type.range().oid())
+              .set("rngsubtype", type.subtype().oid())
+              .set("rngmultitypid", type.multirange().oid())
+              .set("rngcollation", 0)
+              .copy(RecordedRows.find("pg_range", type.range().oid()));
+    }
+  }
+
+  private static void types(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    InstalledExtensions installed = InstalledExtensions.of(catalog);
+    for (SqlType type : Types.all()) {
+      type(
+          rows,
+          type,
+          Extension.has(type)
+              ? SystemOids.schemaId(installed.schemaOf(Extension.of(type)), catalog)
+              : SystemOids.PG_CATALOG,
+          SystemOids.OWNER);
+    }
+    for (SystemTable table : SystemTables.all()) {
+      long schema = SystemOids.schemaId(table.relation().schema(), catalog);
+      withArray(rows, table.rowType(), schema, SystemOids.OWNER, table.relation().id());
+    }
+    for (Descriptor descriptor : catalog.all()) {
+      if (descriptor instanceof EnumDescriptor listed) {
+        withArray(rows, listed.type(), listed.schema(), catalog.owner(listed.id()).id(), 0);
+      }
+      if (descriptor instanceof CompositeDescriptor own) {
+        withArray(
+            rows,
+            catalog.type(own.id()),
+            own.schema(),
+            catalog.owner(own.id()).id(),
+            own.relationId());
+      }
+      SqlType type = RowTypes.of(descriptor, catalog);
+      if (descriptor instanceof Relation relation && type != null) {
+        withArray(rows, type, relation.schema(), catalog.owner(relation.id()).id(), relation.id());
+      }
+      if (descriptor instanceof DomainDescriptor domain) {
+        domain(rows, domain, catalog, session);
+      }
+    }
+  }
+
+  private static void withArray(
+      SystemRows rows, SqlType type, long schema, long owner, long relation) {
+    type(rows, type, schema, owner);
+    var _ = rows.set("typrelid", relation);
+    type(rows, Objects.requireNonNull(Types.arrayOf(type)), schema, owner);
+  }
+
+  private static void domain(
+      SystemRows rows, DomainDescriptor domain, CatalogSnapshot catalog, SessionContext session) {
+    SqlType type = catalog.type(domain.type()).collated(domain.collation());
+    String text =
+        DefaultValueDeparser.of(domain.defaultText(), type, session.searchPath(), catalog);
+    type(rows, type, domain.schema(), catalog.owner(domain.id()).id());
+    TypeStorage.ofDomain(rows);
+    var _ =
+        rows.set("oid", domain.id())
+            .set("typndims", type.isArray() ? 1 : 0)
+            .set("typname", domain.name())
+            .set("typtype", "d")
+            .set("typispreferred", false)
+            .set("typbasetype", domain.type())
+            .set("typtypmod", domain.modifier())
+            .set("typnotnull", domain.notNull())
+            .set("typdefault", text)
+            .set("typdefaultbin", text)
+            .set("typelem", 0)
+            .set("typarray", type.isArray() ? 0 : DomainDescriptor.arrayOf(domain.id()));
+    SqlType array = catalog.findType(DomainDescriptor.arrayOf(domain.id()));
+    if (array != null) {
+      type(rows, array, domain.schema(), catalog.owner(domain.id()).id());
+      var _ =
+          rows.set("oid", array.declaredOid())
+              .set("typname", "_" + domain.name())
+              .set("typelem", domain.id())
+              .all(0, "typmodin", "typmodout");
+    }
+  }
+
+  private static void type(SystemRows rows, SqlType type, long schema, long owner) {
+    String kind =
+        switch (type.kind()) {
+          case BASE -> "b";
+          case COMPOSITE -> "c";
+          case DOMAIN -> "d";
+          case ENUM -> "e";
+          case PSEUDO -> "p";
+          case RANGE -> "r";
+          case MULTIRANGE -> "m";
+        };
+    var _ =
+        rows.next()
+            .set("oid", type.oid())
+            .set("typname", type.name())
+            .set("typnamespace", schema)
+            .set("typowner", owner)
+            .set("typlen", type.length())
+            .set("typtype", kind)
+            .set("typcategory", String.valueOf(type.category()))
+            .set("typispreferred", type.preferred())
+            .set("typisdefined", true)
+            .set("typdelim", String.valueOf(type.delimiter()))
+            .set("typelem", type.elementOid())
+            .set("typarray", type.arrayOid())
+            .set("typnotnull", false)
+            .set("typtypmod", -1)
+            .set("typcollation", type.collationOid())
+            .all(0, "typrelid", "typbasetype", "typndims");
+    TypeStorage.ofType(rows, type);
+  }
+
+  private static void labels(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    for (Descriptor descriptor : catalog.all()) {
+      if (descriptor instanceof EnumDescriptor listed) {
+        for (Label label : listed.labels()) {
+          var _ =
+              rows.next()
+                  .set("oid", label.id())
+                  .set("enumtypid", listed.id())
+                  .set("enumsortorder", label.place())
+                  .set("enumlabel", label.text());
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package io.halcyon.sql.pgcatalog.schema;
+
+import static io.halcyon.sql.pgcatalog.ObjectClass.CONSTRAINT;
+import static io.halcyon.sql.pgcatalog.ObjectClass.DEFAULT_VALUE;
+import static io.halcyon.sql.pgcatalog.ObjectClass.POLICY;
+import static io.halcyon.sql.pgcatalog.ObjectClass.RELATION;
+import static io.halcyon.sql.pgcatalog.ObjectClass.TRIGGER;
+import static io.halcyon.sql.pgcatalog.ObjectClass.TYPE;
+import static io.halcyon.sql.pgcatalog.schema.DependencyGraph.AUTOMATIC;
+import static io.halcyon.sql.pgcatalog.schema.DependencyGraph.INTERNAL;
+import static io.halcyon.sql.pgcatalog.schema.DependencyGraph.NORMAL;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bind.RowExpressions;
+import io.halcyon.sql.bound.Catalog;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CheckDescriptor;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.Policy;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.pgcatalog.ObjectAddress;
+import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Adds the dependencies of a table's columns, indexes, constraints, triggers and policies to a
+/// graph.
+record TableDependencies(DependencyGraph graph, TableDescriptor table, CatalogSnapshot catalog) {
+  void add() {
+    DdlDeparser.visibleColumns(table).forEach(this::column);
+    DdlDeparser.visibleIndexes(table).forEach(this::index);
+    table.checks().forEach(this::check);
+    table.foreignKeys().forEach(this::foreignKey);
+    table.triggers().forEach(this::trigger);
+    table.security().policies().forEach(this::policy);
+    if (table.partition() != null) {
+      graph.add(RELATION.at(table.id()), RELATION.at(table.parent()), AUTOMATIC);
+    }
+    if (table.partitionKey() != null) {
+      table.partitionKey().texts().stream()
+          .flatMap(text -> references(text).stream())
+          .filter(each -> each.column() == 0)
+          .forEach(each -> graph.needs(RELATION.at(table.id()), each));
+    }
+  }
+
+  private Set<ObjectAddress> references(String text) {
+    return ObjectReferenceCollector.ofExpression(text, this::binder, table, catalog);
+  }
+
+  private RowExpressions binder(Catalog names) {
+    return RowExpressions.over(names, SessionContext.FOR_TEXTS, catalog.described(table));
+  }
+
+  /// Adds an automatic dependency on the given columns, or on the whole table if there are none.
+  private void partOf(ObjectAddress dependent, List<Integer> columns) {
+    List<Integer> named = Lists.filter(columns, id -> id != 0);
+    for (int id : named.isEmpty() ? List.of(0) : named) {
+      graph.add(dependent, ObjectAddress.ofColumn(table.id(), id), AUTOMATIC);
+    }
+  }
+
+  private void column(ColumnDescriptor column) {
+    ObjectAddress own = ObjectAddress.ofColumn(table.id(), column.id());
+    graph.needs(own, TYPE.at(column.declaredType()));
+    graph.collatedBy(own, column.collation());
+    if (column.defaultText() != null && !column.identity()) {
+      ObjectAddress value = DEFAULT_VALUE.at(PgRelations.defaultId(table, column));
+      graph.add(
+          value,
+          own,
+          column.generated() == ColumnDescriptor.Generated.STORED ? INTERNAL : AUTOMATIC);
+      references(column.defaultText()).forEach(each -> graph.needs(value, each));
+    }
+  }
+
+  private void index(IndexDescriptor index) {
+    ObjectAddress own = RELATION.at(index.id());
+    ObjectAddress constraint = CONSTRAINT.at(DdlDeparser.constraintId(index));
+    if (index.constraint()) {
+      graph.add(own, constraint, INTERNAL);
+    }
+    partOf(
+        index.constraint() ? constraint : own,
+        Stream.concat(index.columns().stream(), index.include().stream()).toList());
+    index.parts().forEach(part -> graph.collatedBy(own, part.typeIn(table).collation()));
+    for (String text : index.texts()) {
+      references(text)
+          .forEach(each -> graph.add(own, each, each.column() == 0 ? NORMAL : AUTOMATIC));
+    }
+  }
+
+  private void check(CheckDescriptor check) {
+    ObjectAddress own = CONSTRAINT.at(check.id());
+    Set<ObjectAddress> references = references(check.condition());
+    partOf(own, references.stream().map(ObjectAddress::column).toList());
+    references.forEach(each -> graph.needs(own, each));
+  }
+
+  private void foreignKey(ForeignKeyDescriptor key) {
+    ObjectAddress own = CONSTRAINT.at(key.id());
+    partOf(own, key.columns());
+    key.referenced().forEach(id -> graph.needs(own, ObjectAddress.ofColumn(key.table(), id)));
+    IndexDescriptor index = catalog.table(key.table()).indexNumbered(key.index());
+    if (index != null) {
+      graph.needs(own, RELATION.at(index.id()));
+    }
+  }
+
+  private void trigger(TriggerDescriptor trigger) {
+    ObjectAddress own = TRIGGER.at(trigger.id());
+    trigger.columns().forEach(id -> graph.needs(own, ObjectAddress.ofColumn(table.id(), id)));
+    if (trigger.condition() != null) {
+      ObjectReferenceCollector.ofExpression(
+              trigger.condition(),
+              names -> binder(names).ofTriggers(catalog.described(table)),
+              table,
+              catalog)
+          .forEach(each -> graph.needs(own, each));
+    }
+    if (trigger.constraint()) {
+      partOf(CONSTRAINT.at(trigger.id()), List.of());
+      graph.add(CONSTRAINT.at(trigger.id()), own, INTERNAL);
+    }
+  }
+
+  private void policy(Policy policy) {
+    ObjectAddress own = POLICY.at(policy.id());
+    partOf(own, List.of());
+    for (Policy.Condition condition : policy.conditions()) {
+      ObjectReferenceCollector.ofQuery(condition.asView(table, catalog), catalog).stream()
+          .filter(each -> !each.equals(RELATION.at(table.id())))
+          .forEach(each -> graph.needs(own, each));
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package io.halcyon.sql.table.dml;
+
+import io.halcyon.sql.context.TriggerContext;
+import io.halcyon.sql.storage.SpillingMap;
+import io.halcyon.sql.table.write.DeferredConstraints;
+import io.halcyon.sql.table.write.RetainedRows;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// The state of one DML statement: its pending actions, checks and triggers, and the rows that its
+/// nested function calls have modified. Owned by the session's thread.
+final class DmlStatementState {
+  /// The pending foreign key actions for deleted or updated parent rows.
+  final Deque<Runnable> referentialActions = new ArrayDeque<>(0);
+
+  /// The pending checks of the statement's {@linkplain DeferredUniqueEntries displaced entries}.
+  final List<DeferredConstraints.PendingAction> uniqueChecks = new ArrayList<>(0);
+
+  /// The unchecked entries, by exclusion constraint id.
+  final Map<Integer, ExclusionConstraints.UncheckedEntries> unchecked = new LinkedHashMap<>();
+
+  /// The transition tables that triggers read, by table and event.
+  final Map<List<Object>, TriggerContext.Transitions> transitions = new HashMap<>();
+
+  /// The pending calls of `AFTER` triggers.
+  final Deque<Runnable> afterRows = new ArrayDeque<>(0);
+
+  final Deque<Runnable> afterStatement = new ArrayDeque<>(0);
+
+  /// The tables and events whose statement triggers have fired.
+  final Set<List<Object>> firedStatementTriggers = new HashSet<>();
+
+  /// The ids of the tables that have buffered writes.
+  final Set<Integer> bufferedTables = new HashSet<>();
+
+  /// The primary keys of the rows that nested statements have updated or deleted; null if there are
+  /// none.
+  @Nullable SpillingMap modifiedByNested;
+
+  /// Receives the id of each table before a called function writes to it.
+  IntConsumer beforeWrite = _ -> {};
+
+  /// Whether a foreign key action is running.
+  boolean cascading;
+
+  /// The number of rows that the statement has modified.
+  long modifiedRows;
+
+  /// The rows that foreign keys and triggers still need; null until there are any.
+  @Nullable RetainedRows retained;
+
+  /// The key sets that the statement's parts have allocated.
+  final List<SpillingMap> keySets = new ArrayList<>(0);
+
+  /// Releases the statement's temporary files and memory.
+  void release() {
+    modifiedRows = 0;
+    keySets.forEach(SpillingMap::close);
+    if (retained != null) {
+      retained.close();
+    }
+  }
+
+  /// Runs a foreign key action. Its `BEFORE` triggers run as their table's owner, because the
+  /// statement's user need not have privileges on that table or trust it.
+  void cascade(Runnable change) {
+    cascading = true;
+    try {
+      change.run();
+    } finally {
+      cascading = false;
+    }
+  }
+
+  /// Runs all queued actions, including those that are added while it runs.
+  static void drain(Deque<Runnable> queue) {
+    for (Runnable next = queue.poll(); next != null; next = queue.poll()) {
+      next.run();
+    }
+  }
+}

@@ -1,0 +1,217 @@
+package io.halcyon.sql.table.dml;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.encoding.EntryLayout;
+import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.index.IndexLayout;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.table.KeyText;
+import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.dml.ExclusionIndex.ConflictingKeys;
+import io.halcyon.sql.table.scan.EntrySource;
+import io.halcyon.sql.table.scan.RowSource;
+import io.halcyon.sql.table.write.DeferredConstraints;
+import io.halcyon.sql.table.write.StatementWriteBuffer;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Bytes;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Enforces exclusion constraints in one transaction. New entries are checked at the end of their
+/// statement, or at commit if the constraint is deferred. Owned by the session's thread.
+public final class ExclusionConstraints {
+
+  /// The memory overhead of a retained key, excluding its bytes.
+  private static final int KEY_BYTES = 24;
+
+  private final TableModifier tableModifier;
+  private final StatementWriteBuffer writes;
+
+  /// The keys of the entries that a statement has written, in row order.
+  record UncheckedEntries(TableDescriptor table, IndexDescriptor index, List<byte[]> keys) {}
+
+  ExclusionConstraints(TableModifier tableModifier, StatementWriteBuffer writes) {
+    this.writes = writes;
+    this.tableModifier = tableModifier;
+  }
+
+  /// Records inserted or updated rows for the check at the end of the statement.
+  ///
+  /// @param before the old rows; null for an insert
+  void onRowsWritten(TableDescriptor table, @Nullable Batch before, Batch rows) {
+    for (IndexDescriptor index : table.indexes()) {
+      if (index.excludes()) {
+        List<byte[]> keys = newKeys(table, index, before, rows);
+        tableModifier
+            .retained()
+            .accountMemory(keys.stream().mapToLong(key -> KEY_BYTES + key.length).sum());
+        tableModifier
+            .currentStatement()
+            .unchecked
+            .computeIfAbsent(index.id(), _ -> new UncheckedEntries(table, index, new ArrayList<>()))
+            .keys()
+            .addAll(keys);
+      }
+    }
+  }
+
+  /// Runs or defers the checks of the statement that has ended.
+  void endStatement() {
+    for (UncheckedEntries each : tableModifier.currentStatement().unchecked.values()) {
+      long bytes = each.keys().stream().mapToLong(key -> KEY_BYTES + key.length).sum();
+      if (bytes > 0) {
+        tableModifier
+            .deferredConstraints()
+            .runOrDefer(
+                new DeferredConstraints.PendingAction(
+                    each.index(),
+                    each.table().id(),
+                    bytes,
+                    () -> check(each.table(), each.index(), each.keys())));
+      }
+    }
+    tableModifier.currentStatement().unchecked.clear();
+  }
+
+  private List<byte[]> newKeys(
+      TableDescriptor table, IndexDescriptor index, @Nullable Batch before, Batch rows) {
+    List<byte @Nullable []> old =
+        before == null ? null : tableModifier.keys(table, index.number(), before);
+    List<byte @Nullable []> current = tableModifier.keys(table, index.number(), rows);
+    List<byte[]> moved = new ArrayList<>();
+    for (int row = 0; row < current.size(); row++) {
+      byte[] key = current.get(row);
+      if (key != null && (old == null || !Arrays.equals(key, old.get(row)))) {
+        moved.add(key);
+      }
+    }
+    return moved;
+  }
+
+  /// Returns whether a row would violate the constraint if it were inserted.
+  public boolean wouldConflict(TableDescriptor table, IndexDescriptor index, Batch row) {
+    byte[] key = tableModifier.keys(table, index.number(), row).getFirst();
+    return key != null && entries(table, index).wouldConflict(key, writes);
+  }
+
+  private ExclusionIndex entries(TableDescriptor table, IndexDescriptor index) {
+    EntryLayout layout = tableModifier.layout(table.id()).indexNumbered(index.number()).entries();
+    return new ExclusionIndex(
+        tableModifier.transaction(), layout, tableModifier.context().expressionMemory());
+  }
+
+  private void check(TableDescriptor table, IndexDescriptor index, List<byte[]> keys) {
+    ExclusionIndex entries = entries(table, index);
+    // A transaction that locks unique keys also locks the groups. It then waits for concurrent
+    // writers instead of failing at commit.
+    if (tableModifier.tables().locks().locksKeys()) {
+      List<byte[]> lockKeys = entries.groupLockKeys(keys);
+      var _ =
+          EntrySource.read(
+              tableModifier.transaction(),
+              lockKeys,
+              tableModifier.tables().locks().lockForUniqueKeys(lockKeys.size()));
+    }
+    tableModifier.refreshSnapshot();
+    ConflictingKeys conflict = entries.findConflictAt(keys);
+    if (conflict == null) {
+      return;
+    }
+    List<Bytes> own = Lists.map(keys, Bytes::new);
+    boolean firstIsLater =
+        own.indexOf(new Bytes(conflict.first())) > own.indexOf(new Bytes(conflict.second()));
+    ConflictFormatter formatter =
+        new ConflictFormatter(
+            tableModifier.transaction(),
+            tableModifier.layout(table.id()),
+            index,
+            tableModifier.context());
+    throw formatter.error(
+        tableModifier.schemaOf(table),
+        "conflicting key value violates exclusion constraint \"%s\"".formatted(index.name()),
+        "Key %s conflicts with existing key %s."
+            .formatted(
+                formatter.key(firstIsLater ? conflict.first() : conflict.second()),
+                formatter.key(firstIsLater ? conflict.second() : conflict.first())));
+  }
+
+  /// Checks that no two rows of the table conflict.
+  ///
+  /// @throws SqlError 23P01
+  public static void requireNoConflicts(
+      StorageTransaction transaction,
+      TableLayout table,
+      IndexDescriptor index,
+      String schema,
+      EvaluationContext context) {
+    ConflictingKeys conflict =
+        new ExclusionIndex(
+                transaction,
+                table.indexNumbered(index.number()).entries(),
+                context.expressionMemory())
+            .findConflict();
+    if (conflict != null) {
+      ConflictFormatter formatter = new ConflictFormatter(transaction, table, index, context);
+      throw formatter.error(
+          schema,
+          "could not create exclusion constraint \"%s\"".formatted(index.name()),
+          "Key %s conflicts with key %s."
+              .formatted(formatter.key(conflict.first()), formatter.key(conflict.second())));
+    }
+  }
+
+  /// Formats conflicting entries as PostgreSQL's error messages do.
+  private record ConflictFormatter(
+      StorageTransaction transaction,
+      TableLayout table,
+      IndexDescriptor index,
+      EvaluationContext context) {
+
+    SqlError error(String schema, String message, String detail) {
+      return new SqlError(SqlState.EXCLUSION_VIOLATION, message)
+          .about(new SqlError.Subject(schema, table.table().name(), null, null, index.name()))
+          .withDetail(detail);
+    }
+
+    /// Reads the row, because a key does not preserve every value exactly.
+    String key(byte[] key) {
+      IndexLayout layout = table.indexNumbered(index.number());
+      Batch row = row(layout.entries(), key);
+      List<BoundExpression> parts =
+          Lists.map(index.written(), part -> layout.subjects().get(index.parts().indexOf(part)));
+      @Nullable Object[] values = new @Nullable Object[parts.size()];
+      for (int i = 0; i < values.length; i++) {
+        values[i] =
+            CompiledExpression.of(parts.get(i), row.columns().size())
+                .evaluate(row, table.invariantContext(context))
+                .get(0);
+      }
+      return KeyText.of(
+          KeyText.names(table.table(), index),
+          Lists.map(parts, BoundExpression::type),
+          values,
+          context);
+    }
+
+    private Batch row(EntryLayout entries, byte[] key) {
+      TableAccess all = TableAccess.whole(table.table().relation(""), List.of(), 1);
+      EntrySource one =
+          new EntrySource(
+              transaction, KeyRange.points(List.of(key)), EntrySource.RangeReadOptions.ALL, null);
+      try (RowSource rows = new RowSource(transaction, table, entries, one, all, context)) {
+        return Objects.requireNonNull(rows.next());
+      }
+    }
+  }
+}

@@ -1,0 +1,728 @@
+package io.halcyon.sql.table.dml;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.auth.privilege.ReplicationRole;
+import io.halcyon.sql.bound.BoundDml;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor.Event;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.encoding.RowVersions;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.monitor.Counter;
+import io.halcyon.sql.storage.SpillingMap;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TransactionMode.Isolation;
+import io.halcyon.sql.table.ColumnMapping;
+import io.halcyon.sql.table.PatchResult;
+import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.scan.BatchCollector;
+import io.halcyon.sql.table.scan.EntrySource;
+import io.halcyon.sql.table.scan.EntrySource.RangeReadOptions;
+import io.halcyon.sql.table.scan.MovedRows;
+import io.halcyon.sql.table.scan.RowSource;
+import io.halcyon.sql.table.scan.TableReader;
+import io.halcyon.sql.table.write.BlindWrites;
+import io.halcyon.sql.table.write.DeferredConstraints;
+import io.halcyon.sql.table.write.DeferredUniqueEntries;
+import io.halcyon.sql.table.write.Prefetches;
+import io.halcyon.sql.table.write.RetainedRows;
+import io.halcyon.sql.table.write.StatementWriteBuffer;
+import io.halcyon.sql.table.write.TableWriter;
+import io.halcyon.sql.type.PhysicalType;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.Vector;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.IntConsumer;
+import java.util.function.IntSupplier;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Applies the row modifications of one transaction. Every insert, update and delete goes through
+/// this class, whether a statement or a foreign key action causes it. Owned by the session's
+/// thread.
+public final class TableModifier {
+  private final StorageTransaction transaction;
+  private final Supplier<CatalogSnapshot> catalog;
+  private final LongFunction<TableLayout> layouts;
+  private final TableReader tables;
+  private final Isolation isolation;
+  private final StatementWriteBuffer writes;
+  private final Prefetches prefetches;
+  private final DeferredConstraints deferredConstraints;
+  private final DeferredUniqueEntries deferredUnique;
+  private final ForeignKeys foreignKeys = new ForeignKeys(this);
+  private final ExclusionConstraints exclusions;
+  private final MovedRows moved;
+  private final Triggers triggers = new Triggers(this);
+  // The statements that are suspended until a function returns, the innermost first.
+  private final Deque<DmlStatementState> suspended = new ArrayDeque<>();
+  private final Map<Integer, TableWriter> writers = new HashMap<>();
+  // The number of inserted, updated or deleted rows, by table id.
+  private final Map<Integer, Long> modifiedTables = new TreeMap<>();
+  private final Set<Integer> fullyModified = new HashSet<>();
+  private DmlStatementState currentStatement = new DmlStatementState();
+  private boolean multiStatement;
+  private @Nullable EvaluationContext context;
+
+  /// @param catalog supplies the transaction's current view of the catalog
+  /// @param layouts returns the layout of a table in that catalog by its id
+  /// @param rowVersion supplies the version that the transaction writes into rows
+  public TableModifier(
+      StorageTransaction transaction,
+      Supplier<CatalogSnapshot> catalog,
+      LongFunction<TableLayout> layouts,
+      TableReader tables,
+      Isolation isolation,
+      DeferredConstraints deferredConstraints,
+      IntSupplier rowVersion) {
+    this.transaction = transaction;
+    this.prefetches = new Prefetches(transaction, tables.locks(), isolation);
+    this.writes = new StatementWriteBuffer(transaction, tables, prefetches, rowVersion);
+    this.exclusions = new ExclusionConstraints(this, writes);
+    this.moved = new MovedRows(transaction);
+    this.catalog = catalog;
+    this.layouts = layouts;
+    this.tables = tables;
+    this.isolation = isolation;
+    this.deferredConstraints = deferredConstraints;
+    this.deferredUnique =
+        new DeferredUniqueEntries(writes, this::addUniqueCheck, this::beforeEntriesMove);
+    tables.locks().setModifiedRowCount(() -> currentStatement.modifiedRows);
+  }
+
+  private void addUniqueCheck(DeferredConstraints.PendingAction check) {
+    retained().accountMemory(DeferredConstraints.ACTION_BYTES + check.bytes());
+    currentStatement.uniqueChecks.add(check);
+  }
+
+  RetainedRows retained() {
+    if (currentStatement.retained == null) {
+      currentStatement.retained = new RetainedRows(transaction, deferredConstraints);
+    }
+    return currentStatement.retained;
+  }
+
+  /// Retains rows of a table, with or without their stored values, until the statement ends.
+  Supplier<Batch> retain(TableDescriptor table, Batch rows) {
+    return retained()
+        .retain(
+            rows,
+            () ->
+                Lists.map(
+                    relationWithStoredValues(table).outputs().subList(0, rows.columns().size()),
+                    OutputColumn::type));
+  }
+
+  /// Returns an empty set of keys that can spill to disk. The set is valid until the statement
+  /// ends.
+  public SpillingMap newKeySet() {
+    currentStatement.keySets.add(new SpillingMap(transaction));
+    return currentStatement.keySets.getLast();
+  }
+
+  /// Fails if `keys` exceeds the number of keys that a transaction may write.
+  public void requireWritable(long keys) {
+    transaction.requireWritable(keys);
+  }
+
+  /// Sets whether the transaction may have more than one statement.
+  public void setMultiStatement(boolean isMultiStatement) {
+    multiStatement = isMultiStatement;
+  }
+
+  /// Returns whether parent rows are locked only at commit, because the cluster version lacks `KEY
+  /// SHARE`. This never applies under snapshot isolation, where a late lock would conflict with any
+  /// change to the parent.
+  boolean locksParentsAtCommit() {
+    return multiStatement && isolation != Isolation.SNAPSHOT && !transaction.hasLockModes();
+  }
+
+  /// Begins a statement.
+  public void beginStatement(EvaluationContext newContext) {
+    context = newContext;
+    writers.clear();
+    writes.discard();
+    currentStatement.release();
+    currentStatement = new DmlStatementState();
+    foreignKeys.discardStatement();
+  }
+
+  /// As {@link #beginStatement}, for a multi-part statement. No part sees the writes of another,
+  /// except in uniqueness and exclusion checks. Foreign key actions run at the end.
+  ///
+  /// @return a live view of the ids of the tables that have buffered writes
+  public Set<Integer> beginMultiPartStatement(EvaluationContext newContext) {
+    beginStatement(newContext);
+    writes.startBuffering(newContext.expressionMemory());
+    return currentStatement.bufferedTables;
+  }
+
+  /// Returns whether another part of the current statement has modified a row.
+  ///
+  /// @param primaryKey the row's key as the statement sees it
+  public boolean isModifiedByStatement(byte[] primaryKey) {
+    return writes.isBuffered(primaryKey);
+  }
+
+  /// Returns whether the current statement is a multi-part statement.
+  public boolean isMultiPart() {
+    return writes.isBuffering();
+  }
+
+  /// Ends a statement: flushes its buffered writes, runs foreign key actions and constraint checks,
+  /// and fires `AFTER` triggers.
+  public void endStatement() {
+    endStatement(() -> {});
+  }
+
+  /// @param beforeTriggers runs after the constraint checks and before the `AFTER` triggers
+  public void endStatement(Runnable beforeTriggers) {
+    writes.flush();
+    currentStatement.bufferedTables.clear();
+    for (Runnable action = currentStatement.referentialActions.poll();
+        action != null;
+        action = currentStatement.referentialActions.poll()) {
+      refreshSnapshot();
+      action.run();
+    }
+    currentStatement.uniqueChecks.forEach(deferredConstraints::runOrDefer);
+    currentStatement.uniqueChecks.clear();
+    exclusions.endStatement();
+    foreignKeys.endStatement();
+    if (suspended.isEmpty()) {
+      prefetches.endStatement();
+    }
+    beforeTriggers.run();
+    DmlStatementState.drain(currentStatement.afterRows);
+    DmlStatementState.drain(currentStatement.afterStatement);
+    currentStatement.release();
+  }
+
+  /// Suspends the current statement and runs nested statements, such as those of a function.
+  ///
+  /// @param beforeWrite receives the id of each table before a nested statement writes to it; may
+  ///   throw
+  public <R extends @Nullable Object> R runNested(IntConsumer beforeWrite, Supplier<R> statements) {
+    // A blind write would report its error only at commit, where the function could not catch it.
+    blindWrites().cancelDeferral();
+    DmlStatementState outer = currentStatement;
+    EvaluationContext outerContext = context;
+    Runnable restoreBuffer = writes.suspend();
+    Runnable restoreChecks = foreignKeys.suspend();
+    outer.beforeWrite = beforeWrite;
+    suspended.push(outer);
+    currentStatement = new DmlStatementState();
+    try {
+      return statements.get();
+    } finally {
+      currentStatement.release();
+      currentStatement = suspended.pop();
+      context = outerContext;
+      writers.clear();
+      restoreBuffer.run();
+      restoreChecks.run();
+    }
+  }
+
+  /// Checks and records rows that are about to be written.
+  ///
+  /// @param before the rows as the statement read them, with their stored values; null for new rows
+  /// @throws SqlError 27000 if a function has modified the rows since, because its change would be
+  ///   lost
+  private void beforeWrite(TableDescriptor table, @Nullable Batch before) {
+    if (writes.isBuffering()) {
+      catalog
+          .get()
+          .partitions()
+          .withAncestors(table)
+          .forEach(each -> currentStatement.bufferedTables.add(each.id()));
+    }
+    if (suspended.isEmpty() && currentStatement.modifiedByNested == null) {
+      return;
+    }
+    List<Bytes> keys = new ArrayList<>();
+    if (before != null) {
+      for (byte[] key : keys(table, IndexDescriptor.PRIMARY, before)) {
+        keys.add(new Bytes(Objects.requireNonNull(key)));
+      }
+    }
+    for (int row = 0; before != null && row < keys.size(); row++) {
+      if (currentStatement.modifiedByNested != null
+          && currentStatement.modifiedByNested.contains(keys.get(row).array())) {
+        byte[] stored = writes.get(List.of(keys.get(row).array())).getFirst();
+        if (stored == null || !RowVersions.sameColumns(stored, TableWriter.stored(before, row))) {
+          throw new SqlError(
+                  SqlState.TRIGGERED_DATA_CHANGE_VIOLATION,
+                  "tuple to be changed was already modified by an operation triggered by the current command")
+              .withHint(
+                  "Consider using an AFTER trigger instead of a BEFORE trigger to propagate changes to other rows.");
+        }
+      }
+    }
+    for (DmlStatementState outer : List.copyOf(suspended)) {
+      if (outer.bufferedTables.contains(table.id())) {
+        throw SqlError.unsupported(
+                ("a function that modifies \"%s\" while a MERGE or multi-part statement modifies "
+                        + "it")
+                    .formatted(table.name()))
+            .withHint("Use an AFTER trigger instead.");
+      }
+      catalog
+          .get()
+          .partitions()
+          .withAncestors(table)
+          .forEach(each -> outer.beforeWrite.accept(each.id()));
+      for (Bytes key : keys) {
+        if (outer.modifiedByNested == null) {
+          outer.modifiedByNested = new SpillingMap(transaction);
+          outer.keySets.add(outer.modifiedByNested);
+        }
+        var _ = outer.modifiedByNested.add(key.array());
+      }
+    }
+  }
+
+  private void beforeEntriesMove(int table) {
+    beforeWrite(catalog.get().table(table), null);
+    refreshSnapshot();
+  }
+
+  /// Returns rows that were just written, with the column from which `RETURNING` reads their
+  /// versions.
+  ///
+  /// @param conflicted whether `ON CONFLICT` updated the rows
+  public Batch withVersions(Batch rows, boolean conflicted) {
+    List<Vector> columns = new ArrayList<>(rows.columns());
+    columns.add(
+        Vector.repeat(
+            PhysicalType.OBJECT,
+            RowVersions.written(writes.rowVersion(), conflicted),
+            rows.size()));
+    return new Batch(rows.size(), columns);
+  }
+
+  /// Returns the entry point for DML statements, which fires triggers around each modification.
+  public Triggers triggers() {
+    return triggers;
+  }
+
+  public ExclusionConstraints exclusions() {
+    return exclusions;
+  }
+
+  public Prefetches prefetches() {
+    return prefetches;
+  }
+
+  public BlindWrites blindWrites() {
+    return writes.blindWrites();
+  }
+
+  DmlStatementState currentStatement() {
+    return currentStatement;
+  }
+
+  public DeferredConstraints deferredConstraints() {
+    return deferredConstraints;
+  }
+
+  /// Implements `SET CONSTRAINTS`: sets the mode, and runs the checks that are no longer deferred.
+  ///
+  /// @param constraints the constraint ids; null for all constraints
+  public void setConstraints(
+      @Nullable Collection<Integer> constraints, boolean deferred, EvaluationContext newContext) {
+    deferredConstraints.setMode(constraints, deferred);
+    if (!deferred) {
+      beginStatement(newContext);
+      deferredConstraints.runPending(false);
+      foreignKeys.runNewlyImmediateChecks();
+    }
+  }
+
+  /// Returns the ids of the tables that the transaction has modified so far.
+  public Set<Integer> modifiedTables() {
+    return modifiedTables.keySet();
+  }
+
+  /// Returns the number of rows modified so far, by table id.
+  public Map<Integer, Long> modifiedRowCounts() {
+    if (fullyModified.isEmpty()) {
+      return Map.copyOf(modifiedTables);
+    }
+    Map<Integer, Long> counts = new HashMap<>(modifiedTables);
+    fullyModified.forEach(table -> counts.put(table, (long) Integer.MAX_VALUE));
+    return counts;
+  }
+
+  /// Makes {@link #modifiedRowCounts} report a table as completely modified.
+  public void markFullyModified(int table) {
+    fullyModified.add(table);
+  }
+
+  private void count(TableDescriptor table, Counter kind, Batch rows) {
+    tables.counts().wrote(table, kind, rows.size());
+    currentStatement.modifiedRows += rows.size();
+    recordBulkLoad(table, rows.size());
+  }
+
+  /// Records that rows were bulk-loaded into a table, outside the transaction.
+  public void recordBulkLoad(TableDescriptor table, long rows) {
+    catalog
+        .get()
+        .partitions()
+        .withAncestors(table)
+        .forEach(each -> modifiedTables.merge(each.id(), rows, Long::sum));
+  }
+
+  /// Checks bulk-loaded rows against the table's foreign keys.
+  ///
+  /// @return the number of checks that remain pending until the statement or the transaction ends
+  public int checkForeignKeys(TableDescriptor table, Batch rows) {
+    return foreignKeys.onChildrenLoaded(table, rows);
+  }
+
+  /// Returns whether any check or trigger is deferred until commit.
+  public boolean hasDeferredWork() {
+    return deferredConstraints.hasPending() || foreignKeys.hasDeferredChecks();
+  }
+
+  /// Runs all deferred checks and triggers. Called just before the commit.
+  public void beforeCommit(EvaluationContext newContext) {
+    beginStatement(newContext);
+    deferredConstraints.runPending(true);
+    foreignKeys.beforeCommit();
+  }
+
+  /// Inserts rows that have all columns of the table. No trigger fires.
+  public void insert(TableDescriptor table, Batch rows) {
+    if (rows.size() > 0) {
+      tables.router().requireAccepted(table, rows, context());
+      beforeWrite(table, null);
+      prefetches.withParents(
+          () -> foreignKeys.parentRows(table, rows), () -> writer(table).insert(rows));
+      count(table, Counter.INSERTED, rows);
+      exclusions.onRowsWritten(table, null, rows);
+      foreignKeys.onChildrenWritten(table, null, rows);
+    }
+  }
+
+  /// Updates or deletes one row without reading it, as a {@linkplain BlindWrites blind write}, if a
+  /// patch can express the change. The transaction must not have written anything.
+  ///
+  /// @param table neither partitioned nor a partition
+  public PatchResult patchRow(BoundDml dml, TableDescriptor table) {
+    PatchResult result =
+        blindWrites().patchRow(dml, layouts.apply(table.id()), catalog.get(), context());
+    if (result instanceof PatchResult.Patched) {
+      modifiedTables.merge(table.id(), 1L, Long::sum);
+      tables.counts().lookedUp(table, IndexDescriptor.PRIMARY, 1, 1);
+      tables
+          .counts()
+          .wrote(table, dml instanceof BoundDml.Delete ? Counter.DELETED : Counter.UPDATED, 1);
+    }
+    return result;
+  }
+
+  /// Declares that the statement writes to a table, even if it then matches no row. The commit
+  /// fails if the table's definition has changed.
+  public void registerWrite(TableDescriptor table) {
+    var _ = layouts.apply(table.id());
+  }
+
+  /// Writes the entries of one index for existing rows.
+  public void fillIndex(
+      TableDescriptor table, int index, Batch rows, EvaluationContext evaluation) {
+    new TableWriter(writes, layouts.apply(table.id()), schemaOf(table), evaluation)
+        .fill(index, rows);
+  }
+
+  /// Checks rows against the table's domain, `NOT NULL`, `CHECK` and partition constraints.
+  public void requireValid(TableDescriptor table, Batch rows) {
+    if (rows.size() > 0) {
+      writer(table).check(rows);
+      tables.router().requireAccepted(table, rows, context());
+    }
+  }
+
+  /// Writes the rows of a rewritten table into its new, empty storage. Row constraints and foreign
+  /// keys are not checked.
+  public void rewrite(TableDescriptor table, Batch rows) {
+    if (rows.size() > 0) {
+      writer(table).rewrite(rows);
+    }
+  }
+
+  /// Schedules a foreign key check of rows for the end of the statement.
+  public void scheduleForeignKeyCheck(TableDescriptor table, ForeignKeyDescriptor key, Batch rows) {
+    foreignKeys.validate(table, key, rows);
+  }
+
+  /// Updates rows.
+  ///
+  /// @param before the old rows, with their stored values
+  void update(TableDescriptor table, Batch before, Batch after) {
+    if (before.size() > 0) {
+      tables.router().requireAccepted(table, after, context());
+      beforeWrite(table, before);
+      writer(table).update(before, after, () -> onKeysChanging(table, before, after));
+      count(table, Counter.UPDATED, before);
+      exclusions.onRowsWritten(table, before, after);
+      foreignKeys.onChildrenWritten(table, before, after);
+      onParentsChanged(table, before, after);
+    }
+  }
+
+  /// Rows whose key columns change need the strongest lock, and may move to another primary key.
+  private void onKeysChanging(TableDescriptor table, Batch before, Batch after) {
+    TableLayout layout = layout(table.id());
+    int[] rows =
+        IntStream.range(0, before.size())
+            .filter(row -> layout.changesKey(before, after, row))
+            .toArray();
+    if (rows.length > 0) {
+
+      List<byte[]> keys = layout.primaryKeys(before.select(rows, rows.length));
+      transaction.upgradeLocks(keys);
+      moved.record(table, keys, layout.primaryKeys(after.select(rows, rows.length)));
+    }
+  }
+
+  private void onParentsChanged(TableDescriptor table, Batch before, @Nullable Batch after) {
+    scheduleReferentialActions(table, before, after);
+    for (TableDescriptor ancestor : catalog.get().partitions().ancestors(table)) {
+      ColumnMapping mapping = new ColumnMapping(ancestor, table);
+      scheduleReferentialActions(
+          ancestor, mapping.toTable(before), after == null ? null : mapping.toTable(after));
+    }
+  }
+
+  /// Schedules the checks and actions of the foreign keys that reference a table.
+  ///
+  /// @param after null if the rows were deleted
+  void scheduleReferentialActions(TableDescriptor table, Batch before, @Nullable Batch after) {
+    if (catalog.get().referring(table.id()).isEmpty() || isReplicaRole()) {
+      return;
+    }
+    // The actions must wait: they may modify rows that the statement has read but not yet written.
+    Supplier<Batch> old = retain(table, before);
+    Supplier<Batch> changed = after == null ? null : retain(table, after);
+    currentStatement.referentialActions.add(() ->
+        currentStatement.cascade(() ->
+            foreignKeys.onParentsChanged(
+                table, old.get(), changed == null ? null : changed.get())));
+  }
+
+  /// Deletes rows.
+  ///
+  /// @param rows the rows with their stored values
+  void delete(TableDescriptor table, Batch rows) {
+    if (rows.size() > 0) {
+      remove(table, rows);
+      onParentsChanged(table, rows, null);
+    }
+  }
+
+  /// Deletes rows that move to another partition. The caller handles foreign keys that reference
+  /// them.
+  void moveOut(TableDescriptor table, Batch rows) {
+    remove(table, rows);
+    moved.record(
+        table, layout(table.id()).primaryKeys(rows), Collections.nCopies(rows.size(), new byte[0]));
+  }
+
+  private void remove(TableDescriptor table, Batch rows) {
+    beforeWrite(table, rows);
+    transaction.upgradeLocks(layout(table.id()).primaryKeys(rows));
+    writer(table).delete(rows);
+    count(table, Counter.DELETED, rows);
+  }
+
+  /// Runs a foreign key action as the table's owner, because the table's defaults, checks and
+  /// trigger conditions are the owner's code. If the table has no recorded owner, its expressions
+  /// gain no privileges.
+  void runAsOwnerOf(TableDescriptor table, Runnable change) {
+    EvaluationContext callerContext = context();
+    SessionContext session = callerContext.session();
+    RoleDescriptor owner = catalog.get().owner(table.id());
+    boolean recorded = table.temporary() || owner.owns().contains(table.id());
+    if (!recorded || owner.name().equals(session.user())) {
+      change.run();
+      return;
+    }
+    try {
+      var _ =
+          session
+              .services()
+              .runAs(
+                  owner.name(),
+                  session,
+                  ownerSession -> {
+                    context = callerContext.in(ownerSession);
+                    writers.clear();
+                    change.run();
+                    return true;
+                  });
+    } finally {
+      context = callerContext;
+      writers.clear();
+    }
+  }
+
+  /// Sets columns of rows to constants.
+  void update(TableDescriptor table, Batch before, Map<Integer, @Nullable Object> set) {
+    List<Vector> columns = new ArrayList<>(before.columns().subList(0, table.columns().size()));
+    set.forEach((ordinal, value) ->
+        columns.set(
+            ordinal,
+            Vector.repeat(
+                table.columns().get(ordinal).sqlType().physicalType(), value, before.size())));
+    triggers.fireBeforeStatement(table, Event.UPDATE, set.keySet());
+    var _ =
+        triggers.update(table, before, new Batch(before.size(), columns), set.keySet(), _ -> {});
+  }
+
+  @Nullable Object defaultOf(TableDescriptor table, int ordinal) {
+    BoundExpression value = layouts.apply(table.id()).defaults().get(ordinal);
+    if (value == null) {
+      return null;
+    }
+    return CompiledExpression.value(value, context());
+  }
+
+  /// Returns each row's key in an index; null for a row that has no entry.
+  public List<byte @Nullable []> keys(TableDescriptor table, int index, Batch rows) {
+    return table.partitioned() && index == IndexDescriptor.PRIMARY
+        ? new PartitionedWrites(this, table).primaryKeys(rows)
+        : writer(table).keys(index, rows);
+  }
+
+  /// As {@link #keys}, for a unique index. A key is also null if NULLs prevent its row from
+  /// conflicting with others.
+  public List<byte @Nullable []> uniqueKeys(TableDescriptor table, int index, Batch rows) {
+    return writer(table).uniqueKeys(index, rows);
+  }
+
+  /// Returns the current values of index entries, including buffered writes; null for an absent
+  /// entry.
+  public List<byte @Nullable []> entries(List<byte[]> keys) {
+    return writes.get(keys);
+  }
+
+  /// Returns the rows that existing index entries point to, in the order of the keys and with their
+  /// stored values.
+  ///
+  /// @param keys keys of a unique index
+  public Batch rowsAt(
+      TableDescriptor table, int index, List<byte[]> keys, EvaluationContext evaluation) {
+    TableLayout layout = layouts.apply(table.id());
+    RelationDescriptor relation = relationWithStoredValues(table);
+    TableAccess access = TableAccess.whole(relation, List.of(), Long.MAX_VALUE);
+    List<KeyRange> points = KeyRange.points(keys);
+    tables.counts().lookedUp(table, index, 0, keys.size());
+    EntrySource entries =
+        new EntrySource(
+            transaction,
+            points,
+            RangeReadOptions.ALL,
+            tables.locks().lockForUniqueKeys(keys.size()));
+    RowSource rows =
+        tables.lockingSource(
+            layout.indexNumbered(index).entries(),
+            entries,
+            access.locking(TableAccess.RowLock.CHANGE),
+            evaluation);
+    return Batches.concat(
+        BatchCollector.collect(rows, Long.MAX_VALUE, evaluation.expressionMemory()),
+        relation.outputs());
+  }
+
+  /// Returns the statement's writer for a table. A new writer is created if the table's layout has
+  /// changed.
+  private TableWriter writer(TableDescriptor table) {
+    TableLayout layout = layouts.apply(table.id());
+    modifiedTables.putIfAbsent(table.id(), 0L);
+    return Objects.requireNonNull(
+        writers.compute(
+            table.id(),
+            (_, known) ->
+                known != null && known.layout().equals(layout)
+                    ? known
+                    : new TableWriter(writes, deferredUnique, layout, schemaOf(table), context())));
+  }
+
+  /// Returns the table as a relation with one extra column, which holds each row's stored value.
+  public RelationDescriptor relationWithStoredValues(TableDescriptor table) {
+    return table.relation(schemaOf(table)).withStoredValues();
+  }
+
+  public CatalogSnapshot catalog() {
+    return catalog.get();
+  }
+
+  String schemaOf(TableDescriptor table) {
+    return catalog.get().schemaName(table.schema());
+  }
+
+  TableLayout layout(int table) {
+    return layouts.apply(table);
+  }
+
+  StorageTransaction transaction() {
+    return transaction;
+  }
+
+  public TableReader tables() {
+    return tables;
+  }
+
+  /// Returns whether the session's replication role is `replica`, which disables foreign keys and
+  /// triggers.
+  public boolean isReplicaRole() {
+    return ReplicationRole.isReplica(context().session());
+  }
+
+  Isolation isolation() {
+    return isolation;
+  }
+
+  /// Takes a new snapshot under `READ COMMITTED`. Later reads then also see child rows of the
+  /// transactions that the statement waited for on a parent's lock. The caller must not write
+  /// anything that it read earlier, because a write is validated against the snapshot that is
+  /// current when it is made.
+  void refreshSnapshot() {
+    if (isolation == Isolation.READ_COMMITTED) {
+      transaction.newSnapshot();
+    }
+  }
+
+  EvaluationContext context() {
+    return Objects.requireNonNull(context, "no statement is under way");
+  }
+}

@@ -1,0 +1,541 @@
+package io.halcyon.sql.table.dml;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.catalog.BuiltInTriggers;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
+import io.halcyon.sql.catalog.Routines;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor.Event;
+import io.halcyon.sql.context.SecurityContext;
+import io.halcyon.sql.context.TriggerContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.memory.SizeEstimator;
+import io.halcyon.sql.table.GeneratedColumns;
+import io.halcyon.sql.table.PartitionRouter;
+import io.halcyon.sql.table.write.DeferredConstraints;
+import io.halcyon.sql.table.write.TableWriter;
+import io.halcyon.sql.value.Batch;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Applies a statement's row modifications and fires the table's triggers around them
+/// (docs/adr/0072). The generated columns of input rows have not been computed yet. Owned by the
+/// session's thread.
+public final class Triggers {
+  private final TableModifier tableModifier;
+
+  Triggers(TableModifier tableModifier) {
+    this.tableModifier = tableModifier;
+  }
+
+  /// The rows that were modified.
+  ///
+  /// @param places their positions among the input rows; null if all input rows were modified
+  /// @param rows the new rows, or the old rows for a delete
+  public record ModifiedRows(int @Nullable [] places, Batch rows) {
+    /// Selects the modified rows from a batch that has one row for each input row.
+    public Batch of(Batch all) {
+      return places == null ? all : all.select(places, places.length);
+    }
+
+    /// Returns a modified row's position among the input rows.
+    int place(int row) {
+      return places == null ? row : places[row];
+    }
+  }
+
+  /// Fires the `BEFORE` statement triggers and schedules the `AFTER` statement triggers. This
+  /// happens once for each table and event, regardless of the number of rows.
+  ///
+  /// @param assigned the ordinals of the columns that an update assigns
+  public void fireBeforeStatement(TableDescriptor table, Event event, Set<Integer> assigned) {
+    if (table.partitioned()) {
+      // Rows are routed by this version of the table, so the commit must validate it.
+      var _ = tableModifier.layout(table.id());
+    }
+    if (table.triggers().isEmpty()
+        || !tableModifier
+            .currentStatement()
+            .firedStatementTriggers
+            .add(List.of(table.id(), event))) {
+      return;
+    }
+    // `AFTER` triggers fire in the reverse order in which their events began.
+    begin(table, event, assigned)
+        .reversed()
+        .forEach(tableModifier.currentStatement().afterStatement::addFirst);
+  }
+
+  /// As {@link #fireBeforeStatement}, for one of the tables that `TRUNCATE` is about to empty.
+  public void fireBeforeTruncate(TableDescriptor table) {
+    tableModifier.currentStatement().afterStatement.addAll(begin(table, Event.TRUNCATE, Set.of()));
+  }
+
+  /// Fires the `BEFORE` statement triggers, and returns the calls of the `AFTER` statement
+  /// triggers.
+  private List<Runnable> begin(TableDescriptor table, Event event, Set<Integer> assigned) {
+    List<Runnable> later = new ArrayList<>();
+    for (TriggerDescriptor trigger : of(table, event, assigned, false)) {
+      Runnable call =
+          () -> {
+            if (conditionHolds(trigger, table, null, null)) {
+              var _ = call(firing(trigger, event, table, null, null));
+            }
+          };
+      if (trigger.before()) {
+        call.run();
+      } else {
+        later.add(call);
+      }
+    }
+    return later;
+  }
+
+  /// Inserts rows, and returns the rows that were actually inserted.
+  ///
+  /// @param rowCheck receives the rows after the `BEFORE` triggers; may throw
+  public Batch insert(TableDescriptor table, Batch rows, Consumer<Batch> rowCheck) {
+    if (table.partitioned()) {
+      return new PartitionedWrites(tableModifier, table).insert(rows, rowCheck);
+    }
+    List<Batch> done = new ArrayList<>();
+    for (Batch batch : writeBatches(table, rows)) {
+      Batch proposed = fireBeforeInsert(table, batch);
+      rowCheck.accept(proposed);
+      insertProposed(table, proposed);
+      done.add(proposed);
+    }
+    return concat(table, done);
+  }
+
+  /// Splits rows into the batches in which they have to be written. A trigger that reads tables
+  /// must see the earlier rows, so each row is then written before the trigger fires for the next.
+  public List<Batch> writeBatches(TableDescriptor table, Batch rows) {
+    Routines routines = tableModifier.catalog().routines();
+    boolean readsTables =
+        rows.size() > 1
+            && Lists.any(routines.betweenRows(table), id -> routines.of(id).reach() != Reach.NONE);
+    return readsTables
+        ? IntStream.range(0, rows.size()).mapToObj(row -> rows.select(new int[] {row}, 1)).toList()
+        : List.of(rows);
+  }
+
+  /// Fires the `BEFORE INSERT` row triggers for one batch, and returns the resulting rows with
+  /// their generated columns.
+  public Batch fireBeforeInsert(TableDescriptor table, Batch rows) {
+    Batch proposed =
+        withGeneratedColumns(
+            table, fireBeforeRows(table, Event.INSERT, Set.of(), null, rows).rows());
+    if (table.partition() != null
+        && Lists.any(
+            of(table, Event.INSERT, Set.of(), true),
+            each -> each.before() && table.inheritedFrom(each.id()) != 0)) {
+      PartitionRouter router = tableModifier.tables().router();
+      if (!router.rejected(table, proposed, tableModifier.context()).isEmpty()
+          && router.rejected(table, rows, tableModifier.context()).isEmpty()) {
+        throw SqlError.unsupported(
+            "moving row to another partition during a BEFORE FOR EACH ROW trigger");
+      }
+    }
+    return proposed;
+  }
+
+  /// Inserts rows that {@link #fireBeforeInsert} returned.
+  public void insertProposed(TableDescriptor table, Batch rows) {
+    tableModifier.insert(table, rows);
+    scheduleAfterRows(table, Event.INSERT, Set.of(), null, rows);
+  }
+
+  /// Updates rows.
+  ///
+  /// @param before the old rows, with their stored values
+  /// @param assigned the ordinals of the columns that the statement assigns
+  /// @param rowCheck see {@link #insert}
+  public ModifiedRows update(
+      TableDescriptor table,
+      Batch before,
+      Batch after,
+      Set<Integer> assigned,
+      Consumer<Batch> rowCheck) {
+    if (table.partitioned()) {
+      return new PartitionedWrites(tableModifier, table).update(before, after, assigned, rowCheck);
+    }
+    List<Batch> olds = writeBatches(table, before);
+    List<Batch> news = writeBatches(table, after);
+    List<ModifiedRows> done = new ArrayList<>();
+    for (int i = 0; i < olds.size(); i++) {
+      ModifiedRows wanted = fireBeforeRows(table, Event.UPDATE, assigned, olds.get(i), news.get(i));
+      Batch old = wanted.of(olds.get(i));
+      Batch newValue = withGeneratedColumns(table, wanted.rows());
+      rowCheck.accept(newValue);
+      tableModifier.update(table, old, newValue);
+      scheduleAfterRows(table, Event.UPDATE, assigned, old, newValue);
+      done.add(new ModifiedRows(wanted.places(), newValue));
+    }
+    return joined(table, done);
+  }
+
+  /// Deletes rows.
+  ///
+  /// @param rows the rows with their stored values
+  public ModifiedRows delete(TableDescriptor table, Batch rows) {
+    if (table.partitioned()) {
+      return new PartitionedWrites(tableModifier, table).delete(rows);
+    }
+    List<ModifiedRows> done = new ArrayList<>();
+    for (Batch batch : writeBatches(table, rows)) {
+      ModifiedRows wanted =
+          fireBeforeRows(table, Event.DELETE, Set.of(), batch, TableWriter.narrowed(table, batch));
+      Batch old = wanted.of(batch);
+      tableModifier.delete(table, old);
+      scheduleAfterRows(table, Event.DELETE, Set.of(), old, null);
+      done.add(new ModifiedRows(wanted.places(), TableWriter.narrowed(table, old)));
+    }
+    return joined(table, done);
+  }
+
+  /// @param done the result of the only batch, or one result for each row
+  private ModifiedRows joined(TableDescriptor table, List<ModifiedRows> done) {
+    if (done.size() == 1) {
+      return done.getFirst();
+    }
+    int[] places =
+        IntStream.range(0, done.size()).filter(i -> done.get(i).rows().size() > 0).toArray();
+    return new ModifiedRows(places, concat(table, Lists.map(done, ModifiedRows::rows)));
+  }
+
+  private static Batch concat(TableDescriptor table, List<Batch> parts) {
+    return parts.size() == 1 ? parts.getFirst() : Batches.concat(parts, columns(table));
+  }
+
+  private Batch withGeneratedColumns(TableDescriptor table, Batch rows) {
+    return GeneratedColumns.fill(tableModifier.layout(table.id()), rows, tableModifier.context());
+  }
+
+  private List<TriggerDescriptor> of(
+      TableDescriptor table, Event event, Set<Integer> assigned, boolean eachRow) {
+    if (table.triggers().isEmpty() || tableModifier.isReplicaRole()) {
+      return List.of();
+    }
+    return Lists.filter(
+        table.triggers(),
+        each ->
+            each.enabled()
+                && each.eachRow() == eachRow
+                && each.events().contains(event)
+                && (event != Event.UPDATE
+                    || each.columns().isEmpty()
+                    || Lists.any(
+                        each.columns(),
+                        column -> updates(table, table.ordinal(column), assigned))));
+  }
+
+  /// Fires the `BEFORE` row triggers, and returns the rows that they did not skip, with their
+  /// modifications.
+  ///
+  /// @param rows the new rows, or the old rows for a delete
+  ModifiedRows fireBeforeRows(
+      TableDescriptor table, Event event, Set<Integer> assigned, @Nullable Batch old, Batch rows) {
+    List<TriggerDescriptor> triggers =
+        Lists.filter(
+            of(table, event, assigned, true),
+            each ->
+                each.before()
+                    && (event != Event.UPDATE
+                        || !BuiltInTriggers.has(each.function())
+                        || new TsVectorTrigger(table, each).readsAny(assigned)));
+    if (triggers.isEmpty()) {
+      return new ModifiedRows(null, rows);
+    }
+    List<@Nullable Object[]> left = new ArrayList<>();
+    IntStream.Builder places = IntStream.builder();
+    for (int row = 0; row < rows.size(); row++) {
+      @Nullable Object[] previous = old == null ? null : old.row(row);
+      @Nullable Object[] newValue = rows.row(row);
+      for (int i = 0; newValue != null && i < triggers.size(); i++) {
+        @Nullable Object[] returned =
+            fireForRow(
+                triggers.get(i), event, table, previous, event == Event.DELETE ? null : newValue);
+        newValue = returned == null || event != Event.DELETE ? returned : newValue;
+      }
+      if (newValue != null) {
+        left.add(newValue);
+        places.add(row);
+      }
+    }
+    return new ModifiedRows(places.build().toArray(), Batches.of(left, columns(table)));
+  }
+
+  /// Adds changed rows to the transition tables of a table's triggers.
+  public void capture(
+      TableDescriptor table, Event event, @Nullable Batch old, @Nullable Batch newValue) {
+    if (Lists.any(
+        table.triggers(), each -> each.readsTransitions() && each.events().contains(event))) {
+      TriggerContext.Transitions all =
+          tableModifier
+              .currentStatement()
+              .transitions
+              .computeIfAbsent(
+                  List.of(table.id(), event),
+                  _ -> new TriggerContext.Transitions(new ArrayList<>(), new ArrayList<>()));
+      addTransitionRows(table, old, all.oldRows());
+      addTransitionRows(table, newValue, all.newRows());
+    }
+  }
+
+  void scheduleAfterRows(
+      TableDescriptor table,
+      Event event,
+      Set<Integer> assigned,
+      @Nullable Batch old,
+      @Nullable Batch newValue) {
+    capture(table, event, old, newValue);
+    List<TriggerDescriptor> triggers =
+        Lists.filter(of(table, event, assigned, true), each -> !each.before());
+    if (triggers.isEmpty()) {
+      return;
+    }
+    // A `WHEN` condition is evaluated now, as the row changes. Only the call waits for the end of
+    // the statement.
+    int size = Objects.requireNonNull(old == null ? newValue : old).size();
+    int count = triggers.size();
+    BitSet due = new BitSet();
+    for (int i = 0; i < size * count; i++) {
+      TriggerDescriptor trigger = triggers.get(i % count);
+      due.set(
+          i,
+          trigger.condition() == null
+              || conditionHolds(trigger, table, row(old, i / count), row(newValue, i / count)));
+    }
+    if (due.isEmpty()) {
+      return;
+    }
+    Supplier<Batch> keptOld = old == null ? null : tableModifier.retain(table, old);
+    Supplier<Batch> keptNew = newValue == null ? null : tableModifier.retain(table, newValue);
+    tableModifier
+        .currentStatement()
+        .afterRows
+        .add(() -> {
+          Batch before = keptOld == null ? null : keptOld.get();
+          Batch after = keptNew == null ? null : keptNew.get();
+          due.stream()
+              .forEach(i ->
+                  afterRow(
+                      triggers.get(i % count),
+                      event,
+                      table,
+                      row(before, i / count),
+                      row(after, i / count)));
+        });
+  }
+
+  private static @Nullable Object @Nullable [] row(@Nullable Batch rows, int index) {
+    return rows == null ? null : rows.row(index);
+  }
+
+  private void addTransitionRows(TableDescriptor table, @Nullable Batch rows, List<Batch> all) {
+    if (rows != null && rows.size() > 0) {
+      all.add(
+          new Batch(
+              rows.size(),
+              Arrays.stream(visibleColumns(table)).mapToObj(rows.columns()::get).toList()));
+      tableModifier.retained().accountMemory(SizeEstimator.of(all.getLast()));
+    }
+  }
+
+  private void afterRow(
+      TriggerDescriptor trigger,
+      Event event,
+      TableDescriptor table,
+      @Nullable Object @Nullable [] old,
+      @Nullable Object @Nullable [] newValue) {
+    TriggerContext triggerContext = firing(trigger, event, table, old, newValue);
+    if (tableModifier.deferredConstraints().isDeferred(trigger)) {
+      long bytes = bytes(triggerContext.oldRow()) + bytes(triggerContext.newRow());
+      String writer = tableModifier.context().session().user();
+      tableModifier
+          .deferredConstraints()
+          .runOrDefer(
+              new DeferredConstraints.PendingAction(
+                  trigger, table.id(), bytes, () -> fireDeferred(triggerContext, writer)));
+    } else {
+      var _ = call(triggerContext);
+    }
+  }
+
+  private static long bytes(@Nullable Object @Nullable [] row) {
+    return row == null ? 0 : SizeEstimator.of(row);
+  }
+
+  /// Fires a deferred trigger. Objects may have been renamed since, and the trigger may have been
+  /// dropped.
+  private void fireDeferred(TriggerContext previous, String writer) {
+    SecurityContext securityContext = SecurityContext.of(tableModifier.context().session());
+    if (securityContext.reason() == SecurityContext.Reason.DEFINER
+        && !securityContext.user().equals(writer)) {
+      throw new SqlError(
+              SqlState.INSUFFICIENT_PRIVILEGE,
+              "cannot fire another role's deferred trigger within a security-definer function")
+          .withHint("Run SET CONSTRAINTS ALL IMMEDIATE before the call.");
+    }
+    TableDescriptor table = tableModifier.catalog().table(previous.table().id());
+    for (TriggerDescriptor trigger :
+        Lists.filter(table.triggers(), each -> each.id() == previous.trigger().id())) {
+      var _ =
+          call(
+              new TriggerContext(
+                  trigger,
+                  previous.event(),
+                  table,
+                  named(table),
+                  tableModifier.schemaOf(table),
+                  previous.oldRow(),
+                  previous.newRow(),
+                  previous.transitions(),
+                  previous.role()));
+    }
+  }
+
+  /// Fires a trigger for a row if its condition holds. Returns the row to continue with, or null to
+  /// skip the row.
+  private @Nullable Object @Nullable [] fireForRow(
+      TriggerDescriptor trigger,
+      Event event,
+      TableDescriptor table,
+      @Nullable Object @Nullable [] old,
+      @Nullable Object @Nullable [] newValue) {
+    @Nullable Object[] given = Objects.requireNonNull(newValue == null ? old : newValue);
+    if (!conditionHolds(trigger, table, old, newValue)) {
+      return given;
+    }
+    if (BuiltInTriggers.has(trigger.function())) {
+      return new TsVectorTrigger(table, trigger).apply(given);
+    }
+    if (!(call(firing(trigger, event, table, old, newValue)) instanceof Object[] returned)) {
+      return null;
+    }
+    int[] shown = visibleColumns(table);
+    @Nullable Object[] row = Arrays.copyOf(given, table.columns().size());
+    for (int i = 0; i < shown.length; i++) {
+      row[shown[i]] = returned[i];
+    }
+    return row;
+  }
+
+  private static int[] visibleColumns(TableDescriptor table) {
+    return IntStream.range(0, table.columns().size())
+        .filter(i -> !table.columns().get(i).hidden())
+        .toArray();
+  }
+
+  private TriggerContext firing(
+      TriggerDescriptor trigger,
+      Event event,
+      TableDescriptor table,
+      @Nullable Object @Nullable [] old,
+      @Nullable Object @Nullable [] newValue) {
+    int[] shown = visibleColumns(table);
+    TriggerContext.Transitions transitions =
+        trigger.readsTransitions()
+            ? tableModifier
+                .currentStatement()
+                .transitions
+                .getOrDefault(List.of(table.id(), event), TriggerContext.Transitions.NONE)
+            : TriggerContext.Transitions.NONE;
+    return new TriggerContext(
+        trigger,
+        event,
+        table,
+        named(table),
+        tableModifier.schemaOf(table),
+        pick(old, shown),
+        pick(newValue, shown),
+        transitions,
+        tableModifier.currentStatement().cascading
+            ? tableModifier.catalog().callerFor(table.id(), trigger.function()).name()
+            : null);
+  }
+
+  private @Nullable Object call(TriggerContext triggerContext) {
+    return tableModifier
+        .context()
+        .session()
+        .services()
+        .call(
+            triggerContext.trigger().function(),
+            List.of(),
+            new @Nullable Object[0],
+            triggerContext);
+  }
+
+  private boolean conditionHolds(
+      TriggerDescriptor trigger,
+      TableDescriptor table,
+      @Nullable Object @Nullable [] old,
+      @Nullable Object @Nullable [] newValue) {
+    BoundExpression condition = tableModifier.layout(table.id()).conditionOf(trigger);
+    if (condition == null) {
+      return true;
+    }
+    Batch both = Batches.beside(one(table, old), one(table, newValue));
+    return CompiledExpression.of(condition, both.columns().size())
+            .filter(both, tableModifier.context())
+            .size()
+        > 0;
+  }
+
+  private static Batch one(TableDescriptor table, @Nullable Object @Nullable [] row) {
+    List<OutputColumn> columns = columns(table);
+    return row == null
+        ? Batches.nulls(columns, 1)
+        : Batches.of(List.<@Nullable Object[]>of(Arrays.copyOf(row, columns.size())), columns);
+  }
+
+  private static @Nullable Object @Nullable [] pick(
+      @Nullable Object @Nullable [] row, int[] columns) {
+    return row == null ? null : Arrays.stream(columns).mapToObj(i -> row[i]).toArray();
+  }
+
+  private static List<OutputColumn> named(TableDescriptor table) {
+    return table.columns().stream()
+        .filter(column -> !column.hidden())
+        .map(column -> new OutputColumn(column.name(), column.sqlType(), column.modifier()))
+        .toList();
+  }
+
+  private static List<OutputColumn> columns(TableDescriptor table) {
+    return table.relation("").outputs();
+  }
+
+  /// Returns whether an update fires an `UPDATE OF` trigger on a column. A generated column counts
+  /// as updated if one of its inputs is assigned, or if a `BEFORE` row trigger could assign one.
+  private boolean updates(TableDescriptor table, int column, Set<Integer> assigned) {
+    if (table.columns().get(column).generated() != ColumnDescriptor.Generated.STORED) {
+      return assigned.contains(column);
+    }
+    Set<Integer> sources = new HashSet<>(Set.of(column));
+    BoundTrees.addColumns(
+        Objects.requireNonNull(tableModifier.layout(table.id()).defaults().get(column)), sources);
+    return Lists.any(sources, assigned::contains)
+        || Lists.any(
+            table.triggers(),
+            each -> each.before() && each.eachRow() && each.events().contains(Event.UPDATE));
+  }
+}

@@ -1,0 +1,7 @@
+/// Inserts, updates and deletes rows with all their consequences: foreign keys, triggers, exclusion
+/// constraints and moves between partitions, which may modify further rows. It knows no statements
+/// or plans. Start with {@link io.halcyon.sql.table.dml.TableModifier}.
+@NullMarked
+package io.halcyon.sql.table.dml;
+
+import org.jspecify.annotations.NullMarked;

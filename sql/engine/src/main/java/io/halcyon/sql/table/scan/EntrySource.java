@@ -1,0 +1,287 @@
+package io.halcyon.sql.table.scan;
+
+import io.halcyon.sql.access.AccessCosts;
+import io.halcyon.sql.bound.TableAccess.RowLock;
+import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageTransaction.RangePart;
+import io.halcyon.sql.storage.StorageTransaction.RangesRequest;
+import io.halcyon.sql.storage.StorageTransaction.RowHint;
+import io.halcyon.sql.storage.StorageTransaction.ScanPage;
+import io.halcyon.sql.storage.StorageTransaction.ScanRequest;
+import io.halcyon.sql.value.Batch;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the index entries in a list of key ranges, a page at a time. Points and short ranges are
+/// batched into one request; long ranges are read one after another. Pages start small and grow, so
+/// a consumer that stops early causes few reads. Owned by one thread.
+public final class EntrySource {
+  private static final int FIRST_PAGE = 128;
+
+  /// A page of entries. The entries of one range are in ascending or descending key order.
+  ///
+  /// @param lock the lock that was taken on the entries; null if none
+  public record Page(List<byte[]> keys, List<byte[]> values, @Nullable RowLock lock) {
+    long bytes() {
+      long bytes = 0;
+      for (int i = 0; i < keys.size(); i++) {
+        bytes += keys.get(i).length + values.get(i).length;
+      }
+      return bytes;
+    }
+
+    Page first(int count) {
+      return count == keys.size()
+          ? this
+          : new Page(keys.subList(0, count), values.subList(0, count), lock);
+    }
+
+    /// Returns the entries after the first `count`; null if there are none.
+    @Nullable Page after(int count) {
+      return count == keys.size()
+          ? null
+          : new Page(keys.subList(count, keys.size()), values.subList(count, keys.size()), lock);
+    }
+  }
+
+  /// Options for reading ranges.
+  ///
+  /// @param reverse whether to scan backwards
+  /// @param rowsMax how many entries the consumer is expected to take
+  /// @param rowsEach how many leading entries of each range are needed; more may be returned
+  public record RangeReadOptions(boolean reverse, long rowsMax, int rowsEach) {
+    public static final RangeReadOptions ALL =
+        new RangeReadOptions(false, Long.MAX_VALUE, Integer.MAX_VALUE);
+  }
+
+  private final StorageTransaction transaction;
+  private final Deque<KeyRange> remaining;
+  private final RangeReadOptions options;
+  private final @Nullable RowLock lock;
+  private @Nullable Postings postings;
+  private boolean peeks;
+  private @Nullable RowHint hint;
+  private int pageRows;
+  private int pointsMax = Batch.ROWS;
+  // The number of rows read from the first remaining range.
+  private int rangeRows;
+  // The key just after the first key of that range's last page, if the page covered only that
+  // range.
+  private byte @Nullable [] lastPage;
+  // The number of rows read from all ranges.
+  private long rows;
+  private long finished;
+
+  /// @param ranges the ranges, in reading order
+  /// @param lock the lock to take on points as they are read, which returns their newest versions;
+  ///   null for none
+  public EntrySource(
+      StorageTransaction transaction,
+      List<KeyRange> ranges,
+      RangeReadOptions options,
+      @Nullable RowLock lock) {
+    this.transaction = transaction;
+    this.remaining = new ArrayDeque<>(ranges);
+    this.options = options;
+    this.lock = lock;
+    // A query that lists many values is likely to consume the rows of all of them.
+    int first = ranges.size() < FIRST_PAGE ? FIRST_PAGE : Batch.ROWS;
+    this.pageRows = (int) Math.min(options.rowsMax(), first);
+  }
+
+  /// Returns a source of the rows that an inverted index search finds, in primary key order.
+  static EntrySource of(StorageTransaction transaction, Postings postings, long rowsMax) {
+    EntrySource rows =
+        new EntrySource(
+            transaction, List.of(), new RangeReadOptions(false, rowsMax, Integer.MAX_VALUE), null);
+    rows.postings = postings;
+    return rows;
+  }
+
+  /// Makes this source read points without adding them to the read set that the commit validates.
+  EntrySource peeking() {
+    peeks = true;
+    return this;
+  }
+
+  /// Sets the hint about the table rows that will be fetched for later pages; null if they are
+  /// unknown.
+  void hint(@Nullable RowHint wanted) {
+    hint = wanted;
+  }
+
+  private boolean hasMore() {
+    if (remaining.isEmpty() && postings != null) {
+      remaining.addAll(postings.next(pageRows));
+      pageRows = Math.min(Batch.ROWS, pageRows * 4);
+    }
+    return !remaining.isEmpty();
+  }
+
+  /// Returns the next non-empty page; null at the end.
+  public @Nullable Page next() {
+    while (hasMore()) {
+      Page page = remaining.getFirst().end() == null ? points() : ranges();
+      if (!page.keys().isEmpty()) {
+        return page;
+      }
+    }
+    return null;
+  }
+
+  /// Returns the unread part of a long range, up to the transaction's first own write in it. Shards
+  /// can evaluate that part. Returns null if there is no such part.
+  @Nullable KeyRange pushableRemainder() {
+    if (rangeRows < AccessCosts.LONG_ROWS || options.reverse() || remaining.isEmpty()) {
+      return null;
+    }
+    KeyRange rest = remaining.getFirst();
+    // If the last page contained an own write, the next one is probably too near for pushdown to
+    // pay off.
+    byte[] since = lastPage == null ? rest.start() : lastPage;
+    byte[] end = transaction.firstBufferedKey(since, rest.toBefore());
+    return Arrays.compareUnsigned(end, rest.start()) <= 0
+        ? null
+        : new KeyRange(rest.start(), end, rest.part());
+  }
+
+  /// Skips the range that {@link #pushableRemainder} returned, because the caller reads it. The
+  /// remainder must qualify as long again.
+  void skip(KeyRange range) {
+    KeyRange rest = remaining.removeFirst();
+    if (!Arrays.equals(range.end(), rest.end())) {
+      remaining.addFirst(new KeyRange(range.toBefore(), rest.end(), rest.part()));
+    }
+    rangeRows = 0;
+  }
+
+  private Page points() {
+    List<byte[]> wanted = new ArrayList<>();
+    for (KeyRange point : remaining) {
+      if (wanted.size() == pointsMax || point.end() != null) {
+        break;
+      }
+      wanted.add(point.start());
+    }
+    List<byte @Nullable []> found = readFirst(wanted, lock, hint);
+    List<byte[]> keys = new ArrayList<>();
+    List<byte[]> values = new ArrayList<>();
+    for (int i = 0; i < found.size(); i++) {
+      remaining.removeFirst();
+      byte[] value = found.get(i);
+      if (value != null) {
+        keys.add(wanted.get(i));
+        values.add(value);
+      }
+    }
+    return new Page(keys, values, lock);
+  }
+
+  /// Returns the values of as many leading keys as fit in memory, and of at least one.
+  List<byte @Nullable []> readFirst(List<byte[]> keys, @Nullable RowLock locking) {
+    return readFirst(keys, locking, null);
+  }
+
+  private List<byte @Nullable []> readFirst(
+      List<byte[]> keys, @Nullable RowLock locking, @Nullable RowHint ofEntries) {
+    while (true) {
+      int count = Math.min(pointsMax, keys.size());
+      try {
+        List<byte[]> first = keys.subList(0, count);
+        return ofEntries == null || locking != null || peeks
+            ? read(first, locking)
+            : transaction.getEntries(first, ofEntries);
+      } catch (SqlError e) {
+        if (count == 1 || !e.sqlState().equals(SqlState.OUT_OF_MEMORY)) {
+          throw e;
+        }
+        pointsMax = Math.ceilDiv(count, 8);
+      }
+    }
+  }
+
+  /// Returns the values of keys, with null for an absent key. A locking read returns the newest
+  /// versions.
+  public static List<byte @Nullable []> read(
+      StorageTransaction transaction, List<byte[]> keys, @Nullable RowLock lock) {
+    return lock == null
+        ? transaction.get(keys)
+        : transaction.lock(keys, lock.strength(), lock.policy()).values();
+  }
+
+  /// The same for table rows. Absent rows are not locked.
+  private List<byte @Nullable []> read(List<byte[]> keys, @Nullable RowLock locking) {
+    if (locking != null) {
+      return transaction.lock(keys, locking.strength(), locking.policy(), true).values();
+    }
+    return peeks ? transaction.peek(keys) : transaction.get(keys);
+  }
+
+  private Page ranges() {
+    int count = Math.min(rangesPerPage(), remaining.size());
+    Page page = count == 1 ? range(remaining.removeFirst()) : ranges(count);
+    rows += page.keys().size();
+    // A consumer that reads more than expected may read much more.
+    long expected = rows < options.rowsMax() ? options.rowsMax() : Long.MAX_VALUE;
+    pageRows = Math.clamp(expected, 1, Math.min(Batch.ROWS, pageRows * 4));
+    return page;
+  }
+
+  /// Estimates from the ranges read so far how many ranges fill one page.
+  private int rangesPerPage() {
+    long expected =
+        rows == 0
+            ? Math.max(pageRows, FIRST_PAGE + finished)
+            : Math.ceilDiv(Batch.ROWS * finished, rows);
+    return Math.clamp(expected, 1, StorageTransaction.RANGES_MAX);
+  }
+
+  private Page range(KeyRange range) {
+    int most = Math.min(pageRows, options.rowsEach());
+    ScanPage page =
+        transaction.scan(
+            new ScanRequest(
+                range.start(), range.toBefore(), range.part(), most, options.reverse(), hint));
+    if (page.more() && page.keys().size() < options.rowsEach()) {
+      remaining.addFirst(range.behind(page.keys().getLast(), options.reverse()));
+      rangeRows += page.keys().size();
+      lastPage = range.behind(page.keys().getFirst(), false).start();
+    } else {
+      finished++;
+      rangeRows = 0;
+    }
+    return new Page(page.keys(), page.values(), null);
+  }
+
+  private Page ranges(int count) {
+    List<KeyRange> ranges = new ArrayList<>(count);
+    while (ranges.size() < count) {
+      ranges.add(remaining.removeFirst());
+    }
+    List<byte[]> keys = new ArrayList<>();
+    List<byte[]> values = new ArrayList<>();
+    List<KeyRange> rests = new ArrayList<>();
+    for (RangePart part :
+        transaction.scanAll(
+            new RangesRequest(ranges, pageRows, options.rowsEach(), options.reverse(), hint))) {
+      keys.addAll(part.keys());
+      values.addAll(part.values());
+      if (part.rest() != null) {
+        rangeRows = rests.isEmpty() ? part.keys().size() : rangeRows;
+        rests.add(part.rest());
+      }
+    }
+    rangeRows = rests.isEmpty() ? 0 : rangeRows;
+    lastPage = null;
+    finished += ranges.size() - rests.size();
+    rests.reversed().forEach(remaining::addFirst);
+    return new Page(keys, values, null);
+  }
+}

@@ -1,0 +1,258 @@
+package io.halcyon.sql.table.scan;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.bound.TopN;
+import io.halcyon.sql.bytes.ByteSource;
+import io.halcyon.sql.encoding.EntryLayout;
+import io.halcyon.sql.encoding.ExpressionCodec;
+import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.evaluate.Folding;
+import io.halcyon.sql.evaluate.GroupStates;
+import io.halcyon.sql.fragment.Fragment;
+import io.halcyon.sql.fragment.FragmentOutput;
+import io.halcyon.sql.fragment.MultiRangeFragment;
+import io.halcyon.sql.fragment.Partials;
+import io.halcyon.sql.fragment.StateCodec;
+import io.halcyon.sql.memory.ExpressionMemory;
+import io.halcyon.sql.plan.logical.Fallibility;
+import io.halcyon.sql.storage.ShardScan;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import io.halcyon.sql.value.Vector;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Pushes the scan of the remainder of long ranges down to the shards. The shards evaluate the
+/// pushable predicates and the projection. If all predicates are pushed down, they also evaluate
+/// partial aggregates or a top-N. Owned by one thread.
+final class PushdownScan implements BatchSource {
+  /// Half of the maximum size of an operation.
+  static final int FRAGMENT_BYTES_MAX = 2 << 20;
+
+  private final StorageTransaction transaction;
+  private final ExpressionMemory expressionMemory;
+  private final RelationDescriptor relation;
+  private final Fragment fragment;
+  private final byte[] bytes;
+  private final List<BoundExpression> residual;
+  private final @Nullable GroupStates groups;
+  private final Deque<Batch> ready = new ArrayDeque<>();
+  private final List<byte[]> skippedKeys = new ArrayList<>();
+  private @Nullable ShardScan scan;
+
+  private PushdownScan(
+      StorageTransaction transaction,
+      ExpressionMemory expressionMemory,
+      RelationDescriptor relation,
+      Fragment fragment,
+      List<BoundExpression> residual,
+      @Nullable GroupStates groups) {
+    this.transaction = transaction;
+    this.expressionMemory = expressionMemory;
+    this.relation = relation;
+    this.fragment = fragment;
+    this.bytes = fragment.toBytes();
+    this.residual = residual;
+    this.groups = groups;
+  }
+
+  /// @param index must cover all columns that the access uses
+  static PushdownScan of(
+      StorageTransaction transaction,
+      EntryLayout index,
+      TableAccess access,
+      PushdownSpec pushdown,
+      EvaluationContext context) {
+    PushdownScan rows = of(transaction, index, access, pushdown, true, context);
+    // Large constants can make a fragment exceed the limit.
+    return rows.bytes.length <= FRAGMENT_BYTES_MAX
+        ? rows
+        : of(transaction, index, access, PushdownSpec.NONE, false, context);
+  }
+
+  /// @param pushesPredicates whether any predicates are pushed down
+  private static PushdownScan of(
+      StorageTransaction transaction,
+      EntryLayout index,
+      TableAccess access,
+      PushdownSpec pushdown,
+      boolean pushesPredicates,
+      EvaluationContext context) {
+    GroupStates states = pushdown.groups();
+    int columns = index.table().columns().size();
+    List<BoundExpression> pushed = new ArrayList<>();
+    List<BoundExpression> residual = new ArrayList<>();
+    // The pushed predicates in the form that the router would evaluate.
+    List<BoundExpression> originals = new ArrayList<>();
+    for (BoundExpression condition : access.conditions()) {
+      BoundExpression folded = Folding.fold(condition, context);
+      BoundExpression inlined = SubqueryResultInliner.inline(folded, context);
+      // Shards evaluate nothing that can fail ahead of a guard that only the router can check.
+      if (pushesPredicates
+          && (pushdown.samples()
+              || (ExpressionCodec.writes(inlined, columns)
+                  && (residual.isEmpty() || !Fallibility.dependsOnRow(folded))))) {
+        pushed.add(inlined);
+        originals.add(folded);
+        continue;
+      }
+      residual.add(folded);
+      if (!Fallibility.dependsOnRow(folded)) {
+        for (int i = pushed.size() - 1; i >= 0; i--) {
+          if (Fallibility.dependsOnRow(originals.get(i))) {
+            pushed.remove(i);
+            residual.add(originals.remove(i));
+          }
+        }
+      }
+    }
+    Fragment.Groups groups = states == null || !residual.isEmpty() ? null : groups(states, context);
+    Set<Integer> returned = new HashSet<>(access.columns());
+    residual.forEach(condition -> BoundTrees.addColumns(condition, returned));
+    Fragment fragment =
+        new Fragment(
+            index.table(),
+            index.index().number(),
+            pushed,
+            groups == null ? returned.stream().sorted().toList() : List.of(),
+            groups,
+            residual.isEmpty() ? ranking(pushdown.topN(), columns, context) : null,
+            // The router may drop rows, and a whole batch costs less than a further page.
+            Math.clamp(access.rowsMax(), pushed.isEmpty() ? Batch.ROWS : 1, Integer.MAX_VALUE));
+    return new PushdownScan(
+        transaction,
+        context.expressionMemory(),
+        access.relation(),
+        fragment,
+        residual,
+        groups == null ? null : states);
+  }
+
+  /// Returns the top-N in a form that shards can evaluate; null if it cannot be pushed down.
+  private static @Nullable TopN ranking(
+      @Nullable TopN topN, int columns, EvaluationContext context) {
+    if (topN == null) {
+      return null;
+    }
+    TopN folded =
+        topN.with(key -> SubqueryResultInliner.inline(Folding.fold(key, context), context));
+    return folded.expressions().stream()
+            .allMatch(key ->
+                Partials.isModest(key)
+                    && StateCodec.writes(key.type())
+                    && ExpressionCodec.writes(key, columns))
+        ? folded
+        : null;
+  }
+
+  /// Returns the partial aggregation for the shards; null if it cannot be pushed down.
+  static Fragment.@Nullable Groups groups(GroupStates states, EvaluationContext context) {
+    List<BoundExpression> keys = new ArrayList<>();
+    for (BoundExpression key : states.keys()) {
+      BoundExpression folded = Folding.fold(key, context);
+      if (!Partials.isModest(folded)
+          || !StateCodec.writes(key.type())
+          || !ExpressionCodec.writes(folded, Integer.MAX_VALUE)) {
+        return null;
+      }
+      keys.add(folded);
+    }
+    List<BoundExpression.Aggregate> aggregates = new ArrayList<>();
+    for (BoundExpression.Aggregate aggregate : states.aggregates()) {
+      BoundExpression.Aggregate folded =
+          (BoundExpression.Aggregate) Folding.fold(aggregate, context);
+      if (!Partials.exist(folded)) {
+        return null;
+      }
+      aggregates.add(folded);
+    }
+    return new Fragment.Groups(keys, aggregates);
+  }
+
+  /// Starts to scan a range in which the transaction has not written.
+  void begin(KeyRange range, ScanCounter counter) {
+    scan = transaction.scanAtShards(range.start(), range.toBefore(), range.part(), bytes);
+    scan.onPage(counter::evaluated);
+  }
+
+  /// Starts to scan ascending ranges. All keys from the first range to the last count as read, and
+  /// the transaction must not have written any of them. Rows between the ranges may be returned
+  /// too.
+  void begin(List<KeyRange> ranges, ScanCounter counter) {
+    scan =
+        transaction.scanAtShards(
+            ranges.getFirst().start(),
+            ranges.getLast().toBefore(),
+            null,
+            new MultiRangeFragment(ranges, bytes).toBytes());
+    scan.onPage(counter::evaluated);
+  }
+
+  /// Returns full-width rows, on which the {@link #residual} predicates have not been checked.
+  /// Returns null at the end of the range, or if no scan is in progress.
+  @Override
+  public @Nullable Batch next() {
+    ShardScan running = scan;
+    while (running != null && ready.isEmpty()) {
+      byte[] output = running.next();
+      if (output == null) {
+        running.close();
+        scan = null;
+        return null;
+      }
+      expressionMemory.onPageRead(output.length);
+      ByteSource evaluated = FragmentOutput.open(output, skippedKeys::add);
+      if (groups != null) {
+        FragmentOutput.groups(evaluated, groups);
+      } else {
+        ready.addAll(FragmentOutput.rows(fragment, evaluated));
+      }
+    }
+    return ready.isEmpty() ? null : widened(ready.remove());
+  }
+
+  /// Returns and clears the keys of the rows that the shards skipped because they have out-of-line
+  /// values.
+  List<byte[]> skippedKeys() {
+    List<byte[]> keys = List.copyOf(skippedKeys);
+    skippedKeys.clear();
+    return keys;
+  }
+
+  private Batch widened(Batch rows) {
+    int width = relation.columns().size();
+    List<Vector> columns = new ArrayList<>(width);
+    int at = 0;
+    for (int i = 0; i < width; i++) {
+      if (at < fragment.columns().size() && fragment.columns().get(at) == i) {
+        columns.add(rows.columns().get(at++));
+      } else {
+        columns.add(
+            Vector.repeat(relation.columns().get(i).type().physicalType(), null, rows.size()));
+      }
+    }
+    return new Batch(rows.size(), columns);
+  }
+
+  /// Returns the residual predicates, which the router has to check.
+  List<BoundExpression> residual() {
+    return residual;
+  }
+
+  @Override
+  public void close() {
+    if (scan != null) {
+      scan.close();
+    }
+  }
+}

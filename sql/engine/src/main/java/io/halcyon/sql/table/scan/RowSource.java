@@ -1,0 +1,382 @@
+package io.halcyon.sql.table.scan;
+
+import io.halcyon.sql.access.AccessCosts;
+import io.halcyon.sql.access.RowLocker;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.encoding.EntryLayout;
+import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.Conjunction;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.evaluate.RowByRowRetry;
+import io.halcyon.sql.index.IndexMatch;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageTransaction.RowHint;
+import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import io.halcyon.sql.value.Vector;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.DoublePredicate;
+import org.jspecify.annotations.Nullable;
+
+/// Turns index entries into result rows. It decodes the needed columns, fetches the table rows if
+/// the index does not cover them, evaluates the predicates and takes locks. Owned by one thread.
+public final class RowSource implements BatchSource {
+  /// The search for rows to modify is pushed down only if at most one in this many rows has matched
+  /// so far, because each match is then read a second time.
+  private static final int SEARCHED_PER_ROW_MIN = 8;
+
+  /// A keyset predicate drops a few entries at the start of a page, so shards prefetch the rows of
+  /// this many extra entries.
+  private static final int PREFETCH_SPARE = 4;
+
+  /// The number of rows that shards prefetch for a scan without a limit, if index condition
+  /// pushdown may drop entries.
+  private static final int FILTERED_PREFETCH_MAX = 24;
+
+  private final StorageTransaction transaction;
+  private final TableLayout layout;
+  private final EntryLayout index;
+  private final EntrySource entries;
+  private final TableAccess access;
+  private final EvaluationContext context;
+  private final boolean fetches;
+  private final int width;
+  private final boolean raw;
+  private final RowDecoder decoder;
+  private final Conjunction conditions;
+  private @Nullable IndexConditionPushdown indexFilter;
+  private @Nullable RowLocker locker;
+  private boolean pushesDownScan;
+  private PushdownSpec pushdown = PushdownSpec.NONE;
+  // Created only when a range turns out to be long, because the setup costs more than reading a
+  // short range.
+  private @Nullable PushdownScan shards;
+  private Conjunction residual = Conjunction.TRUE;
+  // An error that is raised after the rows before the failing row have been returned.
+  private @Nullable SqlError failure;
+  private boolean atShards;
+  private boolean pushesDownSearch;
+  private @Nullable PushdownKeySearch search;
+  // Reads the rows whose keys the shards returned.
+  private @Nullable EntrySource found;
+  private DoublePredicate shouldContinue = _ -> true;
+  private Runnable onClose = () -> {};
+  private ScanCounter counter = ScanCounter.NONE;
+  private boolean started;
+  private long examined;
+  private long passed;
+  // If nonzero, rows are fetched only as far as needed to reach this count.
+  private long limit;
+
+  // Entries whose rows did not fit in the previous fetch.
+  private EntrySource.@Nullable Page unfetched;
+  // The rest of a page after a row that was decoded separately.
+  private EntrySource.@Nullable Page undecoded;
+
+  public RowSource(
+      StorageTransaction transaction,
+      TableLayout layout,
+      EntryLayout index,
+      EntrySource entries,
+      TableAccess access,
+      EvaluationContext context) {
+    this.transaction = transaction;
+    this.layout = layout;
+    this.index = index;
+    this.entries = entries;
+    this.access = access;
+    this.context = context;
+    this.width = access.relation().columns().size();
+    Set<Integer> needed = access.neededColumns();
+    this.raw = needed.contains(layout.table().columns().size());
+    this.fetches = !index.covers(needed);
+    if (access.lock() != null) {
+      layout.rows().parts().forEach(part -> needed.add(part.ordinal()));
+    }
+    this.decoder = new RowDecoder(transaction, layout.rows(), needed, width, context);
+    this.conditions = Conjunction.folded(access.conditions(), width, context);
+    if (fetches) {
+      hint(Batch.ROWS);
+    }
+  }
+
+  private void hint(long rows) {
+    entries.hint(new RowHint(layout.rowKeyMapping(index), (int) rows));
+  }
+
+  /// Passes the table's rows, with all columns, to a consumer in the order of the ranges.
+  public static void forEach(
+      StorageTransaction transaction,
+      TableLayout layout,
+      List<KeyRange> ranges,
+      EvaluationContext context,
+      Consumer<Batch> consumer) {
+    TableAccess access = TableAccess.whole(layout.table().relation(""), List.of(), Long.MAX_VALUE);
+    EntrySource entries =
+        new EntrySource(transaction, ranges, EntrySource.RangeReadOptions.ALL, null);
+    try (RowSource rows =
+        new RowSource(transaction, layout, layout.rows(), entries, access, context)) {
+      for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
+        consumer.accept(batch);
+      }
+    }
+  }
+
+  /// Enables pushdown for the remainder of long ranges. Rows are then returned in no particular
+  /// order.
+  public RowSource withPushdown(PushdownSpec pushdown) {
+    this.pushesDownScan = !fetches && !raw && access.lock() == null;
+    this.pushesDownSearch = !pushesDownScan && index.index().primary();
+    this.pushdown = pushdown;
+    return this;
+  }
+
+  /// Enables index condition pushdown, which skips the row fetch for entries that fail a predicate.
+  ///
+  /// @param match the bounds of the scanned keys
+  RowSource withIndexFilter(IndexMatch match) {
+    if (fetches && access.conditions().size() > match.equal().size()) {
+      List<BoundExpression> unbounded = new ArrayList<>(access.conditions());
+      unbounded.removeAll(match.boundingPredicates(unbounded));
+      IndexConditionPushdown filter = new IndexConditionPushdown(index, unbounded, width, context);
+      if (filter.size() > 0) {
+        indexFilter = filter;
+        boolean limited = access.rowsMax() < Batch.ROWS;
+        limit = limited && filter.size() == unbounded.size() ? access.rowsMax() : 0;
+        hint(limited ? access.rowsMax() + PREFETCH_SPARE : FILTERED_PREFETCH_MAX);
+      }
+    }
+    return this;
+  }
+
+  /// Makes the scan stop when the callback returns false, as in {@link
+  /// io.halcyon.sql.access.Tables#openWhile}.
+  RowSource onlyWhile(DoublePredicate shouldContinue) {
+    this.shouldContinue = shouldContinue;
+    return this;
+  }
+
+  /// Makes the scan lock the matching rows, unless they were locked when they were read.
+  RowSource lockedBy(RowLocker locker) {
+    this.locker = locker;
+    return this;
+  }
+
+  RowSource countedBy(ScanCounter counter) {
+    this.counter = counter;
+    return this;
+  }
+
+  RowSource onClose(Runnable action) {
+    this.onClose = action;
+    return this;
+  }
+
+  private PushdownScan shards() {
+    if (shards == null) {
+      shards = PushdownScan.of(transaction, index, access, pushdown, context);
+      residual = Conjunction.of(shards.residual(), width);
+    }
+    return shards;
+  }
+
+  /// Returns the next rows that shards have evaluated, and starts a pushdown for the rest of a long
+  /// range if needed. Returns null if there are no such rows.
+  private @Nullable Batch fromShards() {
+    if (!atShards) {
+      KeyRange rest = entries.pushableRemainder();
+      if (rest == null) {
+        return null;
+      }
+      shards().begin(rest, counter);
+      entries.skip(rest);
+      atShards = true;
+    }
+    Batch batch = shards().next();
+    atShards = batch != null;
+    return batch;
+  }
+
+  @Override
+  public @Nullable Batch next() {
+    if (!started) {
+      started = true;
+      counter.started();
+    }
+    while (true) {
+      if (failure != null) {
+        throw failure;
+      }
+      Batch evaluated = pushesDownScan ? fromShards() : null;
+      if (evaluated != null) {
+        Batch rows = residual.filter(evaluated, context);
+        if (rows.size() > 0) {
+          return projected(rows);
+        }
+        continue;
+      }
+      if (!shouldContinue.test(examined * AccessCosts.entry(!fetches))) {
+        return null;
+      }
+      EntrySource.Page page = undecoded == null ? nextFetched() : undecoded;
+      if (page == null) {
+        return null;
+      }
+      if (page.keys().isEmpty()) {
+        continue;
+      }
+      Batch rows = matchingRows(page);
+      passed += rows.size();
+      counter.matched(rows.size());
+      if (locker != null && page.lock() == null && rows.size() > 0) {
+        RowLocker.Locked locked = locker.lock(rows);
+        rows =
+            locked.changed().isEmpty() ? locked.rows() : conditions.filter(locked.rows(), context);
+      }
+
+      if (rows.size() > 0) {
+        return projected(rows);
+      }
+    }
+  }
+
+  /// Returns a page of entries that contain all needed columns. The page is empty if index
+  /// condition pushdown dropped all entries.
+  private EntrySource.@Nullable Page nextFetched() {
+    EntrySource.Page page = unfetched == null ? nextPage() : unfetched;
+    if (page == null) {
+      return null;
+    }
+    if (indexFilter != null && unfetched == null) {
+      int read = page.keys().size();
+      examined += read;
+      page = indexFilter.filter(page, decoder);
+      if (read - page.keys().size() > PREFETCH_SPARE) {
+        entries.hint(null);
+      } else {
+        hint(Batch.ROWS);
+      }
+      examined -= page.keys().size();
+      if (page.keys().isEmpty()) {
+        context.expressionMemory().checkNotCancelled();
+        return page;
+      }
+    }
+    EntrySource.Page whole = fetches ? fetched(page) : page;
+    context.expressionMemory().onPageRead(whole.bytes());
+    return whole;
+  }
+
+  /// Decodes the leading rows of a page and returns those that match. A row that needs out-of-line
+  /// values is processed separately.
+  private Batch matchingRows(EntrySource.Page page) {
+    int count = 0;
+    while (count < page.keys().size() && !decoder.needsOutOfLineValues(page.values().get(count))) {
+      count++;
+    }
+    examined += Math.max(1, count);
+    undecoded = page.after(Math.max(1, count));
+    if (count == 0) {
+      return decoder.firstRowIfMatching(page, conditions);
+    }
+    EntryLayout holder = fetches ? layout.rows() : index;
+    Batch rows = decoder.decoded(holder, page.first(count));
+    try {
+      return conditions.filter(rows, context);
+    } catch (SqlError e) {
+      RowByRowRetry retry =
+          RowByRowRetry.of(rows, row -> conditions.filter(row, context), e, access.conditions());
+      failure = retry.error();
+      return retry.rows(access.relation().outputs());
+    }
+  }
+
+  private EntrySource.@Nullable Page nextPage() {
+    KeyRange rest = pushesDownSearch && search == null ? entries.pushableRemainder() : null;
+    if (rest != null && passed * SEARCHED_PER_ROW_MIN <= examined) {
+      search =
+          PushdownKeySearch.begin(
+              transaction, index, access, rest, context, counter, layout::primaryKeys);
+      pushesDownSearch = search != null;
+      if (pushesDownSearch) {
+        entries.skip(rest);
+      }
+    }
+    while (true) {
+      EntrySource.Page page = found == null ? null : found.next();
+      if (page != null) {
+        return page;
+      }
+      List<KeyRange> keys = keysFromShards();
+      if (keys.isEmpty()) {
+        found = null;
+        EntrySource.Page read = entries.next();
+        counter.read(read == null ? 0 : read.keys().size());
+        return read;
+      }
+      found = new EntrySource(transaction, keys, EntrySource.RangeReadOptions.ALL, null);
+    }
+  }
+
+  /// Returns the next keys that shards have returned without their rows.
+  private List<KeyRange> keysFromShards() {
+    if (search == null) {
+      return shards == null ? List.of() : KeyRange.points(shards.skippedKeys());
+    }
+    List<KeyRange> keys = search.next(TableRowLocker.CHANGES_LOCKED_MAX);
+    search = keys.isEmpty() ? null : search;
+    return keys;
+  }
+
+  private Batch projected(Batch rows) {
+    List<Vector> columns = new ArrayList<>(access.columns().size());
+    for (int ordinal : access.columns()) {
+      columns.add(rows.columns().get(ordinal));
+    }
+    return new Batch(rows.size(), columns);
+  }
+
+  /// Fetches the table rows of index entries.
+  private EntrySource.Page fetched(EntrySource.Page page) {
+    int count =
+        (int) Math.min(page.keys().size(), passed < limit ? limit - passed : Long.MAX_VALUE);
+    List<byte[]> keys = layout.primaryKeys(decoder.keyColumns(index, page.first(count)));
+    List<byte[]> values = new ArrayList<>(keys.size());
+    List<byte[]> present = new ArrayList<>(keys.size());
+    int read = 0;
+    for (byte[] value : entries.readFirst(keys, page.lock())) {
+      byte[] key = keys.get(read++);
+      if (value != null) {
+        present.add(key);
+        values.add(value);
+      } else if (!transaction.hasWritten(key)) {
+        // Under READ COMMITTED the transaction may have deleted a later version of the row, which
+        // had other entries.
+        throw new SqlError(
+            SqlState.DATA_CORRUPTED,
+            "index \"%s\" has an entry without a row".formatted(index.index().name()));
+      }
+    }
+    unfetched = page.after(read);
+    return new EntrySource.Page(present, values, page.lock());
+  }
+
+  @Override
+  public void close() {
+    if (shards != null) {
+      shards.close();
+    }
+    if (search != null) {
+      search.close();
+    }
+    counter.ended();
+    onClose.run();
+  }
+}

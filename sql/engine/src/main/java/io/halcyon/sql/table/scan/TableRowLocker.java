@@ -1,0 +1,247 @@
+package io.halcyon.sql.table.scan;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.access.RowLocker;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.LockStrength;
+import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.bound.TableAccess.RowLock;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageTransaction.LockedRows;
+import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.scan.EntrySource.Page;
+import io.halcyon.sql.table.scan.MovedRows.Move;
+import io.halcyon.sql.value.Batch;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Locks rows that a statement has read, and returns their current versions.
+///
+/// In a transaction with a fixed snapshot, a concurrently modified row is a conflict, which the
+/// storage layer reports. Under `READ COMMITTED` the statement continues with the row's latest
+/// version, even if its primary key has changed. `KEY SHARE` returns a row as it was read, unless a
+/// key column has changed.
+///
+/// Owned by the session's thread.
+public final class TableRowLocker implements RowLocker {
+  /// Rows beyond this number are modified without being locked first, because locks use the
+  /// leader's memory.
+  static final int CHANGES_LOCKED_MAX = 10_000;
+
+  private static final int MOVES_FOLLOWED_MAX = 100;
+
+  private final StorageTransaction transaction;
+  private final TableLayout layout;
+  private final RowLock lock;
+  private final boolean readCommitted;
+  private final Set<Integer> needed;
+  private final RowDecoder decoder;
+  private final List<OutputColumn> outputs;
+  private int locked;
+  private boolean detached;
+  // The statement's snapshot, once this locker is detached.
+  private long snapshot;
+
+  /// @param access must specify a lock
+  TableRowLocker(
+      StorageTransaction transaction,
+      TableLayout layout,
+      TableAccess access,
+      boolean readCommitted,
+      EvaluationContext context) {
+    this.transaction = transaction;
+    this.layout = layout;
+    this.lock = Objects.requireNonNull(access.lock());
+    this.readCommitted = readCommitted;
+    this.outputs = access.relation().outputs();
+    this.needed = access.neededColumns();
+    layout.rows().parts().forEach(part -> needed.add(part.ordinal()));
+    this.decoder =
+        new RowDecoder(
+            transaction, layout.rows(), needed, access.relation().columns().size(), context);
+  }
+
+  /// The version of a row that its lock returned.
+  ///
+  /// @param asRead whether the row counts as unchanged regardless of its value
+  private record LockedVersion(byte[] key, byte[] value, boolean asRead) {}
+
+  @Override
+  public void detach() {
+    detached = true;
+    snapshot = transaction.swapSnapshot(0);
+    var _ = transaction.swapSnapshot(snapshot);
+  }
+
+  @Override
+  public Locked lock(Batch rows) {
+    if (lock.namedOnly() && locked >= CHANGES_LOCKED_MAX) {
+      return new Locked(rows, IntStream.range(0, rows.size()).toArray(), new BitSet());
+    }
+    locked += rows.size();
+    if (!detached) {
+      return compareWithRead(rows, lockAndRead(layout.primaryKeys(rows)));
+    }
+    long later = transaction.swapSnapshot(snapshot);
+    List<@Nullable LockedVersion> current = lockAndRead(layout.primaryKeys(rows));
+    var _ = transaction.swapSnapshot(later);
+    return compareWithRead(rows, current);
+  }
+
+  /// Locks rows and returns their current versions; null for a skipped or deleted row.
+  private List<@Nullable LockedVersion> lockAndRead(List<byte[]> keys) {
+    LockedRows taken = transaction.lock(keys, lock.strength(), lock.policy(), true);
+    List<@Nullable LockedVersion> current = new ArrayList<>(keys.size());
+    List<Integer> changed = new ArrayList<>();
+    for (int row = 0; row < keys.size(); row++) {
+      byte[] value = taken.values().get(row);
+      current.add(
+          value == null
+              ? null
+              : new LockedVersion(
+                  keys.get(row),
+                  value,
+                  lock.strength() == LockStrength.KEY_SHARE && !taken.changed()[row]));
+      if (taken.changed()[row]) {
+        changed.add(row);
+      }
+    }
+    if (!changed.isEmpty() && lock.strength() == LockStrength.KEY_SHARE) {
+      compareKeys(keys, changed, current);
+    }
+    if (!changed.isEmpty() && readCommitted && transaction.hasLockModes()) {
+      List<@Nullable Move> moves =
+          MovedRows.sinceSnapshot(transaction, layout.table(), Lists.map(changed, keys::get));
+      for (int i = 0; i < changed.size(); i++) {
+        Move move = moves.get(i);
+        if (move != null) {
+          current.set(changed.get(i), follow(move));
+        }
+      }
+    }
+    return current;
+  }
+
+  /// A `KEY SHARE` lock conflicts only with changes of key columns. The storage layer does not
+  /// report these, so they are detected here.
+  private void compareKeys(
+      List<byte[]> keys, List<Integer> changed, List<@Nullable LockedVersion> current) {
+    List<byte @Nullable []> read = transaction.peek(Lists.map(changed, keys::get));
+    for (int i = 0; i < changed.size(); i++) {
+      byte[] before = read.get(i);
+      LockedVersion latest = current.get(changed.get(i));
+      if (before != null
+          && latest != null
+          && !layout.changesKey(keysOf(latest.key, before), keysOf(latest.key, latest.value), 0)) {
+        current.set(changed.get(i), new LockedVersion(latest.key, latest.value, true));
+      } else if (before != null && !readCommitted) {
+        throw concurrentUpdate();
+      }
+    }
+  }
+
+  private Batch keysOf(byte[] key, byte[] value) {
+    return decoder.columns(
+        layout.rows(), new Page(List.of(key), List.of(value), null), layout.keyColumns());
+  }
+
+  /// Follows a row to its new primary key and locks it. Returns null if the row is skipped or was
+  /// deleted.
+  ///
+  /// @throws SqlError 40001 if the row cannot be distinguished from another row that has used one
+  ///   of its keys
+  private @Nullable LockedVersion follow(Move first) {
+    Move move = first;
+    for (int moves = 0; moves < MOVES_FOLLOWED_MAX; moves++) {
+      if (move.to().length == 0) {
+        throw new SqlError(
+            SqlState.SERIALIZATION_FAILURE,
+            "tuple to be locked was already moved to another partition due to concurrent update");
+      }
+      List<byte[]> key = List.of(move.to());
+      LockedRows taken = transaction.lock(key, lock.strength(), lock.policy(), true);
+      if (taken.skipped()[0]) {
+        return null;
+      }
+      byte[] value = taken.values().getFirst();
+      Move next = MovedRows.sinceSnapshot(transaction, layout.table(), key).getFirst();
+      boolean sameTransaction = next != null && next.transaction() == move.transaction();
+      if (next != null && (sameTransaction ? next.follows(move) : value == null)) {
+        move = next;
+      } else if (value == null) {
+        return null;
+      } else if (sameTransaction || (next == null && transaction.peek(key).getFirst() == null)) {
+        return new LockedVersion(move.to(), value, false);
+      } else {
+        break;
+      }
+    }
+    throw concurrentUpdate();
+  }
+
+  private Locked compareWithRead(Batch rows, List<@Nullable LockedVersion> current) {
+    int[] places =
+        IntStream.range(0, rows.size()).filter(row -> current.get(row) != null).toArray();
+    List<Batch> parts = new ArrayList<>();
+    List<LockedVersion> present = current.stream().filter(Objects::nonNull).toList();
+    List<LockedVersion> compared = Lists.filter(present, row -> !row.asRead);
+    Batch left = places.length == rows.size() ? rows : rows.select(places, places.length);
+    Batch latest =
+        decoder.decoded(
+            layout.rows(),
+            new Page(
+                Lists.map(compared, LockedVersion::key),
+                Lists.map(compared, LockedVersion::value),
+                lock));
+    BitSet changed = new BitSet();
+    int[] slots = new int[places.length];
+    for (int row = 0, slot = 0; row < places.length; row++) {
+      if (!present.get(row).asRead) {
+        slots[row] = slot++;
+        changed.set(row, differs(left, row, latest, slots[row]));
+      }
+    }
+    if (changed.isEmpty()) {
+      return new Locked(left, places, changed);
+    }
+    BitSet changedKept = new BitSet();
+    int count = 0;
+    for (int row = 0; row < places.length; row++) {
+      boolean ownWrite =
+          detached && changed.get(row) && transaction.hasWritten(present.get(row).key);
+      if (!ownWrite) {
+        parts.add(
+            changed.get(row)
+                ? latest.between(slots[row], slots[row] + 1)
+                : left.between(row, row + 1));
+        changedKept.set(count, changed.get(row));
+        places[count++] = places[row];
+      }
+    }
+    return new Locked(Batches.concat(parts, outputs), Arrays.copyOf(places, count), changedKept);
+  }
+
+  private boolean differs(Batch before, int row, Batch latest, int slot) {
+    return Lists.any(
+        needed,
+        column ->
+            !Objects.equals(
+                before.columns().get(column).get(row), latest.columns().get(column).get(slot)));
+  }
+
+  public static SqlError concurrentUpdate() {
+    return new SqlError(
+            SqlState.SERIALIZATION_FAILURE, "could not serialize access due to concurrent update")
+        .withHint("The transaction might succeed if retried.");
+  }
+}

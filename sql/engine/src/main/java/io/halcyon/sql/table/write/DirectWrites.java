@@ -1,0 +1,39 @@
+package io.halcyon.sql.table.write;
+
+import io.halcyon.sql.encoding.EntryWrites;
+import io.halcyon.sql.storage.StorageTransaction;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Writes index entries directly to a transaction, without buffering.
+///
+/// @param onUniqueKeys receives the keys of unique indexes that are about to be written
+public record DirectWrites(StorageTransaction transaction, Consumer<List<byte[]>> onUniqueKeys)
+    implements EntryWrites {
+  @Override
+  public void put(byte[] key, byte[] value) {
+    transaction.put(key, value);
+  }
+
+  @Override
+  public void delete(byte[] key) {
+    transaction.delete(key);
+  }
+
+  @Override
+  public List<byte @Nullable []> get(List<byte[]> keys) {
+    onUniqueKeys.accept(keys);
+    return transaction.get(keys);
+  }
+
+  @Override
+  public List<byte @Nullable []> peek(List<byte[]> keys) {
+    return transaction.peek(keys);
+  }
+
+  @Override
+  public boolean allowsOutOfLineValues() {
+    return transaction.supportsOutOfLineValues();
+  }
+}

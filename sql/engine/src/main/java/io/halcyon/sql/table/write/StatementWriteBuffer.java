@@ -1,0 +1,227 @@
+package io.halcyon.sql.table.write;
+
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.sql.bound.TableAccess.RowLock;
+import io.halcyon.sql.encoding.EntryWrites;
+import io.halcyon.sql.memory.ExpressionMemory;
+import io.halcyon.sql.storage.SpillingMap;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.table.scan.EntrySource;
+import io.halcyon.sql.table.scan.TableReader;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Buffers the writes of a multi-part statement, whose parts must all see the state before the
+/// statement. The writes reach the transaction when all parts have finished. Until then only the
+/// write path sees them; scans and locks do not. Other statements write through. Owned by the
+/// session's thread.
+public final class StatementWriteBuffer implements EntryWrites {
+  private final StorageTransaction transaction;
+  private final TableReader tables;
+  private final BlindWrites blindWrites;
+  private final Prefetches prefetches;
+  private final IntSupplier rowVersion;
+  private @Nullable SpillingMap buffer;
+  private ExpressionMemory expressionMemory = ExpressionMemory.UNLIMITED;
+
+  /// @param value null for a deletion
+  private record BufferedEntry(byte @Nullable [] value, boolean derived, boolean keepsKeys) {
+    private static final int REMOVED = 1;
+    private static final int DERIVED = 2;
+    private static final int KEEPS_KEYS = 4;
+
+    /// Returns `value | flags (1 B)`.
+    byte[] encode() {
+      byte[] bytes = value == null ? new byte[1] : Arrays.copyOf(value, value.length + 1);
+      bytes[bytes.length - 1] =
+          (byte)
+              ((value == null ? REMOVED : 0)
+                  | (derived ? DERIVED : 0)
+                  | (keepsKeys ? KEEPS_KEYS : 0));
+      return bytes;
+    }
+
+    static BufferedEntry decode(byte[] bytes) {
+      int flags = bytes[bytes.length - 1];
+      return new BufferedEntry(
+          (flags & REMOVED) != 0 ? null : Arrays.copyOf(bytes, bytes.length - 1),
+          (flags & DERIVED) != 0,
+          (flags & KEEPS_KEYS) != 0);
+    }
+
+    BufferedEntry after(BufferedEntry before) {
+      return new BufferedEntry(value, derived && before.derived, keepsKeys && before.keepsKeys);
+    }
+  }
+
+  public StatementWriteBuffer(
+      StorageTransaction transaction,
+      TableReader tables,
+      Prefetches prefetches,
+      IntSupplier rowVersion) {
+    this.rowVersion = rowVersion;
+    this.prefetches = prefetches;
+    this.transaction = transaction;
+    this.tables = tables;
+    this.blindWrites = new BlindWrites(transaction, rowVersion);
+  }
+
+  public BlindWrites blindWrites() {
+    return blindWrites;
+  }
+
+  /// Starts to buffer writes.
+  ///
+  /// @param statement accounts for the buffer's memory
+  public void startBuffering(ExpressionMemory statement) {
+    expressionMemory = statement;
+
+    buffer = new SpillingMap(transaction);
+  }
+
+  public boolean isBuffering() {
+    return buffer != null;
+  }
+
+  /// Flushes the buffered writes to the transaction and stops buffering.
+  public void flush() {
+    SpillingMap writes = buffer;
+    buffer = null;
+    if (writes != null) {
+      try (writes) {
+        writes.forEach((key, write) -> write(key, BufferedEntry.decode(write)));
+      }
+    }
+  }
+
+  private void write(byte[] key, BufferedEntry write) {
+    byte[] value = write.value();
+    if (buffer != null) {
+      byte[] before = buffer.get(key);
+      buffer.put(
+          key, (before == null ? write : write.after(BufferedEntry.decode(before))).encode());
+      expressionMemory.onRowsHeld(buffer.memoryBytes());
+    } else if (write.derived()) {
+      transaction.putDerived(key, value);
+    } else if (value == null) {
+      transaction.delete(key);
+    } else if (write.keepsKeys()) {
+      transaction.putKeepingKeys(key, value);
+    } else {
+      transaction.put(key, value);
+    }
+  }
+
+  /// Suspends buffering. The returned action restores the previous buffer.
+  public Runnable suspend() {
+    SpillingMap outer = buffer;
+    ExpressionMemory outerMemory = expressionMemory;
+
+    buffer = null;
+    return () -> {
+      buffer = outer;
+      expressionMemory = outerMemory;
+    };
+  }
+
+  /// Discards the buffered writes.
+  public void discard() {
+    if (buffer != null) {
+      buffer.close();
+    }
+    buffer = null;
+  }
+
+  /// Returns the keys with a prefix that have a buffered deletion if `removed` is true, or a
+  /// buffered value otherwise.
+  public List<byte[]> bufferedKeys(byte[] prefix, boolean removed) {
+    List<byte[]> keys = new ArrayList<>();
+    if (buffer != null) {
+      buffer.forEach(
+          prefix,
+          StoredKey.prefixEnd(prefix),
+          (key, write) -> {
+            if ((BufferedEntry.decode(write).value() == null) == removed) {
+              keys.add(key);
+            }
+          });
+    }
+    return keys;
+  }
+
+  /// Returns whether a key has a buffered write.
+  public boolean isBuffered(byte[] key) {
+    return buffer != null && buffer.contains(key);
+  }
+
+  @Override
+  public void put(byte[] key, byte[] value) {
+    write(key, new BufferedEntry(value, false, false));
+  }
+
+  @Override
+  public void putKeepingKeys(byte[] key, byte[] value) {
+    write(key, new BufferedEntry(value, false, true));
+  }
+
+  @Override
+  public void delete(byte[] key) {
+    write(key, new BufferedEntry(null, false, false));
+  }
+
+  @Override
+  public void writeDerived(byte[] key, byte @Nullable [] value) {
+    write(key, new BufferedEntry(value, true, false));
+  }
+
+  @Override
+  public List<byte @Nullable []> get(List<byte[]> keys) {
+    RowLock lock = tables.locks().lockForUniqueKeys(keys.size());
+    prefetches.beforeRead(keys, lock);
+    List<byte @Nullable []> found = new ArrayList<>(EntrySource.read(transaction, keys, lock));
+    if (buffer != null) {
+      for (int i = 0; i < keys.size(); i++) {
+        byte[] write = buffer.get(keys.get(i));
+        if (write != null) {
+          found.set(i, BufferedEntry.decode(write).value());
+        }
+      }
+    }
+    return found;
+  }
+
+  @Override
+  public boolean tryDeferAbsenceCheck(List<EntryWrites.KeyClaim> keys) {
+    return blindWrites.tryAssumeAbsent(keys);
+  }
+
+  @Override
+  public boolean maySkipReads() {
+    return transaction.readTimestamp() != 0;
+  }
+
+  @Override
+  public List<byte @Nullable []> peek(List<byte[]> keys) {
+    return transaction.peek(keys);
+  }
+
+  @Override
+  public boolean allowsOutOfLineValues() {
+    return transaction.supportsOutOfLineValues();
+  }
+
+  @Override
+  public int rowVersion() {
+    return rowVersion.getAsInt();
+  }
+
+  @Override
+  public void releaseUniqueKeys(List<byte[]> keys) {
+    if (!keys.isEmpty() && tables.locks().lockForUniqueKeys(keys.size()) != null) {
+      var _ = get(keys);
+    }
+  }
+}
