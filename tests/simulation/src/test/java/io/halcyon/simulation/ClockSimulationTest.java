@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ClockSimulationTest {
-  private static final int SEEDS = Integer.getInteger("halcyon.simulation.seeds", 50);
+  private static final int SEEDS = SimulationSeeds.count(50);
 
   @Test
   void wrongClocksAreNotFollowedAndLastingStepsAre() {

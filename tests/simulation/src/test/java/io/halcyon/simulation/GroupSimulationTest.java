@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class GroupSimulationTest {
-  private static final int SEEDS = Integer.getInteger("halcyon.simulation.seeds", 100);
+  private static final int SEEDS = SimulationSeeds.count(100);
 
   @Test
   void groupsComeAndGoWithoutAViolation() {

@@ -48,10 +48,12 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 
 /// Runs the real splitter, placer and token mover on the state of 5,000 shards and 100 nodes in
 /// three zones. Nodes hold no data and complete each step at once. The printed counts are in
 /// docs/operate/sizing.md.
+@Tag("slow")
 class LargeClusterSimulationTest {
   private static final int NODES = 100;
   private static final int ZONES = 3;

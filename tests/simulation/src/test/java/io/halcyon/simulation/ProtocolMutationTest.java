@@ -12,18 +12,45 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ProtocolMutationTest {
   private static final int SEEDS_MAX = 600;
 
-  /// Seeds that noticed the rarer ones when last looked at: tried first, to save time.
-  private static final long[] TELLING = {
-    1, 2, 4, 7, 9, 20, 35, 44, 45, 83, 50, 3, 8, 15, 55, 84, 86, 139, 225
-  };
-
   @ParameterizedTest
   @EnumSource(ProtocolMutation.class)
   void everyClauseIsThereForAReason(ProtocolMutation mutation) {
     Set<ProtocolMutation> mutations = EnumSet.of(mutation);
     boolean caught =
-        LongStream.concat(LongStream.of(TELLING), LongStream.rangeClosed(1, SEEDS_MAX))
+        LongStream.concat(
+                LongStream.of(detectingSeed(mutation)), LongStream.rangeClosed(1, SEEDS_MAX))
             .anyMatch(seed -> Simulation.run(seed, mutations, false).violation().isPresent());
     assertThat(caught).as(mutation + " is caught").isTrue();
+  }
+
+  /// Returns a seed that is known to detect the mutation. It saves a search, which still follows if
+  /// a change to the simulation has made the seed miss.
+  private static long detectingSeed(ProtocolMutation mutation) {
+    return switch (mutation) {
+      case LEASE_NOT_RECHECKED,
+          AGGREGATOR_RELAYS_CLOCK,
+          REPLY_COVERS_LATER_TIMESTAMPS,
+          GRANT_WITHOUT_CLOCK,
+          JOINT_LEASE_OF_ONE_SET,
+          JOINT_FLOOR_OF_ONE_SET,
+          NO_MIN_HLC ->
+          2;
+      case ARRIVALS_NOT_NOTED, FORGET_FAILED_CONDITION, GRANT_TIMED_FROM_REPLY -> 3;
+      case HOLDERS_READ_BEFORE_CLOCK -> 4;
+      case GRANT_WITHOUT_ENTRY, LEASE_FROM_REPLY, RELAY_OF_OWN_CLOCK, NO_JOINT_CONFIGURATION -> 7;
+      case SERVE_WHILE_JOINING, UPGRADE_NOT_ACKNOWLEDGED -> 8;
+      case GRANT_WITHOUT_CONFIGURATION -> 9;
+      case GRANT_COUNTS_AFTER_RELEASE, UPGRADE_DROPS_MEMBER_FLOOR -> 15;
+      case EFFECT_OF_OTHER_TERM, GRANT_AS_LONG_AS_REQUESTED, RESTART_FORGETS_GRANTS -> 20;
+      case CHANGE_NOT_ACKNOWLEDGED, ACKNOWLEDGE_BEFORE_HOLDERS -> 35;
+      case GRANT_WITHOUT_MARGIN, RELEASE_OUT_OF_ORDER -> 44;
+      case NO_SECOND_ROUND -> 45;
+      case NO_INTRODUCTIONS -> 55;
+      case READ_PASSES_WRITE_IN_FLIGHT, REPORT_WITHOUT_CONFIGURATION -> 83;
+      case UNCONDITIONAL_ACTIVATION -> 86;
+      case BOUND_OF_LATER_TERM -> 139;
+      case EVALUATED_IN_TERM_OF_PROPOSAL -> 225;
+      default -> 1;
+    };
   }
 }

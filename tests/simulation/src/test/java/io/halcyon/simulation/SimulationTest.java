@@ -2,9 +2,7 @@ package io.halcyon.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.testing.Seeds;
 import java.util.EnumSet;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /// `-Dhalcyon.simulation.seeds=N` runs N generated seeds besides the listed ones;
@@ -68,10 +66,7 @@ class SimulationTest {
   }
 
   private static long[] seeds() {
-    LongStream known = LongStream.concat(LongStream.of(REGRESSIONS), LongStream.range(1, FIXED));
-    return Seeds.configured()
-        .many(known, Integer.getInteger("halcyon.simulation.seeds", GENERATED))
-        .toArray();
+    return SimulationSeeds.of(REGRESSIONS, FIXED, GENERATED);
   }
 
   private static String tail(long seed) {

@@ -21,11 +21,6 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 class TxnMutationTest {
   private static final int SEEDS_MAX = 1_500;
 
-  /// Seeds that are known to detect the rarer mutations. They are tried first, to save time.
-  private static final long[] DETECTING_SEEDS = {
-    1, 171, 363, 4, 12, 27, 41, 45, 247, 626, 7, 23, 51, 59, 1037, 1429, 4185, 8753, 411, 5_300_858
-  };
-
   @ParameterizedTest
   @EnumSource(
       value = TxnMutation.class,
@@ -33,10 +28,58 @@ class TxnMutationTest {
       names = {"ABANDON_WITHOUT_RECORD", "STATUS_WITHOUT_BOUND", "MOVE_WITHOUT_MARK"})
   void everyMutationIsDetected(TxnMutation mutation) {
     boolean caught =
-        LongStream.concat(LongStream.of(DETECTING_SEEDS), LongStream.rangeClosed(1, SEEDS_MAX))
+        LongStream.concat(
+                LongStream.of(detectingSeed(mutation)), LongStream.rangeClosed(1, SEEDS_MAX))
             .mapToObj(seed -> run(seed, mutation))
             .anyMatch(result -> result.violation().isPresent());
     assertThat(caught).as(mutation + " is caught").isTrue();
+  }
+
+  /// Returns a seed that is known to detect the mutation. It saves a search, which still follows if
+  /// a change to the simulation has made the seed miss.
+  private static long detectingSeed(TxnMutation mutation) {
+    return switch (mutation) {
+      case EVALUATE_OLD_REQUESTS, SPLIT_BEFORE_LOCKS_SAVED -> 4;
+      case RECOVER_WITHOUT_RECORD -> 5;
+      case HANDOVER_OF_KEYS_GIVEN_UP, VALIDATION_OF_FIRST_PAGE, MOVE_WITHOUT_FREEZE -> 12;
+      case MOVE_WITHOUT_SESSIONS -> 18;
+      case KEY_SHARE_NOT_PINNED, REGROUP_WITHOUT_STATUS -> 23;
+      case DECISION_PASSES_READS -> 27;
+      case SKIPPED_ROWS_REFRESHED, STALE_INTENT_PAGE, ERASE_DESPITE_INTENTS -> 45;
+      case READ_LOCKS_NOT_VERIFIED -> 51;
+      case PUSH_COUNTS_FOR_LATER_READS -> 58;
+      case NO_KEY_LOCKS_SHARED, ERASE_WITHOUT_FENCE -> 59;
+      case DECIDE_BELOW_LOW_WATER,
+          RANGES_NOT_NOTED,
+          READ_PASSES_INTENT,
+          COMMIT_TOO_LATE,
+          DEADLOCKS_UNSEEN,
+          HANDOVER_AFTER_TRANSFER,
+          FOLLOWER_IGNORES_INTENTS,
+          JOINED_ROWS_NOT_NOTED ->
+          171;
+      case WAIT_FOR_THE_DEAD -> 247;
+      case READ_WITHOUT_BOUND,
+          PUSH_WITHOUT_BOUND,
+          EFFECT_OF_OTHER_TERM,
+          SKIP_REFRESH,
+          TRUST_LOCKS,
+          PATCH_ANSWER_FORGOTTEN,
+          WRITTEN_LOCKS_NOT_VERIFIED,
+          KEY_CHANGES_PASS_KEY_SHARE,
+          SPLIT_CHECKPOINT_LATE,
+          PURGE_OF_UNOWNED,
+          MOVE_WITHOUT_INTENTS,
+          READ_ACROSS_MOVES ->
+          363;
+      case VALIDATION_WITHOUT_RESERVATION -> 411;
+      case MOVE_WITHOUT_RECORDS -> 626;
+      case MOVE_WITHOUT_LOW_WATER -> 1037;
+      case QUERY_KEEPS_NEWER_ANSWER -> 1429;
+      case SKIP_ONE_PHASE_CHECKS -> 8753;
+      case HANDOVER_RESUMED_WHEN_DEPOSED -> 5_300_858;
+      default -> 1;
+    };
   }
 
   private static TxnSimulation.Result run(long seed, TxnMutation mutation) {

@@ -2,13 +2,11 @@ package io.halcyon.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.testing.Seeds;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /// `-Dhalcyon.simulation.seeds=N` runs N generated seeds besides the listed ones;
@@ -57,7 +55,7 @@ class TxnSimulationTest {
           .forEach((coveragePoint, count) -> coverage.merge(coveragePoint, count, Integer::sum));
     }
     assertThat(commits).as("transactions committed").isPositive();
-    if (Seeds.configured().replay().isEmpty()) {
+    if (SimulationSeeds.areComplete()) {
       assertThat(coverage)
           .as("every turn was taken")
           .containsOnlyKeys(
@@ -81,7 +79,7 @@ class TxnSimulationTest {
       moved += result.coverage().getOrDefault(TxnCoveragePoint.MOVED, 0);
       undone += result.coverage().getOrDefault(TxnCoveragePoint.MOVE_UNDONE, 0);
     }
-    if (Seeds.configured().replay().isEmpty()) {
+    if (SimulationSeeds.areComplete()) {
       assertThat(moved).as("movements").isPositive();
       assertThat(undone).as("movements given up").isPositive();
     }
@@ -142,7 +140,7 @@ class TxnSimulationTest {
           .isEmpty();
       lost += result.coverage().getOrDefault(TxnCoveragePoint.LOCK_LOST, 0);
     }
-    if (Seeds.configured().replay().isEmpty()) {
+    if (SimulationSeeds.areComplete()) {
       assertThat(lost).as("commits that found a lock lost").isPositive();
     }
   }
@@ -232,10 +230,7 @@ class TxnSimulationTest {
   }
 
   private static long[] seeds(int fixed, int generated) {
-    LongStream known = LongStream.concat(LongStream.of(REGRESSIONS), LongStream.range(1, fixed));
-    return Seeds.configured()
-        .many(known, Integer.getInteger("halcyon.simulation.seeds", generated))
-        .toArray();
+    return SimulationSeeds.of(REGRESSIONS, fixed, generated);
   }
 
   private static String tail(long seed) {
