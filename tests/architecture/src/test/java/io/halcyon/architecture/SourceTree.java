@@ -1,5 +1,6 @@
 package io.halcyon.architecture;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -59,30 +60,38 @@ final class SourceTree {
           "tests/client-suites",
           "chaos-tests");
 
-  private static final Map<String, JavaClasses> BY_MODULE = new TreeMap<>();
+  private static final Map<String, List<JavaClass>> BY_MODULE = new TreeMap<>();
   private static final Map<String, String> MODULE_OF = new HashMap<>();
 
   /// All written classes of all modules: the generated ones, which follow no rules, are left out.
   static final JavaClasses WRITTEN;
 
   static {
-    List<Path> written = new ArrayList<>();
-    for (String module : ALLOWED.keySet()) {
-      Path classes = ROOT.resolve(module).resolve("target/classes");
-      if (!Files.isDirectory(classes)) {
-        continue;
-      }
-      JavaClasses imported = new ClassFileImporter().importPath(classes);
-      imported.forEach(type -> MODULE_OF.put(type.getName(), module));
-      BY_MODULE.put(module, imported);
-      if (!module.equals("proto")) {
-        written.add(classes);
-      }
+    // One import: an import for each module would read the classes of its dependencies again.
+    JavaClasses all =
+        new ClassFileImporter()
+            .importPaths(
+                ALLOWED.keySet().stream()
+                    .map(SourceTree::classFolder)
+                    .filter(Files::isDirectory)
+                    .toList());
+    for (JavaClass type : all) {
+      Path file = Path.of(type.getSource().orElseThrow().getUri());
+      String module =
+          ALLOWED.keySet().stream()
+              .filter(candidate -> file.startsWith(classFolder(candidate)))
+              .findAny()
+              .orElseThrow();
+      MODULE_OF.put(type.getName(), module);
+      BY_MODULE.computeIfAbsent(module, _ -> new ArrayList<>()).add(type);
     }
     WRITTEN =
-        new ClassFileImporter()
-            .withImportOption(location -> !location.contains("/jmh_generated/"))
-            .importPaths(written);
+        all.that(
+            DescribedPredicate.describe(
+                "are not generated",
+                type ->
+                    !moduleOf(type).equals("proto")
+                        && !type.getPackageName().endsWith(".jmh_generated")));
   }
 
   private SourceTree() {}
@@ -111,8 +120,11 @@ final class SourceTree {
   }
 
   static Iterable<JavaClass> classesOf(String module) {
-    JavaClasses classes = BY_MODULE.get(module);
-    return classes == null ? List.of() : classes;
+    return BY_MODULE.getOrDefault(module, List.of());
+  }
+
+  private static Path classFolder(String module) {
+    return ROOT.resolve(module).resolve("target/classes");
   }
 
   /// Returns the module of a class by name; empty if it is not Halcyon's.
