@@ -6,8 +6,7 @@ import static io.halcyon.integration.sql.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.SharedCluster;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -17,9 +16,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Phaser;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,21 +27,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ChangesBesideEachOtherIT {
   private static final int CLIENTS = 6;
 
-  private static EmbeddedCluster cluster;
-
-  @BeforeAll
-  static void start() throws Exception {
-    cluster = Halcyon.cluster(1).shards(3).start();
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
 
   private static Connection connect() throws SQLException {
-    return DriverManager.getConnection(
-        "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
+    return DriverManager.getConnection(CLUSTER.jdbcUrl("test"));
   }
 
   private static long count(String from) throws SQLException {

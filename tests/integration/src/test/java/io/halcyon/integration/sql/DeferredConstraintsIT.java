@@ -7,15 +7,13 @@ import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
 import io.halcyon.core.testing.SeededTest;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
-import java.time.Duration;
+import io.halcyon.testkit.SharedCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Transactions of any isolation that share unique values for a while never commit one twice, in
 /// whatever order their statements come (docs/internals/sql-execution.md#constraints).
@@ -26,20 +24,15 @@ class DeferredConstraintsIT {
   private static final int IDS = 6;
   private static final int VALUES = 4;
 
-  private static EmbeddedCluster cluster;
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3);
+
   private static SqlClient sql;
 
   @BeforeAll
-  static void start() throws Exception {
-    cluster = Halcyon.cluster(3).shards(3).readyWithin(Duration.ofMinutes(5)).start();
-    sql = cluster.client().sql();
+  static void setUp() throws Exception {
+    sql = CLUSTER.sql();
     sql.update(
         "CREATE TABLE seat (id int PRIMARY KEY, v int CONSTRAINT once UNIQUE INITIALLY DEFERRED)");
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   private static String statement(RandomGenerator random) {

@@ -7,19 +7,18 @@ import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
 import io.halcyon.core.runtime.Randomness;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.SharedCluster;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -39,25 +38,20 @@ class ExclusionsIT {
   /// With neighbours on one shard, with neighbours on any, and with whole groups.
   private static final List<String> TABLES = List.of("by_room", "anywhere", "by_guest");
 
-  private static EmbeddedCluster cluster;
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+
   private static SqlClient sql;
   private static int rooms;
 
   @BeforeAll
-  static void start() throws Exception {
-    cluster = Halcyon.cluster(1).shards(3).start();
-    sql = cluster.client().sql();
+  static void setUp() throws Exception {
+    sql = CLUSTER.sql();
     sql.update(
         """
         CREATE TABLE by_room (room int, r int4range, guest uuid DEFAULT gen_random_uuid(), EXCLUDE USING gist (room WITH =, r WITH &&));
         CREATE TABLE anywhere (LIKE by_room INCLUDING DEFAULTS, EXCLUDE USING gist (r WITH &&) INITIALLY DEFERRED);
         CREATE TABLE by_guest (LIKE by_room INCLUDING DEFAULTS, EXCLUDE USING gist (room WITH =, r WITH &&, guest WITH <>))
         """);
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   static Stream<Arguments> isolations() {

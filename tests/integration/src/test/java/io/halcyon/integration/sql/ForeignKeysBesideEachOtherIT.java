@@ -5,15 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
-import java.time.Duration;
+import io.halcyon.testkit.SharedCluster;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,14 +26,14 @@ class ForeignKeysBesideEachOtherIT {
   /// Of the one who removes: its snapshot, the statement, its commit. In small letters the child's.
   private static final List<String> ORDERS = List.of("SicDC", "DicC", "iDCc", "iDcC");
 
-  private static EmbeddedCluster cluster;
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3);
+
   private static SqlClient sql;
   private static int parents;
 
   @BeforeAll
-  static void start() throws Exception {
-    cluster = Halcyon.cluster(3).shards(3).readyWithin(Duration.ofMinutes(5)).start();
-    sql = cluster.client().sql();
+  static void setUp() throws Exception {
+    sql = CLUSTER.sql();
     sql.update(
         """
         CREATE TABLE parent (id int PRIMARY KEY, name int);
@@ -43,11 +41,6 @@ class ForeignKeysBesideEachOtherIT {
         CREATE TABLE cascading (parent int REFERENCES parent ON DELETE CASCADE);
         INSERT INTO parent SELECT i, i FROM generate_series(0, 500) i
         """);
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   static Stream<Arguments> isolations() {

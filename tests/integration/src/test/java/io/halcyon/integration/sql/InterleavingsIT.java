@@ -6,12 +6,10 @@ import io.halcyon.core.testing.Tier;
 import io.halcyon.integration.sql.Rivals.Answered;
 import io.halcyon.integration.sql.Rivals.Outcome;
 import io.halcyon.integration.sql.Rivals.Step;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.SharedCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -23,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -39,15 +38,14 @@ class InterleavingsIT {
   private static final String READ_COMMITTED = "read committed";
   private static final String SERIALIZABLE = "serializable";
 
-  private static EmbeddedCluster cluster;
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3);
+
   private static Rivals halcyon;
   private static @Nullable Rivals postgres;
 
   @BeforeAll
-  static void start() throws Exception {
-    cluster = Halcyon.cluster(3).shards(3).readyWithin(Duration.ofMinutes(5)).start();
-    halcyon =
-        new Rivals("jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
+  static void setUp() throws Exception {
+    halcyon = new Rivals(CLUSTER.jdbcUrl("test"));
     Integer port = Integer.getInteger("halcyon.differential.postgres");
     if (port != null) {
       postgres = new Rivals("jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=postgres");
@@ -68,7 +66,6 @@ class InterleavingsIT {
       postgres.close();
     }
     halcyon.close();
-    cluster.close();
   }
 
   static IntStream seeds() {

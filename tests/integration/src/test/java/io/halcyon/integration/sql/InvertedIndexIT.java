@@ -7,15 +7,14 @@ import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
 import io.halcyon.core.testing.Seeds;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.SharedCluster;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -37,7 +36,8 @@ class InvertedIndexIT {
       (ARRAY['Red', 'green', 'Größe', 'a_b'])[1 + g % 4] || ' ' || left(md5((g % 400)::text), 5)\
       """;
 
-  private static EmbeddedCluster cluster;
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+
   private static SqlClient sql;
 
   private final long seed = Seeds.configured().one(1);
@@ -46,14 +46,8 @@ class InvertedIndexIT {
   private int changes;
 
   @BeforeAll
-  static void start() throws Exception {
-    cluster = Halcyon.cluster(1).shards(3).start();
-    sql = cluster.client().sql();
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
+  static void setUp() throws Exception {
+    sql = CLUSTER.sql();
   }
 
   @Test

@@ -2,8 +2,7 @@ package io.halcyon.integration.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.SharedCluster;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -11,10 +10,9 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -22,21 +20,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// (docs/internals/admission-control.md#large-transactions).
 @Tag("slow")
 class LargeMessagesIT {
-  private static EmbeddedCluster cluster;
-
-  @BeforeAll
-  static void start() throws Exception {
-    cluster = Halcyon.cluster(1).shards(3).start();
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
 
   private static Connection connect() throws SQLException {
-    return DriverManager.getConnection(
-        "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
+    return DriverManager.getConnection(CLUSTER.jdbcUrl("test"));
   }
 
   /// Leaders read all intents of a range at once, and could not send them; nor were those of long

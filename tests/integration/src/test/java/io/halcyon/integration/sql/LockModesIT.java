@@ -2,10 +2,8 @@ package io.halcyon.integration.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.SharedCluster;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,18 +35,18 @@ class LockModesIT {
   private static final List<String> MODES =
       List.of("KEY SHARE", "SHARE", "NO KEY UPDATE", "UPDATE");
 
-  private static EmbeddedCluster cluster;
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3);
+
   private static String url;
   private static JdbcSession one;
   private static JdbcSession two;
 
   @BeforeAll
-  static void start() throws Exception {
-    cluster = Halcyon.cluster(3).shards(3).readyWithin(Duration.ofMinutes(5)).start();
+  static void setUp() throws Exception {
     Integer postgres = Integer.getInteger("halcyon.differential.postgres");
     url =
         postgres == null
-            ? "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test"
+            ? CLUSTER.jdbcUrl("test")
             : "jdbc:postgresql://127.0.0.1:" + postgres + "/postgres?user=postgres";
     one = new JdbcSession(url);
     two = new JdbcSession(url);
@@ -67,7 +66,6 @@ class LockModesIT {
   static void stop() throws SQLException {
     one.close();
     two.close();
-    cluster.close();
   }
 
   @BeforeEach

@@ -6,19 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
-import java.time.Duration;
+import io.halcyon.testkit.SharedCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Who has locked a table and commits has been its only writer meanwhile
 /// (docs/internals/catalog-and-ddl.md#metadata-locks).
@@ -26,19 +24,14 @@ import org.junit.jupiter.api.Timeout;
 class LockTableIT {
   private static final String NEXT = "INSERT INTO t SELECT coalesce(max(n), 0) + 1 FROM t";
 
-  private static EmbeddedCluster cluster;
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3);
+
   private static SqlClient sql;
 
   @BeforeAll
-  static void start() throws Exception {
-    cluster = Halcyon.cluster(3).shards(3).readyWithin(Duration.ofMinutes(5)).start();
-    sql = cluster.client().sql();
+  static void setUp() throws Exception {
+    sql = CLUSTER.sql();
     sql.update("CREATE TABLE t (n int); CREATE TABLE other AS SELECT 1 AS a");
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   @BeforeEach

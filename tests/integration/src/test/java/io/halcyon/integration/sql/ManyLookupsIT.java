@@ -6,14 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.SharedCluster;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Many values that are looked up at once in an index that is not unique, on real shards.
 @Timeout(120)
@@ -27,13 +26,13 @@ class ManyLookupsIT {
           + " FROM orders o WHERE o.user_id = u.id ORDER BY o.created DESC LIMIT 2) x"
           + " WHERE u.id <= 2";
 
-  private static EmbeddedCluster cluster;
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+
   private static SqlClient sql;
 
   @BeforeAll
-  static void start() throws Exception {
-    cluster = Halcyon.cluster(1).shards(3).start();
-    sql = cluster.client().sql();
+  static void setUp() throws Exception {
+    sql = CLUSTER.sql();
     sql.update("CREATE TABLE users (id int PRIMARY KEY)");
     sql.update("INSERT INTO users SELECT i FROM generate_series(1, 1000) i");
     sql.update("CREATE TABLE orders (id int PRIMARY KEY, user_id int, created int, total int)");
@@ -43,11 +42,6 @@ class ManyLookupsIT {
     sql.update("CREATE INDEX orders_user ON orders (user_id, created)");
     sql.update("ANALYZE users");
     sql.update("ANALYZE orders");
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   private static @Nullable String ask(SqlSession session, String query) {

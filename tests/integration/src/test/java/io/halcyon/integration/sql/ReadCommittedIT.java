@@ -11,9 +11,7 @@ import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
 import io.halcyon.proto.v1.ListTransactionsRequest;
 import io.halcyon.proto.v1.TransactionsGrpc;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
-import java.time.Duration;
+import io.halcyon.testkit.SharedCluster;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -22,31 +20,26 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a statement of `READ COMMITTED` goes on from when it has waited for another transaction.
 @Timeout(120)
 class ReadCommittedIT {
-  private static EmbeddedCluster cluster;
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3);
+
   private static SqlClient sql;
   private final ExecutorService others = Executors.newCachedThreadPool();
 
   @BeforeAll
-  static void start() throws Exception {
-    cluster = Halcyon.cluster(3).shards(3).readyWithin(Duration.ofMinutes(5)).start();
-    sql = cluster.client().sql();
+  static void setUp() throws Exception {
+    sql = CLUSTER.sql();
     sql.update("CREATE TABLE counters (id int PRIMARY KEY, n int NOT NULL)");
     sql.update("INSERT INTO counters SELECT i, 0 FROM generate_series(1, 20) i");
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   private static int n(int id) {
@@ -75,7 +68,7 @@ class ReadCommittedIT {
   /// Returns when a statement waits for another transaction.
   private static void awaitWaiting(Future<?> statement) throws InterruptedException {
     ManagedChannel channel =
-        Grpc.newChannelBuilder(cluster.routerAddress(), InsecureChannelCredentials.create())
+        Grpc.newChannelBuilder(CLUSTER.routerAddress(), InsecureChannelCredentials.create())
             .build();
     try {
       var stub = TransactionsGrpc.newBlockingStub(channel);

@@ -3,8 +3,7 @@ package io.halcyon.integration.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.SharedCluster;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -16,12 +15,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -34,23 +32,14 @@ class ScansAmongWritersIT {
   /// Lets others come between a statement's snapshot and its commit.
   private static final String SLOWLY = "(select pg_sleep(0.2)::text) = ''";
 
-  private static EmbeddedCluster cluster;
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+
   private static int schemas;
 
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final AtomicBoolean over = new AtomicBoolean();
   private Connection scanner;
   private Connection writer;
-
-  @BeforeAll
-  static void start() throws Exception {
-    cluster = Halcyon.cluster(1).shards(3).start();
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
 
   @BeforeEach
   void connect() throws SQLException {
@@ -69,9 +58,7 @@ class ScansAmongWritersIT {
   }
 
   private static Connection connect(String schema) throws SQLException {
-    Connection connection =
-        DriverManager.getConnection(
-            "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
+    Connection connection = DriverManager.getConnection(CLUSTER.jdbcUrl("test"));
     run(connection, "set search_path = " + schema);
     return connection;
   }

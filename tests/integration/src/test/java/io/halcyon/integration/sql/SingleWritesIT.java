@@ -6,36 +6,29 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
-import java.time.Duration;
+import io.halcyon.testkit.SharedCluster;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Statements that are transactions by themselves and write without reading
 /// (docs/internals/two-phase-commit.md#blind-writes), on real shards.
 @Timeout(120)
 class SingleWritesIT {
-  private static EmbeddedCluster cluster;
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3);
+
   private static SqlClient sql;
 
   @BeforeAll
-  static void start() throws Exception {
-    cluster = Halcyon.cluster(3).shards(3).readyWithin(Duration.ofMinutes(5)).start();
-    sql = cluster.client().sql();
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
+  static void setUp() throws Exception {
+    sql = CLUSTER.sql();
   }
 
   /// Each with a key in two indexes, mostly on two shards.

@@ -3,8 +3,7 @@ package io.halcyon.integration.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.SharedCluster;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -29,10 +28,9 @@ import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,21 +38,10 @@ import org.postgresql.PGConnection;
 import org.postgresql.util.PSQLException;
 
 class SqlIT {
-  private static EmbeddedCluster cluster;
-
-  @BeforeAll
-  static void start() throws Exception {
-    cluster = Halcyon.cluster(3).shards(3).start();
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3);
 
   private static Connection connect(String options) throws SQLException {
-    String address =
-        "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test" + options;
+    String address = CLUSTER.jdbcUrl("test") + options;
     return DriverManager.getConnection(address);
   }
 

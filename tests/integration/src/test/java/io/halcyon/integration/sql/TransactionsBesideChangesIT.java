@@ -4,8 +4,7 @@ import static io.halcyon.integration.sql.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.SharedCluster;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -16,13 +15,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -37,23 +35,14 @@ class TransactionsBesideChangesIT {
   /// More than are indexed within a transaction.
   private static final int MANY = 6_000;
 
-  private static EmbeddedCluster cluster;
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+
   private static int schemas;
 
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private Connection block;
   private Connection changer;
   private Connection third;
-
-  @BeforeAll
-  static void start() throws Exception {
-    cluster = Halcyon.cluster(1).shards(3).start();
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
 
   @BeforeEach
   void connect() throws SQLException {
@@ -74,9 +63,7 @@ class TransactionsBesideChangesIT {
   }
 
   private static Connection connect(String schema) throws SQLException {
-    Connection connection =
-        DriverManager.getConnection(
-            "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
+    Connection connection = DriverManager.getConnection(CLUSTER.jdbcUrl("test"));
     run(connection, "set search_path = " + schema);
     return connection;
   }

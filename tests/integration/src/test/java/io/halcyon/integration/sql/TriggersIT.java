@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.SharedCluster;
 import java.sql.CallableStatement;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -16,11 +15,11 @@ import java.sql.Types;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -41,13 +40,13 @@ class TriggersIT {
           "INSERT INTO account VALUES (2, 0) ON CONFLICT (id) DO UPDATE SET balance = account.balance + 1",
           "SELECT pay(3)");
 
-  private static EmbeddedCluster cluster;
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+
   private static SqlClient sql;
 
   @BeforeAll
-  static void start() throws Exception {
-    cluster = Halcyon.cluster(1).shards(3).start();
-    sql = cluster.client().sql();
+  static void setUp() throws Exception {
+    sql = CLUSTER.sql();
     sql.update(
         """
         CREATE TABLE account (id int PRIMARY KEY, balance int, version int DEFAULT 0);
@@ -67,11 +66,6 @@ class TriggersIT {
         CREATE TRIGGER number BEFORE UPDATE ON account FOR EACH ROW EXECUTE FUNCTION number();
         CREATE TRIGGER book AFTER UPDATE ON account FOR EACH ROW EXECUTE FUNCTION book()
         """);
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   static Stream<Arguments> isolations() {
@@ -137,8 +131,7 @@ class TriggersIT {
           RETURN c;
         END $$
         """);
-    String url =
-        "jdbc:postgresql://%s/halcyon?user=halcyon".formatted(cluster.routerPostgresAddress());
+    String url = CLUSTER.jdbcUrl("halcyon");
     try (Connection connection = DriverManager.getConnection(url);
         CallableStatement call = connection.prepareCall("{? = call above(?)}")) {
       connection.setAutoCommit(false);
@@ -193,9 +186,7 @@ class TriggersIT {
         """);
     assertThat(sql.query("CALL keep($1, $2, NULL)", 1, "a").getFirst().getString("word"))
         .isEqualTo("A");
-    String url =
-        "jdbc:postgresql://%s/halcyon?user=halcyon&escapeSyntaxCallMode=call"
-            .formatted(cluster.routerPostgresAddress());
+    String url = CLUSTER.jdbcUrl("halcyon") + "&escapeSyntaxCallMode=call";
     try (Connection connection = DriverManager.getConnection(url);
         CallableStatement call = connection.prepareCall("{call keep(?, ?, ?)}")) {
       call.setString(2, "b");
