@@ -37,12 +37,6 @@
     <module>clients/testcontainers</module>
     <module>tools/bench</module>
     <module>tools/cli</module>
-    <module>tests/architecture</module>
-    <module>tests/simulation</module>
-    <module>tests/integration</module>
-    <module>tests/client-suites</module>
-    <!-- Last: it runs the servers as cli built them. -->
-    <module>chaos-tests</module>
   </modules>
 
   <properties>
@@ -111,15 +105,19 @@
     <testcontainers.version>2.0.5</testcontainers.version>
 
     <halcyon.seed/>
-    <!-- The tags are explained in CONTRIBUTING.md. -->
-    <halcyon.excludedGroups>environment,long,manual</halcyon.excludedGroups>
+    <!-- The default tier. CONTRIBUTING.md explains tiers and tags; the profiles `fast` and `all` are the other tiers. -->
+    <halcyon.tier>default</halcyon.tier>
+    <halcyon.testClasses>**/*Test.java,**/*IT.java</halcyon.testClasses>
+    <halcyon.excludedGroups>slow,environment,long,manual</halcyon.excludedGroups>
     <halcyon.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</halcyon.jvm.flags>
     <!-- Test classes that run side by side: most wait for elections and disks, or use one core. -->
     <halcyon.forks>2</halcyon.forks>
     <!-- A full collection outlasts an embedded cluster's election timeout, and the election drops row locks. -->
     <halcyon.test.memory>-Xms512m -Xmx2g -XX:+UseG1GC -XX:MaxGCPauseMillis=100 -XX:MetaspaceSize=512m -XX:ReservedCodeCacheSize=256m</halcyon.test.memory>
     <halcyon.test.pages/>
-    <surefire.argLine>${halcyon.test.memory} ${halcyon.test.pages} -XX:TieredStopAtLevel=1 ${halcyon.jvm.flags}</surefire.argLine>
+    <!-- Most tests run too much different code, too briefly, to repay C2's compile time. -->
+    <halcyon.test.jit>-XX:TieredStopAtLevel=1</halcyon.test.jit>
+    <surefire.argLine>${halcyon.test.memory} ${halcyon.test.pages} ${halcyon.test.jit} ${halcyon.jvm.flags}</surefire.argLine>
   </properties>
 
   <dependencyManagement>
@@ -391,14 +389,12 @@
             <argLine>${surefire.argLine}</argLine>
             <forkCount>${halcyon.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
-            <includes>
-              <include>**/*Test.java</include>
-              <include>**/*IT.java</include>
-            </includes>
+            <includes><include>${halcyon.testClasses}</include></includes>
             <excludedGroups>${halcyon.excludedGroups}</excludedGroups>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <systemPropertyVariables>
               <halcyon.seed>${halcyon.seed}</halcyon.seed>
+              <halcyon.tier>${halcyon.tier}</halcyon.tier>
               <java.awt.headless>true</java.awt.headless>
             </systemPropertyVariables>
           </configuration>
@@ -454,10 +450,39 @@
       <activation><file><exists>/sys/kernel/mm/transparent_hugepage/enabled</exists></file></activation>
       <properties><halcyon.test.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</halcyon.test.pages></properties>
     </profile>
+    <!-- The modules that contain only tests. ./halcyon build, install and dist leave them out. -->
+    <profile>
+      <id>test-modules</id>
+      <activation><property><name>!maven.test.skip</name></property></activation>
+      <modules>
+        <module>tests/architecture</module>
+        <module>tests/simulation</module>
+        <module>tests/client-suites</module>
+        <module>tests/integration</module>
+        <module>chaos-tests</module>
+      </modules>
+    </profile>
+    <profile>
+      <id>fast</id>
+      <activation><property><name>fast</name></property></activation>
+      <properties>
+        <halcyon.tier>fast</halcyon.tier>
+        <halcyon.testClasses>**/*Test.java</halcyon.testClasses>
+      </properties>
+    </profile>
+    <!-- A test that -Dtest names runs even if it is slow. -->
+    <profile>
+      <id>named</id>
+      <activation><property><name>test</name></property></activation>
+      <properties><halcyon.excludedGroups>environment,long,manual</halcyon.excludedGroups></properties>
+    </profile>
     <profile>
       <id>all</id>
       <activation><property><name>all</name></property></activation>
-      <properties><halcyon.excludedGroups>long,manual</halcyon.excludedGroups></properties>
+      <properties>
+        <halcyon.tier>all</halcyon.tier>
+        <halcyon.excludedGroups>long,manual</halcyon.excludedGroups>
+      </properties>
     </profile>
     <!-- ./halcyon install and dist: sources of every module; client, testkit and testcontainers add Javadoc. -->
     <profile>

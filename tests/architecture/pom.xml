@@ -23,4 +23,8 @@
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><scope>test</scope></dependency>
   </dependencies>
+  <properties>
+    <!-- Each JVM would import all classes again. -->
+    <halcyon.forks>1</halcyon.forks>
+  </properties>
 </project>

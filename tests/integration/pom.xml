@@ -27,6 +27,12 @@
     <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-xml</artifactId><scope>test</scope></dependency>
     <dependency><groupId>jakarta.servlet</groupId><artifactId>jakarta.servlet-api</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava-jre.version}</version><scope>test</scope></dependency>
+    <dependency>
+      <!-- Only for the order: on two cores, the clusters of a second module would cause elections here. -->
+      <groupId>io.halcyon</groupId><artifactId>client-suites</artifactId><version>${project.version}</version><type>pom</type>
+      <scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
   </dependencies>
 
   <properties>
@@ -36,6 +42,19 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- The classes that share clusters follow each other, and the longest, RecordedAnswersIT, starts early. -->
+          <runOrder>reversealphabetical</runOrder>
+          <systemPropertyVariables>
+            <!-- Not in junit-platform.properties, which JUnit5IT's old JUnit would read too. -->
+            <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
+            <junit.jupiter.extensions.autodetection.include>io.halcyon.*</junit.jupiter.extensions.autodetection.include>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
       <plugin>
         <!-- JUnit5IT runs @HalcyonTest on an old JUnit, which must stay off the class path of this build. -->
         <groupId>org.apache.maven.plugins</groupId>

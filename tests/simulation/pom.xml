@@ -18,4 +18,24 @@
     <dependency><groupId>io.halcyon</groupId><artifactId>core</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
+  <properties>
+    <!-- Simulations run the same loops for minutes on virtual time: they gain from C2, and pauses do no harm. -->
+    <halcyon.forks>1</halcyon.forks>
+    <halcyon.test.jit>-XX:+TieredCompilation</halcyon.test.jit>
+    <halcyon.test.memory>-Xms1g -Xmx2g -XX:+UseParallelGC</halcyon.test.memory>
+  </properties>
+  <profiles>
+    <profile>
+      <id>all</id>
+      <activation><property><name>all</name></property></activation>
+      <dependencies>
+        <dependency>
+          <!-- Only for the order: this one thread then runs beside chaos-tests, which often waits. -->
+          <groupId>io.halcyon</groupId><artifactId>integration</artifactId><version>${project.version}</version><type>pom</type>
+          <scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
