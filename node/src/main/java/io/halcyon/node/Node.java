@@ -27,6 +27,7 @@ import io.halcyon.proto.v1.ClockStatus;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.RouterList;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
+import io.halcyon.raftstorage.ratis.RatisHost;
 import io.halcyon.rpc.AddressBook;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.HostPort;
@@ -243,6 +244,7 @@ public final class Node implements AutoCloseable {
   public static Node start(
       NodeConfig config, PhysicalClock physical, ChannelFactory<NioSocketChannel> sockets)
       throws IOException {
+    RatisHost.verifyRatis();
     Node node = new Node(config, physical, sockets);
     var _ =
         node.pools.timer().scheduleAtFixedRate(node::extendBound, 500, 500, TimeUnit.MILLISECONDS);

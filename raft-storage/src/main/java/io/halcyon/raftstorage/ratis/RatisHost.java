@@ -20,6 +20,7 @@ import io.halcyon.raftstorage.ratis.files.LogSegments;
 import io.halcyon.raftstorage.ratis.files.MembersFile;
 import io.halcyon.raftstorage.ratis.files.TermFile;
 import io.halcyon.raftstorage.ratis.internal.CommitSignal;
+import io.halcyon.raftstorage.ratis.internal.RatisInternals;
 import io.halcyon.raftstorage.ratis.rpc.RatisTransport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -123,10 +124,19 @@ public final class RatisHost implements AutoCloseable {
     threads.everySecond(this::watch);
   }
 
-  /// Starts a server.
+  /// Checks that the Ratis on the class path has the private members that Halcyon uses. A process
+  /// calls this before it opens any data.
+  ///
+  /// @throws HalcyonException with `Internal`, naming both versions and all missing members
+  public static void verifyRatis() {
+    RatisInternals.verify();
+  }
+
+  /// Starts a server, after {@link #verifyRatis}.
   ///
   /// @throws HalcyonException with `Unavailable` if the address or the directory cannot be used
   public static RatisHost start(RaftConfig config, Setup setup) {
+    verifyRatis();
     try {
       return new RatisHost(config, setup);
     } catch (IOException | UncheckedIOException e) {

@@ -57,6 +57,36 @@ final class Rules {
   private static final Set<String> MAY_IGNORE_FILE_ERRORS =
       Set.of("LogInspection", "ProcessResources", "NativeLibrary");
 
+  /// The calls that find or use a member by its name.
+  private static final Map<String, Set<String>> REFLECTIVE_ACCESS =
+      Map.of(
+          "java.lang.Class",
+          Set.of(
+              "getField",
+              "getFields",
+              "getDeclaredField",
+              "getDeclaredFields",
+              "getMethod",
+              "getMethods",
+              "getDeclaredMethod",
+              "getDeclaredMethods",
+              "getConstructor",
+              "getConstructors",
+              "getDeclaredConstructor",
+              "getDeclaredConstructors"),
+          "java.lang.reflect.AccessibleObject",
+          Set.of(),
+          "java.lang.reflect.Field",
+          Set.of(),
+          "java.lang.reflect.Method",
+          Set.of(),
+          "java.lang.reflect.Constructor",
+          Set.of(),
+          "java.lang.invoke.MethodHandles$Lookup",
+          Set.of(),
+          "sun.misc.Unsafe",
+          Set.of());
+
   static final ArchRule ROCKSDB =
       noClasses()
           .that()
@@ -75,6 +105,19 @@ final class Rules {
           .dependOnClassesThat()
           .resideInAPackage("org.apache.ratis..")
           .because("everyone but who spoils it talks to the ReplicatedLog port");
+
+  /// `StoreOptions` sets two options for which RocksDB's Java API has no public way.
+  static final ArchRule REFLECTION =
+      noClasses()
+          .that()
+          .resideInAnyPackage("io.halcyon.raftstorage..", "io.halcyon.node..")
+          .and()
+          .resideOutsideOfPackage("io.halcyon.raftstorage.ratis.internal")
+          .and()
+          .doNotHaveFullyQualifiedName("io.halcyon.raftstorage.engine.rocks.StoreOptions")
+          .should()
+          .accessTargetWhere(touches("a member is accessed by reflection", REFLECTIVE_ACCESS))
+          .because("one package uses Ratis's private members, and checks them at start-up");
 
   static final ArchRule OBJECT_STORES =
       noClasses()

@@ -6,6 +6,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import io.grpc.Status;
+import io.halcyon.node.offender.ReflectionOffender;
 import io.micrometer.core.instrument.Counter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ class RulesTest {
     return Stream.of(
         Rules.ROCKSDB,
         Rules.RATIS,
+        Rules.REFLECTION,
         Rules.OBJECT_STORES,
         Rules.GRPC,
         Rules.MICROMETER,
@@ -67,6 +69,13 @@ class RulesTest {
     for (ArchRule rule : List.of(Rules.ROCKSDB, Rules.RATIS, Rules.GRPC, Rules.MICROMETER)) {
       assertThat(rule.evaluate(offender).hasViolation()).as(rule.getDescription()).isTrue();
     }
+  }
+
+  @Test
+  void reflectionOutsideOfItsPackageIsFound() {
+    JavaClasses offender = new ClassFileImporter().importClasses(ReflectionOffender.class);
+    assertThat(Rules.REFLECTION.evaluate(offender).getFailureReport().toString())
+        .contains("getDeclaredField", "setAccessible", "findVarHandle");
   }
 
   @Test

@@ -1,7 +1,8 @@
 package io.halcyon.raftstorage.ratis.files;
 
 import io.halcyon.core.file.DurableFiles;
-import io.halcyon.raftstorage.ratis.internal.RatisInternals;
+import io.halcyon.raftstorage.ratis.internal.LogWriter;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Supplier;
@@ -16,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 public final class SegmentDirectorySync {
   private final Path current;
   private final Supplier<RaftServer.@Nullable Division> division;
-  private @Nullable Supplier<Object> stream;
-  private @Nullable Object syncedStream;
+  private @Nullable LogWriter writer;
+  private @Nullable Closeable syncedStream;
 
   /// @param current the log's directory; its own directory entry and its group's are synced now
   /// @param division returns null until the division runs
@@ -31,7 +32,7 @@ public final class SegmentDirectorySync {
 
   /// Syncs the directory if the log has moved to a new segment. Called before each sync of entries.
   public void force() throws IOException {
-    Object writing = currentStream();
+    Closeable writing = currentStream();
     @SuppressWarnings("ReferenceEquality") // Ratis has a new stream for each file
     boolean known = writing != null && writing == syncedStream;
     if (!known) {
@@ -40,15 +41,14 @@ public final class SegmentDirectorySync {
     }
   }
 
-  private @Nullable Object currentStream() {
-    if (stream == null) {
+  private @Nullable Closeable currentStream() {
+    if (writer == null) {
       RaftServer.Division own = division.get();
       if (own == null) {
         return null;
       }
-      stream =
-          RatisInternals.fieldReader(RatisInternals.get(own.getRaftLog(), "fileLogWorker"), "out");
+      writer = new LogWriter(own.getRaftLog());
     }
-    return stream.get();
+    return writer.currentStream();
   }
 }

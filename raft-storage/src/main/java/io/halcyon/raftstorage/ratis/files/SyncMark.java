@@ -1,7 +1,7 @@
 package io.halcyon.raftstorage.ratis.files;
 
 import io.halcyon.raftstorage.engine.rocks.ReadErrors;
-import io.halcyon.raftstorage.ratis.internal.RatisInternals;
+import io.halcyon.raftstorage.ratis.internal.LogWriter;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -74,8 +74,7 @@ public final class SyncMark implements AutoCloseable {
     Files.deleteIfExists(current.resolve(NAME));
   }
 
-  /// Tracks the flush index of a running division. Ratis has no callback for a successful sync, so
-  /// this wraps the one with which its log writer announces a new flush index.
+  /// Tracks the flush index of a running division.
   public void follow(RaftServer.Division division) {
     RaftLog raftLog = division.getRaftLog();
     Runnable update =
@@ -84,14 +83,7 @@ public final class SyncMark implements AutoCloseable {
             write(new Position(division.getInfo().getCurrentTerm(), raftLog.getFlushIndex()));
           }
         };
-    Object writer = RatisInternals.get(raftLog, "fileLogWorker");
-    Runnable announce = (Runnable) RatisInternals.get(writer, "submitUpdateCommitEvent");
-    Runnable both =
-        () -> {
-          update.run();
-          announce.run();
-        };
-    RatisInternals.set(writer, "submitUpdateCommitEvent", both);
+    new LogWriter(raftLog).onFlush(update);
     update.run();
   }
 

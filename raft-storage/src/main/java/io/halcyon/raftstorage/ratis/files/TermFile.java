@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -45,16 +44,13 @@ public final class TermFile implements RaftStorageMetadataFile {
     }
   }
 
-  /// Installs this class in a storage that has just been opened. Ratis has no public API for that.
+  /// Installs this class in a storage that has just been opened.
   ///
   /// @param failed called when the file cannot be written; must not block
-  @SuppressWarnings("unchecked")
   public static void install(
       RaftStorage storage, LongSupplier lastEntryTerm, Consumer<IOException> failed)
       throws IOException {
-    var own = new TermFile(storage, lastEntryTerm, failed);
-    ((AtomicReference<Object>) RatisInternals.get(RatisInternals.get(storage, "metaFile"), "ref"))
-        .set(own);
+    RatisInternals.replaceMetadataFile(storage, new TermFile(storage, lastEntryTerm, failed));
   }
 
   /// Returns whether the file exists in a log's directory but lacks the term or the vote.

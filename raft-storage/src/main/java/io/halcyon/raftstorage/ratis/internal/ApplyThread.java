@@ -13,12 +13,12 @@ public final class ApplyThread {
   @SuppressWarnings("unchecked")
   public static void stop(RaftServer.Division division) {
     Object updater = updater(division);
-    ((AtomicReference<Long>) RatisInternals.get(updater, "stopIndex")).set(Long.MIN_VALUE);
-    ((AwaitForSignal) RatisInternals.get(updater, "awaitForSignal")).signal();
+    ((AtomicReference<Long>) PrivateField.UPDATER_STOP_INDEX.get(updater)).set(Long.MIN_VALUE);
+    ((AwaitForSignal) PrivateField.UPDATER_SIGNAL.get(updater)).signal();
   }
 
   /// Returns Ratis's `StateMachineUpdater`.
-  public static Object updater(RaftServer.Division division) {
-    return RatisInternals.call(RatisInternals.get(division, "state"), "getStateMachineUpdater");
+  static Object updater(RaftServer.Division division) {
+    return PrivateMethod.STATE_UPDATER.get(PrivateField.DIVISION_STATE.get(division));
   }
 }

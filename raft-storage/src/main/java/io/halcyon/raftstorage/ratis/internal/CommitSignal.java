@@ -25,8 +25,8 @@ public final class CommitSignal extends AwaitForSignal {
 
   /// Installs the signal in a running division. The apply thread uses it from its next wait on.
   public static void install(RaftServer.Division division) {
-    RatisInternals.set(
-        ApplyThread.updater(division), "awaitForSignal", new CommitSignal(division.getMemberId()));
+    PrivateField.UPDATER_SIGNAL.set(
+        ApplyThread.updater(division), new CommitSignal(division.getMemberId()));
   }
 
   @Override

@@ -26,17 +26,15 @@ final class PendingLimit extends ResourceSemaphore {
   /// Installs the wrappers for the current term, if the division is the leader.
   public static void install(RaftServer.Division division) {
     var leader =
-        (Optional<?>) RatisInternals.call(RatisInternals.get(division, "role"), "getLeaderState");
+        (Optional<?>) PrivateMethod.ROLE_LEADER_STATE.get(PrivateField.DIVISION_ROLE.get(division));
     if (leader.isEmpty()) {
       return;
     }
-    Object requests = RatisInternals.get(leader.get(), "pendingRequests");
-    Object group = RatisInternals.get(RatisInternals.get(requests, "pendingRequests"), "resource");
-    var limits = (List<?>) RatisInternals.get(group, "resources");
-    RatisInternals.set(
-        group,
-        "resources",
-        limits.stream().map(each -> new PendingLimit((ResourceSemaphore) each)).toList());
+    Object requests = PrivateField.LEADER_REQUESTS.get(leader.get());
+    Object group = PrivateField.REQUEST_MAP_LIMITS.get(PrivateField.REQUESTS_MAP.get(requests));
+    var limits = (List<?>) PrivateField.LIMITS_SEMAPHORES.get(group);
+    PrivateField.LIMITS_SEMAPHORES.set(
+        group, limits.stream().map(each -> new PendingLimit((ResourceSemaphore) each)).toList());
   }
 
   @Override

@@ -1,71 +1,78 @@
 package io.halcyon.raftstorage.ratis.internal;
 
-import java.lang.reflect.Field;
-import java.lang.reflect.Method;
-import java.util.function.Supplier;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Properties;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 
-/// Accesses private members of Ratis by reflection (docs/internals/raft-and-ratis.md#workarounds).
-/// Each method throws a `LinkageError` if its member does not exist.
+/// Checks that Ratis has the private members that this package uses, and offers the operations on
+/// them that need no state. Call {@link #verify} before anything else in the package.
 public final class RatisInternals {
+  /// The version for which the workarounds were last reviewed. A test compares it with the build's.
+  static final String BUILT_FOR = "3.3.0";
+
+  private static final String VERSION_RESOURCE =
+      "/META-INF/maven/org.apache.ratis/ratis-server/pom.properties";
+
   private RatisInternals() {}
 
-  /// Returns the value of a field.
-  public static Object get(Object owner, String field) {
-    try {
-      return field(owner, field).get(owner);
-    } catch (ReflectiveOperationException e) {
-      throw incompatibleRatis(e);
+  /// Checks the existence and the type of every member. Another version of Ratis passes if it has
+  /// them all.
+  ///
+  /// @throws HalcyonException with `Internal`, naming both versions and all missing members
+  public static void verify() {
+    List<String> missing =
+        Stream.concat(
+                Stream.of(PrivateField.values()).filter(field -> !field.exists()),
+                Stream.of(PrivateMethod.values()).filter(method -> !method.exists()))
+            .map(Object::toString)
+            .toList();
+    if (!missing.isEmpty()) {
+      throw new HalcyonException(
+          new Failure.Internal(
+              "Halcyon was built for Apache Ratis %s, but the class path has version %s, which lacks: %s"
+                  .formatted(BUILT_FOR, foundVersion(), String.join("; ", missing))));
     }
   }
 
-  /// Returns a supplier that reads the field's current value.
-  public static Supplier<Object> fieldReader(Object owner, String field) {
-    try {
-      Field found = field(owner, field);
-      return () -> {
-        try {
-          return found.get(owner);
-        } catch (IllegalAccessException e) {
-          throw incompatibleRatis(e);
-        }
-      };
-    } catch (NoSuchFieldException e) {
-      throw incompatibleRatis(e);
-    }
-  }
-
-  public static void set(Object owner, String field, Object value) {
-    try {
-      field(owner, field).set(owner, value);
-    } catch (ReflectiveOperationException e) {
-      throw incompatibleRatis(e);
-    }
-  }
-
-  /// Returns the result of a method without parameters.
-  public static Object call(Object owner, String getter) {
-    try {
-      Method method = owner.getClass().getDeclaredMethod(getter);
-      method.setAccessible(true);
-      return method.invoke(owner);
-    } catch (ReflectiveOperationException e) {
-      throw incompatibleRatis(e);
-    }
-  }
-
-  private static Field field(Object owner, String name) throws NoSuchFieldException {
-    for (Class<?> type = owner.getClass(); type != null; type = type.getSuperclass()) {
-      for (Field field : type.getDeclaredFields()) {
-        if (field.getName().equals(name)) {
-          field.setAccessible(true);
-          return field;
-        }
+  /// Returns the version of Ratis on the class path.
+  static String foundVersion() {
+    var properties = new Properties();
+    try (InputStream in = RatisInternals.class.getResourceAsStream(VERSION_RESOURCE)) {
+      if (in != null) {
+        properties.load(in);
       }
+      return properties.getProperty("version", "unknown");
+    } catch (IOException e) {
+      return "unknown (" + e + ")";
     }
-    throw new NoSuchFieldException(owner.getClass().getName() + "." + name);
   }
 
-  private static LinkageError incompatibleRatis(ReflectiveOperationException cause) {
-    return new LinkageError("this is not the Ratis that Halcyon was built for", cause);
+  /// Returns a view of whether a division has finished its start. Any thread may ask it.
+  public static BooleanSupplier startCompleted(RaftServer.Division division) {
+    return ((AtomicBoolean) PrivateField.DIVISION_STARTED.get(division))::get;
+  }
+
+  /// Ends a follower's bootstrapping, however far behind it is.
+  public static void markCaughtUp(FollowerInfo follower) {
+    PrivateMethod.FOLLOWER_CATCH_UP.run(follower);
+  }
+
+  /// Makes a storage that has just been opened keep its term and vote in `file`.
+  @SuppressWarnings("unchecked") // Ratis reads the reference only as the interface
+  public static void replaceMetadataFile(RaftStorage storage, RaftStorageMetadataFile file) {
+    Object holder = PrivateField.STORAGE_META_FILE.get(storage);
+    ((AtomicReference<RaftStorageMetadataFile>) PrivateField.META_FILE_REFERENCE.get(holder))
+        .set(file);
   }
 }

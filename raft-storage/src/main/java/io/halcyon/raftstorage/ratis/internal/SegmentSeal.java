@@ -14,9 +14,9 @@ public final class SegmentSeal {
   public static void sealOpenSegment(RaftServer.Division division) {
     RaftLogBase log = (RaftLogBase) division.getRaftLog();
     try (var _ = log.writeLock()) {
-      Object open = RatisInternals.get(RatisInternals.get(log, "cache"), "openSegment");
-      if (open != null && (int) RatisInternals.call(open, "numOfEntries") > 0) {
-        RatisInternals.set(open, "totalFileSize", RatisInternals.get(log, "segmentMaxSize"));
+      Object open = PrivateField.CACHE_OPEN_SEGMENT.getOrNull(PrivateField.LOG_CACHE.get(log));
+      if (open != null && (int) PrivateMethod.SEGMENT_ENTRY_COUNT.get(open) > 0) {
+        PrivateField.SEGMENT_BYTES.set(open, PrivateField.LOG_SEGMENT_BYTES_MAX.get(log));
       }
     }
   }

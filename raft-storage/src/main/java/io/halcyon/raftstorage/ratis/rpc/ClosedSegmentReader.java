@@ -1,12 +1,11 @@
 package io.halcyon.raftstorage.ratis.rpc;
 
-import io.halcyon.raftstorage.ratis.internal.RatisInternals;
+import io.halcyon.raftstorage.ratis.internal.OpenSegmentStart;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
@@ -27,12 +26,7 @@ final class ClosedSegmentReader {
   private final RaftLog log;
   private final Executor blocking;
   private final Runnable arrived;
-  private final Supplier<Object> openSegment;
-
-  /// The first index and the identity of the open segment at the last check.
-  private long openStart = Long.MAX_VALUE;
-
-  private @Nullable Object lastOpenSegment;
+  private final OpenSegmentStart openStart;
 
   private long readFrom;
   private @Nullable CompletableFuture<List<LogEntryProto>> reading;
@@ -42,18 +36,12 @@ final class ClosedSegmentReader {
     this.log = log;
     this.blocking = blocking;
     this.arrived = arrived;
-    this.openSegment = RatisInternals.fieldReader(RatisInternals.get(log, "cache"), "openSegment");
+    this.openStart = new OpenSegmentStart(log);
   }
 
   /// Returns whether an entry precedes the open segment, whose entries Ratis keeps on the heap.
-  @SuppressWarnings("ReferenceEquality") // Ratis has a new object for each file
   boolean includes(long index) {
-    Object open = openSegment.get();
-    if (open != null && open != lastOpenSegment) {
-      lastOpenSegment = open;
-      openStart = (Long) RatisInternals.call(open, "getStartIndex");
-    }
-    return index < openStart;
+    return index < openStart.index();
   }
 
   /// Returns a batch of entries that begins at an index. Returns an empty list while the batch is

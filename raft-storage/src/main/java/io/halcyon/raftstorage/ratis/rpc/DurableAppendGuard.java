@@ -4,7 +4,7 @@ import io.halcyon.raftstorage.ratis.internal.RatisInternals;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -25,7 +25,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 /// {@link #isWriting}.
 final class DurableAppendGuard {
   private final RaftServer.Division division;
-  private final AtomicBoolean started;
+  private final BooleanSupplier started;
 
   /// The response to the last append that changed the log. The log writer completes appends in
   /// order.
@@ -37,7 +37,7 @@ final class DurableAppendGuard {
 
   DurableAppendGuard(RaftServer.Division division) {
     this.division = division;
-    this.started = (AtomicBoolean) RatisInternals.get(division, "startComplete");
+    this.started = RatisInternals.startCompleted(division);
   }
 
   RaftServer.Division division() {
@@ -47,7 +47,7 @@ final class DurableAppendGuard {
   /// Returns whether the replica has started. Before that, Ratis rejects appends and logs an error
   /// for each, but it acts on a snapshot notice, which fails the start.
   boolean started() {
-    return started.get();
+    return started.getAsBoolean();
   }
 
   /// Returns whether a change from a leader is still being written to disk. The change may be a

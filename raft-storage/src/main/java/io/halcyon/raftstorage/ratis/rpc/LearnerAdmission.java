@@ -1,6 +1,6 @@
 package io.halcyon.raftstorage.ratis.rpc;
 
-import java.lang.reflect.Method;
+import io.halcyon.raftstorage.ratis.internal.RatisInternals;
 import java.util.concurrent.Executor;
 import org.apache.ratis.server.leader.LogAppender;
 
@@ -14,21 +14,7 @@ import org.apache.ratis.server.leader.LogAppender;
 /// Ratis also checks a joining replica for a timeout only when the replica responds, or when the
 /// leader is idle. A busy leader would refuse all other membership changes forever.
 final class LearnerAdmission {
-  private static final Method CATCH_UP = catchUp();
-
   private LearnerAdmission() {}
-
-  private static Method catchUp() {
-    try {
-      Method method =
-          Class.forName("org.apache.ratis.server.impl.FollowerInfoImpl")
-              .getDeclaredMethod("catchUp");
-      method.setAccessible(true);
-      return method;
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("this is not the Ratis that Halcyon was built for", e);
-    }
-  }
 
   /// Marks an appender's follower, which has responded, as caught up.
   ///
@@ -47,11 +33,7 @@ final class LearnerAdmission {
         return;
       }
       check(appender);
-      try {
-        CATCH_UP.invoke(appender.getFollower());
-      } catch (ReflectiveOperationException e) {
-        throw new LinkageError("this is not the Ratis that Halcyon was built for", e);
-      }
+      RatisInternals.markCaughtUp(appender.getFollower());
     }
   }
 

@@ -9,12 +9,11 @@ import io.halcyon.raftstorage.log.TestCluster;
 import io.halcyon.raftstorage.log.TestEntries;
 import io.halcyon.raftstorage.ratis.files.ClosedSegment;
 import io.halcyon.raftstorage.ratis.files.LogSegments;
-import io.halcyon.raftstorage.ratis.internal.RatisInternals;
+import io.halcyon.raftstorage.ratis.internal.RatisProbe;
 import io.halcyon.raftstorage.ratis.rpc.ElectionRequests;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
-import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -129,7 +128,7 @@ class LongFetchIT {
   }
 
   @Test
-  void writesGoOnWhileOldEntriesAreReadForAFollower() throws ReflectiveOperationException {
+  void writesGoOnWhileOldEntriesAreReadForAFollower() {
     // The leader may hold the entries from a try to send them while the follower was away.
     for (int tries = 1; !writesBesideARead(); tries++) {
       assertThat(tries).as("tries in which no file was read").isLessThan(5);
@@ -138,7 +137,7 @@ class LongFetchIT {
   }
 
   /// Returns false if the follower has got an old entry without a read of its file.
-  private boolean writesBesideARead() throws ReflectiveOperationException {
+  private boolean writesBesideARead() {
     awaitAll(third);
     cluster.stop(third);
     long first = entries(leader).getNextIndex();
@@ -146,14 +145,11 @@ class LongFetchIT {
       write("large" + i, "x".repeat(9_000));
     }
     awaitAll(heir);
-    Object cache = RatisInternals.get(entries(leader), "cache");
-    Method find = cache.getClass().getDeclaredMethod("getSegment", long.class);
-    find.setAccessible(true);
-    Object file = find.invoke(cache, first);
+    Object file = RatisProbe.segment(entries(leader), first);
 
     // Ratis reads a file under this lock: a disk that takes as long as the test likes.
     synchronized (file) {
-      RatisInternals.call(file, "evictCache");
+      RatisProbe.evict(file);
       cluster.start(third, MEMBERS);
       BooleanSupplier reads = () -> allStacks().contains("LogSegment.loadCache");
       cluster.await(

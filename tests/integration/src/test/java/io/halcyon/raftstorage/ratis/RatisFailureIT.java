@@ -19,7 +19,7 @@ import io.halcyon.raftstorage.log.TestEntries;
 import io.halcyon.raftstorage.ratis.files.LogSegments;
 import io.halcyon.raftstorage.ratis.files.MembersFile;
 import io.halcyon.raftstorage.ratis.files.SyncMark;
-import io.halcyon.raftstorage.ratis.internal.RatisInternals;
+import io.halcyon.raftstorage.ratis.internal.RatisProbe;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -571,10 +571,7 @@ class RatisFailureIT {
     List<Path> files = LogSegments.inOrder(openSegment(bad).resolveSibling("."));
     makeUnreadable(files.get(files.size() - 2));
     RaftLog entries = Objects.requireNonNull(nodes.host(NODE).division(bad)).getRaftLog();
-    Object segments = RatisInternals.get(RatisInternals.get(entries, "cache"), "closedSegments");
-    for (Object segment : (List<?>) RatisInternals.get(segments, "segments")) {
-      RatisInternals.call(segment, "evictCache");
-    }
+    RatisProbe.evictClosedSegments(entries);
 
     nodes.open(learner, bad, List.of(), new RecordingListener());
 

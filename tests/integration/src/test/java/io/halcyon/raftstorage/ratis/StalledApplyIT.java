@@ -8,14 +8,12 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.raftstorage.log.LogStatus.Role;
 import io.halcyon.raftstorage.log.RecordingListener;
 import io.halcyon.raftstorage.log.TestEntries;
-import io.halcyon.raftstorage.ratis.internal.ApplyThread;
-import io.halcyon.raftstorage.ratis.internal.RatisInternals;
+import io.halcyon.raftstorage.ratis.internal.RatisProbe;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.raftlog.RaftLogIndex;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,10 +57,9 @@ class StalledApplyIT {
     cluster.await("the entry", () -> cluster.listener(stalled).keys().contains("k"));
     cluster.await(
         "an idle apply thread",
-        () -> applyThread(division).getState() == Thread.State.TIMED_WAITING);
+        () -> RatisProbe.applyThread(division).getState() == Thread.State.TIMED_WAITING);
     // The apply thread now wants an entry before the log's first.
-    ((RaftLogIndex) RatisInternals.get(ApplyThread.updater(division), "appliedIndex"))
-        .setUnconditionally(-2, _ -> {});
+    RatisProbe.setAppliedIndex(division, -2);
     propose(stalled, "later");
 
     awaitReplacement(stalled);
@@ -88,10 +85,6 @@ class StalledApplyIT {
     } finally {
       released.complete(null);
     }
-  }
-
-  private static Thread applyThread(RaftServer.Division division) {
-    return (Thread) RatisInternals.get(ApplyThread.updater(division), "updater");
   }
 
   private void propose(NodeId leader, String key) {

@@ -1,0 +1,52 @@
+package io.halcyon.raftstorage.ratis.internal;
+
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import org.jspecify.annotations.Nullable;
+
+/// How Halcyon expects a class of Ratis to declare an instance field, or an instance method without
+/// parameters.
+///
+/// @param owner the binary name of the declaring class
+/// @param type the field's type or the method's return type, with its type arguments
+record Declaration(String owner, String name, String type) {
+  /// Returns the field, made accessible; null if the class does not declare it with that type.
+  @Nullable Field findField() {
+    try {
+      Field field = ownerClass().getDeclaredField(name);
+      return usable(field, field.getModifiers(), field.getGenericType().getTypeName())
+          ? field
+          : null;
+    } catch (ReflectiveOperationException | TypeNotPresentException | NoClassDefFoundError _) {
+      return null; // RatisInternals.verify reports it
+    }
+  }
+
+  /// Returns the method, made accessible; null if the class does not declare it with that type.
+  @Nullable Method findMethod() {
+    try {
+      Method method = ownerClass().getDeclaredMethod(name);
+      return usable(method, method.getModifiers(), method.getGenericReturnType().getTypeName())
+          ? method
+          : null;
+    } catch (ReflectiveOperationException | TypeNotPresentException | NoClassDefFoundError _) {
+      return null; // RatisInternals.verify reports it
+    }
+  }
+
+  private Class<?> ownerClass() throws ClassNotFoundException {
+    return Class.forName(owner, false, Declaration.class.getClassLoader());
+  }
+
+  private boolean usable(AccessibleObject member, int modifiers, String foundType) {
+    return foundType.equals(type) && !Modifier.isStatic(modifiers) && member.trySetAccessible();
+  }
+
+  /// Returns the declaration as Java would write it, without packages.
+  @Override
+  public String toString() {
+    return (type + " " + owner + "." + name).replaceAll("\\b([a-z]+\\.)+", "");
+  }
+}

@@ -1,0 +1,87 @@
+package io.halcyon.raftstorage.ratis.internal;
+
+import static io.halcyon.raftstorage.ratis.internal.RatisPackages.LOG;
+import static io.halcyon.raftstorage.ratis.internal.RatisPackages.SERVER;
+import static io.halcyon.raftstorage.ratis.internal.RatisPackages.STORAGE;
+import static io.halcyon.raftstorage.ratis.internal.RatisPackages.UTIL;
+
+import java.lang.reflect.Field;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Every private field of Ratis that Halcyon reads or writes. {@link RatisInternals#verify} checks
+/// them all.
+enum PrivateField {
+  DIVISION_STATE(SERVER + "RaftServerImpl", "state", SERVER + "ServerState"),
+  DIVISION_ROLE(SERVER + "RaftServerImpl", "role", SERVER + "RoleInfo"),
+  DIVISION_STARTED(
+      SERVER + "RaftServerImpl", "startComplete", "java.util.concurrent.atomic.AtomicBoolean"),
+  UPDATER_STOP_INDEX(
+      SERVER + "StateMachineUpdater",
+      "stopIndex",
+      "java.util.concurrent.atomic.AtomicReference<java.lang.Long>"),
+  UPDATER_SIGNAL(SERVER + "StateMachineUpdater", "awaitForSignal", UTIL + "AwaitForSignal"),
+  LEADER_REQUESTS(SERVER + "LeaderStateImpl", "pendingRequests", SERVER + "PendingRequests"),
+  REQUESTS_MAP(
+      SERVER + "PendingRequests", "pendingRequests", SERVER + "PendingRequests$RequestMap"),
+  REQUEST_MAP_LIMITS(
+      SERVER + "PendingRequests$RequestMap", "resource", SERVER + "PendingRequests$RequestLimits"),
+  LIMITS_SEMAPHORES(
+      UTIL + "ResourceSemaphore$Group",
+      "resources",
+      "java.util.List<" + UTIL + "ResourceSemaphore>"),
+  LOG_CACHE(LOG + "SegmentedRaftLog", "cache", LOG + "SegmentedRaftLogCache"),
+  LOG_WORKER(LOG + "SegmentedRaftLog", "fileLogWorker", LOG + "SegmentedRaftLogWorker"),
+  LOG_SEGMENT_BYTES_MAX(LOG + "SegmentedRaftLog", "segmentMaxSize", "long"),
+  CACHE_OPEN_SEGMENT(LOG + "SegmentedRaftLogCache", "openSegment", LOG + "LogSegment"),
+  SEGMENT_BYTES(LOG + "LogSegment", "totalFileSize", "long"),
+  WORKER_STREAM(LOG + "SegmentedRaftLogWorker", "out", LOG + "SegmentedRaftLogOutputStream"),
+  WORKER_FLUSH_CALLBACK(
+      LOG + "SegmentedRaftLogWorker", "submitUpdateCommitEvent", "java.lang.Runnable"),
+  STORAGE_META_FILE(STORAGE + "RaftStorageImpl", "metaFile", STORAGE + "RaftStorageImpl$MetaFile"),
+  META_FILE_REFERENCE(
+      STORAGE + "RaftStorageImpl$MetaFile",
+      "ref",
+      "java.util.concurrent.atomic.AtomicReference<" + STORAGE + "RaftStorageMetadataFileImpl>");
+
+  @SuppressWarnings("ImmutableEnumChecker") // a record of strings
+  private final Declaration declaration;
+
+  @SuppressWarnings("ImmutableEnumChecker") // not changed after it is made accessible
+  private final @Nullable Field field;
+
+  PrivateField(String owner, String name, String type) {
+    this.declaration = new Declaration(owner, name, type);
+    this.field = declaration.findField();
+  }
+
+  boolean exists() {
+    return field != null;
+  }
+
+  /// Returns the value of a field that Ratis never leaves null.
+  Object get(Object owner) {
+    return Objects.requireNonNull(getOrNull(owner));
+  }
+
+  @Nullable Object getOrNull(Object owner) {
+    try {
+      return Objects.requireNonNull(field).get(owner);
+    } catch (IllegalAccessException e) {
+      throw new LinkageError("cannot read " + this, e);
+    }
+  }
+
+  void set(Object owner, Object value) {
+    try {
+      Objects.requireNonNull(field).set(owner, value);
+    } catch (IllegalAccessException e) {
+      throw new LinkageError("cannot write " + this, e);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return declaration.toString();
+  }
+}

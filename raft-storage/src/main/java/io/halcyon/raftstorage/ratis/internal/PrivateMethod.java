@@ -1,0 +1,57 @@
+package io.halcyon.raftstorage.ratis.internal;
+
+import static io.halcyon.raftstorage.ratis.internal.RatisPackages.LOG;
+import static io.halcyon.raftstorage.ratis.internal.RatisPackages.SERVER;
+
+import java.lang.reflect.Method;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Every method that Halcyon calls although Ratis does not export it. None has parameters. {@link
+/// RatisInternals#verify} checks them all.
+enum PrivateMethod {
+  STATE_UPDATER(SERVER + "ServerState", "getStateMachineUpdater", SERVER + "StateMachineUpdater"),
+  ROLE_LEADER_STATE(
+      SERVER + "RoleInfo", "getLeaderState", "java.util.Optional<" + SERVER + "LeaderStateImpl>"),
+  FOLLOWER_CATCH_UP(SERVER + "FollowerInfoImpl", "catchUp", "void"),
+  SEGMENT_ENTRY_COUNT(LOG + "LogSegment", "numOfEntries", "int"),
+  SEGMENT_FIRST_INDEX(LOG + "LogSegment", "getStartIndex", "long");
+
+  @SuppressWarnings("ImmutableEnumChecker") // a record of strings
+  private final Declaration declaration;
+
+  @SuppressWarnings("ImmutableEnumChecker") // not changed after it is made accessible
+  private final @Nullable Method method;
+
+  PrivateMethod(String owner, String name, String returnType) {
+    this.declaration = new Declaration(owner, name, returnType);
+    this.method = declaration.findMethod();
+  }
+
+  boolean exists() {
+    return method != null;
+  }
+
+  /// Calls a method that returns a value.
+  Object get(Object owner) {
+    return Objects.requireNonNull(invoke(owner));
+  }
+
+  /// Calls a method that returns nothing.
+  void run(Object owner) {
+    var _ = invoke(owner);
+  }
+
+  private @Nullable Object invoke(Object owner) {
+    try {
+      return Objects.requireNonNull(method).invoke(owner);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("cannot call " + this, e);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return declaration + "()";
+  }
+}
