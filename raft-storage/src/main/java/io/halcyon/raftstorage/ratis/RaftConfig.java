@@ -62,7 +62,9 @@ public record RaftConfig(
           4L * MIB,
           20_000,
           2_000,
-          256L * MIB);
+          256L * MIB,
+          Duration.ofSeconds(30),
+          Duration.ofSeconds(30));
 
   public RaftConfig {
     atLeast("election-timeout-min", electionTimeoutMin.toMillis(), 50);
@@ -83,7 +85,7 @@ public record RaftConfig(
     atLeast("apply-timeout", applyTimeout.toMillis(), 2_000);
   }
 
-  /// Creates settings with the default `idlePurgeAfter`.
+  /// For programs compiled against release 0.1.0, which pass these settings to the testkit.
   public RaftConfig(
       Duration electionTimeoutMin,
       Duration electionTimeoutMax,
@@ -114,10 +116,11 @@ public record RaftConfig(
         flushEntries,
         retainedEntries,
         logBytesMax,
-        Duration.ofSeconds(30));
+        DEFAULT.idlePurgeAfter(),
+        DEFAULT.applyTimeout());
   }
 
-  /// Creates settings with the default `applyTimeout`.
+  /// For programs compiled against release 0.2.0, which pass these settings to the testkit.
   public RaftConfig(
       Duration electionTimeoutMin,
       Duration electionTimeoutMax,
@@ -150,7 +153,7 @@ public record RaftConfig(
         retainedEntries,
         logBytesMax,
         idlePurgeAfter,
-        Duration.ofSeconds(30));
+        DEFAULT.applyTimeout());
   }
 
   private static void atLeast(String key, long value, long least) {

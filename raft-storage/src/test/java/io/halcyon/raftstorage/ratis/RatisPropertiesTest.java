@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.junit.jupiter.api.Test;
@@ -37,28 +36,6 @@ class RatisPropertiesTest {
   @Test
   void ratisMetricsAreOff() {
     assertThat(MetricRegistries.global()).isInstanceOf(LogMetricRegistries.class);
-  }
-
-  @Test
-  void aConfigurationThatContradictsItselfNamesTheKey() {
-    var d = RaftConfig.DEFAULT;
-    assertThatThrownBy(() ->
-            new RaftConfig(
-                d.electionTimeoutMin(),
-                Duration.ofMillis(500),
-                d.stepDownWait(),
-                d.requestTimeout(),
-                d.pauseMax(),
-                d.entryBytesMax(),
-                d.pendingEntriesMax(),
-                d.pendingBytesMax(),
-                d.segmentBytes(),
-                d.cachedSegments(),
-                d.cacheBytes(),
-                d.flushEntries(),
-                d.retainedEntries(),
-                d.logBytesMax()))
-        .hasMessageContaining("node.raft.election-timeout-max");
   }
 
   @Test

@@ -2,7 +2,6 @@ package io.halcyon.raftstorage.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.NodeId;
@@ -28,7 +27,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,22 +39,13 @@ class FileReplicationIT {
   private static final int VALUE_BYTES = 400_000;
   private static final int STAGE_SERVICE = 6;
 
-  @TempDir static Path directory;
-  private static RatisNodes nodes;
+  @AutoClose private static RatisNodes nodes;
   private RatisCluster cluster;
   private int loaded;
 
   @BeforeAll
-  static void startNodes() {
-    var flags = List.of("--idle-purge-after=0s", "--log-bytes-max=4194304");
-    nodes =
-        new RatisNodes(
-            directory, ConfigLoader.of("", RaftConfig.DEFAULT).flags(flags).load().value());
-  }
-
-  @AfterAll
-  static void stopNodes() {
-    nodes.close();
+  static void startNodes(@TempDir Path directory) {
+    nodes = RatisNodes.withSettings(directory, "--idle-purge-after=0s", "--log-bytes-max=4194304");
   }
 
   @BeforeEach

@@ -2,7 +2,6 @@ package io.halcyon.raftstorage.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
 import io.halcyon.raftstorage.log.StoreDirectory;
@@ -12,7 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,26 +23,18 @@ class FirstEntryIT {
   private static final NodeId NODE = new NodeId(1);
   private static final List<NodeId> ALONE = List.of(NODE);
 
-  @TempDir static Path directory;
-  private static RatisNodes nodes;
+  @AutoClose private static RatisNodes nodes;
 
   private RatisCluster cluster;
 
   @BeforeAll
-  static void startNodes() {
-    var flags =
-        List.of(
+  static void startNodes(@TempDir Path directory) {
+    nodes =
+        RatisNodes.withSettings(
+            directory,
             "--idle-purge-after=1s",
             "--election-timeout-min=100ms",
             "--election-timeout-max=200ms");
-    nodes =
-        new RatisNodes(
-            directory, ConfigLoader.of("", RaftConfig.DEFAULT).flags(flags).load().value());
-  }
-
-  @AfterAll
-  static void stopNodes() {
-    nodes.close();
   }
 
   @BeforeEach

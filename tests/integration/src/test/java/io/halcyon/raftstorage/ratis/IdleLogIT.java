@@ -2,13 +2,12 @@ package io.halcyon.raftstorage.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -26,23 +25,14 @@ class IdleLogIT {
 
   private static final int VALUE_BYTES = 100_000;
 
-  @TempDir static Path directory;
-  private static RatisNodes nodes;
+  @AutoClose private static RatisNodes nodes;
 
   private RatisCluster cluster;
   private int written;
 
   @BeforeAll
-  static void startNodes() {
-    var flags = List.of("--idle-purge-after=2s");
-    nodes =
-        new RatisNodes(
-            directory, ConfigLoader.of("", RaftConfig.DEFAULT).flags(flags).load().value());
-  }
-
-  @AfterAll
-  static void stopNodes() {
-    nodes.close();
+  static void startNodes(@TempDir Path directory) {
+    nodes = RatisNodes.withSettings(directory, "--idle-purge-after=2s");
   }
 
   @BeforeEach

@@ -1,5 +1,6 @@
 package io.halcyon.raftstorage.ratis;
 
+import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
@@ -74,7 +75,13 @@ final class RatisNodes implements AutoCloseable {
     this(directory, SMALL);
   }
 
-  RatisNodes(Path directory, RaftConfig config) {
+  /// Returns nodes with the default settings, except for flags such as `--apply-timeout=2s`.
+  static RatisNodes withSettings(Path directory, String... flags) {
+    return new RatisNodes(
+        directory, ConfigLoader.of("", RaftConfig.DEFAULT).flags(List.of(flags)).load().value());
+  }
+
+  private RatisNodes(Path directory, RaftConfig config) {
     this.config = config;
     this.directory = directory;
   }

@@ -2,7 +2,6 @@ package io.halcyon.raftstorage.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.raftstorage.log.LogStatus.Role;
@@ -14,7 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.server.RaftServer;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,22 +23,13 @@ import org.junit.jupiter.api.io.TempDir;
 class StalledApplyIT {
   private static final List<NodeId> VOTERS = List.of(new NodeId(1), new NodeId(2), new NodeId(3));
 
-  @TempDir static Path directory;
-  private static RatisNodes nodes;
+  @AutoClose private static RatisNodes nodes;
 
   private RatisCluster cluster;
 
   @BeforeAll
-  static void startNodes() {
-    var flags = List.of("--apply-timeout=2s");
-    nodes =
-        new RatisNodes(
-            directory, ConfigLoader.of("", RaftConfig.DEFAULT).flags(flags).load().value());
-  }
-
-  @AfterAll
-  static void stopNodes() {
-    nodes.close();
+  static void startNodes(@TempDir Path directory) {
+    nodes = RatisNodes.withSettings(directory, "--apply-timeout=2s");
   }
 
   @BeforeEach
