@@ -92,6 +92,24 @@ class StoreDirectoryTest {
     }
   }
 
+  /// Ratis purges the log up to the checkpoint in any case.
+  @Test
+  void aCheckpointThatIsNotNewerLeavesTheStoreDurableUpToIt() throws IOException {
+    try (StoreDirectory leader =
+        StoreDirectory.open(SHARD, directory.resolve("leader"), environment)) {
+      write(leader);
+      write(storeDir);
+      CheckpointSource source =
+          (_, _, _, into) ->
+              TestCluster.copyCheckpoint(leader.store(), directory.resolve("scratch"), into);
+      var checkpoint = storeDir.receive(source, LEADER, 1, _ -> true).orElseThrow();
+
+      assertThat(storeDir.install()).isFalse();
+
+      assertThat(storeDir.durable()).isEqualTo(checkpoint);
+    }
+  }
+
   /// A link to itself makes `stat` fail with another error than "no such file".
   @ParameterizedTest
   @ValueSource(booleans = {false, true})

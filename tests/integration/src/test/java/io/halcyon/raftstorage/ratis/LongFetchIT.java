@@ -26,6 +26,7 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.LifeCycle;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -82,6 +83,39 @@ class LongFetchIT {
     write("after", "v");
     awaitAll(NEW);
     assertThat(TestEntries.read(cluster.log(NEW).store(), "before")).isEqualTo("v");
+  }
+
+  /// A running replica has an election timer. At its timeout, the learner would find that it knows
+  /// no members, and close.
+  @Test
+  void anEmptyLearnerKeepsInitializingUnderANewLeader() {
+    addLearner();
+    handOver();
+    write("after", "v");
+    long commit = cluster.log(leader).status().commitIndex();
+    var group = division(NEW).getMemberId().getGroupId();
+
+    cluster.await(
+        "appends of the new leader", () -> nodes.host(NEW).transport().dueIndex(group) >= commit);
+
+    assertThat(division(NEW).getInfo().getLifeCycleState()).isEqualTo(LifeCycle.State.STARTING);
+  }
+
+  @Test
+  void aFailedFetchIsReportedToTheLeaderAsNothingToInstall() {
+    TermIndex last = entries(third).getLastEntryTermIndex();
+    var first = TermIndex.valueOf(last.getTerm(), last.getIndex() + 1);
+    notice(third, first);
+    cluster.await("the fetch", () -> fetches.waiting() == 1);
+
+    fetches.refuse(Integer.MAX_VALUE);
+    fetches.letGo();
+
+    cluster.await(
+        "the answer", () -> notice(third, first) == InstallSnapshotResult.SNAPSHOT_UNAVAILABLE);
+    write("after", "v");
+    awaitAll(third);
+    assertThat(cluster.listener(third).failures).isEmpty();
   }
 
   @Test
