@@ -58,7 +58,7 @@ final class Patches implements ClassFileTransformer {
   private static final int USELESS = 70;
 
   /// The transformation of one class.
-  private record Patch(Set<String> methods, CodeTransform change) {}
+  record Patch(Set<String> methods, CodeTransform change) {}
 
   /// By the classes' internal names.
   private final Map<String, Patch> patches = new LinkedHashMap<>();
@@ -117,6 +117,11 @@ final class Patches implements ClassFileTransformer {
 
   private void add(String name, CodeTransform change, String... methods) {
     patches.put(name, new Patch(Set.of(methods), change));
+  }
+
+  /// Returns the patches by their classes' internal names.
+  Map<String, Patch> byClass() {
+    return Map.copyOf(patches);
   }
 
   /// Loads the patched classes and then unregisters the transformer. While a transformer is
