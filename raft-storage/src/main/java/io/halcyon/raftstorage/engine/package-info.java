@@ -29,9 +29,9 @@
 /// | each entry, whatever it holds | 3: create the batch, write it, free it | batch bytes, state, summary, batch |
 /// | scan, per item | 4: next, valid, key, value; 1 more for the value | key, value, item |
 ///
-/// An entry's batch is built on the heap in RocksDB's serialized form ({@link BatchBuffer}), so the
+/// An entry's batch is built on the heap in RocksDB's serialized form (`BatchBuffer`), so the
 /// number of native calls does not depend on its records. Point operations create no iterator and
-/// take no snapshot. {@link PointReader} and {@link RangeScanner} explain why that is correct.
+/// take no snapshot. `PointReader` and `RangeScanner` explain why that is correct.
 @NullMarked
 package io.halcyon.raftstorage.engine;
 

@@ -13,7 +13,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 /// therefore reject each other, and a log directory's name identifies its shard.
 ///
 /// @param cluster upper half of every group id
-public record GroupNames(long cluster) {
+record GroupNames(long cluster) {
   private static final long MARK = 0x80000000L << 32;
 
   static GroupNames of(String clusterId) {
@@ -41,7 +41,7 @@ public record GroupNames(long cluster) {
     return Optional.of(new ShardId((int) low));
   }
 
-  public static RaftPeerId peer(NodeId node) {
+  static RaftPeerId peer(NodeId node) {
     return RaftPeerId.valueOf(node.toString());
   }
 

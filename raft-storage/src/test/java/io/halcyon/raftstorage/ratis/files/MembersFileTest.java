@@ -2,8 +2,6 @@ package io.halcyon.raftstorage.ratis.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.id.NodeId;
-import io.halcyon.raftstorage.ratis.GroupNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +9,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +20,7 @@ class MembersFileTest {
   private static LogEntryProto entry(long index) {
     var peer =
         RaftPeerProto.newBuilder()
-            .setId(GroupNames.peer(new NodeId(index)).toByteString())
+            .setId(RaftPeerId.valueOf("n" + index).toByteString())
             .setStartupRole(RaftPeerRole.FOLLOWER);
     return LogEntryProto.newBuilder()
         .setIndex(index)
