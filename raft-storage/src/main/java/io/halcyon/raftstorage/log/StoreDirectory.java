@@ -39,6 +39,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Any thread may call {@link #store}. The other methods are for one thread at a time, except that
 /// {@link #receive} may run concurrently with reads, {@link #discardUnneeded} and {@link #close}.
+///
+/// Without its workarounds for Ratis, these tests fail:
+/// - `StoreDirectoryTest#aCheckpointThatIsNotNewerLeavesTheStoreDurableUpToIt`
+/// - `StoreDirectoryTest#aCheckpointThatWaitsToBeInstalledIsNotGivenUpForTheNext`
 public final class StoreDirectory implements AutoCloseable {
   private static final String FETCHING = ".fetching";
   private static final String READY = ".ready";

@@ -19,6 +19,9 @@ import org.slf4j.LoggerFactory;
 /// The replicas open at slightly different times, so one of them polls the others for pre-votes and
 /// starts an election once it has a quorum. This is only an optimization: Ratis's timer runs as
 /// well.
+///
+/// Without its workaround for Ratis, this test fails:
+/// - `FirstElectionIT#theReplicaThatCampaignsLeadsWithoutTheElectionTimer`
 final class FirstElection {
   private static final Logger log = LoggerFactory.getLogger(FirstElection.class);
   private static final long POLL_NANOS = Duration.ofMillis(10).toNanos();

@@ -37,6 +37,9 @@ import org.slf4j.event.Level;
 
 /// The background tasks of one replica: flushing its store, purging its log, fetching a checkpoint,
 /// and diagnosing a failure. At most one flush and one fetch are in progress per replica.
+///
+/// Without its workaround for Ratis, this test fails:
+/// - `LongFetchIT#aFailedFetchIsReportedToTheLeaderAsNothingToInstall`
 final class ReplicaTasks {
   private static final Logger log = LoggerFactory.getLogger(ReplicaTasks.class);
 

@@ -65,6 +65,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// Threads: apply and reinitialize run on the division's apply thread, and the other callbacks on
 /// any thread.
+///
+/// Without its workaround for Ratis, this test fails:
+/// - `RatisFailureIT#aReplicaThatFailsWhileItIsBeingClosedOpensAgain`
 final class ShardStateMachine extends BaseStateMachine
     implements LogReadListener, ElectionEligibility, StagedFileOwner {
   private static final Logger log = LoggerFactory.getLogger(ShardStateMachine.class);

@@ -19,6 +19,10 @@ import org.slf4j.LoggerFactory;
 ///
 /// Ratis assumes that the log ends no later than the checkpoint. With a longer log it loses track
 /// of the flush index, and treats uncommitted entries as committed.
+///
+/// Without its workarounds for Ratis, these tests fail:
+/// - `LongFetchIT#aReplicaThatIsElectedAfterAFetchFollowsAgain`
+/// - `LongFetchIT#aCheckpointThatWasReadyAtACrashIsInstalledByTheNextStart`
 public final class CheckpointLogTrimmer {
   private static final Logger logger = LoggerFactory.getLogger(CheckpointLogTrimmer.class);
 

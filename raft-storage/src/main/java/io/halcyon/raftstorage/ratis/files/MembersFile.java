@@ -22,6 +22,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
 /// purged or replaced by a checkpoint, the replica would no longer know its members.
 ///
 /// Thread-safe.
+///
+/// Without its workaround for Ratis, this test fails:
+/// - `RatisFailureIT#aCheckpointDoesNotTakeThePlaceOfTheOnlyCopyOfTheMembers`
 public final class MembersFile {
   private static final String RATIS = "raft-meta.conf";
   private static final String OWN = "members";

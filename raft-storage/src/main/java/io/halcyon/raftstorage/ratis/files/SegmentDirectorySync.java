@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// guarantee that its directory entry is durable.
 ///
 /// Used by the log writer thread.
+///
+/// Without its workaround for Ratis, this test fails:
+/// - `RatisFailureIT#s1TheNameOfEachLogFileIsForcedBeforeItsEntriesAre`
 public final class SegmentDirectorySync {
   private final Path current;
   private final Supplier<RaftServer.@Nullable Division> division;

@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
 /// second behind. Releases that do not know the file ignore it.
 ///
 /// On disk: `term (8) | index (8) | crc32c (4)`. Thread-safe.
+///
+/// Without its workaround for Ratis, this test fails:
+/// - `RatisFailureIT#anAcknowledgedEntryThatLooksTornIsDamageUntilItIsCut`
 public final class SyncMark implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SyncMark.class);
   private static final String NAME = "synced";

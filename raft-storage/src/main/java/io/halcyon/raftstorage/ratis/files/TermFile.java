@@ -22,6 +22,9 @@ import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 /// term is never below the log's last term.
 ///
 /// Thread-safe.
+///
+/// Without its workaround for Ratis, this test fails:
+/// - `RatisFailureIT#aFullDiskCostsNeitherTermNorVote`
 public final class TermFile implements RaftStorageMetadataFile {
   private static final String NAME = "raft-meta";
   private static final String TERM = "term";

@@ -5,6 +5,9 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.AwaitForSignal;
 
 /// Controls a division's apply thread (docs/internals/raft-and-ratis.md#workarounds).
+///
+/// Without its workaround for Ratis, this test fails:
+/// - `StalledApplyIT#aLeaderThatWaitsForAMissingEntryStopsAndCanBeOpenedAgain`
 public final class ApplyThread {
   private ApplyThread() {}
 

@@ -14,6 +14,9 @@ import org.apache.ratis.util.AwaitForSignal;
 /// longer.
 ///
 /// Thread-safe. Only one thread waits.
+///
+/// Without its workaround for Ratis, this test fails:
+/// - `CommitSignalIT#aSignalToABusyApplyThreadEndsItsNextWait`
 public final class CommitSignal extends AwaitForSignal {
   private static final int TIMEOUT_FACTOR = 10;
 

@@ -13,6 +13,9 @@ import org.apache.ratis.util.ResourceSemaphore;
 /// entry is logged as failed.
 ///
 /// Delegates only the methods that Ratis calls on these semaphores. Thread-safe.
+///
+/// Without its workaround for Ratis, this test fails:
+/// - `SteppingDownIT#theEntryCountsAsAppliedAndNothingIsReportedAsAnError`
 @SuppressWarnings("serial")
 public // Semaphore is serializable; this one is never serialized
 final class PendingLimit extends ResourceSemaphore {

@@ -8,6 +8,9 @@ import org.apache.ratis.server.raftlog.RaftLogBase;
 /// Ratis rolls a segment only when it is full or the term changes, so this raises the size that
 /// Ratis has counted for it. No file changes before Ratis's own roll. A truncation restores the
 /// true size from the entries' offsets, and a restart from the file.
+///
+/// Without its workaround for Ratis, this test fails:
+/// - `IdleLogIT#allReplicasPurgeTheirLogsAndSurviveACrash`
 public final class SegmentSeal {
   private SegmentSeal() {}
 

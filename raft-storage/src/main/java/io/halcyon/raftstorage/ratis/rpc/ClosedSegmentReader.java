@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// shards.
 ///
 /// Owned by the follower's event loop, for one term of its leader.
+///
+/// Without its workaround for Ratis, this test fails:
+/// - `LongFetchIT#writesGoOnWhileOldEntriesAreReadForAFollower`
 final class ClosedSegmentReader {
   /// The maximum size of a batch, unless its first entry is larger.
   private static final int BYTES_MAX = 1 << 20;

@@ -23,6 +23,10 @@ import org.apache.ratis.server.raftlog.RaftLog;
 /// There is one instance per opening of a replica. Only the holder of the replica's {@link
 /// AppendSerializer} calls {@link #append} and {@link #handleSnapshotNotice}. Any thread may call
 /// {@link #isWriting}.
+///
+/// Without its workarounds for Ratis, these tests fail:
+/// - `DurableAppendGuardIT#anEntryThatIsSentAgainIsNotConfirmedFromMemory`
+/// - `HalcyonRpcIT#aReplicaTakesNoNoticeToFetchASnapshotBeforeItHasStarted`
 final class DurableAppendGuard {
   private final RaftServer.Division division;
   private final BooleanSupplier started;

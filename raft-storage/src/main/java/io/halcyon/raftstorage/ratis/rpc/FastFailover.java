@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
 /// This is only an optimization: if the leader is alive, the pre-vote fails and changes nothing.
 ///
 /// Thread-safe.
+///
+/// Without its workaround for Ratis, this test fails:
+/// - `HalcyonRpcIT#aLeaderWhoseConnectionsCloseIsReplacedWithoutTheElectionTimer`
 final class FastFailover {
   private static final Logger log = LoggerFactory.getLogger(FastFailover.class);
 

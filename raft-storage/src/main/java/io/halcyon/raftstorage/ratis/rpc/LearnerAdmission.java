@@ -13,6 +13,10 @@ import org.apache.ratis.server.leader.LogAppender;
 ///
 /// Ratis also checks a joining replica for a timeout only when the replica responds, or when the
 /// leader is idle. A busy leader would refuse all other membership changes forever.
+///
+/// Without its workarounds for Ratis, these tests fail:
+/// - `LongFetchIT#aVoterCanBeTakenOutWhileANewReplicaIsFetched`
+/// - `HalcyonRpcIT#aBusyLeaderGivesUpAJoinerThatDoesNotAnswer`
 final class LearnerAdmission {
   private LearnerAdmission() {}
 

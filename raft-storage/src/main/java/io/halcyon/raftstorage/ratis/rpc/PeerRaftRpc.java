@@ -49,6 +49,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 ///
 /// Ratis's synchronous calls (votes, start of an election) block the calling thread for at most the
 /// request timeout. Thread-safe.
+///
+/// Without its workaround for Ratis, this test fails:
+/// - `HalcyonRpcIT#aFounderThatHasNoEntryYetIsPartOfAMajority`
 final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
   private final RaftServer server;
   private final RpcType type;

@@ -46,6 +46,9 @@ import org.slf4j.LoggerFactory;
 /// The state belongs to the event loop. Ratis calls {@link #start}, {@link #stopAsync}, {@link
 /// #notifyLogAppender}, {@link #triggerHeartbeat} and {@link #getCallId} from any thread, and none
 /// of them blocks.
+///
+/// Without its workaround for Ratis, this test fails:
+/// - `LongFetchIT#anEmptyLearnerKeepsInitializingUnderANewLeader`
 final class PipelinedLogAppender extends LogAppenderBase {
   private static final Logger log = LoggerFactory.getLogger(PipelinedLogAppender.class);
 

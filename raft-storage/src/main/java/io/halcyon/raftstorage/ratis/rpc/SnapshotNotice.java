@@ -18,6 +18,10 @@ import org.slf4j.LoggerFactory;
 /// lacked them.
 ///
 /// Owned by the follower's event loop.
+///
+/// Without its workarounds for Ratis, these tests fail:
+/// - `LongFetchIT#aFetchEndsUnderALeaderWhoseLogIsLonger`
+/// - `LongFetchIT#aReplicaThatEndsJustWhereTheLeadersLogBeginsGoesOn`
 final class SnapshotNotice {
   private static final Logger log = LoggerFactory.getLogger(SnapshotNotice.class);
   private final PipelinedLogAppender appender;
