@@ -58,7 +58,22 @@ final class Patches implements ClassFileTransformer {
   private static final int USELESS = 70;
 
   /// The transformation of one class.
-  record Patch(Set<String> methods, CodeTransform change) {}
+  record Patch(Set<String> methods, CodeTransform change) {
+    /// Returns the patched class file, or null if there is nothing to change.
+    byte @Nullable [] applyTo(byte[] bytes) {
+      byte[] patched = transform(bytes, change);
+      // Rebuilding a method can change its bytes even if its code stays the same.
+      return Arrays.equals(patched, transform(bytes, CodeBuilder::with)) ? null : patched;
+    }
+
+    private byte[] transform(byte[] bytes, CodeTransform code) {
+      ClassFile classes = ClassFile.of();
+      return classes.transformClass(
+          classes.parse(bytes),
+          ClassTransform.transformingMethodBodies(
+              method -> methods.contains(method.methodName().stringValue()), code));
+    }
+  }
 
   /// By the classes' internal names.
   private final Map<String, Patch> patches = new LinkedHashMap<>();
@@ -72,7 +87,7 @@ final class Patches implements ClassFileTransformer {
         "flush",
         "fileChannelForce");
     add("io/netty/channel/AbstractChannel", Patches::delayArrivals, "newChannelPipeline");
-    add("io/halcyon/raftstorage/ratis/RatisLog", Patches::holdEntries, "propose");
+    add("io/halcyon/raftstorage/ratis/RatisLog", Patches::holdEntries, "append");
     defects.forEach(this::plant);
   }
 
@@ -143,7 +158,7 @@ final class Patches implements ClassFileTransformer {
       ProtectionDomain domain,
       byte[] bytes) {
     Patch patch = patches.get(name);
-    return patch == null ? null : patched(bytes, name, patch.methods(), patch.change());
+    return patch == null ? null : patched(bytes, name, patch);
   }
 
   private static void returnEmptyMap(CodeBuilder code) {
@@ -151,16 +166,10 @@ final class Patches implements ClassFileTransformer {
         .areturn();
   }
 
-  private static byte[] patched(
-      byte[] bytes, String name, Set<String> methods, CodeTransform change) {
+  private static byte[] patched(byte[] bytes, String name, Patch patch) {
     try {
-      ClassFile classes = ClassFile.of();
-      byte[] after =
-          classes.transformClass(
-              classes.parse(bytes),
-              ClassTransform.transformingMethodBodies(
-                  method -> methods.contains(method.methodName().stringValue()), change));
-      if (!Arrays.equals(after, bytes)) {
+      byte[] after = patch.applyTo(bytes);
+      if (after != null) {
         return after;
       }
       System.err.println("ERROR the agent finds nothing to change in " + name);
