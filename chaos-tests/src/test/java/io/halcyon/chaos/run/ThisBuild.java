@@ -5,6 +5,7 @@ import io.halcyon.chaos.cluster.Backend;
 import io.halcyon.chaos.cluster.JvmLaunch;
 import io.halcyon.chaos.cluster.LocalCluster;
 import io.halcyon.chaos.cluster.LocalSpec;
+import io.halcyon.chaos.launcher.JvmCommand;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -56,15 +57,16 @@ public final class ThisBuild {
 
   /// The JVM archives classes of jars only.
   private static JvmLaunch built() throws IOException {
-    JvmLaunch built =
+    JvmCommand built =
         JvmLaunch.of(
-            path("halcyon.chaos.classes", "../tools/cli/target/classes"),
-            path("halcyon.chaos.classpath-file", "../tools/cli/target/runtime.classpath"));
+                path("halcyon.chaos.classes", "../tools/cli/target/classes"),
+                path("halcyon.chaos.classpath-file", "../tools/cli/target/runtime.classpath"))
+            .jvm();
     List<String> jars = new ArrayList<>();
     for (String entry : built.classPath().split(":")) {
       jars.add(Files.isDirectory(Path.of(entry)) ? jar(Path.of(entry)).toString() : entry);
     }
-    return new JvmLaunch(built.java(), built.jvmFlags(), String.join(":", jars));
+    return new JvmLaunch(new JvmCommand(built.java(), built.flags(), String.join(":", jars)));
   }
 
   private static JvmLaunch withArchive(JvmLaunch plain) {
@@ -131,7 +133,7 @@ public final class ThisBuild {
     for (String file : List.of("halcyon", "LICENSE", "NOTICE", "deploy/config")) {
       built = built.withFileFromPath(file, SOURCES.resolve(file));
     }
-    for (String entry : launch().classPath().split(":")) {
+    for (String entry : launch().jvm().classPath().split(":")) {
       Path jar = Path.of(entry);
       built = built.withFileFromPath("tools/cli/target/lib/" + jar.getFileName(), jar);
     }

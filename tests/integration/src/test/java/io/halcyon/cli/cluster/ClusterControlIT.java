@@ -3,6 +3,7 @@ package io.halcyon.cli.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.chaos.launcher.Processes;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.rpc.FreePorts;
 import java.io.IOException;
@@ -59,7 +60,7 @@ class ClusterControlIT {
       } finally {
         control.cluster().members().stream()
             .flatMap(member -> MemberProcess.process(member).stream())
-            .forEach(MemberProcess::kill);
+            .forEach(Processes::kill);
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.halcyon.chaos.cluster;
 
 import io.halcyon.chaos.agent.Machine;
+import io.halcyon.chaos.launcher.ServerArguments;
 import io.halcyon.core.hlc.SystemClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,7 +35,7 @@ public final class LocalCluster implements ClusterDriver {
   /// Logs and stores that need new space every few moments: a full disk would not be felt for
   /// minutes otherwise, because the space of a log is taken beforehand, and the power would seldom
   /// go just after files have come and gone.
-  private static final List<String> HUNGRY =
+  private static final List<String> SMALL_FILES =
       List.of("--node.raft.segment-bytes=32768", "--node.raft.flush-entries=50");
 
   private final Map<ServerId, LocalServer> servers = new LinkedHashMap<>();
@@ -79,11 +80,11 @@ public final class LocalCluster implements ClusterDriver {
     hosts = spec.backend().hosts(Stream.concat(nodes.stream(), routers.stream()).toList(), spec);
     disks = spec.disks().map(MountedDisks::new);
     Runtime.getRuntime().addShutdownHook(endAtExit);
-    String contacts =
+    List<String> contacts =
         nodes.stream()
             .limit(founders)
             .map(node -> hosts.address(node, Hosts.Listener.RPC))
-            .collect(Collectors.joining(","));
+            .toList();
     nodes.forEach(node -> add(node, nodeArguments(node, contacts, founders)));
     routers.forEach(router -> {
       add(router, routerArguments(router, contacts));
@@ -95,39 +96,37 @@ public final class LocalCluster implements ClusterDriver {
     return IntStream.rangeClosed(1, count).mapToObj(id).toList();
   }
 
-  private List<String> nodeArguments(ServerId id, String contacts, int founders) {
-    List<String> arguments = new ArrayList<>();
-    arguments.addAll(
-        List.of(
-            "node",
-            "--node.data=" + data(id),
-            "--node.rpc-listen=" + hosts.address(id, Hosts.Listener.RPC),
-            "--node.peer-listen=" + hosts.address(id, Hosts.Listener.PEERS),
-            "--node.http-listen=" + hosts.address(id, Hosts.Listener.HTTP),
-            "--node.tls.insecure=true",
-            "--node.membership.join=" + contacts,
-            "--node.membership.bootstrap-nodes=" + (id.number() <= founders ? founders : 0),
-            "--node.membership.shards=" + spec.shards(),
-            "--node.membership.replication=" + (spec.nodes() < REPLICATION ? 1 : REPLICATION)));
+  private List<String> nodeArguments(ServerId id, List<String> contacts, int founders) {
+    int bootstrapNodes = id.number() <= founders ? founders : 0;
+    int replication = spec.nodes() < REPLICATION ? 1 : REPLICATION;
+    List<String> arguments =
+        new ArrayList<>(
+            ServerArguments.node(
+                data(id),
+                hosts.address(id, Hosts.Listener.RPC),
+                hosts.address(id, Hosts.Listener.PEERS),
+                hosts.address(id, Hosts.Listener.HTTP),
+                new ServerArguments.Membership(
+                    contacts, bootstrapNodes, spec.shards(), replication)));
+    arguments.add("--node.tls.insecure=true");
     if (spec.disks().isPresent()) {
-      arguments.addAll(HUNGRY);
+      arguments.addAll(SMALL_FILES);
     }
     arguments.addAll(spec.nodeFlags());
     arguments.addAll(flags.apply(id));
     return arguments;
   }
 
-  private List<String> routerArguments(ServerId id, String contacts) {
-    List<String> arguments = new ArrayList<>();
-    arguments.addAll(
-        List.of(
-            "router",
-            "--router.tls.insecure=true",
-            "--router.contacts=" + contacts,
-            "--router.listen.host=" + hosts.host(id),
-            "--router.listen.grpc-port=" + hosts.port(id, Hosts.Listener.RPC),
-            "--router.listen.http-port=" + hosts.port(id, Hosts.Listener.HTTP),
-            "--router.listen.postgres-port=" + hosts.port(id, Hosts.Listener.POSTGRES)));
+  private List<String> routerArguments(ServerId id, List<String> contacts) {
+    List<String> arguments =
+        new ArrayList<>(
+            ServerArguments.router(
+                contacts,
+                hosts.host(id),
+                hosts.port(id, Hosts.Listener.RPC),
+                hosts.port(id, Hosts.Listener.HTTP),
+                hosts.port(id, Hosts.Listener.POSTGRES)));
+    arguments.add("--router.tls.insecure=true");
     arguments.addAll(spec.routerFlags());
     arguments.addAll(flags.apply(id));
     return arguments;
@@ -234,9 +233,9 @@ public final class LocalCluster implements ClusterDriver {
   }
 
   @Override
-  public boolean stop(ServerId server, Duration patience) {
+  public boolean stop(ServerId server, Duration timeout) {
     noteExit(server(server));
-    return server(server).stop(patience);
+    return server(server).stop(timeout);
   }
 
   @Override
@@ -299,8 +298,8 @@ public final class LocalCluster implements ClusterDriver {
   }
 
   @Override
-  public void awaitReady(Duration patience) {
-    long deadline = SystemClock.INSTANCE.monotonicNanos() + patience.toNanos();
+  public void awaitReady(Duration timeout) {
+    long deadline = SystemClock.INSTANCE.monotonicNanos() + timeout.toNanos();
     for (; ; ) {
       Map<ServerId, String> unready = unready();
       if (unready.isEmpty()) {
@@ -308,7 +307,7 @@ public final class LocalCluster implements ClusterDriver {
       }
       if (SystemClock.INSTANCE.monotonicNanos() - deadline >= 0 || !unexpectedExits().isEmpty()) {
         throw new IllegalStateException(
-            "waited up to " + patience + " for " + unready + unexpectedExits());
+            "waited up to " + timeout + " for " + unready + unexpectedExits());
       }
       LockSupport.parkNanos(POLL_NANOS);
     }

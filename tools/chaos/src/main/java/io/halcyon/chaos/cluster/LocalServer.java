@@ -1,11 +1,10 @@
 package io.halcyon.chaos.cluster;
 
+import io.halcyon.chaos.launcher.HttpProbe;
+import io.halcyon.chaos.launcher.Processes;
 import io.halcyon.core.hlc.SystemClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.HttpURLConnection;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -19,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// One server on this machine: how it is started, its log file and, while it runs, its process. Not
 /// thread-safe.
 final class LocalServer {
-  private static final int HTTP_MILLIS_MAX = 5_000;
-  private static final int REASON_BYTES_MAX = 500;
+  private static final Duration HTTP_TIMEOUT = Duration.ofSeconds(5);
   private static final String NO_ANSWER = "no answer";
   private static final Set<String> MAY_BE_ENDING = Set.of("the node is ending", NO_ANSWER);
   private static final Duration ENDING_MAX = Duration.ofMinutes(1);
@@ -103,13 +101,13 @@ final class LocalServer {
   }
 
   /// @return whether it ended by itself
-  boolean stop(Duration patience) {
+  boolean stop(Duration timeout) {
     ServerIncarnation current = running;
     if (current == null) {
       return true;
     }
     current.process().ifPresent(ProcessHandle::destroy);
-    return end(current, patience);
+    return end(current, timeout);
   }
 
   void signal(String name) {
@@ -118,12 +116,7 @@ final class LocalServer {
       throw new IllegalStateException(id + " is down and cannot get a SIG" + name);
     }
     try {
-      // The JDK can only end processes; every shell can send the other signals.
-      Process shell =
-          new ProcessBuilder(
-                  "/bin/sh", "-c", "kill -" + name + " " + current.process().orElseThrow().pid())
-              .start();
-      if (shell.waitFor() != 0) {
+      if (!Processes.signal(current.process().orElseThrow(), name)) {
         throw new IllegalStateException("cannot send SIG" + name + " to " + id);
       }
       paused = name.equals("STOP") || (paused && !name.equals("CONT"));
@@ -141,16 +134,7 @@ final class LocalServer {
       return Optional.of("down");
     }
     try {
-      HttpURLConnection connection = connect("/readyz");
-      if (connection.getResponseCode() == HttpURLConnection.HTTP_OK) {
-        return Optional.empty();
-      }
-      try (var body = connection.getErrorStream()) {
-        return Optional.of(
-            body == null
-                ? "not ready"
-                : new String(body.readNBytes(REASON_BYTES_MAX), StandardCharsets.UTF_8).strip());
-      }
+      return http().unready();
     } catch (IOException e) {
       return Optional.of(NO_ANSWER);
     }
@@ -171,9 +155,7 @@ final class LocalServer {
   }
 
   String metrics() throws IOException {
-    try (var body = connect("/metrics").getInputStream()) {
-      return new String(body.readAllBytes(), StandardCharsets.UTF_8);
-    }
+    return http().metrics();
   }
 
   long pid() {
@@ -183,17 +165,12 @@ final class LocalServer {
         .pid();
   }
 
-  private HttpURLConnection connect(String path) throws IOException {
-    String http = hosts.address(id, Hosts.Listener.HTTP);
-    var connection =
-        (HttpURLConnection) URI.create("http://" + http + path).toURL().openConnection();
-    connection.setConnectTimeout(HTTP_MILLIS_MAX);
-    connection.setReadTimeout(HTTP_MILLIS_MAX);
-    return connection;
+  private HttpProbe http() {
+    return new HttpProbe(hosts.address(id, Hosts.Listener.HTTP), HTTP_TIMEOUT);
   }
 
-  private boolean end(ServerIncarnation current, Duration patience) {
-    boolean byItself = current.awaitExitOrKill(patience);
+  private boolean end(ServerIncarnation current, Duration timeout) {
+    boolean byItself = current.awaitExitOrKill(timeout);
     running = null;
     paused = false;
     return byItself;

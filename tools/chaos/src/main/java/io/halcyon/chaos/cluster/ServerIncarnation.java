@@ -1,13 +1,12 @@
 package io.halcyon.chaos.cluster;
 
-import java.io.File;
+import io.halcyon.chaos.launcher.Processes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /// One run of a server process, from its start to its exit.
 ///
@@ -23,14 +22,10 @@ record ServerIncarnation(Optional<ProcessHandle> process, CompletableFuture<Inte
   /// Returns a starter that runs a server as a child of this process.
   static Starter ofCommand(List<String> command) {
     return log -> {
-      ProcessBuilder builder =
-          new ProcessBuilder(command)
-              .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+      ProcessBuilder builder = Processes.builder(command);
       // The server must not inherit settings from the environment.
       builder.environment().keySet().removeIf(name -> name.startsWith("HALCYON_"));
-      Process child = builder.start();
+      Process child = Processes.start(builder, log);
       return new ServerIncarnation(
           Optional.of(child.toHandle()), child.onExit().thenApply(Process::exitValue));
     };
@@ -44,14 +39,7 @@ record ServerIncarnation(Optional<ProcessHandle> process, CompletableFuture<Inte
   ///
   /// @return whether it exited without being killed
   boolean awaitExitOrKill(Duration timeout) {
-    boolean byItself =
-        exit.thenApply(_ -> true)
-            .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
-            .join();
-    if (!byItself) {
-      process.ifPresent(ProcessHandle::destroyForcibly);
-      exit.join();
-    }
-    return byItself;
+    return Processes.awaitExitOrKill(
+        exit, timeout, () -> process.ifPresent(ProcessHandle::destroyForcibly));
   }
 }

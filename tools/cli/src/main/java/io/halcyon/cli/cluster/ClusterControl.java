@@ -1,8 +1,10 @@
 package io.halcyon.cli.cluster;
 
 import io.halcyon.certificates.LocalCertificates;
+import io.halcyon.chaos.launcher.Processes;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.core.file.StrictFiles;
+import io.halcyon.core.hlc.SystemClock;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -21,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 /// Does what the cluster commands say, one command at a time per directory. Several threads may
 /// each look after a member of their own.
 final class ClusterControl implements AutoCloseable {
-  private static final Duration STOP_PATIENCE = Duration.ofSeconds(25);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(25);
   private static final long POLL_MILLIS = 100;
   private static final int LOG_LINES = 5;
 
@@ -115,13 +117,13 @@ final class ClusterControl implements AutoCloseable {
   /// Starts all members that do not run. If that fails, they are stopped again, unless the cluster
   /// has been ready before and keeps a majority of its nodes: it may serve without the failed
   /// member.
-  void startAll(Duration patience) throws IOException, InterruptedException {
+  void startAll(Duration timeout) throws IOException, InterruptedException {
     Path neverReady = directory.resolve(NEVER_READY_FILE);
     boolean firstStart = StrictFiles.exists(neverReady);
     List<String> runningBefore = names(running(cluster.members()));
-    long deadline = MemberProcess.nowNanos() + patience.toNanos();
+    long deadline = SystemClock.INSTANCE.monotonicNanos() + timeout.toNanos();
     try {
-      start(cluster.members(), patience);
+      start(cluster.members(), timeout);
     } catch (CommandFailure | IOException failure) {
       if (firstStart || !keepsMajority(deadline)) {
         stop(
@@ -149,7 +151,7 @@ final class ClusterControl implements AutoCloseable {
         return false;
       }
       long ready = nodes.stream().filter(node -> MemberProcess.unready(node).isEmpty()).count();
-      if (ready >= majority || MemberProcess.nowNanos() - deadlineNanos > 0) {
+      if (ready >= majority || SystemClock.INSTANCE.monotonicNanos() - deadlineNanos > 0) {
         return true;
       }
       new CountDownLatch(1).await(POLL_MILLIS, TimeUnit.MILLISECONDS);
@@ -165,7 +167,7 @@ final class ClusterControl implements AutoCloseable {
   }
 
   /// Starts those of the members that do not run, and waits until they are ready.
-  void start(List<Member> members, Duration patience) throws IOException, InterruptedException {
+  void start(List<Member> members, Duration timeout) throws IOException, InterruptedException {
     List<Member> started = new ArrayList<>();
     for (Member member : members) {
       if (MemberProcess.process(member).isEmpty()) {
@@ -174,41 +176,41 @@ final class ClusterControl implements AutoCloseable {
         started.add(running);
       }
     }
-    awaitReady(started, patience);
+    awaitReady(started, timeout);
   }
 
   /// Waits until members are ready.
   ///
   /// @throws CommandFailure if one is not in time
-  void awaitReady(List<Member> members, Duration patience) throws InterruptedException {
-    long begin = MemberProcess.nowNanos();
+  void awaitReady(List<Member> members, Duration timeout) throws InterruptedException {
+    long begin = SystemClock.INSTANCE.monotonicNanos();
     List<Member> waiting = new ArrayList<>(members);
     while (!waiting.isEmpty()) {
       for (Member member : List.copyOf(waiting)) {
         Optional<String> reason = MemberProcess.unready(member);
-        long took = MemberProcess.nowNanos() - begin;
+        long took = SystemClock.INSTANCE.monotonicNanos() - begin;
         if (reason.isEmpty()) {
           waiting.remove(member);
           say(
               "  %-3s %-16s pid %-7d ready after %.1f s"
                   .formatted(member.name(), member.address(), member.pid(), took / 1e9));
         } else if (MemberProcess.process(member).isEmpty()) {
-          throw new CommandFailure(member.name() + " has ended" + lastWords(member));
-        } else if (took > patience.toNanos()) {
+          throw new CommandFailure(member.name() + " has ended" + logTail(member));
+        } else if (took > timeout.toNanos()) {
           throw new CommandFailure(
               member.name()
                   + " is not ready after "
-                  + patience.toSeconds()
+                  + timeout.toSeconds()
                   + " s: "
                   + reason.get()
-                  + lastWords(member));
+                  + logTail(member));
         }
       }
       new CountDownLatch(1).await(waiting.isEmpty() ? 0 : POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
-  private String lastWords(Member member) {
+  private String logTail(Member member) {
     Path log = MemberProcess.log(member, directory);
     try {
       List<String> lines = Files.readAllLines(log);
@@ -236,18 +238,14 @@ final class ClusterControl implements AutoCloseable {
   }
 
   private void stop(Member member, ProcessHandle process) {
-    try {
-      boolean byItself = MemberProcess.stop(process, STOP_PATIENCE);
-      say(
-          "  %-3s %s"
-              .formatted(
-                  member.name(),
-                  byItself
-                      ? "stopped"
-                      : "did not stop within " + STOP_PATIENCE.toSeconds() + " s, killed"));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    boolean byItself = Processes.stop(process, STOP_TIMEOUT);
+    say(
+        "  %-3s %s"
+            .formatted(
+                member.name(),
+                byItself
+                    ? "stopped"
+                    : "did not stop within " + STOP_TIMEOUT.toSeconds() + " s, killed"));
   }
 
   /// Returns the member of a name.

@@ -1,5 +1,6 @@
 package io.halcyon.cli.cluster;
 
+import io.halcyon.chaos.launcher.Processes;
 import io.halcyon.cli.output.Terminal;
 import java.io.IOException;
 import java.util.List;
@@ -28,7 +29,7 @@ final class KillCommand implements Callable<Integer> {
       boolean all = true;
       for (Member member : names.stream().map(control::member).toList()) {
         Optional<ProcessHandle> process = MemberProcess.process(member);
-        process.ifPresent(MemberProcess::kill);
+        process.ifPresent(Processes::kill);
         all &= process.isPresent();
         terminal
             .out()

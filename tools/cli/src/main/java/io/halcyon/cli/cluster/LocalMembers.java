@@ -1,5 +1,6 @@
 package io.halcyon.cli.cluster;
 
+import io.halcyon.chaos.launcher.Processes;
 import io.halcyon.cli.output.Terminal;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,13 +20,13 @@ public final class LocalMembers implements Members, AutoCloseable {
 
   /// Takes a directory's cluster.
   public static LocalMembers open(Path directory) throws IOException {
-    Terminal nobody =
+    Terminal silent =
         Terminal.of(
             InputStream.nullInputStream(),
             OutputStream.nullOutputStream(),
             OutputStream.nullOutputStream(),
             false);
-    return new LocalMembers(ClusterControl.existing(directory, nobody));
+    return new LocalMembers(ClusterControl.existing(directory, silent));
   }
 
   @Override
@@ -45,7 +46,7 @@ public final class LocalMembers implements Members, AutoCloseable {
 
   @Override
   public void kill(String name) {
-    MemberProcess.kill(process(name));
+    Processes.kill(process(name));
   }
 
   @Override
@@ -54,23 +55,30 @@ public final class LocalMembers implements Members, AutoCloseable {
   }
 
   @Override
-  public void start(String name, Duration patience) throws IOException, InterruptedException {
-    control.start(List.of(control.member(name)), patience);
+  public void start(String name, Duration timeout) throws IOException, InterruptedException {
+    control.start(List.of(control.member(name)), timeout);
   }
 
   @Override
   public void pause(String name) throws IOException, InterruptedException {
-    MemberProcess.signal(process(name), "STOP");
+    signal(name, "STOP");
   }
 
   @Override
   public void resume(String name) throws IOException, InterruptedException {
-    MemberProcess.signal(process(name), "CONT");
+    signal(name, "CONT");
   }
 
   @Override
-  public void awaitReady(String name, Duration patience) throws InterruptedException {
-    control.awaitReady(List.of(control.member(name)), patience);
+  public void awaitReady(String name, Duration timeout) throws InterruptedException {
+    control.awaitReady(List.of(control.member(name)), timeout);
+  }
+
+  private void signal(String name, String signal) throws IOException, InterruptedException {
+    ProcessHandle process = process(name);
+    if (!Processes.signal(process, signal)) {
+      throw new IOException("cannot send SIG" + signal + " to process " + process.pid());
+    }
   }
 
   private ProcessHandle process(String name) {

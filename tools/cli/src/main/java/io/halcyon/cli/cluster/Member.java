@@ -18,6 +18,11 @@ public record Member(
     return ClusterManifest.HOST + ":" + port;
   }
 
+  /// Returns `host:port` of the HTTP server.
+  String httpAddress() {
+    return ClusterManifest.HOST + ":" + httpPort;
+  }
+
   Member running(long newPid, long newStart) {
     return new Member(name, port, peerPort, httpPort, newPid, newStart);
   }

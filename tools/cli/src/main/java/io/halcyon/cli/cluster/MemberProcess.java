@@ -2,38 +2,33 @@ package io.halcyon.cli.cluster;
 
 import io.halcyon.certificates.LocalCertificates;
 import io.halcyon.certificates.Subject;
+import io.halcyon.chaos.launcher.HttpProbe;
+import io.halcyon.chaos.launcher.JvmCommand;
+import io.halcyon.chaos.launcher.Processes;
+import io.halcyon.chaos.launcher.ServerArguments;
 import io.halcyon.cli.input.TextInput;
 import io.halcyon.cli.server.JvmDefaults;
 import io.halcyon.cli.server.ServerConfig;
 import io.halcyon.core.config.ConfigLoader;
-import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Machine;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.management.ManagementFactory;
-import java.net.HttpURLConnection;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
-/// Starts, monitors and stops the processes of members. A process is only touched if its PID and
+/// Starts the processes of members and finds them again. A process is only touched if its PID and
 /// start time match those recorded when it was started.
 final class MemberProcess {
   private static final Path SETSID = Path.of("/usr/bin/setsid");
   private static final String CONSOLE_PORT = "router.console.https-port";
-  private static final int HTTP_MILLIS_MAX = 1_000;
-  private static final int REASON_BYTES_MAX = 500;
+  private static final Duration HTTP_TIMEOUT = Duration.ofSeconds(1);
 
   /// All members share this machine's cores with the user, and each compiles the same code. With
   /// the JVM's default inlining, compilation takes much of the CPU for minutes. Less inlining
@@ -42,17 +37,12 @@ final class MemberProcess {
   private static final List<String> LESS_INLINING =
       List.of("-XX:MaxInlineLevel=9", "-XX:InlineSmallCode=1200", "-XX:FreqInlineSize=150");
 
-  private static final String[] JVM_FLAGS = {
-    "--enable-native-access=ALL-UNNAMED",
-    "--sun-misc-unsafe-memory-access=allow",
-    "-Xshare:auto",
-    "-Xlog:cds=off",
-    "-Xlog:cds+dynamic=off",
-    // Else loading classes costs several full collections.
-    "-XX:MetaspaceSize=256m",
-    // A server whose thread died of an OutOfMemoryError would keep running without serving.
-    "-XX:+ExitOnOutOfMemoryError"
-  };
+  private static final List<String> JVM_FLAGS =
+      List.of(
+          "-Xlog:cds=off",
+          "-Xlog:cds+dynamic=off",
+          // Else loading classes costs several full collections.
+          "-XX:MetaspaceSize=256m");
 
   /// The flags inherited from the launcher: the class data archive and huge pages.
   private static final Pattern INHERITED =
@@ -66,12 +56,8 @@ final class MemberProcess {
   static Member start(Member member, ClusterManifest cluster, Path directory) throws IOException {
     List<String> arguments = new ArrayList<>(arguments(member, cluster, directory));
     arguments.addAll(consoleFlags(member, cluster));
-    Process process =
-        halcyon(arguments, cluster)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log(member, directory).toFile()))
-            .start();
-    return member.running(process.pid(), startMillis(process.toHandle()));
+    Process process = Processes.start(halcyon(arguments, cluster), log(member, directory));
+    return member.running(process.pid(), Processes.startMillis(process.toHandle()));
   }
 
   /// Returns why a member would refuse its settings; empty if it accepts them. A JVM like the
@@ -96,30 +82,26 @@ final class MemberProcess {
       // In its own session, the process survives the closing of the terminal.
       command.add(SETSID.toString());
     }
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of(JVM_FLAGS));
-    command.addAll(LESS_INLINING);
-    command.addAll(
-        new JvmDefaults(Machine.current(), System.getenv())
-            .ofLocalMember(cluster.members().size()));
-
-    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(INHERITED.asMatchPredicate())
-        .forEach(command::add);
-    String more = System.getenv("HALCYON_JAVA_OPTS");
-    if (more != null && !more.isBlank()) {
-      command.addAll(List.of(more.strip().split("\\s+")));
-    }
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.halcyon.cli.Main"));
-    command.addAll(arguments);
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
+    command.addAll(jvm(cluster).commandLine(arguments));
+    ProcessBuilder builder = Processes.builder(command);
     // The configuration for commands must not reach the servers.
     builder.environment().remove("HALCYON_CONFIG");
     // What the compilers have freed stays resident in each of glibc's arenas, eight for each core.
     builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "2");
     return builder;
+  }
+
+  private static JvmCommand jvm(ClusterManifest cluster) {
+    JvmCommand jvm =
+        JvmCommand.ofThisProcess()
+            .with(JVM_FLAGS)
+            .with(LESS_INLINING)
+            .with(
+                new JvmDefaults(Machine.current(), System.getenv())
+                    .ofLocalMember(cluster.members().size()))
+            .inheriting(INHERITED.asMatchPredicate());
+    String more = System.getenv("HALCYON_JAVA_OPTS");
+    return more == null || more.isBlank() ? jvm : jvm.with(List.of(more.strip().split("\\s+")));
   }
 
   private static List<String> arguments(Member member, ClusterManifest cluster, Path directory) {
@@ -155,26 +137,22 @@ final class MemberProcess {
   private static List<String> nodeFlags(Member node, ClusterManifest cluster, Path directory) {
     boolean first = Integer.parseInt(node.name().substring(1)) <= cluster.firstNodes();
     int replication = cluster.firstNodes() >= 3 ? 3 : 1;
-    return List.of(
-        "node",
-        "--node.data=" + directory.resolve(node.name()),
-        "--node.rpc-listen=" + node.address(),
-        "--node.peer-listen=" + ClusterManifest.HOST + ":" + node.peerPort(),
-        "--node.http-listen=" + ClusterManifest.HOST + ":" + node.httpPort(),
-        "--node.membership.join=" + String.join(",", cluster.contacts()),
-        "--node.membership.bootstrap-nodes=" + (first ? cluster.firstNodes() : 0),
-        "--node.membership.shards=" + cluster.shards(),
-        "--node.membership.replication=" + replication);
+    return ServerArguments.node(
+        directory.resolve(node.name()),
+        node.address(),
+        ClusterManifest.HOST + ":" + node.peerPort(),
+        node.httpAddress(),
+        new ServerArguments.Membership(
+            cluster.contacts(), first ? cluster.firstNodes() : 0, cluster.shards(), replication));
   }
 
   private static List<String> routerFlags(Member router, ClusterManifest cluster) {
-    return List.of(
-        "router",
-        "--router.contacts=" + String.join(",", cluster.contacts()),
-        "--router.listen.host=" + ClusterManifest.HOST,
-        "--router.listen.grpc-port=" + router.port(),
-        "--router.listen.http-port=" + router.httpPort(),
-        "--router.listen.postgres-port=" + router.peerPort());
+    return ServerArguments.router(
+        cluster.contacts(),
+        ClusterManifest.HOST,
+        router.port(),
+        router.httpPort(),
+        router.peerPort());
   }
 
   private static List<String> tlsFlags(Member member, Path certificates) {
@@ -191,91 +169,19 @@ final class MemberProcess {
     return directory.resolve(member.name() + ".log");
   }
 
-  private static long startMillis(ProcessHandle process) {
-    return process.info().startInstant().map(Instant::toEpochMilli).orElse(0L);
-  }
-
   /// Returns the member's process, if it is the one that was started and still runs.
   static Optional<ProcessHandle> process(Member member) {
     return member.pid() == 0
         ? Optional.empty()
-        : ProcessHandle.of(member.pid())
-            .filter(ProcessHandle::isAlive)
-            .filter(process -> startMillis(process) == member.startedMillis());
-  }
-
-  /// Terminates a process (SIGTERM), and kills it (SIGKILL) if that takes longer than `timeout`.
-  ///
-  /// @return whether it exited without being killed
-  static boolean stop(ProcessHandle process, Duration timeout) throws InterruptedException {
-    process.destroy();
-    try {
-      process.onExit().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-      return true;
-    } catch (TimeoutException e) {
-      kill(process);
-      return false;
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("cannot wait for process " + process.pid(), e);
-    }
-  }
-
-  /// Kills a process (SIGKILL) and waits until it has exited.
-  static void kill(ProcessHandle process) {
-    process.destroyForcibly();
-    process.onExit().join();
-  }
-
-  /// Sends a signal that the JDK cannot send.
-  ///
-  /// @param name for instance STOP or CONT
-  /// @throws IOException if it cannot be sent
-  static void signal(ProcessHandle process, String name) throws IOException, InterruptedException {
-    Process shell =
-        new ProcessBuilder("/bin/sh", "-c", "kill -" + name + " " + process.pid()).start();
-    if (shell.waitFor() != 0) {
-      throw new IOException("cannot send SIG" + name + " to process " + process.pid());
-    }
+        : Processes.find(member.pid(), member.startedMillis());
   }
 
   /// Returns why a member is not ready; empty if it is.
   static Optional<String> unready(Member member) {
     try {
-      var connection =
-          (HttpURLConnection)
-              URI.create("http://" + ClusterManifest.HOST + ":" + member.httpPort() + "/readyz")
-                  .toURL()
-                  .openConnection();
-      connection.setConnectTimeout(HTTP_MILLIS_MAX);
-      connection.setReadTimeout(HTTP_MILLIS_MAX);
-      if (connection.getResponseCode() == HttpURLConnection.HTTP_OK) {
-        return Optional.empty();
-      }
-      try (var body = connection.getErrorStream()) {
-        return Optional.of(
-            body == null
-                ? "not ready"
-                : new String(body.readNBytes(REASON_BYTES_MAX), StandardCharsets.UTF_8).strip());
-      }
+      return new HttpProbe(member.httpAddress(), HTTP_TIMEOUT).unready();
     } catch (IOException e) {
       return Optional.of("no answer yet");
     }
-  }
-
-  /// Returns the resident memory of a process in bytes, if the operating system reports it.
-  static Optional<Long> memory(ProcessHandle process) {
-    Path status = Path.of("/proc", Long.toString(process.pid()), "status");
-    try {
-      return Files.readAllLines(status).stream()
-          .filter(line -> line.startsWith("VmRSS:"))
-          .map(line -> Long.parseLong(line.replaceAll("\\D", "")) * 1024)
-          .findFirst();
-    } catch (IOException notLinux) {
-      return Optional.empty();
-    }
-  }
-
-  static long nowNanos() {
-    return SystemClock.INSTANCE.monotonicNanos();
   }
 }

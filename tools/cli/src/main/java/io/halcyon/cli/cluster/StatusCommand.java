@@ -1,5 +1,6 @@
 package io.halcyon.cli.cluster;
 
+import io.halcyon.chaos.launcher.Processes;
 import io.halcyon.cli.output.ByteCount;
 import io.halcyon.cli.output.OutputFormat;
 import io.halcyon.cli.output.Printer;
@@ -55,7 +56,7 @@ final class StatusCommand implements Callable<Integer> {
               .with("pid", process.map(ProcessHandle::pid).orElse(null))
               .with(
                   "memory",
-                  process.flatMap(MemberProcess::memory).map(ByteCount::show).orElse(null))
+                  process.flatMap(Processes::residentBytes).map(ByteCount::show).orElse(null))
               .with("address", member.address())
               .with(
                   "postgres",
