@@ -1,4 +1,4 @@
-package io.halcyon.router.txn;
+package io.halcyon.router.txn.kv;
 
 import static io.halcyon.router.fake.VirtualSession.commit;
 import static io.halcyon.router.fake.VirtualSession.delete;
@@ -26,6 +26,8 @@ import io.halcyon.proto.v1.TxnSavepoint;
 import io.halcyon.proto.v1.TxnScan;
 import io.halcyon.router.fake.TxnHarness;
 import io.halcyon.router.fake.VirtualSession;
+import io.halcyon.router.txn.TransactionDriver;
+import io.halcyon.router.txn.TransactionEvents;
 import io.halcyon.txn.coordinator.TxnCommand;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.record.Key;
