@@ -51,11 +51,13 @@ final class Administration implements AdminService.Host {
   private static final int HELD_BACK_MAX = 100;
 
   private final Node node;
+  private final IdentityResolver identityResolver;
   private final IntFunction<Replica> replicas;
 
   /// @param replicas finds this node's replica of a shard, or throws `HalcyonException`
-  Administration(Node node, IntFunction<Replica> replicas) {
+  Administration(Node node, IdentityResolver identityResolver, IntFunction<Replica> replicas) {
     this.node = node;
+    this.identityResolver = identityResolver;
     this.replicas = replicas;
   }
 
@@ -72,7 +74,7 @@ final class Administration implements AdminService.Host {
     Optional<Ring> ring =
         state.hasRing() ? Optional.of(RingCodec.parse(state.getRing())) : Optional.empty();
     node.current().ifPresent(active -> response.addAllReplicas(statuses(active, ring)));
-    node.clockStatus().ifPresent(response::addClocks);
+    identityResolver.clockStatus().ifPresent(response::addClocks);
     if (ClusterVersions.of(state) >= ClusterVersions.SPLITS) {
       node.current().ifPresent(active -> addSharding(active, response));
     }

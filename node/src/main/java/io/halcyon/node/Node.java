@@ -2,13 +2,11 @@ package io.halcyon.node;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.hlc.ClockProblem;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
-import io.halcyon.core.runtime.Machine;
 import io.halcyon.node.cluster.ClusterView;
 import io.halcyon.node.identity.NodeDirectory;
 import io.halcyon.node.identity.NodeIdentity;
@@ -23,14 +21,11 @@ import io.halcyon.node.stop.ShardQuorum;
 import io.halcyon.node.stop.StopGuard;
 import io.halcyon.node.watch.Watches;
 import io.halcyon.proto.internal.v1.HelloResponse;
-import io.halcyon.proto.v1.ClockStatus;
-import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.RouterList;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
 import io.halcyon.raftstorage.ratis.RatisHost;
 import io.halcyon.rpc.AddressBook;
 import io.halcyon.rpc.EventLoops;
-import io.halcyon.rpc.HostPort;
 import io.halcyon.rpc.clock.ClockWatch;
 import io.halcyon.rpc.http.HttpEndpoints;
 import io.halcyon.rpc.http.HttpPage;
@@ -52,10 +47,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -83,10 +75,12 @@ public final class Node implements AutoCloseable {
   private final DiskWriteRetry diskWriteRetry = new DiskWriteRetry();
   private final @Nullable Tls tls;
   private final AddressBook book;
+  private final IdentityResolver identityResolver;
+  private final NodeReadiness readiness;
   private final EventLoops loops;
   private final GrpcPeers peers;
   private final GrpcCheckpoints checkpoints;
-  private final Pools pools = Pools.start();
+  private final NodePools pools = NodePools.start();
   private final StorageEnvironment storage;
   private final Watches watches;
   private final MetricSampler sampler;
@@ -100,46 +94,7 @@ public final class Node implements AutoCloseable {
   private final CompletableFuture<Void> closedSignal = new CompletableFuture<>();
   private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
   private volatile @Nullable ActiveNode current;
-  private volatile @Nullable NodeIdentity known;
-  private volatile ClusterState saved = ClusterState.getDefaultInstance();
   private volatile boolean closed;
-  private volatile boolean hasBeenReady;
-
-  /// The node's thread pools, other than the event loops.
-  private record Pools(
-      ExecutorService evaluation,
-      ExecutorService scans,
-      ExecutorService background,
-      ScheduledExecutorService shardTimers,
-      ScheduledExecutorService timer) {
-    /// Scans wait for the disk, but more threads would take CPU from short requests.
-    private static final int SCAN_THREADS_PER_CORE = 2;
-
-    static Pools start() {
-      int cores = Math.max(2, Runtime.getRuntime().availableProcessors());
-      return new Pools(
-          Executors.newFixedThreadPool(
-              cores, Thread.ofPlatform().daemon().name("halcyon-evaluation-", 0).factory()),
-          Executors.newFixedThreadPool(
-              SCAN_THREADS_PER_CORE * cores,
-              Thread.ofPlatform().daemon().name("halcyon-scan-", 0).factory()),
-          Executors.newThreadPerTaskExecutor(
-              Thread.ofVirtual().name("halcyon-background-", 0).factory()),
-          Executors.newScheduledThreadPool(
-              Machine.current().onePer(4, 1, 8),
-              Thread.ofPlatform().daemon().name("halcyon-shard-timer-", 0).factory()),
-          Executors.newSingleThreadScheduledExecutor(
-              Thread.ofPlatform().daemon().name("halcyon-timer").factory()));
-    }
-
-    void close() {
-      timer.shutdownNow();
-      shardTimers.shutdownNow();
-      background.shutdownNow();
-      scans.shutdownNow();
-      evaluation.shutdownNow();
-    }
-  }
 
   private Node(NodeConfig config, PhysicalClock machine, ChannelFactory<NioSocketChannel> sockets)
       throws IOException {
@@ -164,6 +119,9 @@ public final class Node implements AutoCloseable {
     InetAddress ip = AddressBook.parse(config.advertiseIp());
     this.book = new AddressBook(ip == null ? Map.of() : Map.of(config.advertiseHost(), ip));
     var _ = view.listen(book::update);
+    this.identityResolver =
+        new IdentityResolver(config.membership(), directory, clocks, view, book);
+    this.readiness = new NodeReadiness(clocks, diskWriteRetry, view, () -> current);
     this.loops = EventLoops.ofServer(tls, book, sockets);
     this.peers = new GrpcPeers(loops);
     this.stopGuard = new StopGuard(this::quorums, peers, view, pools.background(), physical);
@@ -177,7 +135,7 @@ public final class Node implements AutoCloseable {
     // A node whose certificate has expired never learns the cluster's time.
     process.register(metrics::gauge, tls, machine);
     this.sampler = new MetricSampler(process, physical, _ -> {});
-    NodeServices services = new NodeServices(this, directory);
+    NodeServices services = new NodeServices(this, directory, identityResolver);
     // Routers make the sampling decision.
     this.tracing =
         Tracing.open(
@@ -213,9 +171,10 @@ public final class Node implements AutoCloseable {
             .readiness(this::unreadyReason)
             .localAction("/prepare-stop", this::prepareStop)
             .start(resolved(config.httpListen()));
-    this.addresses = advertised(server.port(), http.port());
+    this.addresses = NodeAddresses.advertised(config, server.port(), http.port());
     this.bootstrap = new Bootstrap(config.membership(), directory, peers, hello(Optional.empty()));
-    this.clockWatch = peers.clockWatch(clocks.time(), new ClockHost());
+    this.clockWatch =
+        peers.clockWatch(clocks.time(), identityResolver.clockHost(addresses.rpc(), this::active));
     metrics.watch(clock);
     metrics.watch(clocks.time());
     metrics.watch(storage);
@@ -292,8 +251,11 @@ public final class Node implements AutoCloseable {
   /// Determines the node's identity, then starts joining the cluster.
   private void joinCluster() {
     try {
-      NodeIdentity identity = directory.nextStart(findIdentity());
-      LabelChanges.check(saved, identity.node().value(), config.labels());
+      var registration =
+          new NodeRegistration(config, directory, peers, bootstrap, clock, addresses);
+      NodeIdentity identity =
+          directory.nextStart(identityResolver.find(bootstrap, clockWatch, registration));
+      LabelChanges.check(identityResolver.savedState(), identity.node().value(), config.labels());
       directory.state().ifPresent(view::offer);
       synchronized (this) {
         if (!closed) {
@@ -308,76 +270,6 @@ public final class Node implements AutoCloseable {
       // This thread's outermost handler: without it the node would stay idle and look healthy.
       failFatally(e);
     }
-  }
-
-  /// Returns the node's identity, once its clock is safe to use.
-  private NodeIdentity findIdentity() throws IOException, InterruptedException {
-    NodeIdentity identity = directory.identity().orElse(null);
-    if (identity == null) {
-      identity = bootstrap.find().identity();
-    }
-    known = identity;
-    // Not published in the view yet: routers that contact this node would take it for the latest
-    // state.
-    saved = directory.state().orElse(saved);
-    book.update(saved);
-    clockWatch.start();
-    clocks.awaitUsable();
-    if (identity == null) {
-      identity =
-          new NodeRegistration(config, directory, peers, bootstrap, clock, addresses).register();
-      known = identity;
-    }
-    return identity;
-  }
-
-  /// Exposes the node to its {@link ClockWatch}.
-  private final class ClockHost implements ClockWatch.Host {
-    @Override
-    public ClusterState state() {
-      ClusterState latest = view.current();
-      return latest.getNodesCount() == 0 ? saved : latest;
-    }
-
-    @Override
-    public List<String> contacts() {
-      return config.membership().join();
-    }
-
-    @Override
-    public long ownId() {
-      NodeIdentity identity = known;
-      return identity == null ? 0 : identity.node().value();
-    }
-
-    @Override
-    public String ownAddress() {
-      return addresses.rpc();
-    }
-
-    /// A node whose time differs from the cluster's gets no liveness lease.
-    @Override
-    public boolean wantsRoutineChecks() {
-      return !active();
-    }
-
-    @Override
-    public void checked() {
-      clocks.onCompared();
-    }
-  }
-
-  /// Returns the node's identity, even before it has joined; empty while it has none.
-  Optional<NodeIdentity> identity() throws IOException {
-    NodeIdentity identity = known;
-    return identity == null ? directory.identity() : Optional.of(identity);
-  }
-
-  /// Returns the node's clock problem, if any, in the form shown to operators.
-  Optional<ClockStatus> clockStatus() {
-    return Optional.ofNullable(known)
-        .flatMap(identity ->
-            clocks.problem().map(problem -> ClockWatch.status(identity.node().value(), problem)));
   }
 
   private NodeResources resources() {
@@ -421,18 +313,6 @@ public final class Node implements AutoCloseable {
     return hello.build();
   }
 
-  private NodeAddresses advertised(int rpcPort, int httpPort) {
-    InetSocketAddress rpc = ClusterView.parse(config.rpcListen());
-    InetSocketAddress peer = ClusterView.parse(config.peerListen());
-    InetSocketAddress page = ClusterView.parse(config.httpListen());
-    String host = config.advertiseHost();
-    return new NodeAddresses(
-        new HostPort(host.isEmpty() ? rpc.getHostString() : host, rpcPort).toString(),
-        new HostPort(host.isEmpty() ? peer.getHostString() : host, peer.getPort()).toString(),
-        new HostPort(host.isEmpty() ? page.getHostString() : host, httpPort).toString(),
-        config.advertiseIp());
-  }
-
   private InetSocketAddress peerBind() {
     return resolved(config.peerListen());
   }
@@ -443,66 +323,9 @@ public final class Node implements AutoCloseable {
   }
 
   Optional<String> unreadyReason() {
-    if (closed || failure.get() != null) {
-      return Optional.of("the node is ending");
-    }
-    Optional<ClockProblem> wrongClock = clocks.problem().filter(ClockProblem::unready);
-    if (wrongClock.isPresent()) {
-      return wrongClock.map(ClockProblem::toString);
-    }
-    ActiveNode node = current;
-    if (node == null) {
-      return Optional.of("the node has no cluster yet");
-    }
-    Optional<String> refused = diskWriteRetry.currentFailure();
-    if (refused.isPresent()) {
-      return refused;
-    }
-    if (!node.isActive()) {
-      return Optional.of("the node is joining its cluster");
-    }
-    if (!node.lease().valid()) {
-      return Optional.of("the node holds no liveness lease");
-    }
-    Optional<Failure> failure = node.repairs().outOfService().values().stream().findFirst();
-    if (failure.isPresent()) {
-      return failure.map(why -> "a replica is out of service: " + why.message());
-    }
-    Optional<ShardId> repairing = node.repairs().inProgress().stream().findFirst();
-    if (repairing.isPresent()) {
-      return repairing.map(shard -> "the replica of shard " + shard + " is being repaired");
-    }
-    Optional<String> reason =
-        view.current().getShardsList().stream()
-            // A split must not make all of its nodes unready at once.
-            .filter(shard ->
-                shard.getSplitFrom() == 0 || shard.getId() != view.current().getSplit().getChild())
-            .map(shard -> new ShardId(shard.getId()))
-            .filter(shard -> view.hosts(node.identity().node(), shard))
-            .flatMap(shard -> unreadyReason(shard, node.replicas().find(shard.value())).stream())
-            .findFirst();
-    if (reason.isEmpty()) {
-      hasBeenReady = true;
-    }
-    return reason;
-  }
-
-  /// Returns why a replica keeps the node from being ready. A rolling restart stops the next node
-  /// once this one is ready, and then needs this node's replicas for a quorum. Lagging later,
-  /// during a burst of writes, does not make the node unready.
-  private Optional<String> unreadyReason(ShardId shard, @Nullable Replica replica) {
-    if (replica == null) {
-      return Optional.of("the replica of shard " + shard + " is not open yet");
-    }
-    if (replica.leaderHint() == null) {
-      return Optional.of("shard " + shard + " has no leader");
-    }
-    if (replica.status().progress().lastIndex() == 0) {
-      return Optional.of("the replica of shard " + shard + " has not received its log yet");
-    }
-    return !hasBeenReady && replica.isBehind()
-        ? Optional.of("the replica of shard " + shard + " is catching up")
-        : Optional.empty();
+    return closed || failure.get() != null
+        ? Optional.of("the node is ending")
+        : readiness.unreadyReason();
   }
 
   private HttpPage prepareStop() {

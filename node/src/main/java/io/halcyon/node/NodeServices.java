@@ -40,10 +40,12 @@ import java.nio.file.Path;
 final class NodeServices {
   private final Node node;
   private final NodeDirectory directory;
+  private final IdentityResolver identityResolver;
 
-  NodeServices(Node node, NodeDirectory directory) {
+  NodeServices(Node node, NodeDirectory directory, IdentityResolver identityResolver) {
     this.node = node;
     this.directory = directory;
+    this.identityResolver = identityResolver;
   }
 
   private ActiveNode current() {
@@ -66,14 +68,14 @@ final class NodeServices {
   }
 
   AdminService.Host admin() {
-    return new Administration(node, shards()::replica);
+    return new Administration(node, identityResolver, shards()::replica);
   }
 
   private final class Membership implements MembershipPort {
     @Override
     public HelloResponse hello() {
       try {
-        return node.hello(node.identity());
+        return node.hello(identityResolver.identity());
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

@@ -55,7 +55,6 @@ import io.halcyon.node.replica.write.EntryOutcomes;
 import io.halcyon.node.replica.write.EntryProposer;
 import io.halcyon.node.replica.write.GroupCommitPacer;
 import io.halcyon.node.replica.write.InternalWrites;
-import io.halcyon.node.replica.write.RecordsCheck;
 import io.halcyon.node.replica.write.ReplicationSpans;
 import io.halcyon.node.replica.write.WritePreconditions;
 import io.halcyon.node.replica.write.WriteQueue;
@@ -163,12 +162,13 @@ public final class Replica implements ReplicaMetrics.Source {
             shard, logHandle, bound, lease, executor, failure -> listener.failed(shard, failure));
 
     backlog = new Backlog(shard, config);
-    RecordsCheck recordsCheck = this::checkRecords;
+
     writeQueue = new WriteQueue(role, clock, metrics, executor, backlog);
     callQueue =
         new ParticipantCallQueue(role, data, clock, lease, clusterVersion, writeQueue::flush);
     internalWrites = new InternalWrites(clock, executor, writeQueue);
-    preconditions = new WritePreconditions(role, data, clock, recordsCheck, config.retryWindow());
+    preconditions =
+        new WritePreconditions(role, data, clock, this::checkRecords, config.retryWindow());
     replicationSpans = new ReplicationSpans(physical::monotonicNanos);
     writeResponder = new WriteResponder(role, floor, lease);
     pacer =
