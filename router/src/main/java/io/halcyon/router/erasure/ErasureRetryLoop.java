@@ -3,7 +3,7 @@ package io.halcyon.router.erasure;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
-import io.halcyon.sql.engine.SqlErasure;
+import io.halcyon.sql.engine.maintenance.SqlErasure;
 import io.halcyon.sql.error.SqlError;
 import java.time.Duration;
 import java.util.ArrayList;

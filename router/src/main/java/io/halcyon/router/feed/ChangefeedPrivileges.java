@@ -8,8 +8,8 @@ import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
-import io.halcyon.sql.engine.ChangefeedSchema;
 import io.halcyon.sql.engine.DistributedSqlEngine;
+import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 

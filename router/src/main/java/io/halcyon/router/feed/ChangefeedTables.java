@@ -3,7 +3,7 @@ package io.halcyon.router.feed;
 import com.google.protobuf.ByteString;
 import io.halcyon.proto.v1.FeedEvent;
 import io.halcyon.proto.v1.FeedEvent.Operation;
-import io.halcyon.sql.engine.ChangefeedSchema;
+import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.table.ChangefeedRowDecoder;
 import java.util.ArrayList;
 import java.util.HashMap;

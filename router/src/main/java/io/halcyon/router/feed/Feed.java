@@ -16,7 +16,7 @@ import io.halcyon.router.watch.Watch;
 import io.halcyon.router.watch.WatchTarget;
 import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.sql.context.Client.ClientGone;
-import io.halcyon.sql.engine.ChangefeedSchema;
+import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.ScanPage;

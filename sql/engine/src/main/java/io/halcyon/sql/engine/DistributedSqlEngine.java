@@ -6,6 +6,25 @@ import io.halcyon.sql.auth.login.SessionStartup;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.store.StatisticsCache;
+import io.halcyon.sql.engine.catalog.CatalogCache;
+import io.halcyon.sql.engine.catalog.CatalogLeases;
+import io.halcyon.sql.engine.catalog.ChangefeedSchema;
+import io.halcyon.sql.engine.catalog.SchemaChangeBarrier;
+import io.halcyon.sql.engine.maintenance.AnalyzeRunner;
+import io.halcyon.sql.engine.maintenance.BackgroundMaintenance;
+import io.halcyon.sql.engine.maintenance.SqlErasure;
+import io.halcyon.sql.engine.maintenance.VectorRetraining;
+import io.halcyon.sql.engine.schemachange.Backfills;
+import io.halcyon.sql.engine.schemachange.JobAttempt;
+import io.halcyon.sql.engine.schemachange.JobControl;
+import io.halcyon.sql.engine.schemachange.JobLease;
+import io.halcyon.sql.engine.schemachange.JobSession;
+import io.halcyon.sql.engine.schemachange.Jobs;
+import io.halcyon.sql.engine.sequence.Sequences;
+import io.halcyon.sql.engine.session.DistributedEngineSession;
+import io.halcyon.sql.engine.session.DistributedSessionServices;
+import io.halcyon.sql.engine.transaction.ModificationCounts;
+import io.halcyon.sql.engine.transaction.TransactionFactory;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.ProcessMemory;
@@ -268,7 +287,7 @@ public final class DistributedSqlEngine implements SqlEngine {
     return new SqlErasure(storage, catalogs, statistics, analyzer, maintenance, retry);
   }
 
-  TransactionFactory transactions() {
+  public TransactionFactory transactions() {
     return transactions;
   }
 
@@ -276,11 +295,11 @@ public final class DistributedSqlEngine implements SqlEngine {
     return storage;
   }
 
-  StatisticsCache statistics() {
+  public StatisticsCache statistics() {
     return statistics;
   }
 
-  BackgroundMaintenance maintenance() {
+  public BackgroundMaintenance maintenance() {
     return maintenance;
   }
 }

@@ -1,5 +1,6 @@
-/// Runs statements in transactions over the storage port, and schema changes as jobs. Knows no
-/// protocol and no client. Start with `DistributedSqlEngine` and `DistributedEngineSession`.
+/// The entry point of the SQL engine, which builds the components of the subpackages and opens
+/// sessions on them. No subpackage refers back to it. Knows no protocol and no client. Start with
+/// `DistributedSqlEngine`.
 @NullMarked
 package io.halcyon.sql.engine;
 

@@ -1,5 +1,6 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.sql.coercion.TypeModifierCoercion;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;

@@ -2,6 +2,7 @@ package io.halcyon.sql.session;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.coercion.TypeModifierCoercion;
 import io.halcyon.sql.context.Client;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.copy.BinaryCopyReader;

@@ -8,6 +8,7 @@ import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.coercion.TypeModifierCoercion;
 import io.halcyon.sql.context.SessionServices.NamedStatement;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;

@@ -3,6 +3,8 @@ package io.halcyon.sql.session;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.context.Client;
 import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.statement.Cursor;
+import io.halcyon.sql.statement.CursorRowBuffer;
 import io.halcyon.sql.value.Batch;
 import java.util.List;
 import java.util.Objects;

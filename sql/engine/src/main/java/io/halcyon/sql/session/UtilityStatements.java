@@ -7,6 +7,8 @@ import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TransactionStatement;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.context.Client;
+import io.halcyon.sql.plpgsql.interpreter.ProcedureCall;
+import io.halcyon.sql.statement.Cursor;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.type.SqlType;

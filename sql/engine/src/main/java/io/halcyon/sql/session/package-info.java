@@ -1,5 +1,6 @@
-/// A client's session: transaction control, prepared statements, cursors, `COPY` and the PL/pgSQL
-/// interpreter. It runs statements through package `statement`. Start with `SqlSession`.
+/// A client's session: transaction control, prepared statements, cursors and `COPY`. It runs
+/// statements through the interfaces of package `statement`, and knows no storage. Start with
+/// `SqlSession` and `SessionTransaction`.
 @NullMarked
 package io.halcyon.sql.session;
 

@@ -1,5 +1,6 @@
-/// The interface through which a session prepares and runs statements; package `engine` implements
-/// it. Knows no protocol and no client. Start with `EngineSession`.
+/// The interfaces through which a session prepares and runs statements, which package
+/// `engine.session` implements, and cursors over their results. Knows no protocol and no client.
+/// Start with `EngineSession`.
 @NullMarked
 package io.halcyon.sql.statement;
 

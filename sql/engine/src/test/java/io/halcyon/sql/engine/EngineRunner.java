@@ -22,8 +22,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Runs statements on an engine over keys in memory, each as a transaction of its own.
-final class EngineRunner {
-  static final SessionContext CONTEXT =
+public final class EngineRunner {
+  public static final SessionContext CONTEXT =
       new SessionContext(
           ZoneOffset.UTC,
           0,
@@ -36,22 +36,22 @@ final class EngineRunner {
           List.of("test", "public"),
           Randomness.seeded(1));
 
-  final InMemoryStorage storage;
+  public final InMemoryStorage storage;
   private final SessionContext context;
-  final DistributedSqlEngine engine;
-  final EngineSession session;
+  public final DistributedSqlEngine engine;
+  public final EngineSession session;
 
-  EngineRunner() {
+  public EngineRunner() {
     this(new InMemoryStorage());
   }
 
   /// An engine of its own over what others have stored.
-  EngineRunner(InMemoryStorage storage) {
+  public EngineRunner(InMemoryStorage storage) {
     this(storage, CONTEXT);
   }
 
   /// An engine over what others have stored, whose statements have this much memory.
-  EngineRunner(InMemoryStorage storage, ProcessMemory memory) {
+  public EngineRunner(InMemoryStorage storage, ProcessMemory memory) {
     this(
         storage,
         CONTEXT,
@@ -81,7 +81,7 @@ final class EngineRunner {
   }
 
   /// Returns another session of the same engine, in which some rules of the optimizer are off.
-  EngineRunner without(String rules) {
+  public EngineRunner without(String rules) {
     SessionServices settings =
         new SessionServices() {
           @Override
@@ -93,7 +93,7 @@ final class EngineRunner {
   }
 
   /// Returns another session of the same user, in a database.
-  EngineRunner in(String database) {
+  public EngineRunner in(String database) {
     return new EngineRunner(
         storage,
         new SessionContext(
@@ -110,12 +110,12 @@ final class EngineRunner {
   }
 
   /// Returns another session over the same data, of a user who has proved who he is.
-  EngineRunner as(String user) {
+  public EngineRunner as(String user) {
     return as(user, AuditAndQuotaHook.NONE);
   }
 
   /// @param log is told what he does with tables
-  EngineRunner as(String user, AuditAndQuotaHook log) {
+  public EngineRunner as(String user, AuditAndQuotaHook log) {
     SessionServices proved =
         new SessionServices() {
           @Override
@@ -144,7 +144,7 @@ final class EngineRunner {
   }
 
   /// Returns another session of the same user, in which names are looked up in one schema.
-  EngineRunner searching(String schema) {
+  public EngineRunner searching(String schema) {
     return new EngineRunner(
         storage,
         new SessionContext(
@@ -162,18 +162,18 @@ final class EngineRunner {
 
   /// Runs a statement as a transaction of its own. Returns the rows, each as its texts with commas
   /// between.
-  List<String> run(String sql) {
+  public List<String> run(String sql) {
     return block(sql);
   }
 
   /// Runs statements as one transaction, `savepoint` and `rollback to` among them. Returns the rows
   /// of the last.
-  List<String> block(String... statements) {
+  public List<String> block(String... statements) {
     return block(() -> {}, statements);
   }
 
   /// @param meanwhile is run where one of the statements is `meanwhile`
-  List<String> block(Runnable meanwhile, String... statements) {
+  public List<String> block(Runnable meanwhile, String... statements) {
     session.begin(TransactionMode.DEFAULT, statements.length == 1);
     boolean done = false;
     try {
@@ -197,19 +197,19 @@ final class EngineRunner {
   }
 
   /// Runs a query and leaves it open.
-  Rows open(String sql) {
+  public Rows open(String sql) {
     session.begin(TransactionMode.DEFAULT, false);
     Prepared prepared = session.prepare(Parser.parse(sql).getFirst(), List.of(), context);
     return session.execute(prepared, new @Nullable Object[0], context);
   }
 
   /// Cancels the statement under way.
-  void cancel() {
+  public void cancel() {
     session.cancel();
   }
 
   /// Ends what {@link #open} began.
-  void rollback() {
+  public void rollback() {
     session.rollback();
     session.resume();
   }

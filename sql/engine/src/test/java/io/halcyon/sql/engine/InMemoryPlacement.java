@@ -14,11 +14,11 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// The placement rules of a cluster that has nodes in some regions.
-final class InMemoryPlacement implements ClusterPlacement {
+public final class InMemoryPlacement implements ClusterPlacement {
   final Set<String> regions = new HashSet<>(Set.of("eu", "us"));
 
   /// Whether changes reach the cluster.
-  volatile boolean reachable = true;
+  public volatile boolean reachable = true;
 
   private final Map<Integer, Rule> rules = new ConcurrentSkipListMap<>();
   private final AtomicInteger lastGroup = new AtomicInteger();

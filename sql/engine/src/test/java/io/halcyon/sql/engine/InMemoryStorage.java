@@ -48,9 +48,9 @@ import org.pcollections.TreePMap;
 
 /// Keys in memory, for transactions that do not write the same. Pages are as small as they may be,
 /// so that going on is tested too.
-final class InMemoryStorage implements Storage {
+public final class InMemoryStorage implements Storage {
   /// The level of compatibility that it works at.
-  int level = Integer.MAX_VALUE;
+  public int level = Integer.MAX_VALUE;
 
   private static final int PAGE = 7;
   private static final int STRIDE = 4_000;
@@ -59,43 +59,43 @@ final class InMemoryStorage implements Storage {
   private final InMemoryPlacement placement = new InMemoryPlacement();
 
   /// Most rows that several ranges have at once.
-  int rangesPage = 10 * PAGE;
+  public int rangesPage = 10 * PAGE;
 
   /// Whether shards evaluate parts of statements.
-  boolean evaluates = true;
+  public boolean evaluates = true;
 
   /// The sizes in bytes of what shards have returned.
-  final List<Integer> evaluatedPages = new CopyOnWriteArrayList<>();
+  public final List<Integer> evaluatedPages = new CopyOnWriteArrayList<>();
 
   /// How often keys were asked for.
-  final AtomicInteger requests = new AtomicInteger();
+  public final AtomicInteger requests = new AtomicInteger();
 
   /// The same by thread: statistics are loaded in the background.
-  final Map<Thread, Integer> requestsOf = new ConcurrentHashMap<>();
+  public final Map<Thread, Integer> requestsOf = new ConcurrentHashMap<>();
 
   /// How many single keys were asked for.
-  final AtomicInteger keysRead = new AtomicInteger();
+  public final AtomicInteger keysRead = new AtomicInteger();
 
   /// How many rows of ranges were returned.
-  final AtomicInteger rowsRead = new AtomicInteger();
+  public final AtomicInteger rowsRead = new AtomicInteger();
 
   /// The keys of the rows that shards would derive from index entries; null to derive none.
-  @Nullable List<byte[]> joinedRows;
+  public @Nullable List<byte[]> joinedRows;
 
   /// Is told each key that a commit is about to store; may throw.
-  volatile Consumer<byte[]> committing = _ -> {};
+  public volatile Consumer<byte[]> committing = _ -> {};
 
   /// Is run when a keeper begins; may block.
-  volatile Runnable keeping = () -> {};
+  public volatile Runnable keeping = () -> {};
 
   /// How often keepers have locked something exclusively.
-  final AtomicInteger keptExclusively = new AtomicInteger();
+  public final AtomicInteger keptExclusively = new AtomicInteger();
 
   /// Gets a permit whenever one of those has let go.
-  final Semaphore givenBack = new Semaphore(0);
+  public final Semaphore givenBack = new Semaphore(0);
 
   /// The timestamp of all reads.
-  long now = 1;
+  public long now = 1;
 
   /// Immutable, so that snapshots and savepoints cost nothing.
   private volatile PSortedMap<byte[], byte[]> committed = NOTHING;
@@ -104,34 +104,34 @@ final class InMemoryStorage implements Storage {
   private final List<byte[]> log = new ArrayList<>();
 
   /// Returns what is committed now.
-  NavigableMap<byte[], byte[]> committed() {
+  public NavigableMap<byte[], byte[]> committed() {
     return committed;
   }
 
   /// Stores a key behind the back of all transactions.
-  synchronized void store(byte[] key, byte[] value) {
+  public synchronized void store(byte[] key, byte[] value) {
     committed = committed.plus(key, value);
     log.add(key);
   }
 
   /// Removes a key behind the back of all transactions.
-  synchronized void remove(byte[] key) {
+  public synchronized void remove(byte[] key) {
     committed = committed.minus(key);
   }
 
   /// What one thread has read by `get`, `peek` and `scan`, had shards evaluate, and written by
   /// `put`.
-  static final class Counts {
-    long rowsRead;
-    long rowsEvaluated;
-    long rowsWritten;
-    long bytesWritten;
+  public static final class Counts {
+    public long rowsRead;
+    public long rowsEvaluated;
+    public long rowsWritten;
+    public long bytesWritten;
   }
 
   private static final ThreadLocal<Counts> COUNTS = ThreadLocal.withInitial(Counts::new);
 
   /// Starts counting for the calling thread.
-  Counts count() {
+  public Counts count() {
     COUNTS.remove();
     return COUNTS.get();
   }

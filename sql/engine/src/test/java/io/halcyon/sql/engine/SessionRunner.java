@@ -30,17 +30,17 @@ import org.jspecify.annotations.Nullable;
 public final class SessionRunner implements Client {
   private final List<OutputColumn> columns = new ArrayList<>();
   private final List<List<@Nullable String>> texts = new ArrayList<>();
-  final List<String> notices = new ArrayList<>();
-  final InMemoryStorage storage;
+  public final List<String> notices = new ArrayList<>();
+  public final InMemoryStorage storage;
 
   /// What the next `COPY FROM` is given.
-  final Queue<byte[]> toCopy = new ArrayDeque<>();
+  public final Queue<byte[]> toCopy = new ArrayDeque<>();
 
   /// What `COPY TO` has sent.
-  final ByteArrayOutputStream copied = new ByteArrayOutputStream();
+  public final ByteArrayOutputStream copied = new ByteArrayOutputStream();
 
   /// Is run at each notice.
-  Runnable noticed = () -> {};
+  public Runnable noticed = () -> {};
 
   private final SqlSession session;
 
@@ -48,23 +48,23 @@ public final class SessionRunner implements Client {
     this(new InMemoryStorage());
   }
 
-  SessionRunner(InMemoryStorage storage) {
+  public SessionRunner(InMemoryStorage storage) {
     this(storage, "test", Map.of());
   }
 
   /// @param settings that it begins with
-  SessionRunner(InMemoryStorage storage, String user, Map<String, String> settings) {
+  public SessionRunner(InMemoryStorage storage, String user, Map<String, String> settings) {
     this(storage, user, settings, false);
   }
 
   /// @param proved whether the user has proved who he is
-  SessionRunner(
+  public SessionRunner(
       InMemoryStorage storage, String user, Map<String, String> settings, boolean proved) {
     this(storage, user, settings, proved, PreparedMemory.ofHeap());
   }
 
   /// @param memory that it shares with others
-  SessionRunner(PreparedMemory memory, Map<String, String> settings) {
+  public SessionRunner(PreparedMemory memory, Map<String, String> settings) {
     this(new InMemoryStorage(), "test", settings, false, memory);
   }
 
@@ -84,7 +84,7 @@ public final class SessionRunner implements Client {
   }
 
   /// Opens one of several sessions of an engine.
-  SessionRunner(InMemoryStorage storage, DistributedSqlEngine engine, String user) {
+  public SessionRunner(InMemoryStorage storage, DistributedSqlEngine engine, String user) {
     this(storage, engine, user, Map.of(), false, PreparedMemory.ofHeap());
   }
 
@@ -114,16 +114,16 @@ public final class SessionRunner implements Client {
     session.statistics().countIn(engine.counters());
   }
 
-  SqlSession session() {
+  public SqlSession session() {
     return session;
   }
 
-  void close() {
+  public void close() {
     session.close();
   }
 
   /// Runs a text. Returns its rows, each as its texts with commas between.
-  List<String> run(String sql) {
+  public List<String> run(String sql) {
     texts.clear();
     session.query(sql, this);
     return lines();
@@ -132,7 +132,7 @@ public final class SessionRunner implements Client {
   /// Runs a kept statement without parameters. Returns its rows, likewise.
   ///
   /// @param between happens when it has been prepared, before it runs
-  List<String> run(ReusableStatement statement, Runnable between) {
+  public List<String> run(ReusableStatement statement, Runnable between) {
     texts.clear();
     statement.run(
         session,

@@ -128,7 +128,7 @@ public record TablePlacement(CatalogEditor editor) {
   }
 
   /// Returns the database with a new default tablespace. Tables in the old tablespace move only if
-  /// this is the transaction's database, which `sql.engine.TablespaceMove` ensures.
+  /// this is the transaction's database, which `sql.engine.schemachange.TablespaceMove` ensures.
   public DatabaseDescriptor move(DatabaseDescriptor database, String name) {
     int from = tablespaces().groupOf(database);
     int to = tablespaces().groupNamed(name);

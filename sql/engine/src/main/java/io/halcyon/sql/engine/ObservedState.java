@@ -1,7 +1,0 @@
-package io.halcyon.sql.engine;
-
-import io.halcyon.sql.storage.StorageTransaction;
-
-/// What a transaction has observed of others. It observes more when its snapshot advances or it
-/// acquires a lock.
-record ObservedState(StorageTransaction transaction, long snapshot, long locks) {}

@@ -1,0 +1,98 @@
+package io.halcyon.sql.engine.catalog;
+
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.store.CatalogStore;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import java.util.List;
+
+/// Reads the catalog, and keeps the newest version that this process has read, so that a later read
+/// fetches only the changes. Thread-safe.
+public final class CatalogCache {
+  private final Storage storage;
+  private volatile LayoutCache newest =
+      new LayoutCache(new CatalogSnapshot(0, List.of()), SessionContext.FOR_TEXTS);
+
+  public CatalogCache(Storage storage) {
+    this.storage = storage;
+  }
+
+  /// Returns the whole current catalog. Blocks.
+  ///
+  /// @throws io.halcyon.core.failure.HalcyonException if it cannot be read
+  public CatalogSnapshot current() {
+    return storage.readSnapshot(this::snapshot);
+  }
+
+  /// Returns the newest catalog that this process has read, without blocking.
+  public CatalogSnapshot cached() {
+    return newest.snapshot();
+  }
+
+  /// Returns a timestamp at which all previously acknowledged writes are visible. Blocks.
+  ///
+  /// @throws io.halcyon.core.failure.HalcyonException if the catalog cannot be read
+  public long now() {
+    return storage.readSnapshot(transaction -> {
+      var _ = CatalogStore.version(transaction);
+      return transaction.readTimestamp();
+    });
+  }
+
+  /// Returns the tables as of a timestamp. Blocks.
+  ///
+  /// @throws io.halcyon.core.failure.HalcyonException if the catalog cannot be read; with
+  ///   `OutOfRange` if that version was garbage collected
+  public ChangefeedSchema schemaAt(long timestamp) {
+    return new ChangefeedSchema(layoutsAt(timestamp));
+  }
+
+  /// Like {@link #schemaAt(long)}, for a feed that may be far behind: reads only the changes since
+  /// its previous schema.
+  public ChangefeedSchema schemaAt(long timestamp, ChangefeedSchema previous) {
+    return new ChangefeedSchema(
+        storage.readSnapshotAt(
+            timestamp,
+            transaction -> {
+              LayoutCache shared = newest;
+              boolean behind = CatalogStore.peekVersion(transaction) < shared.snapshot().version();
+              return layouts(transaction, behind ? previous.layouts() : shared);
+            }));
+  }
+
+  /// Returns the catalog that a transaction sees.
+  public CatalogSnapshot snapshot(StorageTransaction transaction) {
+    return layouts(transaction).snapshot();
+  }
+
+  /// Returns the catalog that a transaction sees, without adding to its validated reads.
+  public LayoutCache layoutsUnvalidated(StorageTransaction transaction) {
+    LayoutCache known = newest;
+    if (known.snapshot().version() == CatalogStore.peekVersion(transaction)) {
+      return known;
+    }
+    return layoutsAt(transaction.readTimestamp());
+  }
+
+  private LayoutCache layoutsAt(long timestamp) {
+    return storage.readSnapshotAt(timestamp, this::layouts);
+  }
+
+  public LayoutCache layouts(StorageTransaction transaction) {
+    return layouts(transaction, newest);
+  }
+
+  private LayoutCache layouts(StorageTransaction transaction, LayoutCache known) {
+    CatalogSnapshot seen = CatalogStore.load(storage, transaction, known.snapshot());
+    long version = seen.version();
+    if (known.snapshot().version() == version) {
+      return known;
+    }
+    LayoutCache loaded = known.updatedTo(seen);
+    if (version > newest.snapshot().version()) {
+      newest = loaded;
+    }
+    return loaded;
+  }
+}

@@ -1,0 +1,347 @@
+package io.halcyon.sql.engine.catalog;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.runtime.Randomness;
+import io.halcyon.sql.bound.LockStrength;
+import io.halcyon.sql.catalog.store.CatalogStore;
+import io.halcyon.sql.catalog.store.LeaseStore;
+import io.halcyon.sql.engine.lock.LockWaitTimeout;
+import io.halcyon.sql.engine.lock.MetadataLocks;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TableUses;
+import io.halcyon.sql.storage.WaitTimer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps other transactions from conflicting with a schema change (docs/adr/0016, 0048).
+///
+/// First a fence is stored, so that no process acquires a catalog lease. Then this process releases
+/// its own lease, and waits until all other leases are released or expired. It observes that in a
+/// snapshot `s`, which also reads the catalog version. The DDL writes the version, so it commits
+/// above `s` (T1), and above everything done under any lease. It must commit before the fence
+/// expires.
+///
+/// Without leases, transactions hold shared metadata locks on the tables that they use. The DDL
+/// locks the affected tables exclusively: it waits for the current holders, and new transactions
+/// wait for it, instead of one aborting the other.
+///
+/// Owned by the session's thread. A separate thread renews the fence.
+public final class SchemaChangeBarrier implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(SchemaChangeBarrier.class);
+  private static final long FENCE_MILLIS = 10_000;
+  private static final long PAUSE_MILLIS_MAX = 50;
+  private static final Duration TICK = Duration.ofSeconds(1);
+  private static final int TICKS_OF_RENEWAL = 3;
+
+  /// The longest time for which a fence is renewed.
+  private static final Duration RENEWAL_TIME_MAX = Duration.ofHours(1);
+
+  /// The longest extension of a fence for a slow commit.
+  private static final Duration COMMIT_MAX = Duration.ofMinutes(10);
+
+  /// For how many ticks the DDL may wait for row locks while it holds exclusive metadata locks.
+  private static final int TICKS_OF_LOCKING = 3;
+
+  /// The initial and maximum duration of a lock attempt, during which new transactions are blocked.
+  private static final Duration TRY_MIN = Duration.ofSeconds(1);
+
+  private static final Duration TRY_MAX = Duration.ofSeconds(16);
+
+  /// The pause between lock attempts, as a multiple of the attempt's duration.
+  private static final int BACKOFF_FACTOR = 4;
+
+  private final Storage storage;
+  private final long id = Randomness.identity();
+  private final CatalogLeases leases;
+  private final PhysicalClock clock;
+  private final BooleanSupplier locking;
+  private final CountDownLatch ended = new CountDownLatch(1);
+  private final Set<Integer> lockedIds = new HashSet<>();
+  private final TableUses tableUses;
+  private boolean renewing;
+  private long notAfter;
+  private boolean commitAmbiguous;
+
+  // This field and the next two are guarded by this. `fence` is the stored expiry; 0 if no fence is
+  // stored.
+  private final List<MetadataLocks> exclusiveLocks = new ArrayList<>();
+  private final List<MetadataLocks> sharedLocks = new ArrayList<>();
+  private long fence;
+
+  /// @param locking whether the DDL's transaction may be waiting for a lock, or is overdue
+  ///   (docs/internals/two-phase-commit.md#contention); called by any thread
+  public SchemaChangeBarrier(
+      Storage storage, CatalogLeases leases, PhysicalClock clock, BooleanSupplier locking) {
+    this.storage = storage;
+    this.tableUses = storage.tableUses();
+    this.leases = leases;
+    this.clock = clock;
+    this.locking = locking;
+  }
+
+  /// Raises the fence, and returns when no catalog lease is valid. Call {@link #close} after the
+  /// commit.
+  ///
+  /// @param age the age of the DDL's transaction; a long transaction takes long to commit
+  public void fenceAndAwaitLeases(Duration age) {
+    long ticks =
+        HlcTimestamp.packMillis(FENCE_MILLIS + Math.min(2 * age.toMillis(), COMMIT_MAX.toMillis()));
+    long raised = raiseFence(ticks);
+    if (!renewing) {
+      renewing = true;
+      Thread.ofVirtual().name("halcyon-sql-schema-change").start(this::renewLoop);
+    }
+    leases.releaseForDdl();
+    long pause = 1;
+    long at = timestampWithoutLeases();
+    // If the wait uses up most of the fence, raise it again. The next poll sees any lease acquired
+    // after the old fence expired.
+    while (at == 0 || raised - at < ticks / 2) {
+      if (at == 0) {
+        try (WaitTimer timer = storage.waitTimer()) {
+          timer.waiting();
+          LockWaitTimeout.sleep(Duration.ofMillis(pause));
+        }
+        pause = Math.min(2 * pause, PAUSE_MILLIS_MAX);
+      } else {
+        raised = raiseFence(ticks);
+      }
+      at = timestampWithoutLeases();
+    }
+    // Later renewals do not extend this bound, because nothing checks whether a lease was acquired
+    // just before one.
+    notAfter = raised;
+  }
+
+  /// Returns whether exclusive locks were acquired or given up on. A table's lock also covers its
+  /// writers' lock.
+  boolean holds(Collection<Integer> wanted) {
+    return wanted.stream().allMatch(this::holds);
+  }
+
+  private boolean holds(int lockId) {
+    return lockedIds.contains(lockId) || lockedIds.contains(MetadataLocks.table(lockId));
+  }
+
+  /// Locks tables exclusively until {@link #close}, waiting until no other transaction uses them.
+  /// While it waits for a long transaction, it backs off and lets the others run most of the time.
+  ///
+  /// DDL that may hold a lock which those transactions need would wait forever. It therefore tries
+  /// once and then proceeds without the locks; one side will get a serialization failure.
+  ///
+  /// @param tables the tables' locks, or only their {@linkplain MetadataLocks#writerLocks writers'
+  ///   locks}
+  /// @param singleAttempt whether to try only once in any case, as when the transaction may have
+  ///   locked rows
+  /// @param beforeAttempt runs before each attempt
+  public void lockExclusive(
+      Collection<Integer> tables,
+      boolean singleAttempt,
+      LockWaitTimeout timeout,
+      Runnable beforeAttempt) {
+    if (holds(tables)) {
+      return;
+    }
+    if (Lists.any(
+        tables, lockId -> !holds(lockId) && holds(MetadataLocks.writerLocks(List.of(lockId))))) {
+      // The DDL's own shared lock on the table would block it.
+      releaseSharedLocks();
+    }
+    boolean once = singleAttempt || !lockedIds.isEmpty();
+    List<Integer> missing = tables.stream().filter(lockId -> !holds(lockId)).toList();
+    tableUses.record(missing, TableUses.Kind.AWAITS_CHANGE, missing);
+    Runnable checkTimeout = timeout.startWait();
+    try (WaitTimer timer = storage.waitTimer()) {
+      Runnable waiting =
+          () -> {
+            timer.waiting();
+            checkTimeout.run();
+          };
+      lockWithBackoff(missing, once, waiting, beforeAttempt);
+      lockedIds.addAll(missing);
+      tableUses.record(this, TableUses.Kind.CHANGES, lockedIds);
+    } finally {
+      tableUses.remove(missing);
+    }
+  }
+
+  private void lockWithBackoff(
+      List<Integer> missing, boolean once, Runnable waiting, Runnable beforeAttempt) {
+    Duration span = TRY_MIN;
+    while (true) {
+      fenceAndAwaitLeases(Duration.ZERO);
+      beforeAttempt.run();
+      if (tryLock(missing, waitAtMost(span, waiting)) || once) {
+        return;
+      }
+      removeFence();
+      backOff(missing, waitAtMost(span.multipliedBy(BACKOFF_FACTOR), waiting));
+      span = span.compareTo(TRY_MAX) < 0 ? span.multipliedBy(2) : span;
+    }
+  }
+
+  private BooleanSupplier waitAtMost(Duration span, Runnable waiting) {
+    long since = clock.monotonicNanos();
+    return () -> {
+      waiting.run();
+      return clock.monotonicNanos() - since < span.toNanos();
+    };
+  }
+
+  private boolean tryLock(List<Integer> tables, BooleanSupplier keepWaiting) {
+    MetadataLocks taken = new MetadataLocks(storage, LockStrength.UPDATE);
+    // DDL that blocks only writers shares the table's lock like a reader, so that it still excludes
+    // other DDL.
+    MetadataLocks shared = new MetadataLocks(storage, LockStrength.SHARE);
+    boolean all = false;
+    try {
+      all =
+          shared.acquire(
+                  MetadataLocks.tables(Lists.filter(tables, MetadataLocks::isWriterLock)),
+                  keepWaiting)
+              && taken.acquire(tables, keepWaiting);
+      return all;
+    } finally {
+      if (all) {
+        synchronized (this) {
+          exclusiveLocks.add(taken);
+          sharedLocks.add(shared);
+        }
+      } else {
+        taken.close();
+        shared.close();
+      }
+    }
+  }
+
+  /// Returns when each lock has been seen free, or `keepWaiting` returns false.
+  private void backOff(List<Integer> tables, BooleanSupplier keepWaiting) {
+    List<Integer> busy = tables;
+    while (!busy.isEmpty() && keepWaiting.getAsBoolean()) {
+      LockWaitTimeout.sleep(Duration.ofMillis(PAUSE_MILLIS_MAX));
+      try (MetadataLocks probe = new MetadataLocks(storage, LockStrength.UPDATE)) {
+        busy = probe.acquireAvailable(busy);
+      }
+    }
+  }
+
+  /// Commits the DDL before its fence expires, and returns the timestamp. After an ambiguous commit
+  /// the fence is left to expire, because a lease acquired in the meantime would miss the DDL.
+  ///
+  /// @param bound a further upper bound for the commit timestamp
+  public long commit(StorageTransaction change, long bound) {
+    try {
+      return change.commit(Math.min(notAfter, bound));
+    } catch (HalcyonException e) {
+      commitAmbiguous = e.failure() instanceof Failure.Ambiguous;
+      throw e;
+    }
+  }
+
+  private synchronized long raiseFence(long ticks) {
+    long before = fence;
+    fence =
+        storage.transact(transaction -> {
+          var _ = CatalogStore.peekVersion(transaction);
+          long until = Math.max(before, transaction.readTimestamp() + ticks);
+          LeaseStore.putFence(transaction, id, until);
+          return until;
+        });
+    return fence;
+  }
+
+  /// Renews the fence, without which writers would acquire leases and bypass the metadata locks.
+  /// Releases those locks if the DDL waits for a row: the row's holder may be waiting for them, and
+  /// deadlock detection would not notice.
+  private void renewLoop() {
+    int locked = 0;
+    try {
+      // Bounded, in case a session leaks its transaction.
+      long ticks = RENEWAL_TIME_MAX.dividedBy(TICK);
+      for (int tick = 1;
+          tick < ticks && !ended.await(TICK.toMillis(), TimeUnit.MILLISECONDS);
+          tick++) {
+        locked = locking.getAsBoolean() ? locked + 1 : 0;
+        if (locked >= TICKS_OF_LOCKING) {
+          releaseLocks();
+        }
+        if (tick % TICKS_OF_RENEWAL == 0) {
+          renew();
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private synchronized void renew() {
+    try {
+      if (fence != 0) {
+        var _ = raiseFence(HlcTimestamp.packMillis(FENCE_MILLIS));
+      }
+    } catch (HalcyonException e) {
+      // More attempts follow before the fence expires.
+      log.atDebug().addKeyValue("problem", e.getMessage()).log("a fence was not renewed");
+    }
+  }
+
+  private synchronized void releaseSharedLocks() {
+    sharedLocks.forEach(MetadataLocks::close);
+    sharedLocks.clear();
+  }
+
+  private synchronized void releaseLocks() {
+    releaseSharedLocks();
+    exclusiveLocks.forEach(MetadataLocks::close);
+    exclusiveLocks.clear();
+    tableUses.remove(this);
+  }
+
+  /// Returns the timestamp of a snapshot in which no lease is valid; 0 if one still is.
+  private long timestampWithoutLeases() {
+    return storage.readSnapshot(transaction -> {
+      var _ = CatalogStore.version(transaction);
+      boolean held =
+          LeaseStore.leases(transaction).stream()
+              .anyMatch(lease -> lease.until() >= transaction.readTimestamp());
+      return held ? 0 : transaction.readTimestamp();
+    });
+  }
+
+  /// Releases the metadata locks and removes the fence.
+  @Override
+  public void close() {
+    ended.countDown();
+    releaseLocks();
+    if (!commitAmbiguous) {
+      removeFence();
+    }
+  }
+
+  private synchronized void removeFence() {
+    if (fence == 0) {
+      return;
+    }
+    fence = 0;
+    try {
+      storage.update(transaction -> LeaseStore.removeFence(transaction, id));
+    } catch (HalcyonException e) {
+      // The fence will expire.
+      log.atDebug().addKeyValue("problem", e.getMessage()).log("a fence was left behind");
+    }
+  }
+}

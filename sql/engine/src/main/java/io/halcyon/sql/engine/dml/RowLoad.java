@@ -1,0 +1,298 @@
+package io.halcyon.sql.engine.dml;
+
+import io.halcyon.core.key.KeyEncoder;
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.UserCalls;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.Routines;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.catalog.store.StorageIdAllocator;
+import io.halcyon.sql.engine.transaction.EngineTransaction;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.memory.SizeEstimator;
+import io.halcyon.sql.monitor.Counter;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.table.write.TableLoad;
+import io.halcyon.sql.value.Batch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Writes rows to storage that no committed catalog references: a table that the transaction has
+/// created or truncated, an index that it is building, or the replacement of an empty table. A few
+/// rows are written in the transaction as usual. Many rows are bulk-loaded outside it under a new
+/// storage id, which becomes visible when the transaction commits its catalog change
+/// (docs/adr/0025). Owned by the session's thread.
+public final class RowLoad implements AutoCloseable {
+  /// With fewer rows, a bulk load is not worth its two round trips.
+  public static final int ROWS_MIN = 5_000;
+
+  /// Replacing an empty table is DDL, which may abort other transactions. It is therefore used only
+  /// for loads that would hardly fit into a transaction.
+  private static final int ROWS_MIN_TO_REPLACE = 100_000;
+
+  /// This many bytes start a bulk load, however few the rows are.
+  public static final long BUFFERED_BYTES_MAX = 16 << 20;
+
+  /// The memory needed to remember a row's foreign key and look up its parent at the end.
+  private static final int CHECK_BYTES = 256;
+
+  private record BufferedBatch(Batch rows, UnaryOperator<SqlError> explain) {}
+
+  private enum Purpose {
+    INSERT,
+    REPLACE,
+    REWRITE,
+    FILL_INDEX
+  }
+
+  private final EngineTransaction transaction;
+  private final Storage storage;
+  private final int table;
+  private final int index;
+  private final EvaluationContext context;
+  private final Purpose purpose;
+
+  private boolean mayLoad;
+  // The rows buffered until there are enough for a bulk load.
+  private List<BufferedBatch> buffered = new ArrayList<>();
+  private int count;
+  private long bytes;
+  private @Nullable TableLoad load;
+
+  private RowLoad(
+      EngineTransaction transaction,
+      Storage storage,
+      int table,
+      int index,
+      EvaluationContext context,
+      Purpose purpose) {
+    this.transaction = transaction;
+    this.storage = storage;
+    this.table = table;
+    this.index = index;
+    this.context = context;
+    this.purpose = purpose;
+    this.mayLoad = mayLoad(transaction, transaction.snapshot().table(table));
+  }
+
+  /// A transaction sees its loaded rows and the shadow storage record only if its snapshot can
+  /// advance.
+  static boolean mayLoad(EngineTransaction transaction, TableDescriptor table) {
+    return !table.temporary()
+        && transaction.mode().isolation() == TransactionMode.Isolation.SERIALIZABLE;
+  }
+
+  /// Returns whether a number of rows or bytes is worth a bulk load.
+  static boolean isWorthLoading(long rows, long bytes) {
+    return rows >= ROWS_MIN || bytes >= BUFFERED_BYTES_MAX;
+  }
+
+  /// Returns a load that inserts rows into an empty table.
+  public static RowLoad inserting(
+      EngineTransaction transaction, Storage storage, int table, EvaluationContext context) {
+    return new RowLoad(
+        transaction, storage, table, IndexDescriptor.PRIMARY, context, Purpose.INSERT);
+  }
+
+  /// Returns a load that inserts rows into a table, or null. The table must be new or appear empty,
+  /// no function may run between its rows, and it must have no deferred unique constraint and no
+  /// exclusion constraint.
+  static @Nullable RowLoad ifEmpty(
+      EngineTransaction transaction, TableDescriptor table, EvaluationContext context) {
+    Routines routines = transaction.snapshot().routines();
+    if (table.partitioned()
+        || Lists.any(table.triggers(), TriggerDescriptor::enabled)
+        || Lists.any(table.indexes(), transaction.tableModifier().deferredConstraints()::isDeferred)
+        || Lists.any(table.indexes(), IndexDescriptor::excludes)
+        || routines.mayWrite(UserCalls.in(transaction.layout(table.id()).defaults()))
+        || transaction.statementStack().isSnapshotPinned()) {
+      return null;
+    }
+    Storage storage = transaction.engineStorage();
+    if (transaction.isFresh(table)) {
+      return inserting(transaction, storage, table.id(), context);
+    }
+    // Read outside the transaction, so that concurrent small loads do not conflict on this scan.
+    boolean empty =
+        !table.temporary()
+            && !transaction.tableModifier().modifiedTables().contains(table.id())
+            && storage.readSnapshot(snapshot -> isEmpty(table, snapshot));
+    return empty
+        ? new RowLoad(
+            transaction, storage, table.id(), IndexDescriptor.PRIMARY, context, Purpose.REPLACE)
+        : null;
+  }
+
+  private static boolean isEmpty(TableDescriptor table, StorageTransaction reader) {
+    byte[] start = new KeyEncoder().tablePrefix(table.storage(), IndexDescriptor.PRIMARY).toBytes();
+    byte[] end = Objects.requireNonNull(StoredKey.prefixEnd(start));
+    StorageTransaction.ScanPage page =
+        reader.scan(new StorageTransaction.ScanRequest(start, end, null, 1, false));
+    return page.keys().isEmpty() && !page.more();
+  }
+
+  /// Returns a load that fills the new, empty storage of a rewritten table. It checks neither
+  /// constraints nor foreign keys.
+  public static RowLoad rewriting(
+      EngineTransaction transaction, Storage storage, int table, EvaluationContext context) {
+    return new RowLoad(
+        transaction, storage, table, IndexDescriptor.PRIMARY, context, Purpose.REWRITE);
+  }
+
+  /// Returns a load that writes the entries of an empty index.
+  public static RowLoad filling(
+      EngineTransaction transaction,
+      Storage storage,
+      int table,
+      int index,
+      EvaluationContext context) {
+    return new RowLoad(transaction, storage, table, index, context, Purpose.FILL_INDEX);
+  }
+
+  /// Adds rows that have all of the table's columns.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError if a row violates a constraint
+  public void add(Batch rows) {
+    add(rows, UnaryOperator.identity());
+  }
+
+  /// @param explain adds context to the error if these rows cannot be written, in this call or a
+  ///   later one
+  void add(Batch rows, UnaryOperator<SqlError> explain) {
+    if (load != null || !mayLoad) {
+      write(new BufferedBatch(rows, explain));
+      return;
+    }
+    buffered.add(new BufferedBatch(rows, explain));
+    count += rows.size();
+    bytes += SizeEstimator.of(rows);
+    boolean replaces = purpose == Purpose.REPLACE;
+    if (count < (replaces ? ROWS_MIN_TO_REPLACE : ROWS_MIN) && bytes < BUFFERED_BYTES_MAX) {
+      return;
+    }
+    if (!replaces || tryDropEmptyStorage()) {
+      begin();
+    } else {
+      mayLoad = false;
+      writeBuffered();
+    }
+  }
+
+  /// Drops the table's storage if it is empty, and returns whether it was. The commit validates
+  /// that it is still empty.
+  private boolean tryDropEmptyStorage() {
+    TableDescriptor before = transaction.snapshot().table(table);
+    if (!isEmpty(before, transaction.storage())) {
+      return false;
+    }
+    transaction.beginDdl();
+    transaction.edit().put(before.next());
+    StorageIdAllocator.drop(transaction.storage(), before);
+    return true;
+  }
+
+  private void writeBuffered() {
+    List<BufferedBatch> pending = buffered;
+    buffered = new ArrayList<>();
+    pending.forEach(this::write);
+  }
+
+  private void write(BufferedBatch pending) {
+    TableLoad loading = load;
+    try {
+      if (loading == null) {
+        write(pending.rows());
+      } else {
+        write(pending.rows(), loading);
+      }
+    } catch (SqlError e) {
+      throw pending.explain().apply(e);
+    }
+  }
+
+  private void write(Batch rows) {
+    TableDescriptor current = transaction.snapshot().table(table);
+    switch (purpose) {
+      case INSERT, REPLACE -> transaction.tableModifier().insert(current, rows);
+      case REWRITE -> transaction.tableModifier().rewrite(current, rows);
+      case FILL_INDEX -> transaction.tableModifier().fillIndex(current, index, rows, context);
+    }
+  }
+
+  private void write(Batch rows, TableLoad to) {
+    TableDescriptor current = transaction.snapshot().table(table);
+    switch (purpose) {
+      case INSERT, REPLACE -> {
+        transaction.tables().router().requireAccepted(current, rows, context);
+        to.insert(rows);
+        checkForeignKeys(current, rows);
+        transaction.tables().counts().wrote(current, Counter.INSERTED, rows.size());
+        transaction.tableModifier().recordBulkLoad(current, rows.size());
+      }
+      case REWRITE -> {
+        to.rewrite(rows);
+        transaction.tableModifier().recordBulkLoad(current, rows.size());
+      }
+      case FILL_INDEX -> to.fill(index, rows);
+    }
+  }
+
+  private void checkForeignKeys(TableDescriptor current, Batch rows) {
+    int left = transaction.tableModifier().checkForeignKeys(current, rows);
+    try {
+      transaction.shadowStorage().reserve((long) left * CHECK_BYTES);
+    } catch (SqlError e) {
+      throw e.withHint(
+          ("Too many rows of \"%s\" reference rows that are not loaded yet: add the foreign "
+                  + "key after the load.")
+              .formatted(current.name()));
+    }
+  }
+
+  private void begin() {
+    TableDescriptor before = transaction.snapshot().table(table);
+    int number = StorageIdAllocator.allocateShadow(storage, before.group());
+    TableDescriptor after =
+        index == IndexDescriptor.PRIMARY
+            ? before.stored(number)
+            : before.changingIndex(index, filled -> filled.storedUnder(number));
+    transaction.shadowStorage().add(number);
+    transaction.edit().put(after);
+    transaction.catalogChanged();
+    load =
+        new TableLoad(
+            storage,
+            transaction.layout(table),
+            transaction.snapshot().schemaName(after.schema()),
+            context,
+            transaction.bytesMax(),
+            () -> Long.MAX_VALUE);
+    writeBuffered();
+  }
+
+  /// Writes the remaining rows, and waits until all are stored.
+  public void finish() {
+    TableLoad loading = load;
+    if (loading == null) {
+      writeBuffered();
+    } else {
+      loading.finish();
+      transaction.advanceSnapshot();
+    }
+  }
+
+  @Override
+  public void close() {
+    if (load != null) {
+      load.close();
+    }
+  }
+}

@@ -1,0 +1,361 @@
+package io.halcyon.sql.engine.dml;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundDml;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.RowChecks;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor.Event;
+import io.halcyon.sql.engine.transaction.EngineTransaction;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.storage.SpillingMap;
+import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.dml.Triggers;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Vector;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Runs `INSERT … ON CONFLICT`. Finds the existing rows through the arbiters, which are the named
+/// unique indexes and exclusion constraints or else all of them, and skips or updates those rows.
+final class Upsert {
+  private final EngineTransaction transaction;
+  private final TableLayout layout;
+  private final TableDescriptor table;
+  private final BoundDml.@Nullable ConflictUpdate update;
+  private final RowChecks checks;
+  private final EvaluationContext context;
+  private final List<IndexDescriptor> arbiters;
+  private final List<IndexDescriptor> exclusions;
+  private final SpillingMap seen;
+  private BiConsumer<@Nullable Batch, Batch> listener = (_, _) -> {};
+
+  Upsert(
+      EngineTransaction transaction,
+      TableLayout layout,
+      BoundDml.Conflict conflict,
+      RowChecks checks,
+      EvaluationContext context) {
+    this.checks = checks;
+    this.transaction = transaction;
+    this.seen = transaction.tableModifier().newKeySet();
+    this.layout = layout;
+    this.table = layout.table();
+    this.update = conflict.update();
+    this.context = context;
+    List<IndexDescriptor> all = arbiters(conflict);
+    this.arbiters = Lists.filter(all, IndexDescriptor::unique);
+    this.exclusions = Lists.filter(all, IndexDescriptor::excludes);
+    if (update != null && !exclusions.isEmpty()) {
+      throw new SqlError(
+          SqlState.WRONG_OBJECT_TYPE,
+          "ON CONFLICT DO UPDATE not supported with exclusion constraints");
+    }
+    if (Lists.any(all, IndexDescriptor::deferrable)) {
+      throw new SqlError(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          "ON CONFLICT does not support deferrable unique constraints/exclusion constraints as arbiters");
+    }
+  }
+
+  private List<IndexDescriptor> arbiters(BoundDml.Conflict conflict) {
+    List<IndexDescriptor> all =
+        Lists.filter(
+            table.indexes(), index -> index.isPublic() && (index.unique() || index.excludes()));
+    if (conflict.constraint() != null) {
+      List<IndexDescriptor> named =
+          all.stream().filter(index -> index.name().equals(conflict.constraint())).toList();
+      if (named.isEmpty()) {
+        throw new SqlError(
+            SqlState.UNDEFINED_OBJECT,
+            "constraint \"%s\" for table \"%s\" does not exist"
+                .formatted(conflict.constraint(), table.name()),
+            conflict.at());
+      }
+      return named;
+    }
+    if (conflict.elements().isEmpty()) {
+      return all;
+    }
+    List<IndexDescriptor> found =
+        all.stream()
+            .filter(index -> index.unique() && layout.isOn(index.number(), conflict.elements()))
+            .filter(index -> layout.hasAllRows(index.number(), conflict.predicate()))
+            // A full index finds every conflict that a partial one would.
+            .sorted(Comparator.comparing(index -> index.predicate() != null))
+            .limit(update == null ? Long.MAX_VALUE : 1)
+            .toList();
+    if (found.isEmpty()) {
+      throw new SqlError(
+          SqlState.INVALID_COLUMN_REFERENCE,
+          "there is no unique or exclusion constraint matching the ON CONFLICT specification",
+          conflict.at());
+    }
+    return found;
+  }
+
+  /// @param changes receives the old rows, or null for inserts, and the new rows
+  void onChange(BiConsumer<@Nullable Batch, Batch> changes) {
+    listener = changes;
+  }
+
+  /// Fires the statement-level `UPDATE` triggers of `DO UPDATE`.
+  void begin() {
+    if (update != null) {
+      triggers().fireBeforeStatement(table, Event.UPDATE, update.assignments().keySet());
+    }
+  }
+
+  private Triggers triggers() {
+    return transaction.tableModifier().triggers();
+  }
+
+  /// Inserts rows, which lack their generated columns.
+  ///
+  /// @param changed receives the new values of the inserted and updated rows, with their row
+  ///   versions
+  void insert(Batch rows, Consumer<Batch> changed) {
+    for (Batch portion : triggers().writeBatches(table, rows)) {
+      Batch proposed = triggers().fireBeforeInsert(table, portion);
+      // An invalid row is an error even if it conflicts and is not inserted.
+      new PolicyChecks(checks.inserted(), context).accept(proposed);
+      transaction.tableModifier().requireValid(table, proposed);
+      if (exclusions.isEmpty()) {
+
+        transaction
+            .tables()
+            .locks()
+            .withConsistentLocking(proposed.size(), () -> insertOrUpdate(proposed, changed));
+      } else {
+        insertOneByOne(proposed, changed);
+      }
+    }
+  }
+
+  /// Whether a row violates an exclusion constraint depends on which earlier rows were inserted.
+  private void insertOneByOne(Batch rows, Consumer<Batch> changed) {
+    rows.forEachRow(row -> {
+      if (!Lists.any(
+          exclusions,
+          each -> transaction.tableModifier().exclusions().wouldConflict(table, each, row))) {
+        insertOrUpdate(row, changed);
+      }
+    });
+  }
+
+  private void insertOrUpdate(Batch rows, Consumer<Batch> changed) {
+    boolean[] conflicts = new boolean[rows.size()];
+    Map<Integer, byte[]> keyOf = new HashMap<>();
+    findConflicts(rows, conflicts, keyOf);
+    int[] inserted = IntStream.range(0, rows.size()).filter(row -> !conflicts[row]).toArray();
+    Batch fresh = rows.select(inserted, inserted.length);
+    if (fresh.size() > 0) {
+      triggers().insertProposed(table, fresh);
+      listener.accept(null, fresh);
+    }
+    int[] conflicting = IntStream.range(0, rows.size()).filter(keyOf::containsKey).toArray();
+    Batch all = transaction.tableModifier().withVersions(fresh, false);
+    if (update != null && conflicting.length > 0) {
+      List<byte[]> keys =
+          Arrays.stream(conflicting)
+              .mapToObj(row -> Objects.requireNonNull(keyOf.get(row)))
+              .toList();
+      all = inProposedOrder(all, inserted, update(update, stored(keys), rows, conflicting));
+    }
+    if (all.size() > 0) {
+      changed.accept(all);
+    }
+  }
+
+  /// Returns the stored rows with the given arbiter keys.
+  private Batch stored(List<byte[]> keys) {
+    Batch before =
+        transaction.tableModifier().rowsAt(table, arbiters.getFirst().number(), keys, context);
+    if (before.size() != keys.size()) {
+      throw new SqlError(
+          SqlState.SERIALIZATION_FAILURE, "could not serialize access due to concurrent delete");
+    }
+    requireUnchanged(before);
+    // Unlike in PostgreSQL, check before WHERE, which could reveal the rows' contents.
+    new PolicyChecks(checks.updating(), context).accept(before);
+    return before;
+  }
+
+  /// The new values of updated rows.
+  ///
+  /// @param places for each row, the index of the proposed row that caused the update
+  private record Updated(Batch rows, int[] places) {}
+
+  /// Restores the input order, because clients match `RETURNING` rows to their input by position.
+  private Batch inProposedOrder(Batch fresh, int[] inserted, Updated updated) {
+    if (inserted.length == 0 || updated.places().length == 0) {
+      return inserted.length == 0 ? updated.rows() : fresh;
+    }
+    int[] places =
+        IntStream.concat(Arrays.stream(inserted), Arrays.stream(updated.places())).toArray();
+    int[] order =
+        IntStream.range(0, places.length)
+            .boxed()
+            .sorted(Comparator.comparingInt(row -> places[row]))
+            .mapToInt(Integer::intValue)
+            .toArray();
+    return Batches.concat(
+            List.of(fresh, updated.rows()),
+            transaction.tableModifier().relationWithStoredValues(table).outputs())
+        .select(order, order.length);
+  }
+
+  /// Another part of the statement may have changed a row without its entry in the arbiter.
+  private void requireUnchanged(Batch before) {
+    if (transaction.tableModifier().isMultiPart()) {
+      Batch own = new Batch(before.size(), before.columns().subList(0, table.columns().size()));
+      for (byte[] key : transaction.tableModifier().keys(table, IndexDescriptor.PRIMARY, own)) {
+        if (key != null && transaction.tableModifier().isModifiedByStatement(key)) {
+          throw affectedTwice();
+        }
+      }
+    }
+  }
+
+  /// Finds conflicts row by row, because a row that is not inserted does not take its keys from
+  /// later rows.
+  private void findConflicts(Batch rows, boolean[] conflicts, Map<Integer, byte[]> keyOf) {
+    List<List<byte[]>> keys = new ArrayList<>();
+    for (int row = 0; row < rows.size(); row++) {
+      keys.add(new ArrayList<>(arbiters.size()));
+    }
+    for (IndexDescriptor arbiter : arbiters) {
+      List<byte @Nullable []> ofIndex =
+          transaction.tableModifier().uniqueKeys(table, arbiter.number(), rows);
+      transaction.tables().counts().lookedUp(table, arbiter.number(), rows.size(), 0);
+      for (int row = 0; row < rows.size(); row++) {
+        byte[] key = ofIndex.get(row);
+        if (key != null) {
+          keys.get(row).add(key);
+        }
+      }
+    }
+    List<byte[]> allKeys = keys.stream().flatMap(List::stream).toList();
+    Iterator<byte @Nullable []> found = entries(allKeys).iterator();
+    for (int row = 0; row < rows.size(); row++) {
+      for (byte[] key : keys.get(row)) {
+        boolean stored = found.next() != null;
+        boolean taken = seen.contains(key);
+        if (update != null
+            && (taken || (stored && transaction.tableModifier().isModifiedByStatement(key)))) {
+          throw affectedTwice();
+        }
+        conflicts[row] |= stored || taken;
+        if (stored) {
+          keyOf.put(row, key);
+        }
+      }
+      if (update != null || !conflicts[row]) {
+        keys.get(row).forEach(seen::add);
+      }
+    }
+  }
+
+  private static SqlError affectedTwice() {
+    return new SqlError(
+            SqlState.CARDINALITY_VIOLATION,
+            "ON CONFLICT DO UPDATE command cannot affect row a second time")
+        .withHint(
+            "Ensure that no rows proposed for insertion within the same command have"
+                + " duplicate constrained values.");
+  }
+
+  /// @param conflicting the indexes of the proposed rows that conflict with the stored rows
+  private Updated update(
+      BoundDml.ConflictUpdate doing, Batch stored, Batch proposed, int[] conflicting) {
+    Batch all = Batches.beside(stored, proposed.select(conflicting, conflicting.length));
+    int width = all.columns().size();
+    BoundExpression where = doing.where();
+    Vector wanted = where == null ? null : compiled(where, width).evaluate(all, context);
+    int[] kept =
+        IntStream.range(0, all.size())
+            .filter(row -> wanted == null || Boolean.TRUE.equals(wanted.get(row)))
+            .toArray();
+    Batch both = all.select(kept, kept.length);
+    if (kept.length == 0) {
+      return new Updated(both, kept);
+    }
+
+    int own = table.columns().size();
+    List<Vector> columns = new ArrayList<>(both.columns().subList(0, own));
+    SortedMap<Integer, BoundExpression> assignments = doing.assignments();
+    for (Map.Entry<Integer, BoundExpression> entry : assignments.entrySet()) {
+      columns.set(entry.getKey(), compiled(entry.getValue(), width).evaluate(both, context));
+    }
+    Batch before = new Batch(both.size(), both.columns().subList(0, own + 1));
+    Triggers.ModifiedRows modified =
+        triggers()
+            .update(
+                table,
+                before,
+                new Batch(both.size(), columns),
+                assignments.keySet(),
+                this::admitUpdated);
+    listener.accept(modified.of(before), modified.rows());
+    int[] changed = modified.places();
+    IntStream left =
+        changed == null ? Arrays.stream(kept) : Arrays.stream(changed).map(row -> kept[row]);
+    return new Updated(
+        transaction.tableModifier().withVersions(modified.rows(), true),
+        left.map(row -> conflicting[row]).toArray());
+  }
+
+  private void admitUpdated(Batch rows) {
+    if (!transaction.tables().router().rejected(table, rows, context).isEmpty()) {
+      throw new SqlError(SqlState.FEATURE_NOT_SUPPORTED, "invalid ON UPDATE specification")
+          .withDetail("ON CONFLICT DO UPDATE cannot move a row to another partition.");
+    }
+    new PolicyChecks(checks.updated(), context).accept(rows);
+  }
+
+  private CompiledExpression compiled(BoundExpression expression, int width) {
+    return CompiledExpression.folded(expression, width, context);
+  }
+
+  /// `DO NOTHING` locks only the keys that appear free. Otherwise all transactions that upsert the
+  /// same existing rows would wait for each other, and could deadlock.
+  private List<byte @Nullable []> entries(List<byte[]> keys) {
+    if (update != null
+        || !transaction.hasSnapshotPerStatement()
+        || !transaction.tables().locks().locksKeys()) {
+      return transaction.tableModifier().entries(keys);
+    }
+    // Use a new snapshot: the statement may since have waited for a transaction that freed a key.
+    long snapshot = transaction.storage().swapSnapshot(0);
+    List<byte @Nullable []> found = new ArrayList<>(transaction.storage().get(keys));
+    var _ = transaction.storage().swapSnapshot(snapshot);
+    List<Integer> open = new ArrayList<>();
+    for (int i = 0; i < keys.size(); i++) {
+      if (found.get(i) == null || transaction.tableModifier().isModifiedByStatement(keys.get(i))) {
+        open.add(i);
+      }
+    }
+    List<byte @Nullable []> latest =
+        transaction.tableModifier().entries(Lists.map(open, keys::get));
+    for (int i = 0; i < open.size(); i++) {
+      found.set(open.get(i), latest.get(i));
+    }
+    return found;
+  }
+}

@@ -1,0 +1,398 @@
+package io.halcyon.sql.engine.lock;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.catalog.store.AdvisoryLockStore;
+import io.halcyon.sql.catalog.store.AdvisoryLockStore.Holder;
+import io.halcyon.sql.catalog.store.AdvisoryLockStore.Wait;
+import io.halcyon.sql.context.AdvisoryLock;
+import io.halcyon.sql.context.ClusterLocks;
+import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.statement.EngineSession;
+import io.halcyon.sql.storage.Savepoints;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.WaitTimer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The advisory locks of one session. Each lock is stored with a lease that is renewed while the
+/// session lives, so the locks of a dead process become free when their leases expire. A session
+/// that could not renew in time may have lost its locks, and all its further statements fail. The
+/// session may notice that too late, so the leases also bound its commit timestamps (see {@link
+/// #commitDeadline}).
+///
+/// Owned by the session's thread. Renewal runs on a separate thread.
+public final class AdvisoryLocks implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(AdvisoryLocks.class);
+  private static final Duration LEASE_DURATION = Duration.ofSeconds(30);
+  private static final long LEASE_TICKS = HlcTimestamp.packMillis(LEASE_DURATION.toMillis());
+  private static final long PAUSE_MILLIS_MAX = 100;
+  private static final int TRIES = 50;
+
+  private final Storage storage;
+  private final int database;
+  private final PhysicalClock clock;
+  private final CountDownLatch closed = new CountDownLatch(1);
+  // Guarded by this.
+  private final Map<Name, HoldCounts> held = new LinkedHashMap<>();
+  // The holder id, generated when the session takes its first lock.
+  private long id;
+  private boolean renewing;
+  private volatile long renewedNanos;
+
+  /// For each held lock, the timestamp until which its lease is known to last.
+  private final Map<Name, Long> leaseExpiries = new ConcurrentHashMap<>();
+
+  // An ambiguous commit under these locks may still happen up to this timestamp. Owned by the
+  // session's thread.
+  private long ambiguousCommitUntil;
+  // The transaction-level locks, in acquisition order.
+  private final List<AdvisoryLock> ofTransaction = new ArrayList<>();
+  private final Savepoints<Integer> savepoints = new Savepoints<>();
+  // The session-level locks acquired since {@link #mark}, and whether the statement must not be
+  // retried, for example because it released an earlier lock.
+  private final List<AdvisoryLock> acquiredSinceMark = new ArrayList<>();
+  private boolean irreversible;
+  // The process ids of the sessions that blocked the last lock attempt.
+  private List<Integer> blockers = List.of();
+
+  private record Name(int space, long number) {}
+
+  /// The hold counts of one lock, by mode and scope.
+  private static final class HoldCounts {
+    private int exclusive;
+    private int shared;
+    private int exclusiveOfTransaction;
+    private int sharedOfTransaction;
+
+    private void add(AdvisoryLock lock, int count) {
+      if (lock.ofTransaction()) {
+        sharedOfTransaction += lock.shared() ? count : 0;
+        exclusiveOfTransaction += lock.shared() ? 0 : count;
+      } else {
+        shared += lock.shared() ? count : 0;
+        exclusive += lock.shared() ? 0 : count;
+      }
+    }
+
+    private boolean isExclusive() {
+      return exclusive + exclusiveOfTransaction > 0;
+    }
+
+    private boolean isFree() {
+      return !isExclusive() && shared + sharedOfTransaction == 0;
+    }
+  }
+
+  public AdvisoryLocks(Storage storage, int database, PhysicalClock clock) {
+    this.database = database;
+    this.storage = storage;
+    this.clock = clock;
+  }
+
+  /// Checks that the session still holds its locks.
+  ///
+  /// @throws SqlError 57P01 if a lease may have expired
+  public void requireHeld() {
+    if (renewing && clock.monotonicNanos() - renewedNanos > LEASE_DURATION.toNanos() / 3 * 2) {
+      throw new SqlError(
+          SqlState.ADMIN_SHUTDOWN,
+          "the session's advisory locks could not be renewed and may be lost: connect again");
+    }
+  }
+
+  /// Returns the latest timestamp at which the session still holds all its locks. The session must
+  /// not commit after it. A session that takes over an expired lock does so at a later timestamp,
+  /// and therefore sees the writes.
+  public long commitDeadline() {
+    return leaseExpiries.isEmpty() ? Long.MAX_VALUE : Collections.min(leaseExpiries.values());
+  }
+
+  /// Records that a commit with a {@link #commitDeadline} has failed.
+  public void onCommitFailed(long deadline, Failure failure) {
+    if (deadline != Long.MAX_VALUE && failure instanceof Failure.Ambiguous) {
+      ambiguousCommitUntil = Math.max(ambiguousCommitUntil, deadline);
+    }
+  }
+
+  /// Acquires a lock, waiting until no other session holds it in a conflicting mode.
+  ///
+  /// @param giveUp polled while waiting; may throw
+  /// @return false if `giveUp` ended the wait
+  /// @throws SqlError 40P01 if waiting would deadlock
+  public boolean lock(AdvisoryLock lock, SessionServices session, BooleanSupplier giveUp) {
+    Name name = name(lock);
+    Wait wanted = new Wait(name.space(), name.number(), !lock.shared(), clock.millis());
+    try (AdvisoryWait wait =
+            new AdvisoryWait(storage, session.sessions(), clock, session.processId(), wanted);
+        WaitTimer timer = storage.waitTimer()) {
+      for (long pause = 1;
+          !tryLock(lock, session.processId());
+          pause = Math.min(2 * pause, PAUSE_MILLIS_MAX)) {
+        if (giveUp.getAsBoolean()) {
+          return false;
+        }
+        timer.waiting(
+            new ClusterLocks.AdvisoryWait(lock.space(), lock.number(), lock.shared(), blockers));
+        wait.requireNoDeadlock();
+        pause(pause);
+      }
+      return true;
+    } catch (SqlError e) {
+      // A retry of the statement would cause the same deadlock.
+      irreversible |= e.sqlState().equals(SqlState.DEADLOCK_DETECTED);
+      throw e;
+    }
+  }
+
+  /// Sleeps, but returns early if the session closes.
+  public void pause(long millis) {
+    try {
+      var _ = closed.await(millis, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new HalcyonException(new Failure.Unavailable("interrupted"));
+    }
+  }
+
+  private Name name(AdvisoryLock lock) {
+    return new Name(AdvisoryLockStore.space(database, lock.space()), lock.number());
+  }
+
+  private synchronized boolean tryLock(AdvisoryLock lock, int processId) {
+    id = id == 0 ? Holder.idFor(processId) : id;
+    Name name = name(lock);
+    HoldCounts known = held.get(name);
+    boolean enough = known != null && (lock.shared() || known.isExclusive());
+    if (!enough && !take(name, !lock.shared())) {
+      return false;
+    }
+    held.computeIfAbsent(name, _ -> new HoldCounts()).add(lock, 1);
+    (lock.ofTransaction() ? ofTransaction : acquiredSinceMark).add(lock);
+    if (!renewing) {
+      renewing = true;
+      Thread.ofVirtual().name("halcyon-sql-advisory-locks").start(this::renew);
+    }
+    return true;
+  }
+
+  private boolean take(Name name, boolean exclusive) {
+    long requestedNanos = clock.monotonicNanos();
+    boolean taken =
+        updateHolders(
+            name,
+            (holders, until) -> {
+              blockers =
+                  holders.stream()
+                      .filter(holder -> holder.id() != id && (exclusive || holder.exclusive()))
+                      .map(Holder::processId)
+                      .toList();
+              boolean free = blockers.isEmpty();
+              if (free) {
+                holders.removeIf(holder -> holder.id() == id);
+                holders.add(new Holder(id, exclusive, until));
+              }
+              return free;
+            });
+    if (taken && !renewing) {
+      renewedNanos = requestedNanos;
+    }
+    return taken;
+  }
+
+  /// An update of a lock's list of holders.
+  private interface HolderUpdate {
+    /// @param until the expiry timestamp of a lease that starts now
+    /// @return whether the list was changed
+    boolean apply(List<Holder> holders, long until);
+  }
+
+  private boolean updateHolders(Name name, HolderUpdate change) {
+    OptionalLong term =
+        transactWithRetries(transaction -> {
+          List<Holder> holders =
+              new ArrayList<>(AdvisoryLockStore.holders(transaction, name.space(), name.number()));
+          long until = transaction.readTimestamp() + LEASE_TICKS;
+          boolean changed = change.apply(holders, until);
+          if (changed) {
+            AdvisoryLockStore.write(transaction, name.space(), name.number(), holders);
+          }
+          return changed ? OptionalLong.of(until) : OptionalLong.empty();
+        });
+    term.ifPresent(until -> leaseExpiries.put(name, until));
+    return term.isPresent();
+  }
+
+  private <R> R transactWithRetries(Function<StorageTransaction, R> work) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return storage.transact(work);
+      } catch (HalcyonException e) {
+        boolean conflicted =
+            e.failure() instanceof Failure.MustRestart || e.failure() instanceof Failure.Conflicted;
+        if (!conflicted || attempt == TRIES) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /// Releases one hold of a session-level lock.
+  ///
+  /// @return whether the session held the lock
+  public synchronized boolean unlock(AdvisoryLock lock) {
+    Name name = name(lock);
+    HoldCounts known = held.get(name);
+    if (known == null || (lock.shared() ? known.shared : known.exclusive) == 0) {
+      return false;
+    }
+    known.add(lock, -1);
+    irreversible |= !acquiredSinceMark.remove(lock);
+    releaseIfFree(name, known);
+    return true;
+  }
+
+  /// See {@link EngineSession#markAdvisoryLocks}.
+  public void mark() {
+    acquiredSinceMark.clear();
+    irreversible = false;
+  }
+
+  /// See {@link EngineSession#revertAdvisoryLocks}.
+  public boolean revert() {
+    if (!irreversible) {
+      List.copyOf(acquiredSinceMark).forEach(this::unlock);
+    }
+    return !irreversible;
+  }
+
+  public synchronized void unlockAll() {
+    irreversible |= !held.isEmpty();
+    acquiredSinceMark.clear();
+    Map.copyOf(held)
+        .forEach((name, known) -> {
+          known.exclusive = 0;
+          known.shared = 0;
+          releaseIfFree(name, known);
+        });
+  }
+
+  public void savepoint(String name) {
+    savepoints.add(name, ofTransaction.size());
+  }
+
+  /// Releases the transaction-level locks acquired since a savepoint.
+  public void rollbackTo(String name) {
+    releaseFrom(savepoints.backTo(name));
+  }
+
+  public void release(String name) {
+    savepoints.release(name);
+  }
+
+  /// Releases all transaction-level locks.
+  public void transactionEnded() {
+    savepoints.clear();
+    releaseFrom(0);
+  }
+
+  private void releaseFrom(int first) {
+    // Avoid the monitor if possible: a renewal holds it for as long as the cluster does not
+    // respond.
+    if (ofTransaction.size() == first) {
+      return;
+    }
+    synchronized (this) {
+      while (ofTransaction.size() > first) {
+        AdvisoryLock lock = ofTransaction.removeLast();
+        HoldCounts known = Objects.requireNonNull(held.get(name(lock)));
+        known.add(lock, -1);
+        releaseIfFree(name(lock), known);
+      }
+    }
+  }
+
+  private void releaseIfFree(Name name, HoldCounts known) {
+    if (!known.isFree()) {
+      return;
+    }
+    held.remove(name);
+    try {
+      // While an ambiguous commit may still happen, the lock stays until its lease expires.
+      var _ =
+          updateHolders(
+              name,
+              (holders, until) ->
+                  until - LEASE_TICKS > ambiguousCommitUntil
+                      && holders.removeIf(holder -> holder.id() == id));
+    } catch (HalcyonException e) {
+      // The lock's lease will expire.
+      log.atDebug().addKeyValue("problem", e.getMessage()).log("an advisory lock was left behind");
+    } finally {
+      leaseExpiries.remove(name);
+    }
+  }
+
+  private void renew() {
+    while (true) {
+      try {
+        if (closed.await(LEASE_DURATION.toMillis() / 4, TimeUnit.MILLISECONDS)) {
+          return;
+        }
+      } catch (InterruptedException e) {
+        return;
+      }
+      synchronized (this) {
+        if (held.isEmpty()) {
+          renewing = false;
+          return;
+        }
+        long requestedNanos = clock.monotonicNanos();
+        if (held.keySet().stream().allMatch(this::tryRenew)) {
+          renewedNanos = requestedNanos;
+        }
+      }
+    }
+  }
+
+  private boolean tryRenew(Name name) {
+    try {
+      return updateHolders(
+          name,
+          (holders, until) -> {
+            List<Holder> own = holders.stream().filter(holder -> holder.id() == id).toList();
+            holders.removeAll(own);
+            own.forEach(holder -> holders.add(new Holder(id, holder.exclusive(), until)));
+            return !own.isEmpty();
+          });
+    } catch (HalcyonException e) {
+      log.atDebug().addKeyValue("problem", e.getMessage()).log("an advisory lock was not renewed");
+      return false;
+    }
+  }
+
+  @Override
+  public void close() {
+    transactionEnded();
+    unlockAll();
+    closed.countDown();
+  }
+}

@@ -1,0 +1,62 @@
+package io.halcyon.sql.engine.lock;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/// Bounds a statement's waits for metadata locks, by `lock_timeout` and by cancellation.
+///
+/// @param cancelled whether the statement has been cancelled
+/// @param lockTimeoutMillis 0 for no timeout
+public record LockWaitTimeout(
+    PhysicalClock clock, BooleanSupplier cancelled, long lockTimeoutMillis) {
+  /// Returns the timeout from a session's current settings.
+  public static LockWaitTimeout of(
+      SessionServices session, PhysicalClock clock, BooleanSupplier cancelled) {
+    String timeout = session.setting("lock_timeout");
+    return new LockWaitTimeout(clock, cancelled, timeout == null ? 0 : Long.parseLong(timeout));
+  }
+
+  /// Returns the timeout for `NOWAIT`: the first attempt that finds a table locked is the last.
+  public LockWaitTimeout noWait() {
+    return new LockWaitTimeout(clock, cancelled, 1);
+  }
+
+  /// Starts a wait. The caller runs the result repeatedly; it throws 57014 or 55P03 when the wait
+  /// must end.
+  public Runnable startWait() {
+    long since = clock.monotonicNanos();
+    return () -> {
+      requireUncancelled();
+      long waited = Duration.ofNanos(clock.monotonicNanos() - since).toMillis();
+      if (lockTimeoutMillis > 0 && waited >= lockTimeoutMillis) {
+        throw new SqlError(SqlState.LOCK_NOT_AVAILABLE, "canceling statement due to lock timeout")
+            .withDetail("DDL on a table and transactions that use the table block each other.");
+      }
+    };
+  }
+
+  /// @throws SqlError 57014 if the statement has been cancelled
+  public void requireUncancelled() {
+    if (cancelled.getAsBoolean()) {
+      throw SqlError.cancelled();
+    }
+  }
+
+  /// Sleeps between two polls.
+  public static void sleep(Duration time) {
+    try {
+      var _ = new CountDownLatch(1).await(time.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new HalcyonException(new Failure.Unavailable("interrupted"));
+    }
+  }
+}

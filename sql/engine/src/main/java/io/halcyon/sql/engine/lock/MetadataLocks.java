@@ -1,0 +1,131 @@
+package io.halcyon.sql.engine.lock;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.LockStrength;
+import io.halcyon.sql.bound.LockWait;
+import io.halcyon.sql.catalog.store.LeaseStore;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.WaitTimer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/// A set of metadata locks on tables. Separate transactions hold the locks, so they can be released
+/// early, can be acquired by another thread, and add no shard to a commit. The locks may be lost at
+/// any time: they decide only who waits, and correctness never depends on them (docs/adr/0048).
+///
+/// A table has two locks. All its users share the one with the table's id; its writers also share
+/// the {@linkplain #writerLocks writers' lock}.
+///
+/// Owned by one thread at a time.
+public final class MetadataLocks implements AutoCloseable {
+  /// How often a waiter checks whether to keep waiting.
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+  private final Storage storage;
+  private final LockStrength strength;
+  private final List<StorageTransaction> lockHolders = new ArrayList<>();
+  private final Set<Integer> held = new HashSet<>();
+
+  public MetadataLocks(Storage storage, LockStrength strength) {
+    this.storage = storage;
+    this.strength = strength;
+  }
+
+  /// Returns the ids of the tables' writers' locks, which are the negated table ids.
+  public static List<Integer> writerLocks(List<Integer> tables) {
+    return Lists.map(tables, table -> -table);
+  }
+
+  public static boolean isWriterLock(int lockId) {
+    return lockId < 0;
+  }
+
+  public static int table(int lockId) {
+    return Math.abs(lockId);
+  }
+
+  public static List<Integer> tables(Collection<Integer> lockIds) {
+    return lockIds.stream().map(MetadataLocks::table).distinct().toList();
+  }
+
+  boolean holds(Collection<Integer> tables) {
+    return held.containsAll(tables);
+  }
+
+  /// Acquires the locks that are free, and returns the others.
+  public List<Integer> acquireAvailable(Collection<Integer> tables) {
+    List<Integer> wanted = tables.stream().filter(table -> !held.contains(table)).toList();
+    if (wanted.isEmpty()) {
+      return wanted;
+    }
+    List<byte[]> lockKeys = wanted.stream().map(LeaseStore::metadataLockKey).toList();
+    boolean[] skipped = newLockHolder().lock(lockKeys, strength, LockWait.SKIP).skipped();
+    List<Integer> others = new ArrayList<>();
+    for (int i = 0; i < skipped.length; i++) {
+      (skipped[i] ? others : held).add(wanted.get(i));
+    }
+    return others;
+  }
+
+  /// Acquires all locks, waiting for as long as `keepWaiting` returns true. Returns whether all are
+  /// held.
+  public boolean acquire(Collection<Integer> tables, BooleanSupplier keepWaiting) {
+    for (int table : acquireAvailable(tables)) {
+      // Each wait uses a new transaction that holds no lock, so it is never a deadlock victim.
+      StorageTransaction lockHolder = newLockHolder();
+      try (WaitTimer timer = storage.waitTimer()) {
+        timer.waiting();
+        while (!await(lockHolder, table)) {
+          if (!keepWaiting.getAsBoolean()) {
+            lockHolder.rollback();
+            return false;
+          }
+        }
+      }
+      held.add(table);
+    }
+    return true;
+  }
+
+  private boolean await(StorageTransaction lockHolder, int table) {
+    try {
+      var _ = lockHolder.lock(List.of(LeaseStore.metadataLockKey(table)), strength, LockWait.WAIT);
+      return true;
+    } catch (HalcyonException e) {
+      if (e.failure() instanceof Failure.LockNotAvailable) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  /// Takes over the locks of another set of the same strength, and leaves that set empty.
+  void takeOver(MetadataLocks others) {
+    lockHolders.addAll(others.lockHolders);
+    held.addAll(others.held);
+    others.lockHolders.clear();
+    others.held.clear();
+  }
+
+  private StorageTransaction newLockHolder() {
+    StorageTransaction lockHolder = storage.beginLockHolder(POLL_INTERVAL);
+    lockHolders.add(lockHolder);
+    return lockHolder;
+  }
+
+  /// Releases all locks. The object can be used again.
+  @Override
+  public void close() {
+    lockHolders.forEach(StorageTransaction::rollback);
+    lockHolders.clear();
+    held.clear();
+  }
+}

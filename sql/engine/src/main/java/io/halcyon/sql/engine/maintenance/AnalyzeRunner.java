@@ -1,0 +1,308 @@
+package io.halcyon.sql.engine.maintenance;
+
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.MaintenanceStatement;
+import io.halcyon.sql.ast.Option;
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.ColumnStatistics;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TableStatistics;
+import io.halcyon.sql.catalog.store.StatisticsCache;
+import io.halcyon.sql.catalog.store.StatisticsStore;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.ddl.edit.ObjectLookup;
+import io.halcyon.sql.engine.catalog.CatalogCache;
+import io.halcyon.sql.engine.transaction.EngineTransaction;
+import io.halcyon.sql.engine.transaction.TransactionFactory;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.monitor.Counter;
+import io.halcyon.sql.monitor.DatabaseCounters;
+import io.halcyon.sql.monitor.LocalStatistics;
+import io.halcyon.sql.statement.Outcome;
+import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.statistics.Sample;
+import io.halcyon.sql.storage.Storage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Runs `ANALYZE`. Reads the tables in a snapshot of committed data and writes the statistics in a
+/// separate transaction. Neither uses the session's transaction, so the full scan causes no
+/// serialization failures. Thread-safe.
+public final class AnalyzeRunner {
+  private final Storage storage;
+  private final CatalogCache catalogs;
+  private final TransactionFactory transactions;
+  private final StatisticsCache statistics;
+  private final LocalStatistics localStatistics;
+  private final VectorRetraining retraining;
+  private final PhysicalClock clock;
+
+  public AnalyzeRunner(
+      Storage storage,
+      CatalogCache catalogs,
+      TransactionFactory transactions,
+      StatisticsCache statistics,
+      LocalStatistics localStatistics,
+      VectorRetraining retraining,
+      PhysicalClock clock) {
+    this.storage = storage;
+    this.catalogs = catalogs;
+    this.transactions = transactions;
+    this.statistics = statistics;
+    this.localStatistics = localStatistics;
+    this.retraining = retraining;
+    this.clock = clock;
+  }
+
+  /// Auto-analyzes one table. Does nothing if the table was dropped.
+  void run(int id) {
+    CatalogSnapshot catalog = catalogs.current();
+    Descriptor known = catalog.find(id);
+    if (known == null) {
+      return;
+    }
+    Samples samples = new Samples(SessionContext.FOR_TEXTS, () -> false);
+    EngineTransaction reader = transactions.beginReadOnly(catalog.databaseOf(known));
+    try {
+      if (reader.snapshot().find(id) instanceof TableDescriptor table) {
+        samples.add(table, visible(table), reader);
+        reader.catalogCheck().verifyIfUnconfirmed();
+      }
+    } finally {
+      reader.storage().rollback();
+    }
+    write(samples, reader.snapshot(), false);
+    count(
+        catalog.databaseOf(known),
+        samples.found.keySet(),
+        Counter.AUTO_ANALYZES,
+        Counter.AUTO_ANALYZED_MILLIS);
+  }
+
+  /// @param transaction the transaction that contains the statement
+  public Rows run(
+      MaintenanceStatement.Vacuum statement,
+      EngineTransaction transaction,
+      SessionContext context,
+      BooleanSupplier cancelled) {
+    if (statement.analyze()) {
+      refuse(statement.options());
+    }
+    CatalogView sessionView = transaction.view(context);
+    List<MaintenanceStatement.Relation> stored =
+        Lists.filter(
+            statement.relations(),
+            each ->
+                !(sessionView.find(each.name().parts()) instanceof TableDescriptor table
+                    && table.temporary()));
+    if (stored.size() < statement.relations().size()) {
+      notice(context, "temporary tables have no statistics");
+    }
+    boolean all = statement.relations().isEmpty();
+    Samples samples = new Samples(context, cancelled);
+    List<TableDescriptor> later = new ArrayList<>();
+    boolean ownSchema = transaction.edit().hasChanges();
+    EngineTransaction reader = transactions.beginReadOnly(transaction.snapshot().database().id());
+    try {
+      wanted(all ? null : stored, ownSchema ? sessionView : reader.view(context))
+          .forEach((table, columns) -> {
+            if (ownSchema || transaction.tableModifier().modifiedTables().contains(table.id())) {
+              later.add(table);
+            } else {
+              samples.add(table, columns, reader);
+            }
+          });
+      reader.catalogCheck().verifyIfUnconfirmed();
+    } finally {
+      reader.storage().rollback();
+    }
+    // Statistics expose values, so statistics of uncommitted rows must not be written.
+    for (TableDescriptor table : later) {
+      transaction.tableModifier().markFullyModified(table.id());
+      notice(
+          context,
+          "\"%s\" will be analyzed in the background after the commit".formatted(table.name()));
+    }
+    write(samples, reader.snapshot(), all && later.isEmpty());
+    count(
+        transaction.snapshot().database().id(),
+        samples.found.keySet(),
+        Counter.ANALYZES,
+        Counter.ANALYZED_MILLIS);
+    return Outcome.of(statement.analyze() ? "ANALYZE" : "VACUUM");
+  }
+
+  private void count(int database, Set<Integer> tables, Counter runs, Counter time) {
+    DatabaseCounters counters = localStatistics.database(database);
+    if (counters != null) {
+      for (int table : tables) {
+        counters.of(table).add(runs, 1);
+        counters.of(table).add(time, clock.millis());
+      }
+    }
+  }
+
+  private static void notice(SessionContext context, String message) {
+    context.services().notice(new SqlError(SqlState.SUCCESSFUL_COMPLETION, message));
+  }
+
+  private static void refuse(List<Option> options) {
+    for (Option option : options) {
+      switch (option.name()) {
+        case "verbose", "skip_locked" ->
+            throw SqlError.unsupported(
+                "ANALYZE option " + option.name().toUpperCase(Locale.ROOT), option.at());
+        default ->
+            throw new SqlError(
+                SqlState.SYNTAX_ERROR,
+                "unrecognized ANALYZE option \"%s\"".formatted(option.name()),
+                option.at());
+      }
+    }
+  }
+
+  /// Returns the tables to analyze, each with the ordinals of the requested columns.
+  ///
+  /// @param named null for all tables
+  private static Map<TableDescriptor, List<Integer>> wanted(
+      @Nullable List<MaintenanceStatement.Relation> named, CatalogView view) {
+    Map<TableDescriptor, List<Integer>> wanted = new LinkedHashMap<>();
+    if (named == null) {
+      view.snapshot()
+          .all()
+          .forEach(descriptor -> {
+            if (descriptor instanceof TableDescriptor table && !table.temporary()) {
+              wanted.put(table, visible(table));
+            }
+          });
+      return wanted;
+    }
+    for (MaintenanceStatement.Relation relation : named) {
+      if (ObjectLookup.isSystemTable(view, relation.name())) {
+        continue;
+      }
+      TableDescriptor table = ObjectLookup.tableOrMaterializedView(view, relation.name());
+      for (TableDescriptor each : view.snapshot().partitions().subtree(table)) {
+        wanted.put(
+            each,
+            relation.columns().isEmpty()
+                ? visible(each)
+                : named(each, relation.columns(), relation.name()));
+      }
+    }
+    return wanted;
+  }
+
+  private static List<Integer> visible(TableDescriptor table) {
+    List<Integer> visible = new ArrayList<>();
+    for (int i = 0; i < table.columns().size(); i++) {
+      if (!table.columns().get(i).hidden()) {
+        visible.add(i);
+      }
+    }
+    return visible;
+  }
+
+  private static List<Integer> named(
+      TableDescriptor table, List<String> names, QualifiedName relation) {
+    List<Integer> named = new ArrayList<>();
+    for (String name : names) {
+      int ordinal =
+          visible(table).stream()
+              .filter(i -> table.columns().get(i).name().equals(name))
+              .findFirst()
+              .orElseThrow(() ->
+                  new SqlError(
+                      SqlState.UNDEFINED_COLUMN,
+                      "column \"%s\" of relation \"%s\" does not exist"
+                          .formatted(name, relation.last())));
+      if (named.contains(ordinal)) {
+        throw new SqlError(
+            SqlState.DUPLICATE_COLUMN,
+            "column \"%s\" of relation \"%s\" appears more than once"
+                .formatted(name, relation.last()));
+      }
+      named.add(ordinal);
+    }
+    return named;
+  }
+
+  /// @param sampled the catalog under which the rows were read
+  /// @param all whether to also remove the statistics of dropped tables
+  private void write(Samples samples, CatalogSnapshot sampled, boolean all) {
+    Map<Integer, TableStatistics> found = samples.found;
+    Map<Long, TableStatistics> gone = new HashMap<>();
+    if (all) {
+      statistics.read();
+      gone.putAll(statistics.all());
+      CatalogSnapshot catalog = catalogs.current();
+      gone.keySet().removeIf(table -> catalog.find(table.intValue()) != null);
+    }
+    storage.update(transaction -> {
+      List<Long> tables = new ArrayList<>(gone.keySet());
+      found.keySet().forEach(table -> tables.add((long) table));
+      StatisticsStore.logChange(transaction, storage.clusterVersion(), tables);
+      StatisticsStore.requireRecent(transaction, samples.sampledAt);
+      // Moving a table to another tablespace needs the lock that was just acquired.
+      CatalogSnapshot current = catalogs.current();
+      found.forEach((id, each) -> {
+        if (current.find(id) instanceof TableDescriptor table) {
+          boolean resident = mayHoldValues(table, sampled) && mayHoldValues(table, current);
+          StatisticsStore.write(transaction, table, resident ? each : each.withoutValues());
+        }
+      });
+      gone.forEach((table, each) -> StatisticsStore.remove(transaction, table, each));
+    });
+    statistics.read();
+    found.keySet().forEach(table -> statistics.readValues(table));
+    retraining.check(found);
+  }
+
+  /// Returns whether the catalog pins none of the table's rows to a placement group other than the
+  /// table's own.
+  private static boolean mayHoldValues(TableDescriptor table, CatalogSnapshot catalog) {
+    return Set.of(table.group())
+        .containsAll(catalog.tablespaces().groupsBehind(List.of(table.id())));
+  }
+
+  /// The statistics that one run has sampled and not yet written.
+  private final class Samples {
+    private final SessionContext context;
+    private final BooleanSupplier cancelled;
+    private final Map<Integer, TableStatistics> found = new LinkedHashMap<>();
+    private long sampledAt = Long.MAX_VALUE;
+
+    Samples(SessionContext context, BooleanSupplier cancelled) {
+      this.context = context;
+      this.cancelled = cancelled;
+    }
+
+    void add(TableDescriptor table, List<Integer> columns, EngineTransaction reader) {
+      RelationDescriptor relation = table.relation(reader.snapshot().schemaName(table.schema()));
+      Sample sample =
+          new TableSampler(reader.tables(), context, cancelled)
+              .sample(relation, columns, storage.clusterVersion() >= TableSampler.AT_SHARDS_LEVEL);
+      sampledAt = Math.min(sampledAt, reader.storage().readTimestamp());
+      Map<Integer, ColumnStatistics> ofColumns = new HashMap<>();
+      for (int i = 0; i < columns.size(); i++) {
+        int ordinal = columns.get(i);
+        ofColumns.put(
+            table.columns().get(ordinal).id(), sample.column(i, relation.columns().get(ordinal)));
+      }
+      found.put(table.id(), new TableStatistics(sample.seen(), ofColumns));
+    }
+  }
+}

@@ -1,0 +1,221 @@
+package io.halcyon.sql.engine.maintenance;
+
+import io.halcyon.core.key.KeyEncoder;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.LockStrength;
+import io.halcyon.sql.bound.LockWait;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TableStatistics;
+import io.halcyon.sql.catalog.Tablespaces;
+import io.halcyon.sql.catalog.store.CatalogIndex;
+import io.halcyon.sql.catalog.store.Job;
+import io.halcyon.sql.catalog.store.JobStore;
+import io.halcyon.sql.catalog.store.StatisticsCache;
+import io.halcyon.sql.catalog.store.StatisticsStore;
+import io.halcyon.sql.catalog.store.StorageIdAllocator;
+import io.halcyon.sql.catalog.store.StorageIdAllocator.UnreferencedStorage;
+import io.halcyon.sql.encoding.DroppedFields;
+import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.engine.catalog.CatalogCache;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageTransaction.ScanPage;
+import io.halcyon.sql.storage.StorageTransaction.ScanRequest;
+import io.halcyon.sql.table.scan.MovedRows;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// The SQL part of one erasure: deletes the copies of deleted data that the store still considers
+/// live (docs/internals/erasure.md). Owned by one thread; calls block.
+public final class SqlErasure {
+  private static final int PAGE_ROWS = 200;
+  private static final long LOCK_MILLIS = 1_000;
+
+  /// Retries an idempotent step that fails, or aborts the erasure.
+  public interface Retry {
+    <R> R call(Supplier<R> step);
+
+    default void run(Runnable step) {
+      var _ =
+          call(() -> {
+            step.run();
+            return true;
+          });
+    }
+  }
+
+  private final CatalogCache catalogs;
+  private final StatisticsCache statistics;
+  private final AnalyzeRunner analyzer;
+  private final BackgroundMaintenance maintenance;
+  private final Storage storage;
+  private final Retry retry;
+  private final Set<Integer> shadowIds;
+  private List<UnreferencedStorage> dropped = List.of();
+
+  public SqlErasure(
+      Storage storage,
+      CatalogCache catalogs,
+      StatisticsCache statistics,
+      AnalyzeRunner analyzer,
+      BackgroundMaintenance maintenance,
+      Retry retry) {
+    this.catalogs = catalogs;
+    this.statistics = statistics;
+    this.analyzer = analyzer;
+    this.maintenance = maintenance;
+    this.storage = storage;
+    this.retry = retry;
+    this.shadowIds = retry.call(this::currentShadowIds);
+  }
+
+  private Set<Integer> currentShadowIds() {
+    return storage.readSnapshot(StorageIdAllocator::listUnreferenced).stream()
+        .filter(UnreferencedStorage::shadow)
+        .map(UnreferencedStorage::storageId)
+        .collect(Collectors.toSet());
+  }
+
+  /// Returns whether a load or schema change from before the erasure has uncommitted storage.
+  public boolean hasEarlierShadowStorage() {
+    if (shadowIds.isEmpty()) {
+      return false;
+    }
+    var _ = maintenance.removeUnused();
+    return !Collections.disjoint(shadowIds, currentShadowIds());
+  }
+
+  /// Deletes or replaces derived data in ordinary transactions, and records the dropped tables and
+  /// indexes.
+  public void deleteCopies(long requestedAt) {
+    for (Descriptor each : retry.call(catalogs::current).all()) {
+      if (each instanceof TableDescriptor table && !table.partitioned()) {
+        stripDroppedColumns(table);
+      }
+    }
+    change(transaction -> StatisticsStore.refuseSamplesBefore(transaction, requestedAt));
+    retry.run(statistics::read);
+    Set<Long> analyzed = new HashSet<>(statistics.all().keySet());
+    // A restored pinned table has values in its statistics even before it has been analyzed.
+    Tablespaces tablespaces = retry.call(catalogs::current).tablespaces();
+    tablespaces
+        .all()
+        .forEach(each ->
+            tablespaces.tablesIn(each.group()).forEach(table -> analyzed.add((long) table.id())));
+    for (long table : analyzed) {
+      retry.run(() -> replaceStatistics((int) table));
+    }
+    for (Job job : retry.call(() -> storage.readSnapshot(JobStore::jobs))) {
+      if (job.state() == Job.State.FAILED) {
+        change(transaction -> JobStore.eraseError(transaction, job));
+      }
+    }
+    eraseMovedRows(0);
+    tablespaces.all().forEach(each -> eraseMovedRows(each.group()));
+    forEachPage(
+        KeyRange.of(CatalogIndex.NOTIFICATIONS.key().toBytes()),
+        page -> change(transaction -> page.keys().forEach(transaction::delete)));
+    dropped =
+        Lists.filter(
+            retry.call(() -> storage.readSnapshot(StorageIdAllocator::listUnreferenced)),
+            unused -> !unused.shadow());
+  }
+
+  private void eraseMovedRows(int group) {
+    forEachPage(
+        MovedRows.all(group),
+        page -> change(transaction -> MovedRows.erase(transaction, page.keys())));
+  }
+
+  private void stripDroppedColumns(TableDescriptor table) {
+    var fields = new DroppedFields(table);
+    if (!fields.possible()) {
+      return;
+    }
+    byte[] rows =
+        new KeyEncoder()
+            .tablePrefix(table.storage(), table.indexes().getFirst().number())
+            .toBytes();
+    forEachPage(
+        KeyRange.of(rows),
+        page -> {
+          List<byte[]> keys =
+              IntStream.range(0, page.keys().size())
+                  .filter(i ->
+                      fields.stripped(page.values().get(i)).length < page.values().get(i).length)
+                  .mapToObj(page.keys()::get)
+                  .toList();
+          if (!keys.isEmpty()) {
+            change(transaction -> strip(transaction, fields, keys));
+          }
+        });
+  }
+
+  private static void strip(
+      StorageTransaction transaction, DroppedFields fields, List<byte[]> keys) {
+    transaction.lockTimeout(() -> LOCK_MILLIS);
+    var rows = transaction.lock(keys, LockStrength.NO_KEY_UPDATE, LockWait.WAIT).values();
+    for (int i = 0; i < keys.size(); i++) {
+      byte[] row = rows.get(i);
+      if (row != null) {
+        transaction.putKeepingKeys(keys.get(i), fields.stripped(row));
+        fields.pieces(row).forEach(transaction::delete);
+      }
+    }
+  }
+
+  /// `ANALYZE` leaves the statistics of dropped columns and tables, so those are removed after it.
+  private void replaceStatistics(int id) {
+    analyzer.run(id);
+    TableStatistics stored = statistics.all().get((long) id);
+    if (stored == null) {
+      return;
+    }
+    Descriptor table = catalogs.current().find(id);
+    if (table instanceof TableDescriptor existing && !new DroppedFields(existing).possible()) {
+      return;
+    }
+    storage.update(transaction -> {
+      StatisticsStore.logChange(transaction, storage.clusterVersion(), List.of((long) id));
+      if (table instanceof TableDescriptor existing) {
+        StatisticsStore.removeOfDroppedColumns(transaction, existing);
+      } else {
+        StatisticsStore.remove(transaction, id, stored);
+      }
+    });
+  }
+
+  /// Removes the dropped tables and indexes that {@link #deleteCopies} found.
+  ///
+  /// @param horizon a timestamp after that call, below which all shards reject reads
+  public void removeDropped(long horizon) {
+    for (UnreferencedStorage unused : dropped) {
+      retry.run(() -> storage.drop(unused.start(), unused.end(), horizon - 1));
+      change(transaction -> StorageIdAllocator.recordRemoved(transaction, unused));
+    }
+  }
+
+  /// Reads each page in a separate snapshot, so that no old versions are retained.
+  private void forEachPage(KeyRange range, Consumer<ScanPage> work) {
+    for (KeyRange rest = range; rest != null; ) {
+      var request = new ScanRequest(rest.start(), rest.toBefore(), null, PAGE_ROWS, false);
+      ScanPage page =
+          retry.call(() -> storage.readSnapshot(transaction -> transaction.scan(request)));
+      if (!page.keys().isEmpty()) {
+        work.accept(page);
+      }
+      rest = page.more() ? rest.behind(page.keys().getLast(), false) : null;
+    }
+  }
+
+  private void change(Consumer<StorageTransaction> work) {
+    retry.run(() -> storage.update(work));
+  }
+}

@@ -1,0 +1,127 @@
+package io.halcyon.sql.engine.maintenance;
+
+import io.halcyon.core.runtime.Randomness;
+import io.halcyon.sql.access.AccessPath;
+import io.halcyon.sql.access.AccessPathEnumerator;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundExpression.Call;
+import io.halcyon.sql.bound.BoundExpression.Constant;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.evaluate.GroupStates;
+import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.function.Functions;
+import io.halcyon.sql.memory.ExpressionMemory;
+import io.halcyon.sql.plan.logical.Comparisons;
+import io.halcyon.sql.statistics.Sample;
+import io.halcyon.sql.table.scan.TableReader;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/// Draws the sample of a table for `ANALYZE`. The shards count the rows first, and then send each
+/// with the probability that fills the sample. Owned by one thread.
+
+final class TableSampler implements ExpressionMemory {
+  /// The cluster version from which all nodes can sample.
+  static final int AT_SHARDS_LEVEL = 13;
+
+  private static final Position NOWHERE = new Position(0);
+
+  /// A table with at most this many rows is read in full.
+  private static final long WHOLE_ROWS_MAX = 2L * Sample.ROWS_MAX;
+
+  private final TableReader tables;
+  private final BooleanSupplier cancelled;
+  private final EvaluationContext context;
+
+  TableSampler(TableReader tables, SessionContext session, BooleanSupplier cancelled) {
+    this.tables = tables;
+    this.cancelled = cancelled;
+    // The session's own random numbers must not depend on ANALYZE.
+    this.context =
+        new EvaluationContext(
+            SessionContext.forTexts().with(session.services()),
+            List.of(),
+            Executor.withoutTables(),
+            List.of(),
+            this);
+  }
+
+  /// @param atShards whether all nodes can sample; otherwise every row is sent to the router
+  Sample sample(RelationDescriptor table, List<Integer> columns, boolean atShards) {
+    long count = atShards ? count(table) : 0;
+    List<BoundExpression> chosen = new ArrayList<>();
+    if (count > WHOLE_ROWS_MAX) {
+      Call random = new Call(NOWHERE, function("random"), Types.FLOAT8, -1, List.of(), false);
+      Comparisons.compare(
+          random,
+          "<",
+          new Constant(NOWHERE, Types.FLOAT8, -1, (double) Sample.ROWS_MAX / count),
+          chosen);
+    }
+    TableAccess access = new TableAccess(table, columns, chosen, Long.MAX_VALUE, null);
+    Sample sample = new Sample(Randomness.seeded(table.id()));
+    drain(tables.openSampled(access, path(access), context), sample::add);
+    if (!chosen.isEmpty()) {
+      sample.drawnFrom(count);
+    }
+    return sample;
+  }
+
+  private long count(RelationDescriptor table) {
+    var rows =
+        new BoundExpression.Aggregate(
+            NOWHERE,
+            function("count"),
+            Types.INT8,
+            -1,
+            List.of(),
+            List.of(),
+            List.of(),
+            false,
+            null);
+    GroupStates states = new GroupStates(List.of(), List.of(rows), 0, context);
+    TableAccess access = new TableAccess(table, List.of(), List.of(), Long.MAX_VALUE, null);
+    drain(tables.openGrouped(access, path(access), states, context), states::take);
+    return (Long) Objects.requireNonNull(states.results().getFirst()[0]);
+  }
+
+  private AccessPath path(TableAccess access) {
+    return AccessPathEnumerator.cheapest(tables, access);
+  }
+
+  private static Function function(String name) {
+    return Objects.requireNonNull(Functions.exact(name, List.of()));
+  }
+
+  private static void drain(BatchSource rows, Consumer<Batch> consumer) {
+    try (rows) {
+      for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
+        consumer.accept(batch);
+      }
+    }
+  }
+
+  @Override
+  public void onAllocated(long bytes) {
+    // The sample bounds its own memory.
+  }
+
+  @Override
+  public void onPageRead(long bytes) {
+    if (cancelled.getAsBoolean()) {
+      throw SqlError.cancelled();
+    }
+  }
+}

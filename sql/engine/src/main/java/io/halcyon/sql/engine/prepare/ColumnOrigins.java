@@ -1,0 +1,66 @@
+package io.halcyon.sql.engine.prepare;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.TableDescriptor;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the table column behind each output column of a query, for result metadata. Stateless.
+final class ColumnOrigins {
+  private ColumnOrigins() {}
+
+  /// Returns the columns of a query, with the origin set for each plain table column.
+  static List<OutputColumn> of(BoundQuery query, CatalogSnapshot catalog) {
+    List<OutputColumn> columns = new ArrayList<>();
+    for (int i = 0; i < query.columns().size(); i++) {
+      columns.add(query.columns().get(i).from(origin(query, i, catalog)));
+    }
+    return List.copyOf(columns);
+  }
+
+  private static OutputColumn.@Nullable Origin origin(
+      BoundQuery query, int index, CatalogSnapshot catalog) {
+    return switch (query) {
+      case BoundQuery.Scan scan -> origin(scan.relation(), index, catalog);
+      case BoundQuery.Filter filter -> origin(filter.input(), index, catalog);
+      case BoundQuery.Sort sort -> origin(sort.input(), index, catalog);
+      case BoundQuery.Limit limit -> origin(limit.input(), index, catalog);
+      case BoundQuery.Distinct distinct -> origin(distinct.input(), index, catalog);
+      case BoundQuery.Barrier barrier -> origin(barrier.input(), index, catalog);
+      case BoundQuery.Project project ->
+          origin(project.input(), project.expressions().get(index), catalog);
+      case BoundQuery.Group group when index < group.keys().size() ->
+          origin(group.input(), group.keys().get(index), catalog);
+      case BoundQuery.Windows windows when index < windows.input().columns().size() ->
+          origin(windows.input(), index, catalog);
+      case BoundQuery.Join join -> {
+        int width = join.left().columns().size();
+        yield index < width
+            ? origin(join.left(), index, catalog)
+            : origin(join.right(), index - width, catalog);
+      }
+      default -> null;
+    };
+  }
+
+  private static OutputColumn.@Nullable Origin origin(
+      BoundQuery input, BoundExpression expression, CatalogSnapshot catalog) {
+    return expression instanceof BoundExpression.Column column && column.levelsUp() == 0
+        ? origin(input, column.index(), catalog)
+        : null;
+  }
+
+  private static OutputColumn.Origin origin(
+      RelationDescriptor relation, int index, CatalogSnapshot catalog) {
+    int number =
+        catalog.find((int) relation.id()) instanceof TableDescriptor table
+            ? table.columns().get(index).id()
+            : index + 1;
+    return new OutputColumn.Origin(relation.id(), number);
+  }
+}

@@ -1,0 +1,373 @@
+package io.halcyon.sql.engine.prepare;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.DataStatement;
+import io.halcyon.sql.ast.MaintenanceStatement;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.auth.check.TableUse;
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
+import io.halcyon.sql.bind.ScanSearch;
+import io.halcyon.sql.bound.BoundDml;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
+import io.halcyon.sql.bound.UserCalls;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.Routines;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.ddl.expression.ScannedRelations;
+import io.halcyon.sql.engine.transaction.StatementStack;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.plan.optimizer.PlanCache;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Row;
+import io.halcyon.sql.value.SqlArray;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// A statement that is bound against one catalog version.
+///
+/// @param declared the declared types of the first parameters
+/// @param uses the accesses that need privileges
+/// @param tables the ids of the tables that the statement may access
+/// @param written the subset whose rows it may modify or lock
+/// @param plans the plans cached by earlier executions
+public record PreparedStatement(
+    Statement statement,
+    List<SqlType> declared,
+    CatalogSnapshot catalog,
+    BindingKey bindingKey,
+    List<SqlType> parameters,
+    List<OutputColumn> columns,
+    boolean returnsRows,
+    BoundForm bound,
+    List<TableUse> uses,
+    List<Integer> tables,
+    List<Integer> written,
+    PlanCache plans) {
+  public PreparedStatement(
+      Statement statement,
+      List<SqlType> declared,
+      CatalogSnapshot catalog,
+      BindingKey bindingKey,
+      List<SqlType> parameters,
+      List<OutputColumn> columns,
+      boolean returnsRows,
+      BoundForm bound,
+      List<TableUse> uses,
+      List<Integer> tables,
+      List<Integer> written) {
+    this(
+        statement,
+        declared,
+        catalog,
+        bindingKey,
+        parameters,
+        columns,
+        returnsRows,
+        bound,
+        uses,
+        tables,
+        written,
+        new PlanCache(source(bound)));
+  }
+
+  private static @Nullable BoundQuery source(BoundForm bound) {
+    return switch (bound) {
+      case OfQuery(var query, _) -> query;
+      case OfDml(var dml, _) -> dml.source();
+      default -> null;
+    };
+  }
+
+  /// The session state that name resolution and privilege checks depend on.
+  public record BindingKey(String user, List<String> searchPath, boolean wantsPolicies) {
+    private static final BindingKey ANY = new BindingKey("", List.of(), true);
+
+    public static BindingKey of(SessionContext context) {
+      return new BindingKey(
+          context.user(), context.searchPath(), PrivilegeChecker.isRowSecurityOn(context));
+    }
+  }
+
+  /// The bound form of a statement, with one record for each kind.
+  sealed interface BoundForm {}
+
+  /// @param modifyingCtes the data-modifying CTEs
+  public record OfQuery(BoundQuery query, List<BoundQuery.DmlCte> modifyingCtes)
+      implements BoundForm {}
+
+  /// @param modifyingCtes the data-modifying CTEs
+  public record OfDml(BoundDml dml, List<BoundQuery.DmlCte> modifyingCtes) implements BoundForm {}
+
+  /// @param modifyingCtes the data-modifying CTEs
+  public record OfTableAs(
+      TableStatement.CreateTableAs statement,
+      BoundQuery query,
+      List<BoundQuery.DmlCte> modifyingCtes)
+      implements BoundForm {}
+
+  /// @param query the materialized view's query
+  /// @param view the view's id, because its name may resolve differently for its owner
+  public record OfRefresh(TableStatement.RefreshView statement, BoundQuery query, int view)
+      implements BoundForm {}
+
+  /// `LOCK TABLE`. In a weak mode it only takes the shared metadata locks that any statement takes.
+  ///
+  /// @param exclusive the ids of the tables to lock exclusively
+  public record OfLock(List<Integer> exclusive) implements BoundForm {}
+
+  public record OfDdl(Statement statement) implements BoundForm {}
+
+  public record OfJob(MaintenanceStatement.ControlJob order) implements BoundForm {}
+
+  public record OfAnalyze(MaintenanceStatement.Vacuum statement) implements BoundForm {}
+
+  public record OfExplain(PreparedStatement explained, ExplainOptions options)
+      implements BoundForm {}
+
+  /// Returns a prepared DDL or utility statement.
+  static PreparedStatement ofSchema(
+      Statement statement, List<SqlType> declared, CatalogSnapshot catalog) {
+    return withoutRows(statement, declared, catalog, new OfDdl(statement));
+  }
+
+  static PreparedStatement withoutRows(
+      Statement statement, List<SqlType> declared, CatalogSnapshot catalog, BoundForm bound) {
+    return new PreparedStatement(
+        statement,
+        declared,
+        catalog,
+        BindingKey.ANY,
+        List.of(),
+        List.of(),
+        false,
+        bound,
+        List.of(),
+        List.of(),
+        List.of());
+  }
+
+  public PreparedStatement bound(BoundForm other) {
+    return new PreparedStatement(
+        statement,
+        declared,
+        catalog,
+        bindingKey,
+        parameters,
+        columns,
+        returnsRows,
+        other,
+        uses,
+        tables,
+        written);
+  }
+
+  /// @throws SqlError 08P01 if too few parameters are given; 42804 if a value was created before
+  ///   its type lost a field, so that its fields are out of position
+  public void requireParameters(@Nullable Object[] given) {
+    if (given.length < parameters.size()) {
+      throw new SqlError(
+          SqlState.PROTOCOL_VIOLATION,
+          "bind message supplies %d parameters, but prepared statement requires %d"
+              .formatted(given.length, parameters.size()));
+    }
+    for (int i = 0; i < parameters.size(); i++) {
+      if (hasMoreFields(given[i], parameters.get(i))) {
+        throw new SqlError(
+            SqlState.DATATYPE_MISMATCH,
+            "type %s has changed since parameter $%d got its value"
+                .formatted(parameters.get(i), i + 1));
+      }
+    }
+  }
+
+  private static boolean hasMoreFields(@Nullable Object value, SqlType type) {
+    if (value instanceof SqlArray array && type.isArray() && type.isAlterable()) {
+      for (@Nullable Object element : array.elements()) {
+        if (hasMoreFields(element, Types.elementOf(type))) {
+          return true;
+        }
+      }
+    }
+    return value instanceof Row row
+        && type.isComposite()
+        && row.types().size() > type.fields().size();
+  }
+
+  /// Returns whether the statement neither reads nor modifies a table.
+  public boolean isTableless() {
+    return bound instanceof OfQuery(var query, var changes)
+        && changes.isEmpty()
+        && uses.isEmpty()
+        && ScannedRelations.of(query).isEmpty();
+  }
+
+  /// Returns whether the statement is a query that neither writes nor calls a function that may
+  /// write.
+  public boolean onlyReads() {
+    return bound instanceof OfQuery(var query, var changes)
+        && changes.isEmpty()
+        && !(Lists.any(uses, use -> use.privilege() == Privilege.EXECUTE)
+            && catalog.routines().mayWrite(UserCalls.in(query)));
+  }
+
+  /// Returns whether the statement is a query that certainly neither writes nor locks. Even a
+  /// stable user-defined function may call `pg_notify`.
+  public boolean isPureQuery() {
+    return bound instanceof OfQuery(var query, var changes)
+        && statement instanceof Query
+        && changes.isEmpty()
+        && !DeterminismAnalyzer.hasEffects(query)
+        && UserCalls.in(query).isEmpty();
+  }
+
+  /// Returns whether the statement may modify rows through functions or triggers.
+  public boolean writesInSteps() {
+    Routines routines = catalog.routines();
+    if (routines.isEmpty() || onlyReads()) {
+      return false;
+    }
+    return isQuery() || changesViews() || callsWriters() || fires(routines::mayWrite);
+  }
+
+  /// Returns whether the statement has a matching scan, not counting scans inside functions.
+  public boolean scans(Predicate<BoundQuery.Scan> wanted) {
+    return anyPart(query -> ScanSearch.any(query, wanted), dml -> ScanSearch.any(dml, wanted));
+  }
+
+  /// Returns whether the statement calls functions that may modify or lock rows before it writes
+  /// its own.
+  public boolean callsWriters() {
+    return !catalog.routines().isEmpty() && calls(catalog.routines()::mayWrite);
+  }
+
+  /// Tests the ids of the functions that each part of the statement calls, including `BEFORE` row
+  /// triggers.
+  private boolean calls(Predicate<Collection<Integer>> test) {
+    return anyPart(
+        query -> test.test(UserCalls.in(query)),
+        dml ->
+            test.test(UserCalls.in(dml.source()))
+                || test.test(UserCalls.in(dml.computed()))
+                || test.test(CommandVisibility.triggers(catalog, dml)));
+  }
+
+  /// Tests the ids of the trigger functions of each table that the statement may access.
+  private boolean fires(Predicate<Collection<Integer>> test) {
+    return Lists.any(
+        tables,
+        id ->
+            catalog.find(id) instanceof TableDescriptor table
+                && test.test(Lists.map(table.triggers(), TriggerDescriptor::function)));
+  }
+
+  private boolean changesViews() {
+    return anyPart(_ -> false, dml -> dml.target().isView());
+  }
+
+  private boolean anyPart(Predicate<BoundQuery> ofQuery, Predicate<BoundDml> ofChange) {
+    Predicate<BoundQuery.DmlCte> ofWith = each -> ofChange.test(each.dml());
+    return switch (bound) {
+      case OfQuery(var query, var changes) -> ofQuery.test(query) || Lists.any(changes, ofWith);
+      case OfDml(var dml, var modifyingCtes) ->
+          ofChange.test(dml) || Lists.any(modifyingCtes, ofWith);
+      case OfExplain(var explained, _) -> explained.anyPart(ofQuery, ofChange);
+      default -> false;
+    };
+  }
+
+  /// Returns whether the statement is a query without data-modifying CTEs, or an `EXPLAIN` of one.
+  public boolean isQuery() {
+    return switch (bound) {
+      case OfQuery(_, var changes) -> changes.isEmpty();
+      case OfExplain(var explained, _) -> explained.isQuery();
+      default -> false;
+    };
+  }
+
+  /// Returns whether the statement is DML or has data-modifying CTEs, and is not DDL.
+  public boolean modifiesRows() {
+    return switch (bound) {
+      case OfQuery(_, var changes) -> !changes.isEmpty();
+      case OfExplain(var explained, _) -> explained.modifiesRows();
+      default -> bound instanceof OfDml;
+    };
+  }
+
+  /// Returns the table access allowed to the functions that the statement calls. During DDL, tables
+  /// are in intermediate states that no other statement may see.
+  public Reach allowedAccess() {
+    return switch (bound) {
+      case OfQuery _ -> onlyReads() ? Reach.READS : Reach.WRITES;
+      case OfDml _, OfDdl(DataStatement.Truncate _) -> Reach.WRITES;
+      case OfExplain(var explained, _) -> explained.allowedAccess();
+      case OfTableAs _, OfRefresh _ -> Reach.READS;
+      case OfLock _, OfDdl _, OfJob _, OfAnalyze _ -> Reach.NONE;
+    };
+  }
+
+  /// Returns whether the statement fails instead of waiting for a metadata lock.
+  public boolean nowait() {
+    return statement instanceof DataStatement.Lock lock && lock.nowait();
+  }
+
+  public boolean isDdl() {
+    return bound instanceof OfDdl || bound instanceof OfTableAs || bound instanceof OfRefresh;
+  }
+
+  /// Returns whether the statement or one of its CTEs modifies a table, directly or through views.
+  public boolean targets(int table) {
+    Predicate<BoundDml> ofTable = dml -> dml.target().relation().id() == table;
+    Predicate<List<BoundQuery.DmlCte>> anyOfTable =
+        changes -> Lists.any(changes, each -> ofTable.test(each.dml()));
+    return switch (bound) {
+      case OfDml(var dml, var modifyingCtes) -> ofTable.test(dml) || anyOfTable.test(modifyingCtes);
+      case OfQuery(_, var changes) -> anyOfTable.test(changes);
+      case OfTableAs as -> anyOfTable.test(as.modifyingCtes());
+      case OfExplain explain -> explain.explained().targets(table);
+      default -> false;
+    };
+  }
+
+  /// Returns whether the binding is still valid for a catalog and session.
+  public boolean isValidFor(CatalogSnapshot current, SessionContext context) {
+    return bound instanceof OfDdl
+        || bound instanceof OfAnalyze
+        || (catalog.equals(current) && bindingKey.equals(BindingKey.of(context)));
+  }
+
+  /// Returns whether volatile functions or triggers may read tables after the statement has
+  /// modified rows.
+  public boolean hasFunctionsReadingItsWrites() {
+    return !catalog.routines().isEmpty()
+        && modifiesRows()
+        && (calls(this::anySeesEarlierRows) || fires(this::anySeesEarlierRows));
+  }
+
+  private boolean anySeesEarlierRows(Collection<Integer> functions) {
+    return CommandVisibility.ofCalls(catalog, () -> functions).seesEarlierRows();
+  }
+
+  /// Checks that this statement may run inside the running functions.
+  public void requireAllowedIn(StatementStack stack) {
+    if (stack.isEmpty()) {
+      return;
+    }
+    stack.requireNoDeferredWrites(
+        tables -> scans(scan -> tables.contains((int) scan.relation().id())));
+    if (!isQuery()) {
+      stack.requireChangeAllowed(modifiesRows());
+    }
+  }
+}

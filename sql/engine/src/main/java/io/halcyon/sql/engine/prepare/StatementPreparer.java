@@ -1,0 +1,260 @@
+package io.halcyon.sql.engine.prepare;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.DataStatement;
+import io.halcyon.sql.ast.MaintenanceStatement;
+import io.halcyon.sql.ast.ObjectStatement;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.RoleStatement;
+import io.halcyon.sql.ast.RoutineStatement;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.TableRef;
+import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.ast.UnsupportedStatement;
+import io.halcyon.sql.auth.check.DmlPrivilegeChecker;
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
+import io.halcyon.sql.bind.BoundCall;
+import io.halcyon.sql.bind.DmlBinder;
+import io.halcyon.sql.bind.QueryBinder;
+import io.halcyon.sql.bound.BoundDml.Target;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.ddl.relation.Materializer;
+import io.halcyon.sql.engine.transaction.EngineTransaction;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.type.SqlType;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+
+/// Binds a statement against one catalog version, and checks the user's privileges.
+///
+/// Owned by its session; not thread-safe.
+public final class StatementPreparer {
+  private final List<SqlType> declared;
+  private final SessionContext context;
+  private final EngineTransaction transaction;
+  private final DmlPrivilegeChecker dmlChecker;
+  private final Function<RelationDescriptor, Target> targets;
+  private boolean explaining;
+
+  /// @param declared the parameter types that the client declared
+  public StatementPreparer(
+      List<SqlType> declared, SessionContext context, EngineTransaction transaction) {
+    this.declared = declared;
+    this.context = context;
+    this.transaction = transaction;
+    this.dmlChecker = new DmlPrivilegeChecker(transaction.view(context), context);
+    this.targets = dmlChecker.targets(relation -> DmlTargets.of(relation, transaction));
+  }
+
+  /// Returns the types of a statement's parameters. It is not run, and so needs no privileges.
+  public List<SqlType> parametersOf(Statement statement) {
+    var _ = dmlChecker.withoutExecution();
+    return prepare(statement).parameters();
+  }
+
+  /// @throws SqlError if the statement cannot be bound, or the user may not run it
+  public PreparedStatement prepare(Statement statement) {
+    return switch (statement) {
+      case Query query when query.intoTable() != null ->
+          prepare(Objects.requireNonNull(query.intoTable()));
+      case Query query -> {
+        QueryBinder.Bound bound =
+            QueryBinder.prepare(query.ofNow(), dmlChecker, targets, context, declared);
+        dmlChecker.require(bound.changes());
+        yield new PreparedStatement(
+            statement,
+            declared,
+            transaction.snapshot(),
+            PreparedStatement.BindingKey.of(context),
+            bound.parameters(),
+            ColumnOrigins.of(bound.query(), transaction.snapshot()),
+            true,
+            new PreparedStatement.OfQuery(bound.query(), bound.changes()),
+            dmlChecker.uses(),
+            dmlChecker.tables(),
+            dmlChecker.written());
+      }
+      case RoutineStatement.CallProcedure call -> call(call);
+      case DataStatement.Lock lock -> lock(lock);
+      case DataStatement.Truncate _ ->
+          PreparedStatement.ofSchema(statement, declared, transaction.snapshot());
+      case MaintenanceStatement.Vacuum vacuum when vacuum.analyzes() ->
+          PreparedStatement.withoutRows(
+              statement, declared, transaction.snapshot(), new PreparedStatement.OfAnalyze(vacuum));
+      case MaintenanceStatement.ControlJob order ->
+          withoutRows(order, List.of(), new PreparedStatement.OfJob(order));
+      case DataStatement change -> {
+        DmlBinder.Bound bound = DmlBinder.prepare(change, dmlChecker, targets, context, declared);
+        dmlChecker.require(bound.dml(), bound.cteChanges());
+        yield new PreparedStatement(
+            statement,
+            declared,
+            transaction.snapshot(),
+            PreparedStatement.BindingKey.of(context),
+            bound.parameters(),
+            bound.dml().returning().columns(),
+            bound.dml().returning().given(),
+            new PreparedStatement.OfDml(bound.dml(), bound.cteChanges()),
+            dmlChecker.uses(),
+            dmlChecker.tables(),
+            dmlChecker.written());
+      }
+      case TableStatement.CreateTableAs as when as.source() instanceof Query query -> {
+        if (!as.withData()) {
+          // A plan reveals the tables' statistics, so EXPLAIN needs the privileges.
+          var _ = explaining ? dmlChecker.withoutPolicies() : dmlChecker.withoutExecution();
+        }
+        QueryBinder.Bound bound =
+            QueryBinder.prepare(query, dmlChecker, targets, context, declared);
+        dmlChecker.require(bound.changes());
+        if (as.materializedView() && !bound.parameters().isEmpty()) {
+          throw new SqlError(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "materialized views may not be defined using bound parameters");
+        }
+        yield withoutRows(
+            as,
+            bound.parameters(),
+            new PreparedStatement.OfTableAs(as, bound.query(), bound.changes()));
+      }
+      case TableStatement.RefreshView refresh -> refresh(refresh);
+      case MaintenanceStatement.Explain explain -> {
+        ExplainOptions options = ExplainOptions.of(explain);
+        explaining = true;
+        PreparedStatement explained = prepare(explain.statement());
+        yield new PreparedStatement(
+            statement,
+            declared,
+            transaction.snapshot(),
+            PreparedStatement.BindingKey.of(context),
+            explained.parameters(),
+            options.columns(),
+            true,
+            new PreparedStatement.OfExplain(explained, options),
+            dmlChecker.uses(),
+            dmlChecker.tables(),
+            dmlChecker.written());
+      }
+      case TableStatement _,
+          ObjectStatement _,
+          MaintenanceStatement _,
+          RoleStatement _,
+          RoutineStatement.CreateFunction _,
+          RoutineStatement.CreateAggregate _,
+          RoutineStatement.AlterFunction _,
+          RoutineStatement.CreateTrigger _,
+          RoutineStatement.CreatePolicy _,
+          RoutineStatement.AlterPolicy _ ->
+          PreparedStatement.ofSchema(statement, declared, transaction.snapshot());
+      case UnsupportedStatement unsupported ->
+          throw new SqlError(SqlState.FEATURE_NOT_SUPPORTED, unsupported.errorMessage());
+      default ->
+          throw SqlError.unsupported(
+              statement
+                  .getClass()
+                  .getSimpleName()
+                  .replaceAll("(?<!^)([A-Z])", " $1")
+                  .toUpperCase(java.util.Locale.ROOT));
+    };
+  }
+
+  /// Prepares the query of a `CALL`'s arguments. The engine evaluates the arguments; the session
+  /// runs the body.
+  private PreparedStatement call(RoutineStatement.CallProcedure statement) {
+    BoundCall bound = BoundCall.of(statement, dmlChecker, targets, context, declared);
+    FunctionDescriptor procedure =
+        transaction.snapshot().routines().of(bound.call().function().id()).descriptor();
+    PrivilegeChecker.of(transaction.snapshot(), context).require(Privilege.EXECUTE, procedure.id());
+    BoundQuery arguments = bound.arguments(i -> procedure.parameters().get(i).mode().takes());
+    return new PreparedStatement(
+        statement,
+        declared,
+        transaction.snapshot(),
+        PreparedStatement.BindingKey.of(context),
+        bound.parameters(),
+        arguments.columns(),
+        true,
+        new PreparedStatement.OfQuery(arguments, List.of()),
+        dmlChecker.uses(),
+        dmlChecker.tables(),
+        dmlChecker.written());
+  }
+
+  /// The modes that queries and DML take conflict only with DDL, which already waits for a table's
+  /// users. All other modes are equivalent: they block all users of the table.
+  private PreparedStatement lock(DataStatement.Lock lock) {
+    boolean exclusive = !Set.of("ACCESS SHARE", "ROW SHARE", "ROW EXCLUSIVE").contains(lock.mode());
+    for (TableRef.Relation table : lock.tables()) {
+      String name = QuotedName.joined(table.name().parts());
+      var _ =
+          QueryBinder.bind(
+              (Query) Parser.parse("TABLE " + name).getFirst(),
+              dmlChecker.withoutPolicies(),
+              context);
+    }
+    dmlChecker.require(List.of());
+    List<Integer> closed =
+        exclusive
+            ? lock.tables().stream().flatMap(each -> lockable(each).stream()).toList()
+            : List.of();
+    return withoutRows(lock, List.of(), new PreparedStatement.OfLock(closed));
+  }
+
+  private List<Integer> lockable(TableRef.Relation named) {
+    if (!(transaction.view(context).find(named.name().parts()) instanceof TableDescriptor table)) {
+      throw SqlError.unsupported("LOCK of anything but a table in an exclusive mode", named.at());
+    }
+    PrivilegeChecker user = PrivilegeChecker.of(transaction.snapshot(), context);
+    if (!user.hasPrivilege(Privilege.DELETE, table.id())
+        && !user.hasPrivilege(Privilege.TRUNCATE, table.id())) {
+      user.require(Privilege.UPDATE, table.id());
+    }
+    return named.only()
+        ? List.of(table.id())
+        : Lists.map(transaction.snapshot().partitions().subtree(table), TableDescriptor::id);
+  }
+
+  private PreparedStatement refresh(TableStatement.RefreshView refresh) {
+    TableDescriptor view = Materializer.refreshed(transaction.view(context), refresh);
+    Query query = (Query) Parser.stored(Objects.requireNonNull(view.query()));
+    DmlPrivilegeChecker inside =
+        new DmlPrivilegeChecker(transaction.view(context).inside(view), context)
+            .forRefreshOf(view.id());
+    boolean runs = refresh.withData() || explaining;
+    QueryBinder.Bound bound =
+        QueryBinder.prepare(
+            query, runs ? inside : inside.withoutExecution(), targets, context, List.of());
+    if (runs) {
+      inside.requireForRefresh(view.id());
+    }
+    return withoutRows(
+        refresh, List.of(), new PreparedStatement.OfRefresh(refresh, bound.query(), view.id()));
+  }
+
+  /// Returns a prepared statement that returns no rows but depends on name resolution.
+  private PreparedStatement withoutRows(
+      Statement statement, List<SqlType> parameters, PreparedStatement.BoundForm meaning) {
+    return new PreparedStatement(
+        statement,
+        declared,
+        transaction.snapshot(),
+        PreparedStatement.BindingKey.of(context),
+        parameters,
+        List.of(),
+        false,
+        meaning,
+        dmlChecker.uses(),
+        dmlChecker.tables(),
+        meaning instanceof PreparedStatement.OfLock ? dmlChecker.tables() : dmlChecker.written());
+  }
+}

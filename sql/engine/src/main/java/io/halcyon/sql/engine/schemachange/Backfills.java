@@ -1,0 +1,105 @@
+package io.halcyon.sql.engine.schemachange;
+
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TableStatistics;
+import io.halcyon.sql.catalog.store.JobRun;
+import io.halcyon.sql.catalog.store.StatisticsCache;
+import io.halcyon.sql.catalog.store.StorageIdAllocator;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.engine.catalog.CatalogCache;
+import io.halcyon.sql.engine.catalog.LayoutCache;
+import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.table.backfill.BackfillPlan;
+import io.halcyon.sql.table.backfill.BackfillRowProcessor;
+import io.halcyon.sql.table.backfill.ShadowStorageBuilder;
+import io.halcyon.sql.table.backfill.VectorTraining;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Creates what a schema change needs to process a table's rows. Thread-safe.
+public final class Backfills {
+  private final Storage storage;
+  private final CatalogCache catalogs;
+  private final StatisticsCache statistics;
+  private final PhysicalClock clock;
+  private final long bytesMax;
+
+  /// @param bytesMax the memory limit of one backfill
+  public Backfills(
+      Storage storage,
+      CatalogCache catalogs,
+      StatisticsCache statistics,
+      PhysicalClock clock,
+      long bytesMax) {
+    this.storage = storage;
+    this.catalogs = catalogs;
+    this.statistics = statistics;
+    this.clock = clock;
+    this.bytesMax = bytesMax;
+  }
+
+  /// Returns a processor for a backfill plan.
+  ///
+  /// @param table the descriptor under which the rows will be stored
+  BackfillRowProcessor processor(
+      BackfillPlan backfill, TableDescriptor table, SessionContext session) {
+    LayoutCache layouts = new LayoutCache(backfill.catalog(), SessionContext.FOR_TEXTS);
+    return new BackfillRowProcessor(
+        backfill, table, layouts::build, statistics, Executor.contextWithoutTables(session));
+  }
+
+  /// Starts an online backfill, or resumes that of an earlier owner which can no longer write.
+  ///
+  /// @param from the checkpoint to resume from; null to start
+  /// @param notAfter supplies the current upper bound for write timestamps
+  /// @param checkCancelled called periodically; may throw
+  OnlineBackfill startOnline(
+      BackfillPlan backfill,
+      SessionContext session,
+      JobRun.@Nullable Checkpoint from,
+      LongSupplier notAfter,
+      Runnable checkCancelled) {
+    BackfillThrottle throttle = BackfillThrottle.of(session.services());
+    // Train before allocating the shadow storage ids, because they expire unless the backfill makes
+    // progress.
+    VectorTraining training =
+        from == null
+            ? VectorTraining.of(
+                backfill,
+                () -> processor(backfill, backfill.after(), session),
+                storage,
+                bytesMax,
+                checkCancelled)
+            : null;
+    List<Integer> shadowIds =
+        from == null
+            ? StorageIdAllocator.allocateShadows(
+                storage, backfill.after().group(), backfill.shadowIdCount())
+            : from.drafts();
+    BackfillRowProcessor processor = processor(backfill, backfill.storedUnder(shadowIds), session);
+    if (training != null) {
+      training.store(processor, storage, notAfter);
+    }
+    ShadowStorageBuilder shadow =
+        new ShadowStorageBuilder(storage, processor, shadowIds, bytesMax, notAfter, checkCancelled);
+    return new OnlineBackfill(
+        storage,
+        clock,
+        catalogs::now,
+        () -> estimatedRows(backfill.after()),
+        shadowIds,
+        processor,
+        shadow,
+        throttle,
+        from,
+        checkCancelled);
+  }
+
+  private long estimatedRows(TableDescriptor table) {
+    TableStatistics known = statistics.of(table.id());
+    return known == null ? 0 : known.rows();
+  }
+}

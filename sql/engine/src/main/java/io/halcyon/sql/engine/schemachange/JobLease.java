@@ -1,0 +1,222 @@
+package io.halcyon.sql.engine.schemachange;
+
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.runtime.Randomness;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.store.Job;
+import io.halcyon.sql.catalog.store.JobRun;
+import io.halcyon.sql.catalog.store.JobStore;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The right to run a job until a timestamp. A background thread renews the lease, and thereby
+/// notices that the job was paused or cancelled. No clock is trusted: the owner writes nothing
+/// above the expiry timestamp, and no process takes over before it. Thread-safe.
+public final class JobLease implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(JobLease.class);
+  private static final int RENEWALS = 6;
+
+  /// A job fails after this many takeovers without progress, because it may be what crashes its
+  /// routers.
+  private static final int SETBACKS_MAX = 10;
+
+  private final Storage storage;
+  private final Duration length;
+  private final long owner;
+  private final CountDownLatch closed = new CountDownLatch(1);
+
+  // The job and its run as last stored. Written under this object's lock.
+  private volatile Job job;
+  private volatile JobRun run;
+  private volatile boolean lost;
+
+  /// Signals that another process owns the job, or that the job has ended.
+  static final class Lost extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    Lost() {
+      super("the job's lease has passed to another process", null, false, false);
+    }
+  }
+
+  private record LeasedJob(Job job, JobRun run) {}
+
+  private JobLease(Storage storage, Duration length, LeasedJob held) {
+    this.storage = storage;
+    this.length = length;
+    this.owner = held.job().owner();
+    this.job = held.job();
+    this.run = held.run();
+  }
+
+  /// Stores a new job, and returns its lease.
+  static JobLease ofNew(
+      Storage storage,
+      Duration length,
+      String statement,
+      Descriptor subject,
+      Set<Integer> read,
+      Job.Submitter submitter) {
+    LeasedJob held =
+        storage.transact(transaction -> {
+          Job job =
+              new Job(
+                  JobStore.allocateId(transaction),
+                  statement,
+                  subject.name(),
+                  new Job.InvolvedTables(subject.id(), read),
+                  submitter,
+                  Job.State.RUNNING,
+                  Randomness.identity(),
+                  0,
+                  null);
+          JobStore.put(transaction, job);
+          return new LeasedJob(job, leased(transaction, job, JobRun.FIRST, length));
+        });
+    return new JobLease(storage, length, held).startRenewing();
+  }
+
+  /// Takes over a job whose lease has expired. Returns null if the lease is valid or the job has
+  /// ended.
+  static @Nullable JobLease takeOver(Storage storage, Duration length, int id) {
+    return storage
+        .transact(transaction -> takeOver(transaction, length, id))
+        .map(held -> new JobLease(storage, length, held).startRenewing())
+        .orElse(null);
+  }
+
+  private static Optional<LeasedJob> takeOver(
+      StorageTransaction transaction, Duration length, int id) {
+    Job job = JobStore.job(transaction, id);
+    JobRun run = JobStore.run(transaction, id);
+    if (run == null || run.until() >= transaction.readTimestamp()) {
+      return Optional.empty();
+    }
+    if (job != null && job.end() == null) {
+      if (run.setbacks() < SETBACKS_MAX) {
+        Job taken = job.takenOverBy(Randomness.identity());
+        JobStore.put(transaction, taken);
+        return Optional.of(
+            new LeasedJob(taken, leased(transaction, taken, run.afterTakeover(), length)));
+      }
+      SqlError stuck =
+          new SqlError(
+                  SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                  "schema change job %d was interrupted repeatedly without making progress"
+                      .formatted(id))
+              .withDetail(run.trouble())
+              .withHint("No changes were applied. Run halcyon doctor, then retry the statement.");
+      JobStore.end(transaction, job, run.rows(), stuck);
+    }
+    JobStore.removeRun(transaction, id);
+    return Optional.empty();
+  }
+
+  private static JobRun leased(
+      StorageTransaction transaction, Job job, JobRun run, Duration length) {
+    JobRun leased =
+        run.leasedUntil(transaction.readTimestamp() + HlcTimestamp.packMillis(length.toMillis()));
+    JobStore.putRun(transaction, job.id(), leased);
+    return leased;
+  }
+
+  private JobLease startRenewing() {
+    Thread.ofVirtual().name("halcyon-sql-job-lease").start(this::renewLoop);
+    return this;
+  }
+
+  private void renewLoop() {
+    try {
+      while (!lost && !closed.await(length.toMillis() / RENEWALS, TimeUnit.MILLISECONDS)) {
+        try {
+          renew(_ -> run);
+        } catch (HalcyonException | Lost e) {
+          // More attempts follow before the lease expires, and the owner polls for its loss.
+          log.atDebug().addKeyValue("problem", e.getMessage()).log("a job's lease was not renewed");
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  Job job() {
+    return job;
+  }
+
+  JobRun run() {
+    return run;
+  }
+
+  /// Returns the greatest timestamp at which the owner may write.
+  long until() {
+    return run.until();
+  }
+
+  /// @throws Lost if the lease is known to be lost
+  void requireHeld() {
+    if (lost) {
+      throw new Lost();
+    }
+  }
+
+  /// Reads the job in a transaction, which then commits only if the job is unchanged.
+  ///
+  /// @throws Lost if the stored job has another owner or has ended
+  Job readOwnedJob(StorageTransaction transaction) {
+    Job stored = JobStore.job(transaction, job.id());
+    if (stored == null || stored.owner() != owner || stored.end() != null) {
+      lost = true;
+      throw new Lost();
+    }
+    return stored;
+  }
+
+  /// Renews the lease and stores the job's progress.
+  ///
+  /// @param next returns the progress, in the transaction that stores it
+  /// @throws Lost if the lease is already lost
+  synchronized void renew(Function<StorageTransaction, JobRun> next) {
+    LeasedJob held =
+        storage.transact(transaction -> {
+          Job stored = readOwnedJob(transaction);
+          return new LeasedJob(
+              stored, leased(transaction, stored, next.apply(transaction), length));
+        });
+    job = held.job();
+    run = held.run();
+  }
+
+  /// Marks the job as failed; its changes have no effect.
+  ///
+  /// @throws Lost if the lease is already lost
+  synchronized void fail(SqlError problem) {
+    storage.update(transaction -> {
+      JobStore.end(transaction, readOwnedJob(transaction), run.rows(), problem);
+      JobStore.removeRun(transaction, job.id());
+    });
+  }
+
+  /// Removes the run record after the job has succeeded.
+  synchronized void removeRunRecord() {
+    storage.update(transaction -> JobStore.removeRun(transaction, job.id()));
+  }
+
+  /// Stops renewing and lets the lease expire, because writes sent under it may arrive until then.
+  @Override
+  public void close() {
+    closed.countDown();
+  }
+}

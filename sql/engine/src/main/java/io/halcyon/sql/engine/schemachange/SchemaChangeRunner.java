@@ -1,0 +1,225 @@
+package io.halcyon.sql.engine.schemachange;
+
+import io.halcyon.core.key.KeyEncoder;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.auth.check.Audit;
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.StorageIdAllocator;
+import io.halcyon.sql.context.SecurityContext;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.ddl.DdlExecutor;
+import io.halcyon.sql.ddl.edit.DdlReadSet;
+import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.engine.dml.RowLoad;
+import io.halcyon.sql.engine.transaction.EngineTransaction;
+import io.halcyon.sql.engine.transaction.WriteAccess;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.table.backfill.BackfillPlan;
+import io.halcyon.sql.table.backfill.BackfillRowProcessor;
+import io.halcyon.sql.value.Batch;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Runs a DDL statement, and processes the table's rows in one of three ways:
+///
+/// | case | method |
+/// |---|---|
+/// | few rows, or rows that others see differently from the transaction | in the transaction; others wait |
+/// | many rows, in an explicit transaction | by an {@link OnlineBackfill}, within the transaction's lifetime |
+/// | many rows, in an autocommit statement | likewise, as a job (see {@link Jobs}) |
+///
+/// Owned by one thread.
+public record SchemaChangeRunner(
+    Backfills backfills, EngineTransaction transaction, Statement statement) {
+
+  /// Exclusively locks the tables whose rows the statement depends on. For a table large enough for
+  /// an online backfill, locking is postponed as long as possible.
+  public void lockTablesUpFront(SessionContext session) {
+    if (transaction.mode().readOnly()) {
+      return;
+    }
+    CatalogView view = transaction.view(session);
+    List<Integer> tables =
+        DdlReadSet.of(statement, view, PrivilegeChecker.of(transaction.snapshot(), session));
+    TableDescriptor subject = DdlReadSet.targetTable(statement, view);
+    if (subject == null || !mayBackfillOnline(List.of(subject.id())) || !hasManyRows(subject)) {
+      lockTablesExclusive(tables, () -> {});
+      var _ = transaction.switchToLatestCatalog();
+    }
+  }
+
+  /// Takes the metadata locks that the statement needs; see {@link
+  /// EngineTransaction#lockTablesExclusive}.
+  void lockTablesExclusive(Collection<Integer> tables, Runnable beforeAttempt) {
+    boolean onlyWriters =
+        statement instanceof TableStatement.CreateIndex create && create.concurrently();
+    transaction.lockTablesExclusive(tables, onlyWriters, beforeAttempt);
+  }
+
+  /// Only a serializable transaction can advance its snapshot to see rows loaded outside it.
+  private boolean mayBackfillOnline(Collection<Integer> tables) {
+    return transaction.mode().isolation() == TransactionMode.Isolation.SERIALIZABLE
+        && tables.stream().allMatch(transaction::allowsConcurrentWriters);
+  }
+
+  private boolean hasManyRows(TableDescriptor table) {
+    KeyRange all =
+        KeyRange.of(
+            new KeyEncoder().tablePrefix(table.storage(), IndexDescriptor.PRIMARY).toBytes());
+    return transaction
+        .engineStorage()
+        .readSnapshot(snapshot -> {
+          long bytes = 0;
+          int rows = 0;
+          for (KeyRange left = all;
+              rows < RowLoad.ROWS_MIN && bytes < RowLoad.BUFFERED_BYTES_MAX; ) {
+            StorageTransaction.ScanPage page =
+                snapshot.scan(
+                    new StorageTransaction.ScanRequest(
+                        left.start(), left.toBefore(), null, RowLoad.ROWS_MIN - rows, false));
+            if (!page.more()) {
+              return false;
+            }
+            rows += page.keys().size();
+            bytes += page.values().stream().mapToLong(value -> value.length).sum();
+            left = left.behind(page.keys().getLast(), false);
+          }
+          return true;
+        });
+  }
+
+  /// Applies the statement to the transaction's catalog.
+  ///
+  /// @param positions supplies the storage ids of new sequences
+  public DdlExecutor.DdlResult applyToCatalog(
+      SessionContext session, boolean implicit, IntSupplier positions) {
+    WriteAccess.require(transaction, statement);
+    transaction.beginDdl();
+    return new DdlExecutor(transaction, session, transaction.engineStorage(), positions)
+        .run(statement, implicit);
+  }
+
+  /// Returns whether a backfill can run while other transactions write.
+  public boolean isOnline(@Nullable BackfillPlan backfill) {
+    return backfill != null && backfill.needsPass() && mayBackfillOnline(backfill.tables());
+  }
+
+  /// Finishes the statement after its catalog change: backfill, final checks and audit.
+  ///
+  /// @param before the catalog before the statement
+  /// @param pass a backfill that lacks only its last round, with the tables already locked; null if
+  ///   there is none
+  public void complete(
+      CatalogSnapshot before,
+      DdlExecutor.DdlResult changed,
+      @Nullable OnlineBackfill pass,
+      SessionContext session) {
+    BackfillPlan backfill = changed.backfill();
+    if (backfill == null) {
+      lockTablesExclusive(subject(before, session), () -> {});
+      backfillSeveral(changed.several(), session);
+    } else {
+      if (pass != null) {
+        pass.finish(transaction, backfill);
+      } else if (isOnline(backfill)) {
+        backfillOnline(backfill, session);
+      } else {
+        backfillInTransaction(backfill, session);
+      }
+      finishBackfill(backfill, session);
+    }
+    Audit.changed(
+        SecurityContext.of(session).describe(), changed.tag(), before, transaction.snapshot());
+  }
+
+  private void finishBackfill(BackfillPlan backfill, SessionContext session) {
+    if (backfill.rewrite() != null) {
+      StorageIdAllocator.drop(transaction.storage(), backfill.before().table());
+    }
+    if (!backfill.foreignKeysCheckedLast().isEmpty() || !backfill.exclusions().isEmpty()) {
+      TableDescriptor stored = transaction.snapshot().table(backfill.after().id());
+      backfills.processor(backfill, stored, session).checkFinalConstraints(transaction.storage());
+    }
+  }
+
+  /// Backfills several tables in the transaction. Foreign keys may link them, so the keys are
+  /// checked when all rows are in place.
+  private void backfillSeveral(List<BackfillPlan> works, SessionContext session) {
+    lockTablesExclusive(
+        works.stream().flatMap(backfill -> backfill.tables().stream()).toList(), () -> {});
+    works.forEach(backfill -> backfillInTransaction(current(backfill), session));
+    works.forEach(backfill -> finishBackfill(current(backfill), session));
+  }
+
+  /// Returns the plan for the current catalog, because a bulk load gives its table a new storage
+  /// id.
+  private BackfillPlan current(BackfillPlan backfill) {
+    return new BackfillPlan(backfill.before(), transaction.snapshot(), backfill.rewrite());
+  }
+
+  /// Returns the altered table, to be locked so that the transaction's later statements do not
+  /// conflict with its writers.
+  private List<Integer> subject(CatalogSnapshot before, SessionContext session) {
+    TableDescriptor table =
+        DdlReadSet.targetTable(
+            statement,
+            new CatalogView(before, PrivilegeChecker.searchPath(before, session), Map.of()));
+    return table == null ? List.of() : List.of(table.id());
+  }
+
+  private void backfillOnline(BackfillPlan work, SessionContext session) {
+    Runnable checkCancelled = transaction.timeout()::requireUncancelled;
+    try (OnlineBackfill backfill =
+        backfills.startOnline(work, session, null, () -> Long.MAX_VALUE, checkCancelled)) {
+      backfill.attachTo(transaction);
+      while (backfill.hasMoreChunks()) {
+        backfill.backfillNextChunk();
+      }
+      lockTablesExclusive(work.tables(), backfill::catchUp);
+      backfill.finish(transaction, work);
+    }
+  }
+
+  private void backfillInTransaction(BackfillPlan backfill, SessionContext session) {
+    lockTablesExclusive(backfill.tables(), () -> {});
+    if (!backfill.needsPass()) {
+      return;
+    }
+    int table = backfill.after().id();
+    EvaluationContext context = Executor.contextWithoutTables(session);
+    BackfillRowProcessor processor = backfills.processor(backfill, backfill.after(), session);
+    transaction.tableModifier().beginStatement(context);
+    List<RowLoad> loads =
+        backfill.rewrite() != null
+            ? List.of(RowLoad.rewriting(transaction, transaction.engineStorage(), table, context))
+            : backfill.indexesToBuild().stream()
+                .map(index ->
+                    RowLoad.filling(
+                        transaction, transaction.engineStorage(), table, index, context))
+                .toList();
+    try {
+      processor.read(
+          transaction.storage(),
+          List.of(processor.rows()),
+          rows -> {
+            Batch made = processor.convertAndCheck(rows, transaction.storage());
+            loads.forEach(load -> load.add(made));
+          });
+      loads.forEach(RowLoad::finish);
+    } finally {
+      loads.forEach(RowLoad::close);
+    }
+    transaction.tableModifier().endStatement();
+  }
+}

@@ -1,0 +1,95 @@
+package io.halcyon.sql.engine.schemachange;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.AlterAction;
+import io.halcyon.sql.ast.ObjectStatement;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.Job;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.ddl.DdlExecutor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.printer.Printer;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Runs `SET TABLESPACE` of a database or a partitioned table. One transaction would block all
+/// writers until the last row has moved, so each table moves in its own online job. The statement
+/// itself then runs as a last job, which finds only tables that were created meanwhile.
+///
+/// @param catalog the affected database's view of the catalog before the statement
+/// @param subject the database or the partitioned table
+/// @param tables the tables to move, without partitioned parents
+public record TablespaceMove(
+    CatalogSnapshot catalog, Descriptor subject, List<TableDescriptor> tables, String target) {
+  /// Returns the move that a statement has made in a transaction's catalog; null if it has made
+  /// none.
+  public static @Nullable TablespaceMove of(
+      Statement statement,
+      CatalogSnapshot before,
+      CatalogSnapshot after,
+      DdlExecutor.DdlResult changed) {
+    if (statement instanceof ObjectStatement.AlterDatabase alter) {
+      DatabaseDescriptor database = before.requireDatabase(alter.name());
+      int from = before.tablespaces().groupOf(database);
+      int to = after.tablespaces().groupOf(after.requireDatabase(alter.name()));
+      CatalogSnapshot inside = before.in(database.id());
+      return from == to
+          ? null
+          : new TablespaceMove(
+              inside,
+              database,
+              leaves(inside.tablespaces().tablesIn(from)),
+              after.tablespaces().nameOf(to));
+    }
+    if (statement instanceof TableStatement.AlterTable alter
+        && alter.actions().size() == 1
+        && alter.actions().getFirst() instanceof AlterAction.Simple action
+        && action.action().equals("SET TABLESPACE")
+        && !changed.several().isEmpty()) {
+      List<TableDescriptor> moved =
+          Lists.map(changed.several(), backfill -> backfill.before().table());
+      return new TablespaceMove(
+          before, moved.getFirst(), leaves(moved), Objects.requireNonNull(action.name()).last());
+    }
+    return null;
+  }
+
+  private static List<TableDescriptor> leaves(List<TableDescriptor> tables) {
+    return Lists.filter(tables, table -> !table.partitioned());
+  }
+
+  /// Checks that the move can run inside the statement's transaction.
+  public void requireTransactional() {
+    if (subject instanceof DatabaseDescriptor) {
+      throw new SqlError(
+          SqlState.ACTIVE_SQL_TRANSACTION,
+          "ALTER DATABASE SET TABLESPACE cannot run inside a transaction block");
+    }
+  }
+
+  /// Runs the jobs. If one fails, running the statement again continues with the remaining tables.
+  public void run(
+      Jobs jobs, Statement statement, SessionContext session, BooleanSupplier cancelled) {
+    PrivilegeChecker user = PrivilegeChecker.of(catalog, session);
+    tables.forEach(table -> user.requireOwner(table.id()));
+    Job.Submitter submitter = Job.Submitter.of(session, catalog.database().id());
+    for (TableDescriptor table : tables) {
+      String name = QuotedName.joined(List.of(catalog.schemaName(table.schema()), table.name()));
+      String move =
+          "ALTER TABLE IF EXISTS %s SET TABLESPACE %s".formatted(name, QuotedName.of(target));
+      jobs.run(move, table, Set.of(table.id()), submitter, cancelled);
+    }
+    jobs.run(Printer.print(statement), subject, Set.of(subject.id()), submitter, cancelled);
+  }
+}

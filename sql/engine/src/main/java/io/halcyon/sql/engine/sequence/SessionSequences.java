@@ -1,0 +1,169 @@
+package io.halcyon.sql.engine.sequence;
+
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.ColumnDescriptor.Generated;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.context.SessionServices.SequencePosition;
+import io.halcyon.sql.engine.transaction.ObservedState;
+import io.halcyon.sql.engine.transaction.WriteAccess;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.pgcatalog.schema.RelationArgument;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/// A session's access to sequences: privilege checks, and the state of `currval` and `lastval`. See
+/// {@link SessionServices} for the meaning of each method. Owned by the session's thread.
+public final class SessionSequences {
+  private final Sequences store;
+  private final BooleanSupplier readOnly;
+  private final Runnable waiting;
+  private final Map<Integer, Long> taken = new HashMap<>();
+  private final SequenceReservations reservations;
+  // The id of the sequence that `nextval` was last called for.
+  private @Nullable Integer last;
+
+  /// @param readOnly whether the current transaction is read-only
+  /// @param waiting called periodically while waiting for values; may throw
+  public SessionSequences(Sequences store, BooleanSupplier readOnly, Runnable waiting) {
+    this.store = store;
+    this.readOnly = readOnly;
+    this.waiting = waiting;
+    this.reservations = new SequenceReservations(store);
+  }
+
+  public SequenceReservations reservations() {
+    return reservations;
+  }
+
+  private static SequenceDescriptor sequence(CatalogSnapshot catalog, long oid) {
+    if (catalog.find((int) oid) instanceof SequenceDescriptor sequence) {
+      return sequence;
+    }
+    RelationArgument other = RelationArgument.find(oid, catalog);
+    throw other == null
+        ? new SqlError(SqlState.UNDEFINED_TABLE, "could not open relation with OID " + oid)
+        : other.notASequence();
+  }
+
+  /// @param changes tests whether the current statement modifies a table
+  /// @param observed as in {@link SequenceReservations#next}
+  public long[] next(
+      CatalogSnapshot catalog,
+      long oid,
+      int count,
+      @Nullable PrivilegeChecker privileges,
+      IntPredicate changes,
+      @Nullable ObservedState observed) {
+    SequenceDescriptor sequence = sequence(catalog, oid);
+    // An identity column needs only the privilege to write the column, which may be that of a
+    // view's owner.
+    if (privileges != null
+        && !mayUse(sequence, privileges, Privilege.UPDATE)
+        && !(isOfIdentity(sequence, catalog) && changes.test(sequence.ownerTable()))) {
+      privileges.require(Privilege.USAGE, sequence.id());
+    }
+    requireWritable(sequence, "nextval()");
+    return reservations.next(
+        sequence,
+        count,
+        observed,
+        waiting,
+        value -> {
+          taken.put(sequence.id(), value);
+          last = sequence.id();
+        });
+  }
+
+  private void requireWritable(SequenceDescriptor sequence, String function) {
+    if (readOnly.getAsBoolean() && !SchemaDescriptor.isTemporary(sequence)) {
+      throw WriteAccess.refused(function);
+    }
+  }
+
+  /// A user who may insert into a table has `USAGE` on the table's sequences.
+  ///
+  /// @param instead a privilege that suffices in place of `USAGE`
+  private static boolean mayUse(
+      SequenceDescriptor sequence, PrivilegeChecker privileges, Privilege instead) {
+    return privileges.hasPrivilege(Privilege.USAGE, sequence.id())
+        || privileges.hasPrivilege(instead, sequence.id())
+        || (sequence.ownerTable() != 0
+            && privileges.hasAnyColumnPrivilege(Privilege.INSERT, sequence.ownerTable()));
+  }
+
+  private static boolean isOfIdentity(SequenceDescriptor sequence, CatalogSnapshot catalog) {
+    if (!(catalog.find(sequence.ownerTable()) instanceof TableDescriptor table)) {
+      return false;
+    }
+    Generated generated = table.columnById(sequence.ownerColumn()).generated();
+    return generated == Generated.IDENTITY_ALWAYS || generated == Generated.IDENTITY_BY_DEFAULT;
+  }
+
+  private static void requireReadable(
+      SequenceDescriptor sequence, @Nullable PrivilegeChecker privileges) {
+    if (privileges != null && !mayUse(sequence, privileges, Privilege.SELECT)) {
+      privileges.require(Privilege.USAGE, sequence.id());
+    }
+  }
+
+  public long current(CatalogSnapshot catalog, long oid, @Nullable PrivilegeChecker privileges) {
+    SequenceDescriptor sequence = sequence(catalog, oid);
+    requireReadable(sequence, privileges);
+    Long value = taken.get(sequence.id());
+    if (value == null) {
+      throw new SqlError(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          "currval of sequence \"%s\" is not yet defined in this session"
+              .formatted(sequence.name()));
+    }
+    return value;
+  }
+
+  public SequencePosition position(CatalogSnapshot catalog, long oid) {
+    reservations.returnUnused();
+    return store.position(sequence(catalog, oid));
+  }
+
+  public void forget() {
+    taken.clear();
+    last = null;
+  }
+
+  public long last(CatalogSnapshot catalog, @Nullable PrivilegeChecker privileges) {
+    Long value = last == null ? null : taken.get(last);
+    if (last == null
+        || value == null
+        || !(catalog.find(last) instanceof SequenceDescriptor sequence)) {
+      throw new SqlError(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "lastval is not yet defined in this session");
+    }
+    requireReadable(sequence, privileges);
+    return value;
+  }
+
+  public void set(
+      CatalogSnapshot catalog,
+      long oid,
+      SequencePosition to,
+      @Nullable PrivilegeChecker privileges) {
+    SequenceDescriptor sequence = sequence(catalog, oid);
+    if (privileges != null) {
+      privileges.require(Privilege.UPDATE, sequence.id());
+    }
+    requireWritable(sequence, "setval()");
+    reservations.returnUnused();
+    store.set(sequence, to.last(), to.called());
+    if (to.called()) {
+      taken.put(sequence.id(), to.last());
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package io.halcyon.sql.engine.session;
+
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.sql.catalog.store.Job;
+import io.halcyon.sql.catalog.store.StorageIdAllocator;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.ddl.DdlExecutor;
+import io.halcyon.sql.engine.schemachange.Backfills;
+import io.halcyon.sql.engine.schemachange.Jobs;
+import io.halcyon.sql.engine.schemachange.SchemaChangeRunner;
+import io.halcyon.sql.engine.schemachange.TablespaceMove;
+import io.halcyon.sql.engine.transaction.EngineTransaction;
+import io.halcyon.sql.table.backfill.BackfillPlan;
+import io.halcyon.sql.text.PosixZone;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/// Runs a session's DDL statements. An autocommit statement that processes many rows leaves its
+/// transaction and becomes a job; any other runs in the transaction. Owned by the session's thread.
+///
+/// @param state supplies the session's current state
+/// @param discardTransaction rolls back the storage transaction, without ending the session's
+record DdlRunner(
+    Backfills backfills,
+    Jobs jobs,
+    int database,
+    Supplier<TransactionState> state,
+    Runnable discardTransaction,
+    BooleanSupplier cancelled) {
+  /// See {@link SchemaChangeRunner#lockTablesUpFront}.
+  void lockTablesUpFront(
+      Statement statement, EngineTransaction transaction, SessionContext context) {
+    new SchemaChangeRunner(backfills, transaction, statement).lockTablesUpFront(context);
+  }
+
+  /// Returns the command tag.
+  String run(Statement statement, EngineTransaction transaction, SessionContext context) {
+    SchemaChangeRunner runner = new SchemaChangeRunner(backfills, transaction, statement);
+    CatalogSnapshot before = transaction.snapshot();
+    DdlExecutor.DdlResult changed =
+        runner.applyToCatalog(
+            context,
+            state.get().isImplicit(),
+            () -> StorageIdAllocator.allocateForSequence(transaction.engineStorage()));
+    // A function that the statement has just called may have added statements to the transaction.
+    boolean autocommit = state.get().isAutocommit();
+    TablespaceMove move = TablespaceMove.of(statement, before, transaction.snapshot(), changed);
+    if (move != null && autocommit) {
+      discardTransaction.run();
+      move.run(jobs, statement, context, cancelled);
+      return changed.tag();
+    }
+    if (move != null) {
+      move.requireTransactional();
+    }
+    BackfillPlan backfill = changed.backfill();
+    // A router of an earlier release could not resume a job in such a zone.
+    boolean resumable =
+        !PosixZone.is(context.zone())
+            || transaction.engineStorage().clusterVersion() >= CatalogVersionGate.POSIX_ZONES;
+    if (autocommit && resumable && backfill != null && runner.isOnline(backfill)) {
+      // The job has transactions of its own.
+      discardTransaction.run();
+      jobs.run(statement, backfill, Job.Submitter.of(context, database), cancelled);
+    } else {
+      runner.complete(before, changed, null, context);
+    }
+    return changed.tag();
+  }
+}

@@ -1,0 +1,736 @@
+package io.halcyon.sql.engine.session;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.bound.BoundDml;
+import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.context.AuditAndQuotaHook;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.engine.dml.BatchedInserts;
+import io.halcyon.sql.engine.dml.BatchedUpdates;
+import io.halcyon.sql.engine.dml.BlindWritePolicy;
+import io.halcyon.sql.engine.dml.ConstraintChecks;
+import io.halcyon.sql.engine.dml.TableSink;
+import io.halcyon.sql.engine.dml.WriteStrategy;
+import io.halcyon.sql.engine.maintenance.AnalyzeRunner;
+import io.halcyon.sql.engine.prepare.PreparedStatement;
+import io.halcyon.sql.engine.prepare.StatementPreparer;
+import io.halcyon.sql.engine.schemachange.Backfills;
+import io.halcyon.sql.engine.schemachange.JobControl;
+import io.halcyon.sql.engine.schemachange.Jobs;
+import io.halcyon.sql.engine.transaction.EngineTransaction;
+import io.halcyon.sql.engine.transaction.HalloweenProtection;
+import io.halcyon.sql.engine.transaction.ModificationCounts;
+import io.halcyon.sql.engine.transaction.RetryEscalation;
+import io.halcyon.sql.engine.transaction.SqlFailureTranslator;
+import io.halcyon.sql.engine.transaction.StatementStack;
+import io.halcyon.sql.engine.transaction.TemporaryTables;
+import io.halcyon.sql.engine.transaction.TransactionFactory;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.memory.ProcessMemory;
+import io.halcyon.sql.monitor.DatabaseCounters;
+import io.halcyon.sql.monitor.LocalStatistics;
+import io.halcyon.sql.notify.SessionNotifications;
+import io.halcyon.sql.settings.SettingValues;
+import io.halcyon.sql.statement.EngineSession;
+import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.statement.RowSink;
+import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.type.SqlType;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The engine's side of one connection: binds and runs its statements on the cluster, and manages
+/// its transaction.
+public final class DistributedEngineSession implements EngineSession, StatementScope {
+  private static final Logger log = LoggerFactory.getLogger(DistributedEngineSession.class);
+
+  private final int database;
+  private final TransactionFactory transactions;
+  private final ModificationCounts modifications;
+  private final @Nullable DatabaseCounters counters;
+  private final RetryEscalation retryEscalation;
+  private final BlindWritePolicy blindWritePolicy;
+  private final DistributedSessionServices services;
+  private final TemporaryTables temporary;
+  private final DdlRunner ddl;
+  private final StatementDispatcher dispatcher;
+  private final OpenStatements openStatements = new OpenStatements();
+  private TransactionState state = TransactionState.initial();
+  // The mode of the current transaction, or else of the previous one.
+  private TransactionMode mode = TransactionMode.DEFAULT;
+  // Null until a statement needs a storage transaction.
+  private volatile @Nullable EngineTransaction currentTransaction;
+  private volatile boolean cancelled;
+  private int depth;
+
+  /// @param openServices creates the session's services, given whether the session is cancelled
+  public DistributedEngineSession(
+      int database,
+      Storage storage,
+      TransactionFactory transactions,
+      Function<BooleanSupplier, DistributedSessionServices> openServices,
+      Backfills backfills,
+      Jobs jobs,
+      JobControl jobControl,
+      AnalyzeRunner analyzer,
+      ModificationCounts modifications,
+      LocalStatistics statistics,
+      ProcessMemory memory,
+      PhysicalClock clock) {
+    this.database = database;
+    this.transactions = transactions;
+    this.modifications = modifications;
+    this.counters = statistics.database(database);
+    this.retryEscalation = new RetryEscalation(clock);
+    this.blindWritePolicy = new BlindWritePolicy(storage);
+    this.temporary = new TemporaryTables(memory);
+    this.services = openServices.apply(this::isCancelled);
+    this.ddl =
+        new DdlRunner(
+            backfills, jobs, database, () -> state, this::discardTransaction, this::isCancelled);
+    this.dispatcher =
+        new StatementDispatcher(
+            this, ddl, analyzer, jobControl, transactions, statistics, clock, this::isCancelled);
+  }
+
+  @Override
+  public Prepared prepare(Statement statement, List<SqlType> declared, SessionContext context) {
+    CachedStatement prepared =
+        new CachedStatement(
+            withCatalog(transaction -> prepare(statement, declared, context, transaction)));
+    // The description sent to the client must still be valid at execution, so take the metadata
+    // locks now.
+    return state.hasBegun() && hasRead()
+        ? new CachedStatement(
+            translatingErrors(() -> bindAndLockTables(prepared, currentTransaction(), context)))
+        : prepared;
+  }
+
+  @Override
+  public List<SqlType> parametersOf(
+      Statement statement, List<SqlType> declared, SessionContext context) {
+    return withCatalog(
+        transaction -> preparation(declared, context, transaction).parametersOf(statement));
+  }
+
+  @Override
+  public void revalidate(Prepared prepared, SessionContext context) {
+    var _ = withCatalog(transaction -> bind((CachedStatement) prepared, transaction, context));
+  }
+
+  private PreparedStatement bind(
+      CachedStatement cached, EngineTransaction transaction, SessionContext sessionContext) {
+    return cached.bindIn(
+        transaction.snapshot(),
+        sessionContext,
+        (tree, types) -> prepare(tree, types, sessionContext, transaction));
+  }
+
+  @Override
+  public <T> T lookUp(SessionContext context, Function<SessionContext, T> lookup) {
+    return withCatalog(transaction -> lookup.apply(withServices(context, transaction)));
+  }
+
+  /// Runs a catalog lookup in the current transaction, or in a temporary one if there is none.
+  private <T> T withCatalog(Function<EngineTransaction, T> lookup) {
+    return translatingErrors(() -> {
+      if (state.isAutocommit() && currentTransaction == null && mode.readAt() == null) {
+        // Only the bound statement shows which kind of transaction it needs.
+        try {
+          return retryWithNewestCatalog(beginQuery(), lookup);
+        } finally {
+          discardTransaction();
+        }
+      }
+      if (state.hasBegun()) {
+        return retryWithNewestCatalog(currentTransaction(), lookup);
+      }
+      EngineTransaction transaction =
+          transactions.beginQuery(
+              database, TransactionMode.READ_ONLY_SNAPSHOT, temporary, services::timeout);
+      try {
+        return retryWithNewestCatalog(transaction, lookup);
+      } finally {
+        transaction.end();
+      }
+    });
+  }
+
+  /// Runs a catalog lookup. If it fails, retries with the newest catalog, because the cached one
+  /// may lack a recent change.
+  private <T> T retryWithNewestCatalog(
+      EngineTransaction transaction, Function<EngineTransaction, T> lookup) {
+    try {
+      return lookup.apply(transaction);
+    } catch (SqlError e) {
+      if (transaction.hasSnapshotPerStatement()) {
+        openStatements.materializeAll();
+      }
+      if (!transaction.refreshCatalog()) {
+        throw e;
+      }
+      return lookup.apply(transaction);
+    }
+  }
+
+  private PreparedStatement prepare(
+      Statement statement,
+      List<SqlType> declared,
+      SessionContext sessionContext,
+      EngineTransaction transaction) {
+    return preparation(declared, sessionContext, transaction).prepare(statement);
+  }
+
+  private StatementPreparer preparation(
+      List<SqlType> declared, SessionContext sessionContext, EngineTransaction transaction) {
+    List<SqlType> types = declared.stream().map(transaction.snapshot()::current).toList();
+    return new StatementPreparer(types, withServices(sessionContext, transaction), transaction);
+  }
+
+  @Override
+  public SessionContext withServices(SessionContext sessionContext, EngineTransaction transaction) {
+    return services.attachTo(sessionContext, transaction, this::markUsed);
+  }
+
+  @Override
+  public void restoreContext(SessionContext sessionContext) {
+    EngineTransaction transaction = currentTransaction;
+    if (transaction != null && !services.isAttachedTo(sessionContext)) {
+      var _ = withServices(sessionContext, transaction);
+    }
+  }
+
+  @Override
+  public Rows execute(
+      Prepared prepared, @Nullable Object[] parameters, SessionContext sessionContext) {
+    return execute((CachedStatement) prepared, parameters, 1, sessionContext);
+  }
+
+  @Override
+  public List<Rows> executeEach(
+      Prepared prepared, List<@Nullable Object[]> parameters, SessionContext sessionContext) {
+    CachedStatement cached = (CachedStatement) prepared;
+    BoundDml dml = BatchedUpdates.changeOf(cached.latest());
+    if (dml != null) {
+      return translatingErrors(() -> {
+        try (MemoryBudget budget = memory()) {
+          BatchedUpdates.prefetch(
+              dml,
+              parameters,
+              currentTransaction(),
+              withServices(sessionContext, currentTransaction()),
+              budget);
+        }
+        return List.of();
+      });
+    }
+    return new BatchedInserts(this, cached.latest(), parameters)
+        .run(mode.isolation(), all -> execute(cached, all, parameters.size(), sessionContext));
+  }
+
+  /// @param parameters the values of all executions, concatenated
+  private Rows execute(
+      CachedStatement cached,
+      @Nullable Object[] parameters,
+      int executions,
+      SessionContext sessionContext) {
+    return translatingErrors(() -> {
+      services.requireNotCancelled();
+      AuditAndQuotaHook auditHook = sessionContext.services().auditHook();
+      EngineTransaction enclosingTransaction = currentTransaction;
+      boolean nested =
+          enclosingTransaction != null && enclosingTransaction.statementStack().inFunction();
+      boolean lastStatement = state instanceof TransactionState.Autocommit(boolean due) && due;
+      state = state.startStatement(nested);
+      for (int i = 0; !nested && i < executions; i++) {
+        auditHook.beforeStatement();
+      }
+      services.locks().requireHeld();
+      PreparedStatement given = cached.latest();
+      restartIfUnused();
+      if (lastStatement) {
+        beginIfPureQuery(cached, sessionContext);
+      }
+      // Under READ COMMITTED each statement needs a new snapshot.
+      if (currentTransaction == null
+          && mode.readOnly()
+          && mode.readAt() == null
+          && mode.isolation() != TransactionMode.Isolation.READ_COMMITTED) {
+        var _ = beginStale(sessionContext, false);
+      }
+      // DDL validates its reads at any isolation level, and only a serializable transaction can
+      // bulk-load rows.
+      EngineTransaction transaction =
+          currentTransaction(state.isImplicit() && given.isDdl() ? mode.serializable() : mode);
+      given.requireAllowedIn(transaction.statementStack());
+      if (transaction.hasSnapshotPerStatement() || !given.onlyReads()) {
+        openStatements.materializeAll();
+      }
+      transaction.beginStatement();
+      if (given.bound() instanceof PreparedStatement.OfDdl(var change)) {
+        services.reservations().returnUnused();
+        ddl.lockTablesUpFront(change, transaction, sessionContext);
+      } else if (!nested) {
+        retryEscalation.escalateIfDue(transaction, sessionContext);
+      }
+      PreparedStatement statement = bindAndLockTables(cached, transaction, sessionContext);
+      SessionContext context = withServices(sessionContext, transaction);
+      statement.requireParameters(parameters);
+      WriteStrategy strategy =
+          state.isAutocommit() && !retryEscalation.isRetry()
+              ? blindWritePolicy.choose(statement)
+              : WriteStrategy.READ_FIRST;
+      for (int i = 0; i < executions; i++) {
+        statement
+            .uses()
+            .forEach(use -> auditHook.onAccess(use.privilege().name(), use.relation(), true));
+      }
+      boolean tableless = statement.isTableless();
+      if (!tableless) {
+        transaction.markUsed();
+      }
+      MemoryBudget budget = memory();
+      var execution =
+          new StatementDispatcher.Execution(
+              transaction, context, state.isImplicit() && !nested, state.isAutocommit(), strategy);
+      PreparedStatement all =
+          executions == 1 ? statement : BatchedInserts.combined(statement, executions);
+      return openStatements.open(
+          budget,
+          !tableless,
+          () -> dispatcher.run(execution, all, parameters, budget, sessionContext));
+    });
+  }
+
+  /// Gives an autocommit query a transaction that cannot write, which costs less. The statement
+  /// then runs like any other.
+  private void beginIfPureQuery(CachedStatement cached, SessionContext sessionContext) {
+    if (currentTransaction != null
+        || mode.readAt() != null
+        || temporary.hasOnCommitActions()
+        || !cached.isPureQuery()) {
+      return;
+    }
+    EngineTransaction transaction =
+        Objects.requireNonNullElseGet(beginStale(sessionContext, true), this::beginQuery);
+    // A view or a policy may have changed, and may now call a function.
+    var _ = bind(cached, transaction, sessionContext);
+    if (!cached.isPureQuery()) {
+      discardTransaction();
+    }
+  }
+
+  /// All isolation levels are equivalent for a single query. SERIALIZABLE keeps the catalog that it
+  /// was bound against.
+  private EngineTransaction beginQuery() {
+    TransactionMode ofQuery = mode.serializable();
+    return install(transactions.beginQuery(database, ofQuery, temporary, services::timeout));
+  }
+
+  /// Begins a bounded-staleness transaction. Returns null, and begins nothing, if the transaction
+  /// must read current data.
+  private @Nullable EngineTransaction beginStale(SessionContext sessionContext, boolean oneQuery) {
+    String bound = sessionContext.services().setting(SettingValues.MAX_STALENESS);
+    if (bound == null || bound.equals("0")) {
+      return null;
+    }
+    TransactionMode used = oneQuery ? mode.serializable() : mode;
+    EngineTransaction stale =
+        transactions.beginStale(
+            database,
+            used,
+            temporary,
+            services::timeout,
+            SettingValues.millis(SettingValues.MAX_STALENESS, bound),
+            oneQuery);
+    return stale == null ? null : install(stale);
+  }
+
+  private void discardTransaction() {
+    EngineTransaction transaction = currentTransaction;
+    currentTransaction = null;
+    if (transaction != null) {
+      transaction.end();
+    }
+  }
+
+  /// Binds a statement and takes its shared metadata locks, rebinding if the catalog changes
+  /// meanwhile.
+  private PreparedStatement bindAndLockTables(
+      CachedStatement cached, EngineTransaction transaction, SessionContext sessionContext) {
+    while (true) {
+      PreparedStatement statement = bind(cached, transaction, sessionContext);
+      // A read-only statement in an implicit transaction needs no protection from DDL.
+      if ((state.isImplicit() && statement.onlyReads())
+          || transaction.lockTablesShared(
+              statement.tables(), statement.written(), statement.nowait())) {
+        return statement;
+      }
+    }
+  }
+
+  /// Restarts a transaction that has read nothing, so that the next statement takes a new snapshot.
+  /// A transaction that first waits for an advisory lock thus sees the previous holder's writes.
+  private void restartIfUnused() {
+    if (!hasRead()) {
+      discardTransaction();
+    }
+  }
+
+  private void markUsed() {
+    EngineTransaction transaction = currentTransaction;
+    if (transaction != null) {
+      transaction.markUsed();
+    }
+  }
+
+  @Override
+  public boolean isCurrent(Prepared prepared, SessionContext context) {
+    return translatingErrors(
+        () -> ((CachedStatement) prepared).isCurrent(currentTransaction().snapshot(), context));
+  }
+
+  @Override
+  public RowSink insertInto(
+      List<String> table, List<String> columns, SessionContext sessionContext) {
+    return translatingErrors(() -> {
+      EngineTransaction transaction = currentTransaction();
+      transaction.markUsed();
+      openStatements.materializeAll();
+      transaction.beginStatement();
+      restoreContext(sessionContext);
+      while (transaction.view(sessionContext).find(table) instanceof TableDescriptor target
+          && !transaction.lockSharedForWrite(target)) {
+        // The catalog changed, so the name may now resolve to another table.
+      }
+      SessionContext context = withServices(sessionContext, transaction);
+      StatementStack.StatementFrame copy =
+          new StatementStack.StatementFrame(
+              true, Reach.WRITES, sessionContext, new HalloweenProtection(MemoryBudget.alone(0)));
+      RowSink sink =
+          transaction
+              .statementStack()
+              .run(copy, () -> TableSink.open(transaction, table, columns, context));
+      return new ErrorTranslatingSink(this, transaction.statementStack(), copy, sink);
+    });
+  }
+
+  @Override
+  public void begin(TransactionMode newMode, boolean isImplicit) {
+    if (hasRead() && !newMode.hasSameSnapshotRules(mode)) {
+      throw new SqlError(
+          SqlState.ACTIVE_SQL_TRANSACTION,
+          "the transaction's read timestamp must be set before any query");
+    }
+    restartIfUnused();
+    EngineTransaction transaction = currentTransaction;
+    if (transaction != null) {
+      transaction.setReadOnly(newMode.readOnly());
+    }
+    mode = newMode;
+    state = state.begin(isImplicit);
+  }
+
+  @Override
+  public boolean hasRead() {
+    EngineTransaction transaction = currentTransaction;
+    return transaction != null && !transaction.isRestartable();
+  }
+
+  @Override
+  public void markAutocommit() {
+    state = state.markAutocommit();
+  }
+
+  @Override
+  public void commitAfterNextStatement() {
+    state = state.expectLastStatement();
+  }
+
+  @Override
+  public void markRetry() {
+    retryEscalation.markRetry();
+  }
+
+  @Override
+  public void markAdvisoryLocks() {
+    services.locks().mark();
+  }
+
+  @Override
+  public boolean revertAdvisoryLocks() {
+    return services.locks().revert();
+  }
+
+  private boolean isCancelled() {
+    return cancelled;
+  }
+
+  private EngineTransaction currentTransaction() {
+    return currentTransaction(mode);
+  }
+
+  private EngineTransaction currentTransaction(TransactionMode ifNew) {
+    EngineTransaction transaction = currentTransaction;
+    if (transaction == null) {
+      transaction = install(transactions.begin(database, ifNew, temporary, services::timeout));
+      transaction.storage().lockTimeout(() -> services.timeout().lockTimeoutMillis());
+      transaction.chooseLockingPolicy(state.isImplicit(), retryEscalation.isRetry());
+    }
+    return transaction;
+  }
+
+  private EngineTransaction install(EngineTransaction transaction) {
+    retryEscalation.onBegin();
+    transaction.tables().counts().countIn(counters);
+    currentTransaction = transaction;
+    if (cancelled) {
+      transaction.storage().cancel();
+    }
+    return transaction;
+  }
+
+  @Override
+  public void detach(Rows rows) {
+    openStatements.detach((PortalRows) rows);
+  }
+
+  @Override
+  public void commit(Supplier<SessionContext> sessionContext) {
+    EngineTransaction transaction = currentTransaction;
+    try {
+      translatingErrors(() -> {
+        if (transaction != null && transaction.anyDeferred()) {
+          checks(transaction, sessionContext.get()).checkAllDeferred();
+        }
+        openStatements.beforeCommit();
+        if (transaction == null) {
+          notifications().beforeCommit(null, mode.readOnly());
+          notifications().afterCommit(0);
+          openStatements.afterCommit();
+          return true;
+        }
+        temporary.beforeCommit(transaction);
+        notifications().beforeCommit(transaction.storage(), transaction.mode().readOnly());
+        long at = commitUnderAdvisoryLocks(transaction);
+        temporary.afterCommit(transaction);
+        notifications().afterCommit(at);
+        openStatements.afterCommit();
+        modifications.add(transaction.changedRows());
+        transaction.tables().counts().committed();
+        return true;
+      });
+    } finally {
+      // Only cleans up if the transaction has committed.
+      rollback();
+    }
+    if (transaction != null) {
+      transaction
+          .applyTablespaces()
+          .forEach(warning -> sessionContext.get().services().notice(warning));
+    }
+  }
+
+  /// Commits at a timestamp at which the session still holds its advisory locks, and returns it.
+  private long commitUnderAdvisoryLocks(EngineTransaction transaction) {
+    long deadline = services.locks().commitDeadline();
+    try {
+      return transaction.commit(deadline);
+    } catch (HalcyonException e) {
+      services.locks().onCommitFailed(deadline, e.failure());
+      throw e;
+    }
+  }
+
+  private void endTransaction() {
+    EngineTransaction transaction = currentTransaction;
+    currentTransaction = null;
+    services.onTransactionEnd();
+    state = state.end();
+    retryEscalation.onEnd();
+    openStatements.onTransactionEnd();
+    try {
+      if (transaction != null) {
+        transaction.end();
+      }
+    } finally {
+      notifications().onTransactionEnd();
+      services.locks().transactionEnded();
+    }
+  }
+
+  @Override
+  public void rollback() {
+    translatingErrors(() -> {
+      endTransaction();
+      return true;
+    });
+  }
+
+  @Override
+  public MemoryBudget memory() {
+    return services.memory();
+  }
+
+  @Override
+  public void dropTemporary() {
+    temporary.clear();
+  }
+
+  @Override
+  public void setConstraints(
+      List<List<String>> names, boolean deferred, SessionContext sessionContext) {
+    translatingErrors(() -> {
+      checks(currentTransaction(), sessionContext).set(names, deferred);
+      return true;
+    });
+  }
+
+  private ConstraintChecks checks(EngineTransaction transaction, SessionContext sessionContext) {
+    transaction.markUsed();
+    if (transaction.tableModifier().deferredConstraints().hasPending()) {
+      openStatements.materializeAll();
+    }
+    return new ConstraintChecks(
+        transaction, sessionContext, withServices(sessionContext, transaction));
+  }
+
+  @Override
+  public void savepoint(String name) {
+    translatingErrors(() -> {
+      EngineTransaction transaction = currentTransaction();
+      transaction.markUsed();
+      transaction.savepoint(name);
+      notifications().savepoint(name);
+      openStatements.savepoint(name);
+      services.locks().savepoint(name);
+      return true;
+    });
+  }
+
+  @Override
+  public void rollbackTo(String name) {
+    translatingErrors(() -> {
+      currentTransaction().rollbackTo(name);
+      notifications().rollbackTo(name);
+      openStatements.rollbackTo(name);
+      services.locks().rollbackTo(name);
+      return true;
+    });
+  }
+
+  @Override
+  public void abort() {
+    String savepoint = openStatements.innermostSavepoint();
+    try {
+      if (savepoint == null) {
+        rollback();
+      } else {
+        rollbackTo(savepoint);
+      }
+    } catch (SqlError e) {
+      // The client gets the statement's own error now, and this one when it rolls back.
+      log.atDebug()
+          .addKeyValue("problem", e.getMessage())
+          .log("a failed transaction keeps its locks");
+    }
+  }
+
+  @Override
+  public void release(String name) {
+    translatingErrors(() -> {
+      currentTransaction().release(name);
+      notifications().release(name);
+      openStatements.release(name);
+      services.locks().release(name);
+      return true;
+    });
+  }
+
+  @Override
+  public SessionNotifications notifications() {
+    return services.notifications();
+  }
+
+  @Override
+  public SessionServices names() {
+    return services;
+  }
+
+  @Override
+  public void cancel() {
+    cancelled = true;
+    EngineTransaction transaction = currentTransaction;
+    if (transaction != null) {
+      transaction.storage().cancel();
+    }
+  }
+
+  @Override
+  public void resume() {
+    cancelled = false;
+    EngineTransaction transaction = currentTransaction;
+    if (transaction != null) {
+      transaction.storage().resume();
+    }
+  }
+
+  @Override
+  public <T> T runAsUnit(Supplier<T> work) {
+    depth++;
+    try {
+      return work.get();
+    } finally {
+      if (--depth == 0 && cancelled) {
+        services.reservations().discard();
+      } else if (depth == 0) {
+        services.reservations().returnUnused();
+      }
+    }
+  }
+
+  @Override
+  public <T> T translatingErrors(Supplier<T> work) {
+    try {
+      return runAsUnit(work);
+    } catch (HalcyonException e) {
+      // A client that gets 57014 assumes that nothing was committed.
+      if (cancelled && !(e.failure() instanceof Failure.Ambiguous)) {
+        throw SqlError.cancelled();
+      }
+      EngineTransaction transaction = currentTransaction;
+      SqlError failed = SqlFailureTranslator.toSqlError(e, services::describeKey);
+      SqlError error =
+          transaction == null ? failed : retryEscalation.recordFailure(failed, e, transaction);
+      throw services.redact(blindWritePolicy.errorToReport(error, transaction));
+    } catch (SqlError e) {
+      throw services.redact(blindWritePolicy.errorToReport(e, currentTransaction));
+    }
+  }
+
+  @Override
+  public void close() {
+    try {
+      temporary.clear();
+      endTransaction();
+    } finally {
+      notifications().close();
+      services.locks().close();
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package io.halcyon.sql.engine.session;
+
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.engine.transaction.StatementStack;
+import io.halcyon.sql.statement.RowSink;
+import io.halcyon.sql.value.Batch;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+
+/// A row sink that translates storage failures to SQL errors.
+record ErrorTranslatingSink(
+    StatementScope session,
+    StatementStack statementStack,
+    StatementStack.StatementFrame statement,
+    RowSink sink)
+    implements RowSink {
+  @Override
+  public List<OutputColumn> columns() {
+    return sink.columns();
+  }
+
+  @Override
+  public void add(Batch rows, IntFunction<String> places) {
+    var _ =
+        translatingErrors(() -> {
+          sink.add(rows, places);
+          return true;
+        });
+  }
+
+  @Override
+  public long finish() {
+    return translatingErrors(sink::finish);
+  }
+
+  private <T> T translatingErrors(Supplier<T> work) {
+    return session.translatingErrors(() -> statementStack.run(statement, work));
+  }
+}

@@ -1,0 +1,234 @@
+package io.halcyon.sql.engine.session;
+
+import io.halcyon.sql.access.Tables;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.auth.check.DmlPrivilegeChecker;
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
+import io.halcyon.sql.bind.QueryBinder;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.UserCalls;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.RowTypes;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.context.TriggerContext;
+import io.halcyon.sql.ddl.expression.ScannedRelations;
+import io.halcyon.sql.engine.prepare.PreparedStatement;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.pgcatalog.SystemTables;
+import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.statement.StatementExecutor;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The executor of {@link SandboxedFunctionCalls}. It runs only queries whose results depend on
+/// nothing but their text, and rejects all other statements. It therefore has no transaction and
+/// nothing to roll back. Owned by one thread.
+final class SandboxedExecutor implements StatementExecutor {
+  /// The built-in stable functions whose results depend on more than the settings.
+  private static final Pattern CONTEXT_DEPENDENT =
+      Pattern.compile(
+          "now|age|(transaction|statement)_timestamp|current_.*|session_user|getpgusername|version"
+              + "|pg_.*|has_.*|to_reg.*|reg(?!exp).*|.*_description|format_type|txid_.*"
+              + "|inet_(client|server)_.*|enum_(first|last|range)|row_security_active|halcyon_.*"
+              + "|oidvectortypes|.*_to_xml.*");
+
+  private final CatalogSnapshot catalog;
+  private final Supplier<MemoryBudget> memory;
+
+  SandboxedExecutor(CatalogSnapshot catalog, Supplier<MemoryBudget> memory) {
+    this.catalog = catalog;
+    this.memory = memory;
+  }
+
+  /// The services available to a sandboxed statement: name resolution, and the state of the
+  /// enclosing function.
+  private final class Services extends CatalogServices {
+    private final SessionContext sessionContext;
+
+    Services(SessionContext sessionContext) {
+      this.sessionContext = sessionContext;
+    }
+
+    @Override
+    CatalogView view() {
+      return new CatalogView(catalog, sessionContext.searchPath(), SystemTables.byName()).sealed();
+    }
+
+    @Override
+    public CatalogView lastCatalogView() {
+      return view();
+    }
+
+    @Override
+    public boolean authenticated() {
+      return true;
+    }
+
+    @Override
+    public @Nullable String setting(String name) {
+      return name.equals(QuotedName.QUOTE_ALL) ? "off" : sessionContext.services().setting(name);
+    }
+
+    @Override
+    public @Nullable FunctionDescriptor runningFunction() {
+      return sessionContext.services().runningFunction();
+    }
+
+    @Override
+    public @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
+      return sessionContext.services().variable(name, required, at);
+    }
+
+    @Override
+    public boolean variablesHideColumns() {
+      return sessionContext.services().variablesHideColumns();
+    }
+
+    @Override
+    public @Nullable Object call(
+        int function,
+        List<SqlType> types,
+        @Nullable Object[] arguments,
+        @Nullable TriggerContext triggerContext) {
+
+      PrivilegeChecker.of(catalog, sessionContext.user()).require(Privilege.EXECUTE, function);
+      return sessionContext
+          .services()
+          .run(catalog.routines().of(function).taking(types), arguments, null);
+    }
+  }
+
+  static SqlError notAllowed(String what) {
+    return new SqlError(
+            SqlState.FEATURE_NOT_SUPPORTED,
+            "a function in a check, an index or a generated column cannot " + what)
+        .withDetail("The function must be immutable.")
+        .withHint("A trigger can.");
+  }
+
+  /// Returns a statement's context with the sandbox's services.
+  SessionContext withServices(SessionContext sessionContext) {
+    return sessionContext.with(new Services(sessionContext));
+  }
+
+  @Override
+  public Prepared prepare(
+      Statement statement, List<SqlType> declared, SessionContext sessionContext) {
+    if (!(statement instanceof Query query) || query.intoTable() != null) {
+      throw notAllowed("do anything but queries");
+    }
+    Services services = new Services(sessionContext);
+    SessionContext context = sessionContext.with(services);
+    DmlPrivilegeChecker dmlChecker = new DmlPrivilegeChecker(services.view(), context);
+    QueryBinder.Bound bound =
+        QueryBinder.prepare(
+            query.ofNow(),
+            dmlChecker,
+            _ -> {
+              throw notAllowed("change tables");
+            },
+            context,
+            declared);
+    dmlChecker.require(List.of());
+    if (!ScannedRelations.of(bound.query()).isEmpty() || !dmlChecker.relations().isEmpty()) {
+      throw notAllowed("read tables or views");
+    }
+    UserCalls.visit(bound.query(), each -> requireDeterministic(each, dmlChecker));
+    return new CachedStatement(
+        new PreparedStatement(
+            statement,
+            declared,
+            catalog,
+            PreparedStatement.BindingKey.of(context),
+            bound.parameters(),
+            bound.query().columns(),
+            true,
+            new PreparedStatement.OfQuery(bound.query(), List.of()),
+            List.of(),
+            List.of(),
+            List.of()));
+  }
+
+  /// Rejects a nondeterministic expression. The declared volatility of user-defined functions is
+  /// irrelevant, because they run in the sandbox too.
+  private static void requireDeterministic(
+      BoundExpression expression, DmlPrivilegeChecker dmlChecker) {
+    if (expression instanceof BoundExpression.ContextValue) {
+      throw notAllowed("ask for the time or the session");
+    }
+    // An argument may be of such a type.
+    if (dmlChecker.namesRowType() && RowTypes.relation(expression.type().oid()) != 0) {
+      throw notAllowed("name the type of a table's rows");
+    }
+    // Text search configurations and dictionaries are built in, and so never renamed.
+    if (Types.namesObjects(expression.type())
+        && !expression.type().name().matches("regconfig|regdictionary")) {
+      throw notAllowed("name objects of the catalog");
+    }
+    if (expression instanceof BoundExpression.Call call && !call.function().isOfUsers()) {
+      String name = call.function().name();
+      boolean repeatable =
+          switch (call.function().volatility()) {
+            case IMMUTABLE -> true;
+            case STABLE -> !CONTEXT_DEPENDENT.matcher(name).matches();
+            case VOLATILE -> false;
+          };
+      if (!repeatable) {
+        throw notAllowed("call " + name + "()");
+      }
+    }
+  }
+
+  @Override
+  public <T> T lookUp(SessionContext context, Function<SessionContext, T> question) {
+    return question.apply(withServices(context));
+  }
+
+  @Override
+  public Rows execute(
+      Prepared prepared, @Nullable Object[] parameters, SessionContext sessionContext) {
+    BoundQuery query =
+        ((PreparedStatement.OfQuery) ((CachedStatement) prepared).latest().bound()).query();
+    MemoryBudget budget = memory();
+    Executor executor = new Executor(Tables.NONE, budget);
+    return new OpenStatements()
+        .open(
+            budget,
+            false,
+            () ->
+                new QueryRows(
+                    query.columns(),
+                    executor.open(
+                        query,
+                        executor.context(
+                            withServices(sessionContext), Arrays.asList(parameters)))));
+  }
+
+  @Override
+  public MemoryBudget memory() {
+    return memory.get();
+  }
+
+  @Override
+  public SessionServices names() {
+    return SessionServices.NONE;
+  }
+}

@@ -1,0 +1,85 @@
+package io.halcyon.sql.engine.session;
+
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.context.AuditAndQuotaHook;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.context.TriggerContext;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.session.Identity;
+import io.halcyon.sql.session.RoutineSession;
+import io.halcyon.sql.settings.Settings;
+import io.halcyon.sql.type.SqlType;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Calls user-defined functions for the checks, indexes and generated columns of one table, in
+/// sandboxed sessions that can access only a catalog. The sessions run as the table's owner with
+/// default settings, and resolve names in the function's schema, then in `public`
+/// (docs/internals/catalog-and-ddl.md#stored-expressions). Owned by one thread.
+final class SandboxedFunctionCalls implements SessionServices {
+  private final CatalogSnapshot catalog;
+  private final TableDescriptor table;
+  private final SandboxedExecutor engine;
+  // The sessions by function id.
+  private final Map<Integer, RoutineSession> sessions = new HashMap<>();
+
+  private SandboxedFunctionCalls(
+      CatalogSnapshot catalog, TableDescriptor table, Supplier<MemoryBudget> memory) {
+    this.catalog = catalog;
+    this.table = table;
+    this.engine = new SandboxedExecutor(catalog, memory);
+  }
+
+  /// @param memory opens memory budgets, which also report cancellation
+  static SessionContext of(
+      CatalogSnapshot catalog, TableDescriptor table, Supplier<MemoryBudget> memory) {
+    return SessionContext.FOR_TEXTS.with(new SandboxedFunctionCalls(catalog, table, memory));
+  }
+
+  @Override
+  public SessionContext sealed(TableDescriptor same) {
+    return of(catalog, same, engine::memory);
+  }
+
+  @Override
+  public @Nullable Object call(
+      int function,
+      List<SqlType> types,
+      @Nullable Object[] arguments,
+      @Nullable TriggerContext triggerContext) {
+    RoutineSession session = sessions.computeIfAbsent(function, this::open);
+    try {
+      return engine
+          .withServices(session.context())
+          .services()
+          .call(function, types, arguments, null);
+    } finally {
+      // Roll back any SET that the function ran.
+      session.rollBackSettings();
+    }
+  }
+
+  private RoutineSession open(int function) {
+    int schema = catalog.routines().of(function).descriptor().schema();
+    PrivilegeChecker.ofOwner(catalog, table.id()).require(Privilege.USAGE, schema);
+    String owner = catalog.callerFor(table.id(), function).name();
+    DatabaseDescriptor database = catalog.database();
+    return RoutineSession.withoutStorage(
+        engine,
+        () -> {
+          throw SandboxedExecutor.notAllowed("do anything but queries");
+        },
+        new Settings(
+            owner, Map.of("search_path", QuotedName.of(catalog.schemaName(schema)) + ", public")),
+        new Identity(owner, database.name(), database.id(), 0, true, AuditAndQuotaHook.NONE));
+  }
+}

@@ -1,0 +1,240 @@
+package io.halcyon.sql.engine.session;
+
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.access.Tables;
+import io.halcyon.sql.ast.DataStatement;
+import io.halcyon.sql.ast.RoutineStatement;
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.engine.dml.DmlStatementRunner;
+import io.halcyon.sql.engine.dml.MaterializeRunner;
+import io.halcyon.sql.engine.dml.WriteStrategy;
+import io.halcyon.sql.engine.maintenance.AnalyzeRunner;
+import io.halcyon.sql.engine.prepare.PreparedStatement;
+import io.halcyon.sql.engine.schemachange.JobControl;
+import io.halcyon.sql.engine.transaction.EngineTransaction;
+import io.halcyon.sql.engine.transaction.HalloweenProtection;
+import io.halcyon.sql.engine.transaction.StatementStack.StatementFrame;
+import io.halcyon.sql.engine.transaction.TransactionFactory;
+import io.halcyon.sql.engine.transaction.WriteAccess;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.monitor.LocalStatistics;
+import io.halcyon.sql.plan.explain.ExecutionProfile;
+import io.halcyon.sql.statement.Outcome;
+import io.halcyon.sql.statement.Rows;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Dispatches a session's bound statements to the runner for their kind. The caller has taken their
+/// metadata locks. Owned by the session's thread.
+record StatementDispatcher(
+    StatementScope session,
+    DdlRunner ddl,
+    AnalyzeRunner analyzer,
+    JobControl jobs,
+    TransactionFactory transactions,
+    LocalStatistics counters,
+    PhysicalClock clock,
+    BooleanSupplier cancelled) {
+  /// What the session has decided about one execution of a statement.
+  ///
+  /// @param context the statement's context, with the engine's services
+  /// @param implicit whether the statement is outside an explicit transaction
+  /// @param autocommit whether it is an autocommit statement
+  /// @param strategy how it writes, if it is a DML statement
+  record Execution(
+      EngineTransaction transaction,
+      SessionContext context,
+      boolean implicit,
+      boolean autocommit,
+      WriteStrategy strategy) {
+    Execution in(SessionContext other) {
+      return new Execution(transaction, other, implicit, autocommit, strategy);
+    }
+  }
+
+  /// @param sessionContext the context as the SQL session supplied it
+  Rows run(
+      Execution execution,
+      PreparedStatement statement,
+      @Nullable Object[] parameters,
+      MemoryBudget budget,
+      SessionContext sessionContext) {
+    if (!(statement.bound() instanceof PreparedStatement.OfRefresh refresh)) {
+      return start(execution, statement, parameters, budget, sessionContext);
+    }
+    return asOwner(
+        execution,
+        refresh.view(),
+        sessionContext,
+        owner ->
+            start(
+                execution.in(session.withServices(owner, execution.transaction())),
+                statement,
+                parameters,
+                budget,
+                owner));
+  }
+
+  /// A materialized view's query is its owner's code, and must not run with the privileges of the
+  /// user who refreshes it.
+  private Rows asOwner(
+      Execution execution,
+      int view,
+      SessionContext sessionContext,
+      Function<SessionContext, Rows> work) {
+    EngineTransaction transaction = execution.transaction();
+    PrivilegeChecker.of(transaction.snapshot(), execution.context()).requireOwner(view);
+    try {
+      return sessionContext
+          .services()
+          .confinedTo(transaction.snapshot().owner(view).name(), sessionContext, work);
+    } finally {
+      var _ = session.withServices(sessionContext, transaction);
+    }
+  }
+
+  private Rows start(
+      Execution execution,
+      PreparedStatement statement,
+      @Nullable Object[] parameters,
+      MemoryBudget budget,
+      SessionContext sessionContext) {
+    EngineTransaction transaction = execution.transaction();
+    Reach allowed = statement.allowedAccess();
+    boolean usesTables = !statement.tables().isEmpty() || !statement.isQuery();
+    StatementFrame frame =
+        new StatementFrame(usesTables, allowed, sessionContext, new HalloweenProtection(budget));
+    frame.targets(statement::targets);
+    transaction
+        .tables()
+        .setReadOnly(
+            transaction.mode().readOnly()
+                || (execution.implicit() && statement.isQuery() && allowed != Reach.WRITES));
+    boolean call = statement.statement() instanceof RoutineStatement.CallProcedure;
+    // Later snapshots must not show other transactions' changes to the rows that this statement
+    // modifies.
+    boolean needsRowLocks =
+        transaction.hasSnapshotPerStatement()
+            && (!execution.autocommit() || statement.hasFunctionsReadingItsWrites());
+    if (needsRowLocks || (execution.implicit() && (call || statement.writesInSteps()))) {
+      transaction.lockRowsEagerly();
+    }
+    if (call) {
+      // The body may read from no shard, but must still be the current definition.
+      transaction.catalogCheck().verifyIfUnconfirmed();
+    }
+    Supplier<Rows> work =
+        () ->
+            transaction
+                .statementStack()
+                .run(frame, () -> run(execution, statement, parameters, budget, frame));
+    return transaction.hasSnapshotPerStatement()
+            && statement.modifiesRows()
+            && (statement.scans(BoundQuery.Scan::locks) || statement.callsWriters())
+        ? transaction.tables().locks().lockingAllRows(work)
+        : work.get();
+  }
+
+  private Rows run(
+      Execution execution,
+      PreparedStatement statement,
+      @Nullable Object[] parameters,
+      MemoryBudget budget,
+      StatementFrame frame) {
+    EngineTransaction transaction = execution.transaction();
+    SessionContext context = execution.context();
+    ExecutionProfile profile =
+        statement.bound() instanceof PreparedStatement.OfExplain
+            ? new ExecutionProfile(clock::monotonicNanos)
+            : null;
+    boolean needsHalloweenProtection =
+        frame.allowed() == Reach.WRITES && !transaction.snapshot().routines().isEmpty();
+    Tables tables =
+        needsHalloweenProtection
+            ? frame.halloweenProtection().track(transaction.tables())
+            : transaction.tables();
+    Executor executor = transaction.executor(tables, budget, statement.plans(), profile);
+    List<@Nullable Object> values = new ArrayList<>();
+    for (Object parameter : parameters) {
+      values.add(parameter);
+    }
+    EvaluationContext evaluation = executor.context(context, values);
+    return switch (statement.bound()) {
+      case PreparedStatement.OfQuery(var query, var modifyingCtes)
+          when !modifyingCtes.isEmpty() -> {
+        WriteAccess.require(transaction, statement.statement());
+        yield new DmlStatementRunner(transaction, executor, evaluation, modifyingCtes).run(query);
+      }
+      case PreparedStatement.OfQuery(var query, _) when frame.allowed() == Reach.WRITES ->
+          Outcome.selected(statement.columns(), executor.all(query, evaluation));
+      case PreparedStatement.OfQuery(var query, _) -> {
+        executor.locks().setResultQuery(query);
+        QueryRows rows = new QueryRows(statement.columns(), executor.open(query, evaluation));
+        yield new ErrorTranslatingRows(
+            session, transaction, frame, new LockingRows(rows, executor.locks()));
+      }
+      case PreparedStatement.OfDml(var dml, var modifyingCtes) -> {
+        WriteAccess.require(transaction, statement.statement());
+        yield new DmlStatementRunner(transaction, executor, evaluation, modifyingCtes)
+            .run(dml, execution.strategy());
+      }
+      case PreparedStatement.OfExplain(var explained, var options) ->
+          new ExplainRunner(
+                  transaction, executor, evaluation, Objects.requireNonNull(profile), clock)
+              .run(explained, options);
+      case PreparedStatement.OfTableAs as -> {
+        WriteAccess.require(transaction, statement.statement());
+        yield new MaterializeRunner(
+                transactions, counters, transaction, budget, execution.autocommit(), values)
+            .create(as, executor, evaluation);
+      }
+      case PreparedStatement.OfRefresh view -> {
+        WriteAccess.require(transaction, statement.statement());
+        yield new MaterializeRunner(
+                transactions, counters, transaction, budget, execution.autocommit(), values)
+            .refresh(view, executor, evaluation);
+      }
+      case PreparedStatement.OfLock _ when execution.implicit() ->
+          throw new SqlError(
+              SqlState.NO_ACTIVE_SQL_TRANSACTION,
+              "LOCK TABLE can only be used in transaction blocks");
+      case PreparedStatement.OfLock(var exclusive) -> {
+        if (!exclusive.isEmpty()) {
+          WriteAccess.require(transaction.mode(), "LOCK TABLE");
+          transaction.runLockTable(exclusive, statement.nowait());
+        }
+        yield Outcome.of("LOCK TABLE");
+      }
+      case PreparedStatement.OfAnalyze(var analyze) ->
+          analyzer.run(analyze, transaction, context, cancelled);
+      case PreparedStatement.OfDdl(DataStatement.Truncate truncate) -> {
+        transaction.tableModifier().beginStatement(evaluation);
+        String tag = ddl.run(truncate, transaction, context);
+        transaction.tableModifier().endStatement();
+        yield Outcome.of(tag);
+      }
+      case PreparedStatement.OfDdl(var change) -> Outcome.of(ddl.run(change, transaction, context));
+      case PreparedStatement.OfJob(var control) -> {
+        if (transaction.mode().readAt() != null) {
+          // The statement would be checked against past privileges.
+          throw SqlError.unsupported(control.command() + " JOB as of an earlier time");
+        }
+        jobs.control(
+            control, PrivilegeChecker.of(transaction.confirmedSnapshot(), context), context.user());
+        yield Outcome.of(control.command() + " JOB");
+      }
+    };
+  }
+}

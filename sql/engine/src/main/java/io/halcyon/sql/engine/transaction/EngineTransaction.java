@@ -1,0 +1,681 @@
+package io.halcyon.sql.engine.transaction;
+
+import static io.halcyon.sql.engine.transaction.SchemaBoundTransaction.isShared;
+
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.access.Tables;
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
+import io.halcyon.sql.bound.LockStrength;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.SchemaConflicts;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.AffectedTables;
+import io.halcyon.sql.catalog.store.CatalogEdit;
+import io.halcyon.sql.catalog.store.CatalogStore;
+import io.halcyon.sql.catalog.store.ObjectIds;
+import io.halcyon.sql.catalog.store.StatisticsCache;
+import io.halcyon.sql.catalog.store.StatisticsStore;
+import io.halcyon.sql.catalog.store.TablespaceRules;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.ddl.edit.DdlTransaction;
+import io.halcyon.sql.encoding.RowVersions;
+import io.halcyon.sql.engine.catalog.CatalogCache;
+import io.halcyon.sql.engine.catalog.ExclusiveMetadataLocks;
+import io.halcyon.sql.engine.catalog.LayoutCache;
+import io.halcyon.sql.engine.lock.LockWaitTimeout;
+import io.halcyon.sql.engine.lock.MetadataLocks;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.fragment.Fragment;
+import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.memory.ProcessMemory;
+import io.halcyon.sql.monitor.LocalStatistics;
+import io.halcyon.sql.pgcatalog.SystemTables;
+import io.halcyon.sql.plan.explain.ExecutionProfile;
+import io.halcyon.sql.plan.optimizer.PlanCache;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.table.PartitionRouter;
+import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.dml.TableModifier;
+import io.halcyon.sql.table.scan.TableCounts;
+import io.halcyon.sql.table.scan.TableReader;
+import io.halcyon.sql.table.write.DeferredConstraints;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A session's SQL transaction: a storage transaction, plus the catalog as the transaction sees and
+/// edits it. Owned by the session's thread.
+public final class EngineTransaction implements DdlTransaction {
+  private final Storage cluster;
+  private final CatalogCache catalogs;
+  private final LocalStatistics counters;
+  private final ProcessMemory memory;
+  private final long statementBytesMax;
+  private final PhysicalClock clock;
+  private final SchemaBoundTransaction storage;
+  private final Supplier<LockWaitTimeout> timeout;
+  private final long begunNanos;
+  private final TemporaryTables temporary;
+  private final CatalogEdit edit;
+  private final ObjectIds ids;
+  private final TableReader tables;
+
+  private final ExclusiveMetadataLocks exclusiveLocks;
+  private final CatalogVersionCheck catalogCheck;
+  // This field and the next are created lazily; a query needs neither.
+  private @Nullable TableModifier tableModifier;
+  private @Nullable ShadowStorageLeases shadowStorage;
+  private TransactionMode mode;
+  private LayoutCache committed;
+  private LayoutCache layouts;
+  private int rowVersion = RowVersions.NONE;
+
+  /// Whether the transaction has started DDL.
+  private boolean ddlStarted;
+
+  private boolean restartable = true;
+
+  /// @param timeout supplies the current statement's lock timeout
+  /// @param cluster the storage, for work outside this transaction
+  EngineTransaction(
+      SchemaBoundTransaction storage,
+      TransactionMode mode,
+      TemporaryTables temporary,
+      Supplier<LockWaitTimeout> timeout,
+      ExclusiveMetadataLocks exclusiveLocks,
+      Storage cluster,
+      CatalogCache catalogs,
+      StatisticsCache statistics,
+      LocalStatistics counters,
+      ProcessMemory memory,
+      long statementBytesMax,
+      PhysicalClock clock) {
+    this.cluster = cluster;
+    this.catalogs = catalogs;
+    this.counters = counters;
+    this.memory = memory;
+    this.statementBytesMax = statementBytesMax;
+    this.clock = clock;
+    this.storage = storage;
+    this.timeout = timeout;
+    this.begunNanos = clock.monotonicNanos();
+    this.mode = mode;
+    this.temporary = temporary;
+    this.committed = temporary.overlay(storage.latest());
+    this.edit = new CatalogEdit(committed.snapshot());
+    this.ids = new ObjectIds(cluster);
+
+    this.exclusiveLocks = exclusiveLocks;
+    this.catalogCheck = new CatalogVersionCheck(storage, this::switchToLatestCatalog);
+    this.layouts = committed;
+    this.tables =
+        new TableReader(
+            storage,
+            this::layoutForRead,
+            new PartitionRouter(this::snapshot, this::layout),
+            statistics,
+            this::requireLockingAllowed);
+    this.tables.setSkipLockedSnapshots(this::beginSideSnapshot);
+    this.tables.setSupportsShardJoins(() -> cluster.clusterVersion() >= Fragment.JOINS_LEVEL);
+  }
+
+  /// Registers a table as read, and returns its layout.
+  private TableLayout layoutForRead(long id) {
+    storage.registerUse((int) id, false, committed.snapshot());
+    return layout(id);
+  }
+
+  /// Registers a table as possibly written, and returns its layout.
+  private TableLayout layoutForWrite(long id) {
+    storage.registerUse((int) id, true, committed.snapshot());
+    return layout(id);
+  }
+
+  /// Begins a separate snapshot for a search of a table, or returns null. Only a serializable
+  /// transaction needs one, because only it validates its scans and advances its snapshot to the
+  /// rows that it locks.
+  private @Nullable StorageTransaction beginSideSnapshot(long table) {
+    boolean eligible =
+        mode.isolation() == TransactionMode.Isolation.SERIALIZABLE
+            && !ddlStarted
+            && allowsConcurrentWriters((int) table);
+    return eligible ? cluster.beginForClient(TransactionMode.READ_ONLY_SNAPSHOT) : null;
+  }
+
+  private void requireLockingAllowed(LockStrength strength) {
+    WriteAccess.require(mode(), "SELECT FOR " + strength.words());
+  }
+
+  /// See {@link SchemaBoundTransaction#scannedTableOf}.
+  @Nullable TableDescriptor scannedTableOf(byte[] key) {
+    return storage.scannedTableOf(key);
+  }
+
+  @Override
+  public StorageTransaction storage() {
+    return storage;
+  }
+
+  /// Returns the storage, for work outside this transaction.
+  public Storage engineStorage() {
+    return cluster;
+  }
+
+  @Override
+  public TemporaryTables temporary() {
+    return temporary;
+  }
+
+  public StatementStack statementStack() {
+    return storage.statementStack();
+  }
+
+  public TransactionMode mode() {
+    return mode;
+  }
+
+  /// Returns whether the transaction has read and done nothing yet, so that it can be restarted at
+  /// a later snapshot.
+  public boolean isRestartable() {
+    return restartable;
+  }
+
+  /// Records that a statement depends on the transaction's snapshot or has changed its state.
+  public void markUsed() {
+    restartable = false;
+  }
+
+  /// Sets whether further writes are rejected. Earlier writes are committed in either case.
+  public void setReadOnly(boolean readOnly) {
+    mode = mode.withReadOnly(readOnly);
+  }
+
+  public void savepoint(String name) {
+    storage.savepoint(name);
+    edit.savepoint(name);
+    tableModifier().deferredConstraints().savepoint(name);
+  }
+
+  public void rollbackTo(String name) {
+    edit.requireSavepoint(name);
+    storage.rollbackTo(name);
+    edit.rollbackTo(name);
+    tableModifier().deferredConstraints().rollbackTo(name);
+    tableModifier().prefetches().onRollbackToSavepoint();
+    catalogChanged();
+  }
+
+  public void release(String name) {
+    edit.requireSavepoint(name);
+    storage.release(name);
+    edit.release(name);
+    tableModifier().deferredConstraints().release(name);
+  }
+
+  /// Starts a statement, which uses the newest catalog known at its snapshot.
+  public void beginStatement() {
+    if (hasSnapshotPerStatement()) {
+      storage.newSnapshot();
+    }
+    if (statementStack().isSnapshotPinned()) {
+      return;
+    }
+    if (ddlStarted) {
+      // Validation stays off unless this statement is DDL too.
+      var _ = storage.validateReads(false);
+    }
+    if (hasSnapshotPerStatement()) {
+      if (mode.readOnly() && tableModifier().modifiedTables().isEmpty()) {
+        storage.forgetTables();
+      }
+      if (!storage.hasValidLease()) {
+        storage.rereadCatalogVersion();
+      }
+    }
+    var _ = switchToLatestCatalog();
+  }
+
+  /// Switches to the latest known catalog, and returns whether it differs from the previous one.
+  /// Must not be called during a DDL statement, whose checks compare the catalogs before and after.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError 40001 if the transaction's own DDL conflicts with that
+  ///   catalog
+  public boolean switchToLatestCatalog() {
+    if (usesLatestCatalog()) {
+      return false;
+    }
+    LayoutCache latest = temporary.overlay(storage.latest());
+    edit.rebase(latest.snapshot());
+    ids.discardPreallocated();
+    committed = latest;
+    catalogChanged();
+    return true;
+  }
+
+  private boolean usesLatestCatalog() {
+    return storage.latest().snapshot().version() == committed.snapshot().version();
+  }
+
+  /// Advances the snapshot to the present, as far as the isolation level allows.
+  public void advanceSnapshot() {
+    storage.advance(now());
+    storage.rereadCatalogVersion();
+  }
+
+  /// Returns a timestamp at which all previously acknowledged writes are visible.
+  long now() {
+    return catalogs.now();
+  }
+
+  /// Takes shared metadata locks on the tables that a statement is about to use. Waits for DDL in
+  /// progress on them; later DDL waits until the transaction ends.
+  ///
+  /// @param written the subset that the statement may write
+  /// @return false if a table has changed, in which case the transaction has switched to a newer
+  ///   catalog
+  /// @throws io.halcyon.sql.error.SqlError 40001 if it cannot switch
+  public boolean lockTablesShared(
+      Collection<Integer> ids, Collection<Integer> written, boolean nowait) {
+    CatalogSnapshot seen = committed.snapshot();
+    List<Integer> shared = Lists.filter(ids, id -> isShared(seen, id));
+    List<Integer> wanted = new ArrayList<>(shared);
+    wanted.addAll(MetadataLocks.writerLocks(Lists.filter(shared, written::contains)));
+    // A transaction that holds or will take exclusive metadata locks must not wait for its own
+    // locks, nor for those of a transaction that may be waiting for it. A transaction whose
+    // snapshot is pinned cannot switch catalogs.
+    if (mode.readOnly()
+        || edit.hasChanges()
+        || exclusiveLocks.mayBeHeld()
+        || statementStack().isSnapshotPinned()
+        || !storage.lockTablesShared(wanted, nowait ? timeout().noWait() : timeout())) {
+      return true;
+    }
+    CatalogSnapshot newest = catalogs.current();
+    for (int id : shared) {
+      if (!storage.isUsable(id, written.contains(id), seen, newest)) {
+        advanceSnapshot();
+        if (seen.sameTable(id, storage.latest().snapshot())) {
+          throw SchemaConflicts.changedMeanwhile(seen.table(id));
+        }
+        return !switchToLatestCatalog();
+      }
+    }
+    return true;
+  }
+
+  /// Like {@link #lockTablesShared}, for a table and all tables that its foreign keys reach.
+  public boolean lockSharedForWrite(TableDescriptor table) {
+    Set<Integer> reached = snapshot().reachedFrom(table.id());
+    return lockTablesShared(reached, reached, false);
+  }
+
+  public LockWaitTimeout timeout() {
+    return timeout.get();
+  }
+
+  /// Returns whether other transactions may write to a table concurrently and this one has not
+  /// written to it.
+  public boolean allowsConcurrentWriters(int table) {
+    return isShared(committed.snapshot(), table)
+        && !tableModifier().modifiedTables().contains(table)
+        && !exclusiveLocks.holds(MetadataLocks.writerLocks(List.of(table)));
+  }
+
+  /// Takes exclusive metadata locks on tables, waiting until no other transaction uses them, and
+  /// then advances the snapshot.
+  ///
+  /// @param onlyWriters whether readers may continue
+  /// @param beforeAttempt runs before each lock attempt
+  public void lockTablesExclusive(
+      Collection<Integer> ids, boolean onlyWriters, Runnable beforeAttempt) {
+    lockTablesExclusive(ids, onlyWriters, timeout(), beforeAttempt);
+  }
+
+  private void lockTablesExclusive(
+      Collection<Integer> ids,
+      boolean onlyWriters,
+      LockWaitTimeout timeout,
+      Runnable beforeAttempt) {
+    CatalogSnapshot seen = committed.snapshot();
+    // Statements reach a partition through its ancestors, and lock only the table that they name.
+    List<Integer> shared =
+        ids.stream()
+            .filter(id -> isShared(seen, id))
+            .flatMap(id -> seen.partitions().withAncestors(seen.table(id)).stream())
+            .map(TableDescriptor::id)
+            .distinct()
+            .toList();
+    List<Integer> wanted = onlyWriters ? writerLocks(shared) : shared;
+    if (!wanted.isEmpty() && !exclusiveLocks.holds(wanted)) {
+      acquireExclusive(wanted, storage.hasLocked(), timeout, beforeAttempt);
+    }
+  }
+
+  /// Routers of older releases do not take the writers' lock.
+  private List<Integer> writerLocks(List<Integer> tables) {
+    return cluster.clusterVersion() >= CatalogVersionGate.INCREMENTAL
+        ? MetadataLocks.writerLocks(tables)
+        : tables;
+  }
+
+  /// Returns the metadata locks that must be held exclusively to commit the catalog changes.
+  private List<Integer> locksNeededToCommit() {
+    Set<Integer> forReaders = AffectedTables.forReaders(committed.snapshot(), snapshot());
+    Set<Integer> all = AffectedTables.tables(committed.snapshot(), snapshot());
+    List<Integer> wanted = new ArrayList<>(forReaders);
+    wanted.addAll(writerLocks(Lists.filter(all, table -> !forReaders.contains(table))));
+    return wanted;
+  }
+
+  /// Like {@link #lockTablesExclusive}, holding the locks until the commit. Waits for only a
+  /// second, and then proceeds without the locks.
+  ///
+  /// @param expected the expected duration of the transaction; the locks are released soon after it
+  void lockTablesForRetry(List<Integer> tables, Duration expected) {
+    acquireExclusive(tables, true, timeout(), () -> {});
+    exclusiveLocks.holdForRetry(expected);
+  }
+
+  /// Runs `LOCK TABLE` as a schema change that leaves the tables unchanged
+  /// (docs/internals/catalog-and-ddl.md#metadata-locks). If the metadata locks are lost or
+  /// released, this transaction fails if another has written meanwhile; otherwise the later writers
+  /// fail.
+  public void runLockTable(List<Integer> ids, boolean nowait) {
+    lockTablesExclusive(ids, false, nowait ? timeout().noWait() : timeout(), () -> {});
+    var _ = switchToLatestCatalog();
+    beginDdl();
+    long since = now();
+    for (int id : Lists.filter(ids, each -> isShared(committed.snapshot(), each))) {
+      storage.assumeUnchanged(layoutForWrite(id).range(), since);
+      edit.put(snapshot().table(id).next());
+    }
+    catalogChanged();
+  }
+
+  private void acquireExclusive(
+      List<Integer> tables, boolean once, LockWaitTimeout timeout, Runnable beforeAttempt) {
+    // Give up the lease and the shared locks, so that the transaction does not wait for itself.
+    storage.rereadCatalogVersion();
+    storage.releaseSharedLocks();
+    exclusiveLocks.barrier().lockExclusive(tables, once, timeout, beforeAttempt);
+    advanceSnapshot();
+    if (!ddlStarted) {
+      var _ = switchToLatestCatalog();
+    } else if (!usesLatestCatalog()) {
+      edit.requireIndependentOf(temporary.overlay(storage.latest()).snapshot());
+    }
+  }
+
+  /// Commits, and returns the commit timestamp.
+  ///
+  /// @param notAfter the highest allowed commit timestamp
+  public long commit(long notAfter) {
+    if (!edit.hasChanges()) {
+      if (!exclusiveLocks.isHeldForRetry()) {
+        exclusiveLocks.close();
+      }
+      return storage.commit(notAfter);
+    }
+    requireSnapshotOfNewestCatalog();
+    var _ = storage.validateReads(true);
+    storage.releaseSharedLocks();
+    shadowStorage().publish(edit.snapshot(), storage);
+    exclusiveLocks
+        .barrier()
+        .lockExclusive(locksNeededToCommit(), storage.hasLocked(), timeout(), () -> {});
+    Duration age = Duration.ofNanos(clock.monotonicNanos() - begunNanos);
+    exclusiveLocks.barrier().fenceAndAwaitLeases(age);
+    if (CatalogStore.lockVersion(storage) != committed.snapshot().version()) {
+      advanceSnapshot();
+      var _ = switchToLatestCatalog();
+      // The fence may have expired while other DDL committed.
+      exclusiveLocks.barrier().fenceAndAwaitLeases(age);
+    }
+    StatisticsStore.removeOfMoved(storage, committed.snapshot(), snapshot())
+        .forEach(table -> tableModifier().markFullyModified(table));
+    // The lock can be lost, so the version is also read with validation.
+    if (CatalogStore.version(storage) != committed.snapshot().version()) {
+      throw SchemaConflicts.changedMeanwhile();
+    }
+    edit.write(storage, cluster.clusterVersion(), table -> exclusiveLocks.holds(List.of(table)));
+    long createdMillis = clock.millis();
+    long at = exclusiveLocks.barrier().commit(storage, notAfter);
+    TableCounts.indexesCreated(committed.snapshot(), snapshot(), counters, createdMillis);
+    return at;
+  }
+
+  /// After the commit, applies the transaction's tablespace changes to the cluster. Returns
+  /// warnings.
+  public List<SqlError> applyTablespaces() {
+    return edit.hasChanges()
+        ? new TablespaceRules(cluster).apply(committed.snapshot(), snapshot())
+        : List.of();
+  }
+
+  /// Fails early with a clear error. The commit would fail anyway, but on a key that means nothing
+  /// to the user.
+  private void requireSnapshotOfNewestCatalog() {
+    if (mode.isolation() == TransactionMode.Isolation.SNAPSHOT
+        && catalogs.current().version() != committed.snapshot().version()) {
+      throw SchemaConflicts.changedMeanwhile()
+          .withHint(
+              "Retry the transaction. Under REPEATABLE READ it conflicts with any concurrent "
+                  + "DDL; under SERIALIZABLE or READ COMMITTED only with DDL on the same objects.");
+    }
+  }
+
+  /// Ends the transaction, rolling it back unless it has committed.
+  public void end() {
+    if (shadowStorage != null) {
+      shadowStorage.close();
+    }
+    if (tableModifier != null) {
+      tableModifier.deferredConstraints().close();
+    }
+    try {
+      storage.rollback();
+    } finally {
+      exclusiveLocks.close();
+    }
+  }
+
+  /// Returns whether each statement takes a new snapshot (READ COMMITTED).
+  public boolean hasSnapshotPerStatement() {
+    return mode.isolation() == TransactionMode.Isolation.READ_COMMITTED && mode.readAt() == null;
+  }
+
+  /// Returns what the transaction has observed of other transactions; null if any read may reveal
+  /// more.
+  public @Nullable ObservedState observedState() {
+    return hasSnapshotPerStatement()
+        ? null
+        : new ObservedState(storage, storage.readTimestamp(), storage.lockRequests());
+  }
+
+  public long bytesMax() {
+    return statementBytesMax;
+  }
+
+  /// Chooses the locking policy, given whether the transaction is implicit and whether it is a
+  /// retry.
+  public void chooseLockingPolicy(boolean implicit, boolean retry) {
+    // The session retries an autocommit statement after a serialization failure. The retry locks
+    // its rows; otherwise it could fail for as long as other transactions contend for them.
+    tableModifier().setMultiStatement(!implicit);
+    tables.locks().setTransactionKind(!implicit, hasSnapshotPerStatement());
+    tables.locks().setLockPointLookups(!implicit || retry);
+    tables.locks().setLockScannedRows(retry || (!implicit && hasSnapshotPerStatement()));
+  }
+
+  /// Declares that the transaction writes in several steps, as functions do. It then locks rows as
+  /// it reaches them, like an explicit transaction. Locking all rows in parallel at commit could
+  /// deadlock with retries, which lock them one after another.
+  public void lockRowsEagerly() {
+    tables.locks().setLockPointLookups(true);
+    if (hasSnapshotPerStatement()) {
+      tables.locks().setLockScannedRows(true);
+    }
+  }
+
+  /// Returns the shadow storage ids allocated for this transaction.
+  public ShadowStorageLeases shadowStorage() {
+    if (shadowStorage == null) {
+      shadowStorage = new ShadowStorageLeases(cluster, memory);
+    }
+    return shadowStorage;
+  }
+
+  /// Returns whether a table's storage was created by this transaction and has not been written
+  /// yet.
+  public boolean isFresh(TableDescriptor table) {
+    boolean known =
+        committed.snapshot().find(table.id()) instanceof TableDescriptor before
+            && before.storage() == table.storage();
+    return !known && !tableModifier().modifiedTables().contains(table.id());
+  }
+
+  /// Switches to the cluster's newest catalog if possible. Returns whether the catalog changed.
+  public boolean refreshCatalog() {
+    if (mode.readAt() != null
+        || statementStack().isSnapshotPinned()
+        || catalogs.current().version() == committed.snapshot().version()) {
+      return false;
+    }
+    advanceSnapshot();
+    return switchToLatestCatalog();
+  }
+
+  /// Returns the check that a statement's catalog is still current.
+  public CatalogVersionCheck catalogCheck() {
+    return catalogCheck;
+  }
+
+  /// Returns the snapshot's timestamp, taking the snapshot first if there is none.
+  public long readTimestamp() {
+    catalogCheck.verifyIfUnconfirmed();
+    storage.rereadCatalogVersion();
+    return storage.readTimestamp();
+  }
+
+  /// Returns the catalog, verified to be current, for callers that read nothing else.
+  public CatalogSnapshot confirmedSnapshot() {
+    catalogCheck.verifyIfUnconfirmed();
+    return snapshot();
+  }
+
+  /// Starts DDL. The transaction gives up its catalog lease, and its reads are validated at commit
+  /// at every isolation level.
+  public void beginDdl() {
+    if (!ddlStarted) {
+      boolean unconfirmed = storage.isLeaseUnconfirmed();
+      storage.rereadCatalogVersion();
+      if (unconfirmed && !usesLatestCatalog()) {
+        throw SchemaConflicts.changedMeanwhile();
+      }
+      ddlStarted = true;
+    }
+    var _ = storage.validateReads(true);
+  }
+
+  /// Within DDL, runs reads that are validated only if the isolation level requires it.
+  public <R extends @Nullable Object> R withoutForcedValidation(Supplier<R> reading) {
+    boolean before = storage.validateReads(false);
+    try {
+      return reading.get();
+    } finally {
+      var _ = storage.validateReads(before);
+    }
+  }
+
+  @Override
+  public CatalogEdit edit() {
+    return edit;
+  }
+
+  @Override
+  public ObjectIds ids() {
+    return ids;
+  }
+
+  @Override
+  public CatalogSnapshot snapshot() {
+    return edit.snapshot();
+  }
+
+  @Override
+  public CatalogView view(SessionContext context) {
+    return new CatalogView(
+        edit.snapshot(),
+        PrivilegeChecker.searchPath(edit.snapshot(), context),
+        SystemTables.byName());
+  }
+
+  @Override
+  public TableLayout layout(long id) {
+    return layouts.layout(id);
+  }
+
+  /// Returns an executor for a statement's queries over stored tables and system tables.
+  public Executor executor(
+      Tables stored, MemoryBudget budget, PlanCache plans, @Nullable ExecutionProfile profile) {
+    return new Executor(new SystemTables(stored, this::confirmedSnapshot), budget, plans, profile);
+  }
+
+  @Override
+  public TableReader tables() {
+    return tables;
+  }
+
+  @Override
+  public TableModifier tableModifier() {
+    if (tableModifier == null) {
+      tableModifier =
+          new TableModifier(
+              storage,
+              this::snapshot,
+              this::layoutForWrite,
+              tables,
+              mode.isolation(),
+              new DeferredConstraints(() -> memory.statement(() -> false)),
+              this::rowVersion);
+    }
+    return tableModifier;
+  }
+
+  private int rowVersion() {
+    if (rowVersion == RowVersions.NONE
+        && cluster.clusterVersion() >= CatalogVersionGate.ROW_VERSIONS) {
+      rowVersion = RowVersions.next();
+    }
+    return rowVersion;
+  }
+
+  public boolean anyDeferred() {
+    return tableModifier != null && tableModifier.hasDeferredWork();
+  }
+
+  /// Returns the number of modified rows by table id.
+  public Map<Integer, Long> changedRows() {
+    return tableModifier == null ? Map.of() : tableModifier.modifiedRowCounts();
+  }
+
+  @Override
+  public void catalogChanged() {
+    if (edit.hasChanges()) {
+      storage.releaseSharedLocks();
+    }
+    layouts =
+        edit.snapshot() == committed.snapshot() ? committed : committed.editedAs(edit.snapshot());
+  }
+}

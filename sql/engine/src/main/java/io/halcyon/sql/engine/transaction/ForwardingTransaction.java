@@ -1,0 +1,166 @@
+package io.halcyon.sql.engine.transaction;
+
+import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.storage.DiskMap;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.Traffic;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction that delegates to another one, except for the methods that a subclass overrides.
+/// Owned by one thread at a time, except {@link #cancel}.
+abstract class ForwardingTransaction implements StorageTransaction {
+  protected final StorageTransaction inner;
+
+  ForwardingTransaction(StorageTransaction inner) {
+    this.inner = inner;
+  }
+
+  @Override
+  public long swapSnapshot(long to) {
+    return inner.swapSnapshot(to);
+  }
+
+  @Override
+  public void newSnapshot() {
+    inner.newSnapshot();
+  }
+
+  @Override
+  public List<byte @Nullable []> peek(List<byte[]> keys) {
+    return inner.peek(keys);
+  }
+
+  @Override
+  public byte[] firstBufferedKey(byte[] start, byte[] end) {
+    return inner.firstBufferedKey(start, end);
+  }
+
+  @Override
+  public void advance(long timestamp) {
+    inner.advance(timestamp);
+  }
+
+  @Override
+  public void assumeUnchanged(KeyRange keys, long until) {
+    inner.assumeUnchanged(keys, until);
+  }
+
+  @Override
+  public void lockTimeout(LongSupplier millis) {
+    inner.lockTimeout(millis);
+  }
+
+  @Override
+  public boolean validateReads(boolean always) {
+    return inner.validateReads(always);
+  }
+
+  @Override
+  public void put(byte[] key, byte[] value) {
+    inner.put(key, value);
+  }
+
+  @Override
+  public void delete(byte[] key) {
+    inner.delete(key);
+  }
+
+  @Override
+  public void putDerived(byte[] key, byte @Nullable [] value) {
+    inner.putDerived(key, value);
+  }
+
+  @Override
+  public void putWithTtl(byte[] key, byte[] value, Duration life) {
+    inner.putWithTtl(key, value, life);
+  }
+
+  @Override
+  public void savepoint(String name) {
+    inner.savepoint(name);
+  }
+
+  @Override
+  public void rollbackTo(String name) {
+    inner.rollbackTo(name);
+  }
+
+  @Override
+  public void release(String name) {
+    inner.release(name);
+  }
+
+  @Override
+  public long readTimestamp() {
+    return inner.readTimestamp();
+  }
+
+  @Override
+  public Supplier<Traffic> meter() {
+    return inner.meter();
+  }
+
+  @Override
+  public void cancel() {
+    inner.cancel();
+  }
+
+  @Override
+  public void resume() {
+    inner.resume();
+  }
+
+  @Override
+  public boolean supportsOutOfLineValues() {
+    return inner.supportsOutOfLineValues();
+  }
+
+  @Override
+  public void putKeepingKeys(byte[] key, byte[] value) {
+    inner.putKeepingKeys(key, value);
+  }
+
+  @Override
+  public byte[] patchResult() {
+    return inner.patchResult();
+  }
+
+  @Override
+  public void prefetch(List<byte[]> reads, List<KeyLock> locks) {
+    inner.prefetch(reads, locks);
+  }
+
+  @Override
+  public void endPrefetch() {
+    inner.endPrefetch();
+  }
+
+  @Override
+  public boolean hasLockModes() {
+    return inner.hasLockModes();
+  }
+
+  @Override
+  public void upgradeLocks(List<byte[]> keys) {
+    inner.upgradeLocks(keys);
+  }
+
+  @Override
+  public void requireWritable(long keys) {
+    inner.requireWritable(keys);
+  }
+
+  @Override
+  public long spillBytes() {
+    return inner.spillBytes();
+  }
+
+  @Override
+  public DiskMap diskMap() {
+    return inner.diskMap();
+  }
+}

@@ -1,0 +1,26 @@
+package io.halcyon.sql.engine.transaction;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// The number of rows of each table that were modified through this process since the table's last
+/// automatic `ANALYZE`. Thread-safe.
+public final class ModificationCounts {
+  private final Map<Integer, Long> counts = new ConcurrentHashMap<>();
+
+  /// Records inserted, updated or deleted rows.
+  ///
+  /// @param rows the number of rows by table id
+  public void add(Map<Integer, Long> rows) {
+    rows.forEach((table, count) -> counts.merge(table, count, Long::sum));
+  }
+
+  /// Returns a copy of the counts, by table id.
+  public Map<Integer, Long> snapshot() {
+    return Map.copyOf(counts);
+  }
+
+  public void reset(int table) {
+    counts.remove(table);
+  }
+}

@@ -1,0 +1,381 @@
+package io.halcyon.sql.engine.transaction;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.sql.bound.LockStrength;
+import io.halcyon.sql.bound.LockWait;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.SchemaConflicts;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.CatalogStore;
+import io.halcyon.sql.catalog.store.ReadVersions;
+import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.engine.catalog.CatalogLease;
+import io.halcyon.sql.engine.catalog.CatalogLeases;
+import io.halcyon.sql.engine.catalog.LayoutCache;
+import io.halcyon.sql.engine.lock.LockWaitTimeout;
+import io.halcyon.sql.engine.lock.SharedMetadataLocks;
+import io.halcyon.sql.storage.ShardScan;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageTransaction.LockedRows;
+import io.halcyon.sql.storage.StorageTransaction.RangePart;
+import io.halcyon.sql.storage.StorageTransaction.RangesRequest;
+import io.halcyon.sql.storage.StorageTransaction.ScanPage;
+import io.halcyon.sql.storage.StorageTransaction.ScanRequest;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction that depends on the schema of the tables that it uses, and of no others
+/// (docs/adr/0016, 0048).
+///
+/// It knows a catalog version and the timestamp up to which that version is current, either from a
+/// lease or from reading the version. When it reads above that timestamp, it reads the version
+/// again, and fails with 40001 if a table that it has used has changed. A commit above that
+/// timestamp makes the same check.
+///
+/// Owned by one thread at a time, except {@link #cancel}.
+final class SchemaBoundTransaction extends ForwardingTransaction {
+  private final int database;
+  private final CatalogLeases leases;
+  private final Function<StorageTransaction, LayoutCache> catalogs;
+  private final SharedMetadataLocks sharedLocks;
+  private final Set<Integer> used = new HashSet<>();
+  // The subset of `used` that the transaction may have written.
+  private final Set<Integer> written = new HashSet<>();
+  private final ReadVersions readVersions;
+  private final ScannedTables scannedTables = new ScannedTables();
+  private @Nullable CatalogLease lease;
+  private LayoutCache latest;
+
+  /// Without a lease, the timestamp up to which `latest` is current.
+  private long readUntil;
+
+  private final StatementStack statementStack;
+  private long lockRequests;
+  private boolean hasRead;
+  private boolean hasBlindWrites;
+
+  /// Whether a call is in progress that may wait for other transactions' locks.
+  private volatile boolean mayBeWaitingForLock;
+
+  /// @param database the id of the transaction's database
+  /// @param catalogs returns the catalog that a transaction sees, without validating the read
+  /// @param lease a lease already entered for this transaction, whose catalog has that database;
+  ///   null to read the version now
+  /// @throws io.halcyon.sql.error.SqlError 3D000 if there is no such database
+  SchemaBoundTransaction(
+      StorageTransaction inner,
+      int database,
+      CatalogLeases leases,
+      Function<StorageTransaction, LayoutCache> catalogs,
+      SharedMetadataLocks sharedLocks,
+      ReadVersions readVersions,
+      @Nullable CatalogLease lease) {
+    super(inner);
+    this.readVersions = readVersions;
+    this.statementStack = new StatementStack(inner::swapSnapshot);
+    this.database = database;
+    this.leases = leases;
+    this.catalogs = catalogs;
+    this.sharedLocks = sharedLocks;
+    this.lease = lease;
+    this.latest = (lease == null ? catalogs.apply(inner) : lease.layouts()).inDatabase(database);
+    this.readUntil = inner.readTimestamp();
+  }
+
+  StatementStack statementStack() {
+    return statementStack;
+  }
+
+  @Override
+  public void newSnapshot() {
+    if (statementStack.isSnapshotPinned()) {
+      statementStack.newFunctionSnapshot();
+    } else {
+      inner.newSnapshot();
+    }
+  }
+
+  /// Returns the latest known catalog. The tables used so far are still usable in it.
+  LayoutCache latest() {
+    return latest;
+  }
+
+  /// Returns the table of a conflicting key if the transaction has scanned ranges of it; otherwise
+  /// null.
+  @Nullable TableDescriptor scannedTableOf(byte[] key) {
+    return used.stream()
+        .map(latest.snapshot()::table)
+        .filter(table -> scannedTables.covers(table, key))
+        .findAny()
+        .orElse(null);
+  }
+
+  private long catalogValidUntil() {
+    return lease == null ? readUntil : lease.until();
+  }
+
+  /// Returns whether a catalog lease will block DDL for a while longer.
+  boolean hasValidLease() {
+    return lease != null && leases.isValid(lease);
+  }
+
+  /// Returns whether the lease is unconfirmed: no read would have revealed its expiry, and no blind
+  /// write leaves that check to the commit.
+  boolean isLeaseUnconfirmed() {
+    return lease != null && inner.readTimestamp() == 0 && !hasBlindWrites;
+  }
+
+  /// Reads the catalog version at the transaction's snapshot, and gives up the lease.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError 40001 if a table that the transaction has used has
+  ///   changed
+  void rereadCatalogVersion() {
+    LayoutCache current = catalogs.apply(inner).inDatabase(database);
+    if (current.snapshot().version() != latest.snapshot().version()) {
+      for (int table : used) {
+        requireUsable(table, written.contains(table), latest.snapshot(), current.snapshot());
+      }
+    }
+    latest = current;
+    readUntil = inner.readTimestamp();
+    if (lease != null) {
+      sharedLocks.acquireAvailable();
+      leaveLease();
+    }
+  }
+
+  /// Records that a table is read or written with its definition in `seen`.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError 40001 if the table has changed since
+  void registerUse(int table, boolean writes, CatalogSnapshot seen) {
+    if (!(writes ? written : used).contains(table) && isShared(seen, table)) {
+      requireUsable(table, writes, seen, latest.snapshot());
+      used.add(table);
+      if (writes) {
+        written.add(table);
+      }
+    }
+  }
+
+  /// Returns whether other sessions can see a table: it is committed and not temporary.
+  static boolean isShared(CatalogSnapshot committed, int table) {
+    return committed.find(table) instanceof TableDescriptor known && !known.temporary();
+  }
+
+  /// Returns whether a table may still be used with its definition in an earlier catalog.
+  boolean isUsable(int table, boolean writes, CatalogSnapshot before, CatalogSnapshot current) {
+    return writes
+        ? before.sameTable(table, current)
+        : readVersions.isStillReadable(table, before, current);
+  }
+
+  private void requireUsable(
+      int table, boolean writes, CatalogSnapshot before, CatalogSnapshot current) {
+    if (!isUsable(table, writes, before, current)) {
+      throw SchemaConflicts.changedMeanwhile(before.table(table));
+    }
+  }
+
+  /// Returns whether the transaction has requested row locks, so that others may be waiting for it.
+  boolean hasLocked() {
+    return lockRequests > 0;
+  }
+
+  /// Returns the number of lock requests so far.
+  long lockRequests() {
+    return lockRequests;
+  }
+
+  /// Drops the dependency on the tables used so far.
+  void forgetTables() {
+    used.clear();
+    written.clear();
+  }
+
+  /// Blocks DDL on tables until the transaction ends, and waits for DDL in progress.
+  ///
+  /// @return whether it acquired locks, in which case DDL may have committed just before
+  boolean lockTablesShared(Collection<Integer> tables, LockWaitTimeout timeout) {
+    if (!sharedLocks.register(tables)) {
+      return false;
+    }
+    if (lease != null) {
+      // Register before checking the clock, because the lease may be expiring right now.
+      lease.registerLocks(sharedLocks);
+      if (hasValidLease()) {
+        return false;
+      }
+    }
+    Runnable waiting = timeout.startWait();
+    sharedLocks.acquireAll(() -> {
+      waiting.run();
+      // Keep the transaction from timing out as idle while it waits.
+      inner.newSnapshot();
+    });
+    return true;
+  }
+
+  void releaseSharedLocks() {
+    sharedLocks.close();
+  }
+
+  /// Returns whether the transaction may be waiting for another transaction's lock. Any thread may
+  /// call it.
+  boolean mayBeWaitingForLock() {
+    return mayBeWaitingForLock;
+  }
+
+  private void leaveLease() {
+    CatalogLease held = lease;
+    lease = null;
+    if (held != null) {
+      held.leave(sharedLocks);
+    }
+  }
+
+  /// Returns the result of a read, after making sure that the catalog was current at the read's
+  /// timestamp.
+  private <R> R afterCatalogCheck(R read) {
+    checkCatalogAfterRead();
+    return read;
+  }
+
+  private void checkCatalogAfterRead() {
+    hasRead = true;
+    if (inner.readTimestamp() > catalogValidUntil()) {
+      rereadCatalogVersion();
+    }
+  }
+
+  @Override
+  public List<byte @Nullable []> get(List<byte[]> keys) {
+    return afterCatalogCheck(inner.get(keys));
+  }
+
+  @Override
+  public List<byte @Nullable []> getEntries(List<byte[]> keys, RowHint rows) {
+    return afterCatalogCheck(inner.getEntries(keys, rows));
+  }
+
+  @Override
+  public byte @Nullable [] getValidated(byte[] key) {
+    byte @Nullable [] value = inner.getValidated(key);
+    checkCatalogAfterRead();
+    return value;
+  }
+
+  @Override
+  public List<byte @Nullable []> peek(List<byte[]> keys) {
+    return afterCatalogCheck(inner.peek(keys));
+  }
+
+  @Override
+  public ScanPage scan(ScanRequest request) {
+    scannedTables.record(request.start());
+    return afterCatalogCheck(inner.scan(request));
+  }
+
+  @Override
+  public List<RangePart> scanAll(RangesRequest request) {
+    request.ranges().forEach(range -> scannedTables.record(range.start()));
+    return afterCatalogCheck(inner.scanAll(request));
+  }
+
+  @Override
+  public ShardScan scanAtShards(List<KeyRange> ranges, byte[] fragment) {
+    ranges.forEach(range -> scannedTables.record(range.start()));
+    ShardScan scan = inner.scanAtShards(ranges, fragment);
+    checkCatalogAfterRead();
+    return scan;
+  }
+
+  @Override
+  public LockedRows lock(
+      List<byte[]> keys, LockStrength strength, LockWait policy, boolean existingOnly) {
+    lockRequests++;
+    mayBeWaitingForLock = true;
+    try {
+      return afterCatalogCheck(inner.lock(keys, strength, policy, existingOnly));
+    } finally {
+      mayBeWaitingForLock = false;
+    }
+  }
+
+  @Override
+  public void upgradeLocks(List<byte[]> keys) {
+    if (!hasLocked()) {
+      return;
+    }
+    mayBeWaitingForLock = true;
+    try {
+      inner.upgradeLocks(keys);
+    } finally {
+      mayBeWaitingForLock = false;
+    }
+  }
+
+  /// Refused after any read, because the keys may derive from it. A key inserted after the snapshot
+  /// must then be a serialization failure, not a unique violation.
+  @Override
+  public boolean assumeAbsent(List<byte[]> keys) {
+    boolean done = !hasRead && inner.assumeAbsent(keys);
+    hasBlindWrites |= done;
+    return done;
+  }
+
+  @Override
+  public boolean patch(byte[] key, byte @Nullable [] patch) {
+    boolean done = inner.patch(key, patch);
+    hasBlindWrites |= done;
+    return done;
+  }
+
+  @Override
+  public long commit(long notAfter) {
+    CatalogLease held = lease != null && lease.beginCommit() ? lease : null;
+    long until = catalogValidUntil();
+    boolean outcomeKnown = false;
+    try {
+      for (int table : used) {
+        byte[] key =
+            written.contains(table)
+                ? CatalogStore.objectKey(table)
+                : readVersions.keyToValidate(table);
+        inner.assumeUnchanged(new KeyRange(key, null, null), until);
+      }
+      if (hasBlindWrites && inner.readTimestamp() == 0) {
+        inner.assumeUnchanged(new KeyRange(CatalogStore.versionKey(), null, null), until);
+      }
+      mayBeWaitingForLock = !used.isEmpty();
+      long at = inner.commit(notAfter);
+      outcomeKnown = true;
+      return at;
+    } catch (HalcyonException e) {
+      outcomeKnown =
+          e.failure() instanceof Failure.MustRestart || e.failure() instanceof Failure.Conflicted;
+      throw e;
+    } finally {
+      if (held != null) {
+        if (!outcomeKnown) {
+          leases.recordAmbiguousCommit(until);
+        }
+        held.endCommit();
+      }
+      mayBeWaitingForLock = false;
+      leaveLease();
+      sharedLocks.close();
+    }
+  }
+
+  @Override
+  public void rollback() {
+    inner.rollback();
+    leaveLease();
+    sharedLocks.close();
+  }
+}

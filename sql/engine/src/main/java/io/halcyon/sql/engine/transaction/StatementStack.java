@@ -1,0 +1,278 @@
+package io.halcyon.sql.engine.transaction;
+
+import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
+import io.halcyon.sql.catalog.Routine;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.statement.StackDepth;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The stack of a transaction's running statements. Each statement runs inside a function that the
+/// statement below it has called. Also decides what the innermost statement may do without
+/// disturbing the outer ones (docs/adr/0072). Owned by the session's thread.
+public final class StatementStack {
+
+  private final Deque<StatementFrame> running = new ArrayDeque<>();
+  private final LongUnaryOperator snapshots;
+
+  /// @param snapshots as {@link io.halcyon.sql.storage.StorageTransaction#swapSnapshot}
+  StatementStack(LongUnaryOperator snapshots) {
+    this.snapshots = snapshots;
+  }
+
+  /// One running statement.
+  public static final class StatementFrame {
+    private final Thread thread = StackDepth.sessionThread();
+    private final boolean usesTables;
+    private final Reach allowed;
+    private final SessionContext context;
+    private final HalloweenProtection halloweenProtection;
+    private IntPredicate targets = _ -> false;
+    private Set<Integer> deferredTables = Set.of();
+    private boolean rowsDone;
+    private @Nullable Routine called;
+    // The statement's own snapshot, saved while the function that it called uses newer ones.
+    private @Nullable Long snapshot;
+    // Set while the statement does part of its work as another role.
+    private @Nullable SessionContext otherRole;
+
+    /// @param allowed the table access allowed to the functions that the statement calls
+    /// @param context the context as the SQL session supplied it
+    public StatementFrame(
+        boolean usesTables,
+        Reach allowed,
+        SessionContext context,
+        HalloweenProtection halloweenProtection) {
+      this.usesTables = usesTables;
+      this.allowed = allowed;
+      this.context = context;
+      this.halloweenProtection = halloweenProtection;
+    }
+
+    /// Declares which tables the statement modifies directly.
+    public void targets(IntPredicate tables) {
+      targets = tables;
+    }
+
+    public Reach allowed() {
+      return allowed;
+    }
+
+    public SessionContext context() {
+      return context;
+    }
+
+    /// Returns the context in which the statement currently calls functions.
+    public SessionContext callContext() {
+      return otherRole == null ? context : otherRole;
+    }
+
+    /// Runs `work` with the statement calling functions in another context.
+    public <R> R withCallContext(SessionContext other, Supplier<R> work) {
+      SessionContext before = otherRole;
+      otherRole = other;
+      try {
+        return work.get();
+      } finally {
+        otherRole = before;
+      }
+    }
+
+    public HalloweenProtection halloweenProtection() {
+      return halloweenProtection;
+    }
+  }
+
+  /// Runs `work` with a statement on top of the stack.
+  public <R extends @Nullable Object> R run(StatementFrame statement, Supplier<R> work) {
+    running.push(statement);
+    try {
+      return work.get();
+    } finally {
+      running.pop();
+    }
+  }
+
+  /// Returns whether a statement that started now would be inside a function.
+  public boolean inFunction() {
+    return !running.isEmpty() && any(each -> each.called != null);
+  }
+
+  /// Returns whether an outer statement needs its snapshot and catalog to stay fixed. That is so if
+  /// it has read rows that it has yet to write, if it will read more, or if a non-volatile function
+  /// must see its caller's snapshot.
+  public boolean isSnapshotPinned() {
+    return !running.isEmpty()
+        && any(each ->
+            each.called != null
+                && (!isVolatile(each.called) || (each.usesTables && !each.rowsDone)));
+  }
+
+  /// Gives the innermost function a new snapshot if all running functions are volatile, because it
+  /// must see the writes that it waited for. The calling statement's snapshot is restored when the
+  /// function returns.
+  void newFunctionSnapshot() {
+    if (!any(
+        each ->
+            each.called != null
+                && (!isVolatile(each.called) || each.called.reach() == Reach.NONE))) {
+      StatementFrame frame =
+          running.stream().filter(each -> each.called != null).findFirst().orElseThrow();
+      long left = snapshots.applyAsLong(0);
+      frame.snapshot = Objects.requireNonNullElse(frame.snapshot, left);
+    }
+  }
+
+  /// Runs part of an outer statement's work, in its own snapshot, while a function that it called
+  /// is running.
+  public void resume(StatementFrame statement, Runnable work) {
+    Long own = statement.snapshot;
+    long others = own == null ? 0 : snapshots.applyAsLong(own);
+    statement.snapshot = null;
+    running.push(statement);
+    SessionContext otherRole = statement.otherRole;
+    statement.otherRole = null;
+    try {
+      work.run();
+    } finally {
+      running.pop();
+      statement.otherRole = otherRole;
+      statement.snapshot = own;
+    }
+    if (own != null) {
+      statement.snapshot = snapshots.applyAsLong(others);
+    }
+  }
+
+  public StatementFrame innermost() {
+    return running.element();
+  }
+
+  /// Returns whether the innermost statement directly modifies a table.
+  public boolean modifies(int table) {
+    return !running.isEmpty() && innermost().targets.test(table);
+  }
+
+  public int triggerDepth() {
+    return (int)
+        running.stream().filter(each -> each.called != null && each.called.isForTriggers()).count();
+  }
+
+  private boolean any(Predicate<StatementFrame> test) {
+    return running.stream().anyMatch(test);
+  }
+
+  private static boolean isVolatile(Routine routine) {
+    return routine.descriptor().volatility() == Function.Volatility.VOLATILE;
+  }
+
+  /// Records that the innermost statement has read and written all its rows.
+  public void markRowsDone() {
+    running.element().rowsDone = true;
+  }
+
+  /// Records that the innermost statement defers its writes to these tables, so no reader sees
+  /// them.
+  public void deferWritesTo(Set<Integer> tables) {
+    running.element().deferredTables = tables;
+  }
+
+  /// Rejects a statement that would miss deferred writes which it would see in PostgreSQL.
+  ///
+  /// @param scansAny whether the statement scans any of the tables with these ids
+  public void requireNoDeferredWrites(Predicate<Set<Integer>> scansAny) {
+    for (StatementFrame each : running) {
+      if (!each.deferredTables.isEmpty()
+          && each.called != null
+          && isVolatile(each.called)
+          && scansAny.test(each.deferredTables)) {
+        throw SqlError.unsupported(
+                ("a volatile function (%s) that reads a table while a MERGE or multi-part "
+                        + "statement modifies it")
+                    .formatted(each.called.descriptor().name()))
+            .withHint("If it need not see these changes, declare it STABLE.");
+      }
+    }
+  }
+
+  /// Returns whether no statement is running.
+  public boolean isEmpty() {
+    return running.isEmpty();
+  }
+
+  /// Checks that a statement other than a query may run inside the running functions.
+  public void requireChangeAllowed(boolean modifiesRows) {
+    requireWritesAllowed();
+    if (!modifiesRows && any(each -> each.called != null && each.usesTables)) {
+      throw SqlError.unsupported(
+              "this statement in a trigger, or in a function whose caller uses tables,")
+          .withHint("Call the function in a separate statement: SELECT f().");
+    }
+  }
+
+  /// Checks that all running functions may write.
+  public void requireWritesAllowed() {
+    if (any(each -> each.called != null && each.called.reach() != Reach.WRITES)) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "a DML or DDL statement is not allowed in a non-volatile function");
+    }
+  }
+
+  /// Runs work that reads no rows itself but may fire triggers.
+  public void runFiringTriggers(SessionContext context, Runnable work) {
+    StatementFrame frame =
+        new StatementFrame(
+            true, Reach.WRITES, context, new HalloweenProtection(MemoryBudget.alone(0)));
+    frame.rowsDone = true;
+    var _ =
+        run(
+            frame,
+            () -> {
+              work.run();
+              return true;
+            });
+  }
+
+  /// Calls a function from the innermost statement.
+  ///
+  /// @param body runs the function, given the calling statement
+  public <R extends @Nullable Object> R call(
+      Routine routine, java.util.function.Function<StatementFrame, R> body) {
+    StatementFrame frame = running.peek();
+    if (frame == null || !frame.thread.equals(StackDepth.sessionThread())) {
+      throw SqlError.unsupported(
+          "a call of function \"%s\" here".formatted(routine.descriptor().name()));
+    }
+    if (routine.reach().exceeds(frame.allowed)) {
+      throw SqlError.unsupported(
+          "a call of function \"%s\", which may %s tables, in this statement"
+              .formatted(
+                  routine.descriptor().name(), routine.reach() == Reach.READS ? "read" : "change"));
+    }
+
+    Routine before = frame.called;
+    frame.called = routine;
+    try {
+      R result = body.apply(frame);
+      if (frame.snapshot != null) {
+        var _ = snapshots.applyAsLong(frame.snapshot);
+        frame.snapshot = null;
+      }
+      return result;
+    } finally {
+      frame.called = before;
+    }
+  }
+}

@@ -1,0 +1,208 @@
+package io.halcyon.sql.engine.transaction;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.TableStatement.OnCommit;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.DescriptorCodec;
+import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.ViewDependencies;
+import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.catalog.store.StorageIdAllocator;
+import io.halcyon.sql.ddl.edit.DdlTransaction;
+import io.halcyon.sql.engine.catalog.LayoutCache;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.memory.ProcessMemory;
+import io.halcyon.sql.storage.StorageTransaction;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The temporary tables, views and sequences of one session. Only that session sees them, and
+/// neither they nor their rows are stored, so they disappear however the session ends. Owned by the
+/// session's thread.
+public final class TemporaryTables implements DdlTransaction.Temporary {
+  private final TemporaryRows rows;
+  private final Map<Integer, OnCommit> atCommit = new HashMap<>();
+  private List<Descriptor> known = List.of();
+  private int nextNumber = -1;
+  private boolean used;
+  private final Map<Integer, ViewDependencies> views = new HashMap<>();
+  // The committed catalog on which the temporary objects were last overlaid; the next field caches
+  // the result.
+  private @Nullable LayoutCache overlayBase;
+  private @Nullable LayoutCache overlay;
+
+  public TemporaryTables(ProcessMemory memory) {
+    this.rows = new TemporaryRows(memory);
+  }
+
+  /// Drops all temporary objects. A transaction in progress must not continue.
+  public void clear() {
+    rows.clear();
+    atCommit.clear();
+    views.clear();
+    known = List.of();
+    overlayBase = null;
+    overlay = null;
+  }
+
+  /// Wraps a transaction so that it also reads and writes the temporary rows.
+  StorageTransaction wrap(StorageTransaction transaction) {
+    return new TemporaryTransaction(transaction, rows);
+  }
+
+  /// Returns a catalog version with the temporary objects overlaid. Objects with columns of a
+  /// dropped type are omitted.
+  LayoutCache overlay(LayoutCache committed) {
+    if (known.isEmpty()) {
+      return committed;
+    }
+    LayoutCache made = overlay;
+    if (made == null || committed != overlayBase) {
+      CatalogSnapshot catalog = committed.snapshot();
+      List<Descriptor> left = known.stream().filter(object -> typesExist(object, catalog)).toList();
+      made = committed.updatedTo(withoutBrokenViews(catalog.with(left, List.of())));
+      overlayBase = committed;
+      overlay = made;
+    }
+    return made;
+  }
+
+  private CatalogSnapshot withoutBrokenViews(CatalogSnapshot catalog) {
+    List<Integer> broken = new ArrayList<>();
+    views.forEach((id, needed) -> {
+      if (catalog.find(id) != null && !needed.areMetBy(catalog)) {
+        broken.add(id);
+      }
+    });
+    return broken.isEmpty() ? catalog : withoutBrokenViews(catalog.with(List.of(), broken));
+  }
+
+  private static boolean typesExist(Descriptor object, CatalogSnapshot catalog) {
+    if (object instanceof ViewDescriptor view) {
+      return view.types().stream().allMatch(type -> catalog.findType(type) != null);
+    }
+    return !(object instanceof TableDescriptor table)
+        || table.columns().stream()
+            .allMatch(column -> catalog.findType(column.declaredType()) != null);
+  }
+
+  @Override
+  public int nextNumber() {
+    return nextNumber--;
+  }
+
+  @Override
+  public void defined(long bytes) {
+    used |= bytes > 0;
+    rows.reserveDefinitions(bytes);
+  }
+
+  @Override
+  public void atCommit(TableDescriptor table, OnCommit what) {
+    if (what == OnCommit.DROP || what == OnCommit.DELETE_ROWS) {
+      atCommit.put(table.id(), what);
+    }
+  }
+
+  /// Returns whether even the commit of a query empties or drops a table.
+  public boolean hasOnCommitActions() {
+    return !atCommit.isEmpty();
+  }
+
+  /// Applies the `ON COMMIT` actions before a transaction commits.
+  ///
+  /// @throws SqlError 0A000 if that would delete rows which another table references
+  public void beforeCommit(EngineTransaction transaction) {
+    atCommit.forEach((id, what) -> {
+      if (transaction.snapshot().find(id) instanceof TableDescriptor table) {
+        StorageIdAllocator.drop(transaction.storage(), table);
+        if (what == OnCommit.DROP) {
+          drop(table, transaction);
+        } else {
+          requireAllEmptied(table, transaction.snapshot());
+        }
+      }
+    });
+  }
+
+  private void requireAllEmptied(TableDescriptor table, CatalogSnapshot catalog) {
+    for (TableDescriptor child : catalog.referring(table.id())) {
+      if (!atCommit.containsKey(child.id())) {
+        throw new SqlError(
+                SqlState.FEATURE_NOT_SUPPORTED, "unsupported ON COMMIT and foreign key combination")
+            .withDetail(
+                "Table \"%s\" references \"%s\", but they do not have the same ON COMMIT setting."
+                    .formatted(child.name(), table.name()));
+      }
+    }
+  }
+
+  /// Drops a table with its sequences, and the views and foreign keys that refer to it.
+  private static void drop(TableDescriptor table, EngineTransaction transaction) {
+    transaction
+        .edit()
+        .removeAll(Lists.map(transaction.snapshot().sequencesOf(table.id()), Descriptor::id));
+    for (TableDescriptor child : transaction.snapshot().referring(table.id())) {
+      List<ForeignKeyDescriptor> kept =
+          child.foreignKeys().stream().filter(key -> key.table() != table.id()).toList();
+      transaction.edit().put(child.withForeignKeys(kept).next());
+    }
+    dropWithViews(table.id(), transaction);
+  }
+
+  private static void dropWithViews(int relation, EngineTransaction transaction) {
+    for (Descriptor other : transaction.snapshot().dependents(relation)) {
+      if (other instanceof ViewDescriptor view && view.uses().contains(relation)) {
+        dropWithViews(view.id(), transaction);
+      }
+    }
+    transaction.edit().remove(relation);
+  }
+
+  private static Descriptor withoutStaleGrants(Descriptor object, CatalogSnapshot catalog) {
+    if (!(object instanceof SchemaDescriptor schema)) {
+      return object;
+    }
+    SchemaDescriptor left = schema;
+    for (int id : schema.access().keySet()) {
+      if (catalog.find(id) == null) {
+        left = left.withAccess(id, null);
+      }
+    }
+    return left;
+  }
+
+  /// Records the temporary objects of a transaction that has committed.
+  public void afterCommit(EngineTransaction transaction) {
+    if (nextNumber == -1 && !used) {
+      return; // the session never had a temporary object
+    }
+    CatalogSnapshot catalog = transaction.snapshot();
+    List<Descriptor> current =
+        Lists.map(catalog.temporary(), each -> withoutStaleGrants(each, catalog));
+    if (!current.equals(known) || transaction.edit().hasChanges()) {
+      views.clear();
+      for (Descriptor object : current) {
+        if (object instanceof ViewDescriptor view) {
+          views.put(view.id(), new ViewDependencies(view, transaction.snapshot()));
+        }
+      }
+      overlay = null;
+    }
+    if (!current.equals(known)) {
+      known = current;
+      overlayBase = null;
+      overlay = null;
+      rows.commitDefinitions(
+          current.stream().mapToLong(each -> DescriptorCodec.format(each).length).sum());
+    }
+    atCommit.keySet().removeIf(id -> transaction.snapshot().find(id) == null);
+  }
+}

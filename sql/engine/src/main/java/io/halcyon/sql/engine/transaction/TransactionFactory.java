@@ -1,0 +1,187 @@
+package io.halcyon.sql.engine.transaction;
+
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.catalog.store.CatalogStore;
+import io.halcyon.sql.catalog.store.ReadVersions;
+import io.halcyon.sql.catalog.store.StatisticsCache;
+import io.halcyon.sql.engine.catalog.CatalogCache;
+import io.halcyon.sql.engine.catalog.CatalogLease;
+import io.halcyon.sql.engine.catalog.CatalogLeases;
+import io.halcyon.sql.engine.catalog.ExclusiveMetadataLocks;
+import io.halcyon.sql.engine.lock.LockWaitTimeout;
+import io.halcyon.sql.engine.lock.SharedMetadataLocks;
+import io.halcyon.sql.memory.ProcessMemory;
+import io.halcyon.sql.monitor.LocalStatistics;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TransactionMode;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Begins {@link EngineTransaction}s, each with a storage transaction and a version of the catalog.
+/// Thread-safe.
+public final class TransactionFactory {
+  private final Storage storage;
+  private final CatalogCache catalogs;
+  private final CatalogLeases leases;
+  private final StatisticsCache statistics;
+  private final LocalStatistics counters;
+  private final ProcessMemory memory;
+  private final long statementBytesMax;
+  private final PhysicalClock clock;
+  private final Runnable onUse;
+
+  /// @param onUse runs before a transaction of {@link #begin} or {@link #beginQuery}; must not
+  ///   block
+  public TransactionFactory(
+      Storage storage,
+      CatalogCache catalogs,
+      CatalogLeases leases,
+      StatisticsCache statistics,
+      LocalStatistics counters,
+      ProcessMemory memory,
+      long statementBytesMax,
+      PhysicalClock clock,
+      Runnable onUse) {
+    this.storage = storage;
+    this.catalogs = catalogs;
+    this.leases = leases;
+    this.statistics = statistics;
+    this.counters = counters;
+    this.memory = memory;
+    this.statementBytesMax = statementBytesMax;
+    this.clock = clock;
+    this.onUse = onUse;
+  }
+
+  /// Begins an internal read-only transaction on a database. It has no temporary tables and cannot
+  /// be cancelled.
+  public EngineTransaction beginReadOnly(int database) {
+    return begin(
+        database, TransactionMode.READ_ONLY_SNAPSHOT, new TemporaryTables(memory), this::noTimeout);
+  }
+
+  /// Like {@link #beginReadOnly}, but reads the catalog version instead of using the lease.
+  public EngineTransaction beginReadOnlyWithoutLease(int database) {
+    TransactionMode mode = TransactionMode.READ_ONLY_SNAPSHOT;
+    return begin(
+        storage.begin(mode), database, mode, new TemporaryTables(memory), this::noTimeout, false);
+  }
+
+  /// Begins a transaction of a session.
+  public EngineTransaction begin(
+      int database,
+      TransactionMode mode,
+      TemporaryTables temporary,
+      Supplier<LockWaitTimeout> timeout) {
+    onUse.run();
+    // A lease covers only the current catalog, not reads of the past.
+    return begin(
+        storage.beginForClient(mode), database, mode, temporary, timeout, mode.readAt() == null);
+  }
+
+  /// Begins the transaction of a single read-only statement at the current time.
+  public EngineTransaction beginQuery(
+      int database,
+      TransactionMode mode,
+      TemporaryTables temporary,
+      Supplier<LockWaitTimeout> timeout) {
+    onUse.run();
+    return begin(storage.beginQuery(), database, mode, temporary, timeout, true);
+  }
+
+  /// Begins a session's read-only transaction at a recent snapshot. Returns null if the catalog has
+  /// changed since that snapshot, because schema, privileges and policies must always be current.
+  public @Nullable EngineTransaction beginStale(
+      int database,
+      TransactionMode mode,
+      TemporaryTables temporary,
+      Supplier<LockWaitTimeout> timeout,
+      long maxStalenessMillis,
+      boolean oneQuery) {
+    StorageTransaction stored = storage.beginStale(maxStalenessMillis, oneQuery);
+    if (stored == null) {
+      return null;
+    }
+    EngineTransaction begun = null;
+    boolean current = false;
+    try {
+      CatalogLease lease = leases.current();
+      long version =
+          lease != null && lease.since() <= stored.readTimestamp()
+              ? lease.version()
+              : CatalogStore.peekVersion(stored);
+      if (version == (lease == null ? catalogs.current().version() : lease.version())) {
+        begun = begin(stored, database, mode, temporary, timeout, true);
+        // The transaction may have entered a newer lease.
+        current = begun.snapshot().version() == version;
+      }
+      return current ? begun : null;
+    } finally {
+      if (begun == null) {
+        stored.rollback();
+      } else if (!current) {
+        begun.end();
+      }
+    }
+  }
+
+  private EngineTransaction begin(
+      StorageTransaction stored,
+      int database,
+      TransactionMode mode,
+      TemporaryTables temporary,
+      Supplier<LockWaitTimeout> timeout,
+      boolean leased) {
+    StorageTransaction transaction = temporary.wrap(stored);
+    boolean begun = false;
+    try {
+      SharedMetadataLocks sharedLocks = new SharedMetadataLocks(storage);
+      CatalogLease lease = leased ? leases.enter() : null;
+      if (lease != null && lease.layouts().snapshot().find(database) == null) {
+        // The lease may have expired unnoticed, and the database may have been created since.
+        lease.leave(sharedLocks);
+        lease = null;
+      }
+      SchemaBoundTransaction bound =
+          new SchemaBoundTransaction(
+              transaction,
+              database,
+              leases,
+              catalogs::layoutsUnvalidated,
+              sharedLocks,
+              new ReadVersions(storage),
+              lease);
+      transaction = bound;
+      EngineTransaction made =
+          new EngineTransaction(
+              bound,
+              mode,
+              temporary,
+              timeout,
+              new ExclusiveMetadataLocks(storage, leases, clock, bound::mayBeWaitingForLock),
+              storage,
+              catalogs,
+              statistics,
+              counters,
+              memory,
+              statementBytesMax,
+              clock);
+      begun = true;
+      return made;
+    } finally {
+      if (!begun) {
+        transaction.rollback();
+      }
+    }
+  }
+
+  private LockWaitTimeout noTimeout() {
+    return new LockWaitTimeout(clock, () -> false, 0);
+  }
+
+  /// Begins a read-write transaction outside any session. It has no temporary tables.
+  public EngineTransaction beginInternal(int database, LockWaitTimeout timeout) {
+    return begin(database, TransactionMode.DEFAULT, new TemporaryTables(memory), () -> timeout);
+  }
+}

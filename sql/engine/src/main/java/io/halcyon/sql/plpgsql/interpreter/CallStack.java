@@ -1,0 +1,54 @@
+package io.halcyon.sql.plpgsql.interpreter;
+
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.statement.StackDepth;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The functions, procedures and `DO` blocks that a session is running, for the context of errors
+/// and for `PG_CONTEXT`. Owned by the session's thread.
+public final class CallStack {
+  private final Deque<Supplier<String>> frames = new ArrayDeque<>();
+
+  private final StackDepth depth = new StackDepth();
+  private @Nullable FunctionDescriptor runningFunction;
+
+  /// Returns the limit on nested calls.
+  StackDepth depth() {
+    return depth;
+  }
+
+  /// Returns the innermost function or procedure whose body is being run.
+  public @Nullable FunctionDescriptor runningFunction() {
+    return runningFunction;
+  }
+
+  void setRunningFunction(@Nullable FunctionDescriptor function) {
+    runningFunction = function;
+  }
+
+  /// Enters a routine.
+  ///
+  /// @param frame describes it and the statement that it has reached
+  void push(Supplier<String> frame) {
+    frames.push(frame);
+  }
+
+  void pop() {
+    var _ = frames.pop();
+  }
+
+  /// Returns a line for each frame, the innermost first.
+  String describe() {
+    return frames.stream().map(Supplier::get).collect(Collectors.joining("\n"));
+  }
+
+  /// Returns an error with this stack as its context, unless an inner frame has set one.
+  SqlError attachTo(SqlError error) {
+    return error.context() == null ? error.withContext(describe()) : error;
+  }
+}

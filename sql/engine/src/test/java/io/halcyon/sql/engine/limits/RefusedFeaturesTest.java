@@ -1,0 +1,78 @@
+package io.halcyon.sql.engine.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.sql.engine.InMemoryStorage;
+import io.halcyon.sql.engine.SessionRunner;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What is out of scope, or needs a newer cluster version, is refused by name.
+class RefusedFeaturesTest {
+  private final InMemoryStorage storage = new InMemoryStorage();
+  private final SessionRunner sql = new SessionRunner(storage);
+
+  @BeforeEach
+  void createTable() {
+    sql.run("create table t (id int, body text, words tsvector); create role r");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          create table u () inherits (t) | inherit
+          alter table t inherit t | inherit
+          alter table t no inherit t | inherit
+          create rule x as on insert to t do nothing | rule
+          drop rule x on t | rule
+          alter table t disable rule x | rule
+          select lo_create(0) | lo_create
+          select lo_from_bytea(0, 'a') | lo_from_bytea
+          select lo_get(1) | lo_get
+          select lo_unlink(1) | lo_unlink
+          grant select on large object 1 to r | large object
+          alter large object 1 owner to r | large object
+          create operator === (function = int4eq, leftarg = int, rightarg = int) | operator
+          drop operator === (int, int) | operator
+          create type span as range (subtype = float8) | range
+          create table u (p point) | point
+          alter table t add p polygon[] | polygon
+          select '(1,2),(3,4)'::box | box
+          select point(1, 2) | point
+          create domain d as circle | circle
+          select ctid from t | ctid
+          delete from t a using t b where a.ctid < b.ctid | ctid
+          insert into t values (1) returning ctid | ctid
+          select xmin from pg_class | xmin
+          create aggregate a(int order by int) (sfunc = int4pl, stype = int) | ordered-set
+          create aggregate a(int) (sfunc = int4pl, stype = internal) | internal
+          set time zone 'ABC3DEF,100,200' | transition
+          """)
+  void isRefusedByName(String statement, String name) {
+    assertThat(sql.ask(statement).lines().getFirst())
+        .startsWith("! 0A000")
+        .containsIgnoringCase(name);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "grant select (id) on t to r",
+        "grant select on t to r with grant option",
+        "alter default privileges revoke all on functions from public",
+        "alter default privileges grant all on tables to r with grant option",
+        "create aggregate a(int) (sfunc = int4pl, stype = int)",
+        "create trigger w before insert on t for each row execute function tsvector_update_trigger(words, 'pg_catalog.simple', body)"
+      })
+  void needsClusterVersion14(String statement) {
+    storage.level = 13;
+    assertThat(sql.ask(statement).lines().getFirst()).startsWith("! 55000");
+    storage.level = 14;
+    assertThat(sql.ask(statement).error()).isNull();
+  }
+}

@@ -1,0 +1,183 @@
+package io.halcyon.sql.engine.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.sql.answer.Answer;
+import io.halcyon.sql.engine.SessionRunner;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What an index has stored stays what its functions return, where PostgreSQL takes their makers'
+/// word for it (docs/internals/catalog-and-ddl.md#stored-expressions).
+class SandboxedFunctionCallsTest {
+  private static final String REPLACE =
+      "create or replace function inner_one(i int) returns int immutable return i + 1";
+
+  private final SessionRunner session = new SessionRunner();
+
+  @BeforeEach
+  void schema() {
+    session.run(
+        """
+        create type mood as enum ('good');
+        create table t (id int primary key, at timestamptz, m mood);
+        insert into t values (1, '2020-01-01 23:00Z', 'good');
+        create view constant as select 1 as one;
+        create sequence s;
+        create function inner_one(i int) returns int immutable return i;
+        create function outer_one(i int) returns int immutable language plpgsql as 'begin return inner_one(i); end'
+        """);
+  }
+
+  private static String state(SessionRunner who, String sql) {
+    Answer.Failure failure = who.ask(sql).error();
+    return failure == null ? "" : failure.sqlState();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "now()",
+        "current_date",
+        "clock_timestamp()",
+        "random()",
+        "nextval('s')",
+        "current_user",
+        "current_setting('TimeZone')",
+        "(select count(*) from t)",
+        "(table constant)",
+        "(select count(*) from pg_class)",
+        "age('2000-01-01'::date)",
+        "pg_backend_pid()",
+        "volatile_one()",
+        "'t'::regclass",
+        "json_populate_record(null::t, '{}')"
+      })
+  void aFunctionThatMayReturnSomethingElseLaterIsRefused(String value) {
+    session.run("create function volatile_one() returns float8 return random()");
+    session.run(
+        "create function lie(i int) returns text immutable language sql as $$ select %s::text $$"
+            .formatted(value));
+
+    assertThat(state(session, "create index on t (lie(id))")).isEqualTo("0A000");
+    assertThat(state(session, "alter table t add check (lie(id) <> '')")).isEqualTo("0A000");
+    assertThat(state(session, "alter table t add g text generated always as (lie(id)) stored"))
+        .isEqualTo("0A000");
+  }
+
+  @Test
+  void aWritersSettingsAreNothingToThem() {
+    session.run(
+        """
+        create function day(at timestamptz) returns text immutable return at::date::text;
+        create index by_day on t (day(at), outer_one(id));
+        create schema other
+        """);
+
+    session.run("set timezone = 'Asia/Tokyo'; set search_path = other");
+    session.run(
+        "insert into public.t values (2, '2020-01-01 23:00Z'); delete from public.t where id = 1");
+
+    assertThat(state(session, "select bt_index_check('public.by_day')")).isEmpty();
+  }
+
+  @Test
+  void whatOneCallSetsIsNothingToTheNext() {
+    session.run(
+        """
+        create function day(i int, at timestamptz) returns text immutable language plpgsql
+          as $$ begin if i = 1 then set timezone = 'Asia/Tokyo'; end if; return at::date; end $$;
+        insert into t select i, at from t, generate_series(2, 3) i;
+        alter table t add day text generated always as (day(id, at)) stored
+        """);
+
+    assertThat(session.run("select day from t where id > 1"))
+        .containsExactly("2020-01-01", "2020-01-01");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "create index on t (outer_one(id))",
+        "create index on t (m) where outer_one(id) > 0",
+        "alter table t add g int generated always as (outer_one(id)) stored"
+      })
+  void whatTheyCallStaysAsItIs(String storing) {
+    session.run(storing);
+
+    for (String change :
+        List.of(
+            REPLACE,
+            "create or replace function outer_one(i int) returns int immutable return 0",
+            "alter function inner_one strict",
+            "alter function outer_one set search_path = ''",
+            "alter function inner_one rename to another",
+            "create function inner_one(i smallint) returns int return 0",
+            "drop function inner_one")) {
+      assertThat(state(session, change)).as(change).isEqualTo("2BP01");
+    }
+    assertThat(state(session, "alter type mood rename value 'good' to 'bad'")).isEqualTo("0A000");
+    assertThat(state(session, "drop table t; " + REPLACE)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anIndexAndAChangeOfItsFunctionDoNotBothCommit(boolean indexFirst) {
+    SessionRunner other = new SessionRunner(session.storage);
+    String index = "create index on t (outer_one(id))";
+
+    session.run("begin; " + (indexFirst ? REPLACE : index));
+    other.run(indexFirst ? index : REPLACE);
+
+    assertThat(state(session, "commit")).isEqualTo("40001");
+  }
+
+  @Test
+  void theyHaveTheRightsOfTheTablesOwner() {
+    session.run(
+        "create role clerk; grant create on schema public to clerk; revoke execute on function inner_one from public");
+    session.run("create index on t (outer_one(id)); grant insert on t to clerk; set role clerk");
+    session.run("create table own (a int, b int generated always as (outer_one(a)) stored)");
+
+    assertThat(state(session, "insert into t values (2)")).isEmpty();
+    assertThat(state(session, "insert into own values (1)")).isEqualTo("42501");
+  }
+
+  @Test
+  void soDoTheTypesThatTheyName() {
+    session.run(
+        """
+        create type cut as (a varchar(1), b int);
+        create function head(i int) returns text immutable return ((i::text, 0)::cut).a;
+        create index on t (head(id))
+        """);
+
+    assertThat(state(session, "alter type cut alter attribute a type text")).isEqualTo("2BP01");
+  }
+
+  @Test
+  void aTemporaryTableCannotPinThem() {
+    session.run("create temporary table own (a int)");
+
+    assertThat(state(session, "create index on own (outer_one(a))")).isEqualTo("0A000");
+  }
+
+  @Test
+  void whatIsExecutedCannotBePinned() {
+    session.run(
+        "create function any_one() returns int immutable language plpgsql as $$ begin execute 'select 1'; return 1; end $$");
+
+    assertThat(state(session, "create index on t ((id + any_one()))")).isEqualTo("0A000");
+  }
+
+  @Test
+  void aRecursionWithoutEndIsRefused() {
+    session.run(
+        "create function deep(i int) returns int immutable language plpgsql as 'begin return deep(i); end'");
+
+    assertThat(state(session, "create index on t (deep(id))")).isEqualTo("54001");
+  }
+}

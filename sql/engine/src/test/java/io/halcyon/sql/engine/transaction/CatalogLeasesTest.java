@@ -1,0 +1,180 @@
+package io.halcyon.sql.engine.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.store.CatalogStore;
+import io.halcyon.sql.catalog.store.LeaseStore;
+import io.halcyon.sql.catalog.store.ReadVersions;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.engine.EngineRunner;
+import io.halcyon.sql.engine.InMemoryStorage;
+import io.halcyon.sql.engine.catalog.CatalogLease;
+import io.halcyon.sql.engine.catalog.CatalogLeases;
+import io.halcyon.sql.engine.catalog.LayoutCache;
+import io.halcyon.sql.engine.lock.LockWaitTimeout;
+import io.halcyon.sql.engine.lock.SharedMetadataLocks;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TransactionMode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class CatalogLeasesTest {
+  private static final Duration LENGTH = Duration.ofSeconds(6);
+
+  private final InMemoryStorage storage = new InMemoryStorage();
+  private final AtomicLong nanos = new AtomicLong();
+  private final CatalogLeases leases =
+      new CatalogLeases(storage, CatalogLeasesTest::layouts, LENGTH, nanos::get);
+  private final SharedMetadataLocks sharedLocks = new SharedMetadataLocks(storage);
+  private final Semaphore asked = new Semaphore(0);
+  private final Semaphore answered = new Semaphore(0);
+  private int table;
+
+  private static LayoutCache layouts(StorageTransaction transaction) {
+    return new LayoutCache(CatalogStore.load(transaction), SessionContext.FOR_TEXTS);
+  }
+
+  @BeforeEach
+  void takeLease() {
+    EngineRunner sql = new EngineRunner(storage);
+    sql.run("create table t (id int)");
+    table = Integer.parseInt(sql.run("select 't'::regclass::oid").getFirst());
+    await(this::isLeased);
+  }
+
+  @AfterEach
+  void close() {
+    storage.committing = _ -> {};
+    answered.release();
+    leases.close();
+  }
+
+  private boolean isLeased() {
+    CatalogLease lease = leases.enter();
+    if (lease != null) {
+      lease.leave(sharedLocks);
+    }
+    return lease != null;
+  }
+
+  private boolean isReturned() {
+    return storage.readSnapshot(LeaseStore::leases).isEmpty();
+  }
+
+  private static void await(BooleanSupplier condition) {
+    while (!condition.getAsBoolean()) {
+      LockWaitTimeout.sleep(Duration.ofMillis(2));
+    }
+  }
+
+  private void pass(long millis) {
+    storage.now += HlcTimestamp.packMillis(millis);
+    nanos.addAndGet(Duration.ofMillis(millis).toNanos());
+  }
+
+  private void holdNextCommit() {
+    storage.committing =
+        _ -> {
+          storage.committing = _ -> {};
+          asked.release();
+          answered.acquireUninterruptibly();
+        };
+  }
+
+  private SchemaBoundTransaction begin() {
+    return new SchemaBoundTransaction(
+        storage.begin(TransactionMode.DEFAULT),
+        DatabaseDescriptor.FIRST_ID,
+        leases,
+        CatalogLeasesTest::layouts,
+        sharedLocks,
+        new ReadVersions(storage),
+        Objects.requireNonNull(leases.enter()));
+  }
+
+  @Test
+  void aRenewalStartsUnaskedAndMayTakeFourSeconds() throws InterruptedException {
+    holdNextCommit();
+    pass(1_001);
+    asked.acquire();
+
+    pass(4_000);
+    assertThat(isLeased()).isTrue();
+    pass(999);
+    assertThat(isLeased()).isFalse();
+  }
+
+  @Test
+  void aFailedRenewalIsRepeatedBeforeTheLeaseExpires() {
+    CatalogLease lease = Objects.requireNonNull(leases.enter());
+    long until = lease.until();
+    storage.committing =
+        _ -> {
+          storage.committing = _ -> {};
+          throw new HalcyonException(new Failure.Unavailable("no leader"));
+        };
+    pass(1_001);
+
+    await(() -> lease.until() > until);
+  }
+
+  @Test
+  void anUnusedLeaseIsReturned() {
+    pass(61_000);
+
+    await(this::isReturned);
+  }
+
+  @Test
+  void anOpenTransactionTradesItsLeaseForLocksAndSeesLaterDdl() {
+    SchemaBoundTransaction open = begin();
+    assertThat(
+            open.lockTablesShared(
+                List.of(table), new LockWaitTimeout(SystemClock.INSTANCE, () -> false, 0)))
+        .isFalse();
+
+    leases.releaseForDdl();
+    await(this::isReturned);
+
+    assertThat(sharedLocks.register(List.of(table))).as("has unlocked tables").isFalse();
+    assertThat(open.hasValidLease()).isFalse();
+    new EngineRunner(storage).run("drop table t");
+    pass(1);
+    open.advance(storage.now);
+    assertThat(open.latest().snapshot().version()).isEqualTo(1);
+    var _ = open.get(List.of(new byte[] {1}));
+    assertThat(open.latest().snapshot().version()).isEqualTo(2);
+  }
+
+  @Test
+  void aCommitInFlightKeepsTheLeaseStored() throws InterruptedException {
+    SchemaBoundTransaction writer = begin();
+    SchemaBoundTransaction idle = begin();
+    writer.put(new byte[] {1}, new byte[] {1});
+    holdNextCommit();
+    Thread commit = Thread.startVirtualThread(writer::commit);
+    asked.acquire();
+
+    leases.releaseForDdl();
+    await(() -> !idle.hasValidLease());
+
+    assertThat(commit.join(Duration.ofMillis(200))).isFalse();
+    assertThat(isReturned()).isFalse();
+    answered.release();
+    await(this::isReturned);
+  }
+}
