@@ -17,8 +17,8 @@ public final class SystemOids {
   /// Returns the OID of a schema, or 0 if it does not exist.
   public static long schemaId(String name, CatalogSnapshot catalog) {
     return switch (name) {
-      case "pg_catalog" -> SystemOids.PG_CATALOG;
-      case "information_schema" -> SystemOids.INFORMATION_SCHEMA;
+      case "pg_catalog" -> PG_CATALOG;
+      case "information_schema" -> INFORMATION_SCHEMA;
       default -> {
         SchemaDescriptor schema = catalog.schema(name);
         yield schema == null ? 0 : schema.id();
@@ -28,11 +28,9 @@ public final class SystemOids {
 
   /// The inverse of {@link #schemaId}.
   public static String schemaName(long id, CatalogSnapshot catalog) {
-    if (id == SystemOids.PG_CATALOG) {
+    if (id == PG_CATALOG) {
       return "pg_catalog";
     }
-    return id == SystemOids.INFORMATION_SCHEMA
-        ? "information_schema"
-        : catalog.schemaName((int) id);
+    return id == INFORMATION_SCHEMA ? "information_schema" : catalog.schemaName((int) id);
   }
 }

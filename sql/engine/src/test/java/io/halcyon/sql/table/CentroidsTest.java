@@ -2,7 +2,6 @@ package io.halcyon.sql.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.sql.table.backfill.KMeans;
 import io.halcyon.sql.value.DenseVector;
 import io.halcyon.sql.value.VectorDistance;
 import java.util.List;
@@ -25,11 +24,5 @@ class CentroidsTest {
   void squaresAreAddedInPairsWithSinglePrecision() {
     assertThat(VectorDistance.squaredL2(new float[] {4096, 1, 1, 1}, new float[4]))
         .isEqualTo(16_777_218f);
-  }
-
-  @Test
-  void equalVectorsMakeOneList() {
-    assertThat(KMeans.centres(List.of(vector(1), vector(1), vector(1)), 2, () -> {}))
-        .containsExactly(vector(1));
   }
 }

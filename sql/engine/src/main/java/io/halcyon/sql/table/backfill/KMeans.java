@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /// Clusters vectors by Lloyd's algorithm. Stateless.
-public final class KMeans {
+final class KMeans {
   private static final int ITERATIONS = 8;
 
   private KMeans() {}
@@ -15,7 +15,7 @@ public final class KMeans {
   ///
   /// @param sample points in random order; the first distinct points are the initial centroids
   /// @param heartbeat called for each point; may throw
-  public static List<DenseVector> centres(List<DenseVector> sample, int count, Runnable heartbeat) {
+  static List<DenseVector> centres(List<DenseVector> sample, int count, Runnable heartbeat) {
     List<DenseVector> centres = sample.stream().distinct().limit(count).toList();
     for (int i = 0; i < ITERATIONS; i++) {
       centres = means(sample, new Centroids(centres, sample.size()), heartbeat);
