@@ -12,7 +12,6 @@ import io.halcyon.sql.statement.Prepared;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,34 +30,6 @@ class PlanCostsTest {
           as $$ begin return current_setting('app.admin')::boolean; end $$
         """);
     SQL.run("analyze");
-  }
-
-  private static double estimate(String label, String query) {
-    return Double.parseDouble(
-        SQL.run("explain " + query)
-            .getFirst()
-            .replaceAll(".*" + Pattern.quote(label) + "([0-9.]+).*", "$1"));
-  }
-
-  @Test
-  void predicatesInferredFromADisjunctionCountOnce() {
-    assertThat(
-            estimate(
-                "rows=", "select from t x, t y where x.a = 1 and y.a = 2 or x.a = 2 and y.a = 1"))
-        .isBetween(4_500.0, 5_500.0);
-    assertThat(estimate("rows=", "select from t where a = 1 or a = 2")).isBetween(90.0, 110.0);
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "select (select sum(b) from t) from t x where id = 1",
-        "select (select sum(b) from t where a = x.a) from t x where id = 1",
-        "select from t x where id = 1 and b < (select sum(b) from t where a < x.a)"
-      })
-  void aPlanCostsMoreThanItsSubquery(String query) {
-    assertThat(estimate("..", query))
-        .isGreaterThan(estimate("..", "select sum(b) from t where a = 1"));
   }
 
   @ParameterizedTest

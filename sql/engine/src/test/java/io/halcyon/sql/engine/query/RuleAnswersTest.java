@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Each rule has a file in `rules/` with a query, its plan without the rule and its plan with it.
-/// `-Dhalcyon.rewrite=true` writes the plans anew.
-class RulePlansTest {
+/// Executes the queries whose plans the planner's `RulePlansTest` records, on tables with the rows
+/// that its fixture describes.
+class RuleAnswersTest {
   private static final SessionRunner SQL = new SessionRunner();
 
   @BeforeAll
@@ -38,7 +38,9 @@ class RulePlansTest {
   @ParameterizedTest
   @EnumSource(RuleName.class)
   void aRuleChangesThePlanAndNotTheAnswer(RuleName rule) throws IOException {
-    Path file = Path.of("src/test/resources/rules", rule.name().toLowerCase(Locale.ROOT) + ".txt");
+    Path file =
+        Path.of(
+            "../planner/src/test/resources/rules", rule.name().toLowerCase(Locale.ROOT) + ".txt");
     String query = Files.readAllLines(file).getFirst();
 
     SQL.run("set halcyon.disabled_rules = " + rule);
@@ -47,12 +49,8 @@ class RulePlansTest {
     SQL.run("reset halcyon.disabled_rules");
     String after = plan(query);
 
-    String transcript =
-        String.join("\n", query, "", "-- before", before, "", "-- after", after, "");
-    if (Boolean.getBoolean("halcyon.rewrite")) {
-      Files.writeString(file, transcript);
-    }
-    assertThat(file).hasContent(transcript);
+    assertThat(file)
+        .hasContent(String.join("\n", query, "", "-- before", before, "", "-- after", after, ""));
     assertThat(after).isNotEqualTo(before);
     assertThat(SQL.run(query)).isNotEmpty().containsExactlyInAnyOrderElementsOf(answer);
   }
