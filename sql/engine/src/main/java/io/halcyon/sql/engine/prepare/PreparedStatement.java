@@ -101,7 +101,7 @@ public record PreparedStatement(
   }
 
   /// The bound form of a statement, with one record for each kind.
-  sealed interface BoundForm {}
+  public sealed interface BoundForm {}
 
   /// @param modifyingCtes the data-modifying CTEs
   public record OfQuery(BoundQuery query, List<BoundQuery.DmlCte> modifyingCtes)
