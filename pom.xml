@@ -37,6 +37,11 @@
     <module>clients/testcontainers</module>
     <module>tools/bench</module>
     <module>tools/cli</module>
+    <module>tests/architecture</module>
+    <module>tests/simulation</module>
+    <module>tests/client-suites</module>
+    <module>tests/integration</module>
+    <module>chaos-tests</module>
   </modules>
 
   <properties>
@@ -449,18 +454,6 @@
       <id>huge-pages</id>
       <activation><file><exists>/sys/kernel/mm/transparent_hugepage/enabled</exists></file></activation>
       <properties><halcyon.test.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</halcyon.test.pages></properties>
-    </profile>
-    <!-- The modules that contain only tests. ./halcyon build, install and dist leave them out. -->
-    <profile>
-      <id>test-modules</id>
-      <activation><property><name>!maven.test.skip</name></property></activation>
-      <modules>
-        <module>tests/architecture</module>
-        <module>tests/simulation</module>
-        <module>tests/client-suites</module>
-        <module>tests/integration</module>
-        <module>chaos-tests</module>
-      </modules>
     </profile>
     <profile>
       <id>fast</id>
