@@ -550,7 +550,7 @@ public final class Replica implements ReplicaMetrics.Source {
     return role.problem();
   }
 
-  /// Returns why a range must not be read, or null; see {@link Ownership#checkRange}.
+  /// Returns why a range must not be read, or null; see `Ownership.checkRange`.
   public @Nullable Failure checkRange(long epoch) {
     return data.ownership().checkRange(epoch);
   }

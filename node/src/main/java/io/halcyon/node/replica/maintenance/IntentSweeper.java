@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Resolves the intents that a dead router has left on keys that no request touches. They would
-/// hold back the shard's resolved timestamp and use up the node's {@link LockMemoryLimiter} limit
+/// hold back the shard's resolved timestamp and use up the node's `LockMemoryLimiter` limit
 /// forever.
 ///
 /// It acts like a blocked reader: it pushes the transaction at its anchor, which aborts it if its

@@ -9,7 +9,7 @@ import io.halcyon.txn.participant.Response;
 
 /// A request to the participant, with the callback for its response.
 public sealed interface ParticipantCall {
-  /// Returns the lease session in which the call arrived; see {@link Lease#holds}.
+  /// Returns the lease session in which the call arrived; see `Lease.holds`.
   long session();
 
   /// Returns the span of the request; a single read has none of its own.
