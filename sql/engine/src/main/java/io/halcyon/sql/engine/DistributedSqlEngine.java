@@ -287,7 +287,7 @@ public final class DistributedSqlEngine implements SqlEngine {
     return new SqlErasure(storage, catalogs, statistics, analyzer, maintenance, retry);
   }
 
-  public TransactionFactory transactions() {
+  TransactionFactory transactions() {
     return transactions;
   }
 
@@ -295,11 +295,11 @@ public final class DistributedSqlEngine implements SqlEngine {
     return storage;
   }
 
-  public StatisticsCache statistics() {
+  StatisticsCache statistics() {
     return statistics;
   }
 
-  public BackgroundMaintenance maintenance() {
+  BackgroundMaintenance maintenance() {
     return maintenance;
   }
 }

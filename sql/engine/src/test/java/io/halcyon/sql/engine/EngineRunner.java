@@ -1,11 +1,15 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.engine.maintenance.BackgroundMaintenance;
+import io.halcyon.sql.engine.transaction.TransactionFactory;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.notify.NotificationFeed;
 import io.halcyon.sql.parser.Parser;
@@ -237,5 +241,22 @@ public final class EngineRunner {
               : TextFormats.write(prepared.columns().get(i).type(), value, CONTEXT));
     }
     return String.join(",", cells);
+  }
+
+  public BackgroundMaintenance maintenance() {
+    return engine.maintenance();
+  }
+
+  public StatisticsCache statistics() {
+    return engine.statistics();
+  }
+
+  public TransactionFactory transactions() {
+    return engine.transactions();
+  }
+
+  /// Returns the maintenance of another engine over the same data.
+  public BackgroundMaintenance newMaintenance(PhysicalClock clock) {
+    return new DistributedSqlEngine(storage, EngineConfig.DEFAULT, clock).maintenance();
   }
 }

@@ -10,8 +10,6 @@ import io.halcyon.core.testing.FakeClock;
 import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.catalog.store.StorageIdAllocator.UnreferencedStorage;
-import io.halcyon.sql.engine.DistributedSqlEngine;
-import io.halcyon.sql.engine.EngineConfig;
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.engine.maintenance.BackgroundMaintenance;
 import io.halcyon.sql.engine.transaction.ShadowStorageLeases;
@@ -182,7 +180,7 @@ class RowLoadTest {
     UnreferencedStorage draft = unused().getFirst();
     assertThat(sql.storage.committed().subMap(draft.start(), draft.end())).hasSize(ROWS);
     sql.storage.now += 1L << 60;
-    assertThat(sql.engine.maintenance().removeUnused()).isEqualTo(1);
+    assertThat(sql.maintenance().removeUnused()).isEqualTo(1);
     assertThat(sql.storage.committed().subMap(draft.start(), draft.end())).isEmpty();
     assertThat(unused()).isEmpty();
   }
@@ -195,11 +193,11 @@ class RowLoadTest {
       for (int i = 0; i < 3; i++) {
         shadowStorage.renew();
         sql.storage.now += HlcTimestamp.packMillis(StorageIdAllocator.LIFETIME_MILLIS - 1);
-        assertThat(sql.engine.maintenance().removeUnused()).isZero();
+        assertThat(sql.maintenance().removeUnused()).isZero();
       }
     }
     sql.storage.now += HlcTimestamp.packMillis(1);
-    assertThat(sql.engine.maintenance().removeUnused()).isEqualTo(1);
+    assertThat(sql.maintenance().removeUnused()).isEqualTo(1);
   }
 
   @Test
@@ -216,8 +214,7 @@ class RowLoadTest {
   void whatIsDroppedIsRemovedThoughNobodyUsesSql() {
     sql.run("drop table big");
     FakeClock clock = new FakeClock();
-    BackgroundMaintenance idle =
-        new DistributedSqlEngine(sql.storage, EngineConfig.DEFAULT, clock).maintenance();
+    BackgroundMaintenance idle = sql.newMaintenance(clock);
     idle.removeUnusedIfIdle();
     assertThat(unused()).hasSize(1);
     clock.advance(Duration.ofMinutes(2));
@@ -238,7 +235,7 @@ class RowLoadTest {
   @Test
   void advisoryLocksAreNotTakenForWhatWasDropped() {
     sql.run("select pg_advisory_lock(0, 1), pg_advisory_lock(1, 42), pg_advisory_lock(7)");
-    assertThat(sql.engine.maintenance().removeUnused()).isZero();
+    assertThat(sql.maintenance().removeUnused()).isZero();
     assertThat(new EngineRunner(sql.storage).run("select count(*) from big"))
         .containsExactly("12000");
   }
@@ -260,7 +257,7 @@ class RowLoadTest {
             .distributedBy(0, 0)
             .toBytes();
     sql.storage.update(transaction -> transaction.put(lock, new byte[17]));
-    assertThat(sql.engine.maintenance().removeUnused()).isZero();
+    assertThat(sql.maintenance().removeUnused()).isZero();
     assertThat(new EngineRunner(sql.storage).run("select count(*) from big"))
         .containsExactly("12000");
   }
@@ -273,7 +270,7 @@ class RowLoadTest {
     sql.run("truncate big");
     assertThat(sql.run("select count(*) from big")).containsExactly("0");
     assertThat(unused()).hasSize(2);
-    assertThat(sql.engine.maintenance().removeUnused()).isEqualTo(2);
+    assertThat(sql.maintenance().removeUnused()).isEqualTo(2);
     assertThat(sql.storage.committed().size()).isLessThan(keys - 2 * ROWS + 50);
   }
 }

@@ -43,12 +43,12 @@ class AnalyzeTest {
 
   @Test
   void whatHasChangedMuchIsAnalyzedWithoutBeingAsked() {
-    assertThat(sql.engine.maintenance().analyzeChanged()).isEqualTo(1);
+    assertThat(sql.maintenance().analyzeChanged()).isEqualTo(1);
     assertThat(first("select * from events")).isEqualTo("Seq Scan on events  (rows=2000)");
     sql.run("delete from events where id > 1800");
-    assertThat(sql.engine.maintenance().analyzeChanged()).isZero();
+    assertThat(sql.maintenance().analyzeChanged()).isZero();
     sql.run("delete from events where id > 1700");
-    assertThat(sql.engine.maintenance().analyzeChanged()).isEqualTo(1);
+    assertThat(sql.maintenance().analyzeChanged()).isEqualTo(1);
     assertThat(first("select * from events")).isEqualTo("Seq Scan on events  (rows=1700)");
   }
 
@@ -131,13 +131,13 @@ class AnalyzeTest {
   @Test
   void whatAMigrationHasWrittenIsAnalyzedAfterItsCommit() {
     sql.run("analyze");
-    var _ = sql.engine.maintenance().analyzeChanged();
+    var _ = sql.maintenance().analyzeChanged();
     sql.block("delete from events where id = 1", "analyze events");
     sql.block("create table made as select 1 n", "analyze made");
     sql.block("create temp table scratch (n int)", "analyze scratch");
     assertThat(first("select * from events")).endsWith("(rows=2000)");
 
-    assertThat(sql.engine.maintenance().analyzeChanged()).isEqualTo(2);
+    assertThat(sql.maintenance().analyzeChanged()).isEqualTo(2);
 
     assertThat(first("select * from events")).endsWith("(rows=1999)");
     assertThat(first("select * from made")).endsWith("(rows=1)");

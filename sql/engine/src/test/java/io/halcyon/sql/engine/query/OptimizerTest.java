@@ -141,15 +141,13 @@ class OptimizerTest {
 
   /// Returns what plans the executions of a prepared statement with one parameter.
   private static IntFunction<PhysicalPlan> prepared(String text) {
-    EngineTransaction binding =
-        SQL.engine.transactions().beginReadOnly(DatabaseDescriptor.FIRST_ID);
+    EngineTransaction binding = SQL.transactions().beginReadOnly(DatabaseDescriptor.FIRST_ID);
     PreparedStatement statement =
         new StatementPreparer(List.of(Types.INT4), EngineRunner.CONTEXT, binding)
             .prepare(Parser.parse(text).getFirst());
     binding.storage().rollback();
     return value -> {
-      EngineTransaction transaction =
-          SQL.engine.transactions().beginReadOnly(DatabaseDescriptor.FIRST_ID);
+      EngineTransaction transaction = SQL.transactions().beginReadOnly(DatabaseDescriptor.FIRST_ID);
       Executor executor =
           transaction.executor(
               transaction.tables(), MemoryBudget.alone(1 << 24), statement.plans(), null);

@@ -116,7 +116,7 @@ class DatabasesTest {
     assertThat(first.engine.catalog().all())
         .extracting(Descriptor::name)
         .doesNotContain("t", "v", "mood", "t_id_seq", "late");
-    assertThat(first.engine.maintenance().removeUnused()).as("the table's rows").isPositive();
+    assertThat(first.maintenance().removeUnused()).as("the table's rows").isPositive();
     first.run("drop role alice");
   }
 
@@ -286,11 +286,11 @@ class DatabasesTest {
     EngineRunner shop = first.in("shop");
     shop.run("create table t (a int)");
     shop.run("insert into t select generate_series(1, 100)");
-    assertThat(shop.engine.maintenance().analyzeChanged()).isOne();
+    assertThat(shop.maintenance().analyzeChanged()).isOne();
 
     first.run("analyze");
 
-    assertThat(first.engine.statistics().all()).hasSize(1);
+    assertThat(first.statistics().all()).hasSize(1);
   }
 
   @Test

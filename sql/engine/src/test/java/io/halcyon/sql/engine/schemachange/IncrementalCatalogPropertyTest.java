@@ -122,7 +122,6 @@ class IncrementalCatalogPropertyTest {
   private @Nullable CatalogSnapshot uncommitted(String sql) {
     EngineTransaction transaction =
         admin
-            .engine
             .transactions()
             .beginInternal(
                 DatabaseDescriptor.FIRST_ID,

@@ -61,7 +61,7 @@ class TablespacesTest {
 
   /// Returns the groups that have the marker in a key or value, after garbage collection.
   private Set<Integer> groupsWithMarker() {
-    other.engine.maintenance().removeUnused();
+    other.maintenance().removeUnused();
     Set<Integer> groups = new TreeSet<>();
     sql.storage
         .committed()
@@ -355,7 +355,7 @@ class TablespacesTest {
         .containsExactly("eu-1", "us-1");
     assertThat(sql.notices).hasSize(2).allMatch(notice -> notice.contains("not fully in effect"));
     cluster.reachable = true;
-    other.engine.maintenance().reconcileTablespaces();
+    other.maintenance().reconcileTablespaces();
     assertThat(cluster.rules())
         .extracting(rule -> rule.options().leaderZone())
         .containsExactly("eu-2");
@@ -365,11 +365,11 @@ class TablespacesTest {
   void theGroupOfAnUncommittedTablespaceGoesWithItsReservation() {
     TablespaceDescriptor late =
         new TablespaceRules(sql.storage).create(0, "eu", PlacementOptions.NONE);
-    other.engine.maintenance().reconcileTablespaces();
+    other.maintenance().reconcileTablespaces();
     assertThat(cluster.rules()).hasSize(3);
     sql.storage.now += HlcTimestamp.packMillis(StorageIdAllocator.LIFETIME_MILLIS);
-    other.engine.maintenance().removeUnused();
-    other.engine.maintenance().reconcileTablespaces();
+    other.maintenance().removeUnused();
+    other.maintenance().reconcileTablespaces();
     assertThat(cluster.rules()).extracting(ClusterPlacement.Rule::group).containsExactly(EU, US);
     assertThatThrownBy(() -> sql.storage.update(now -> TablespaceRules.requireReserved(now, late)))
         .isInstanceOf(SqlError.class);
