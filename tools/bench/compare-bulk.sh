@@ -6,43 +6,31 @@
 # It starts three nodes and a router by `halcyon cluster start`, measures, stops them, does the same with
 # PostgreSQL, and prints a table. The answers of both must be equal, or it fails.
 #
-#   bench/compare-bulk.sh
-#   ROWS=100000 SYSTEMS=halcyon bench/compare-bulk.sh
-#   SUITE=shapes WARM_UP=3 bench/compare-bulk.sh    # the statements of sql/shapes instead, each warm only
-#   SUITE=terms WARM_UP=10 bench/compare-bulk.sh    # likewise sql/terms: inverted indexes, and a trigger
-#   SUITE=sorts WARM_UP=3 bench/compare-bulk.sh     # likewise sql/sorts: sorts, windows, aggregates in an order
+#   tools/bench/compare-bulk.sh
+#   ROWS=100000 SYSTEMS=halcyon tools/bench/compare-bulk.sh
+#   SUITE=shapes WARM_UP=3 tools/bench/compare-bulk.sh    # the statements of sql/shapes instead, each warm only
+#   SUITE=terms WARM_UP=10 tools/bench/compare-bulk.sh    # likewise sql/terms: inverted indexes, and a trigger
+#   SUITE=sorts WARM_UP=3 tools/bench/compare-bulk.sh     # likewise sql/sorts: sorts, windows, aggregates in an order
 #
 # Each query has three rows: the median of its first runs, while the JVMs still compile it; the median after a warm-up;
 # and, as warm, the median of runs before each of which one row in 200 has changed, which defeats the scan cache.
 #
 # Environment: ROWS (1000000), REPEAT (5: runs of which the median counts), WARM_UP (30: runs that do not count),
-# SHARDS (3), HALCYON (./halcyon), BENCH_WORK, SYSTEMS ("halcyon postgres"). Needs psql.
-set -euo pipefail
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-halcyon=${HALCYON:-$here/../../halcyon}
-work=${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}
-export BENCH_WORK=$work
+# SHARDS (3), CLUSTER_FLAGS, HALCYON (./halcyon), BENCH_WORK, SYSTEMS ("halcyon postgres"). Needs psql.
+source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+begin bulk
 rows=${ROWS:-1000000}
-repeat=${REPEAT:-5}
 suite=${SUITE:-bulk}
-data=$work/bulk-cluster
-mkdir -p "$work"
-
-stop_all() {
-  "$here/peers/postgres.sh" stop || true
-  [ -d "$data" ] && "$halcyon" cluster stop --data "$data" >/dev/null 2>&1 || true
-}
-trap stop_all EXIT
 
 # Runs statements and prints the milliseconds of the last one; its answer goes to $work/answer.
 timed() { # statements
-  psql "$url" -XqAt -v ON_ERROR_STOP=1 -c '\timing on' "$@" >"$work/out"
+  sql -c '\timing on' "$@" >"$work/out"
   grep -v '^Time:\|^Timing' "$work/out" | sort >"$work/answer" || true
   sed -n 's/^Time: \([0-9.]*\) ms.*/\1/p' "$work/out" | tail -n1
 }
 
-median() { # psql's options; the last statement counts
-  for _ in $(seq "$repeat"); do timed "$@"; done | sort -n | sed -n "$((repeat / 2 + 1))p"
+median_time() { # psql's options; the last statement counts
+  for _ in $(seq "${REPEAT:-5}"); do timed "$@"; done | median
 }
 
 result() { # step, milliseconds
@@ -50,23 +38,23 @@ result() { # step, milliseconds
 }
 
 query() { # step, query
-  result "$1, first runs" "$(median -c "$2")"
+  result "$1, first runs" "$(median_time -c "$2")"
   for _ in $(seq "${WARM_UP:-30}"); do timed -c "$2" >/dev/null; done
-  result "$1, warm" "$(median -c "$2")"
-  result "$1, after writes" "$(median -c "UPDATE fact SET x = x + 1 WHERE id IN ($(seq -s, 1 200 "$rows"))" -c "$2")"
+  result "$1, warm" "$(median_time -c "$2")"
+  result "$1, after writes" "$(median_time -c "UPDATE fact SET x = x + 1 WHERE id IN ($(seq -s, 1 200 "$rows"))" -c "$2")"
   cat "$work/answer" >>"$work/answers.$system"
 }
 
 measure_statements() {
-  psql "$url" -Xq -v ON_ERROR_STOP=1 -f "$here/sql/$suite/schema.sql" 2>/dev/null
+  sql -f "$bench/sql/$suite/schema.sql" >/dev/null 2>&1
   local line statements
   while IFS='|' read -ra line; do
     statements=("${line[@]:1}")
     statements=("${statements[@]/#/--command=}")
     for _ in $(seq "${WARM_UP:-30}"); do timed "${statements[@]}" >/dev/null; done
-    result "${line[0]% }" "$(median "${statements[@]}")"
+    result "${line[0]% }" "$(median_time "${statements[@]}")"
     cat "$work/answer" >>"$work/answers.$system"
-  done < <(grep -v '^#' "$here/sql/$suite/statements.txt")
+  done < <(grep -v '^#' "$bench/sql/$suite/statements.txt")
 }
 
 measure_bulk() {
@@ -86,37 +74,27 @@ measure() {
 }
 
 measure_halcyon() {
-  rm -rf "$data"
-  "$halcyon" cluster start --nodes 3 --routers 1 --shards "${SHARDS:-3}" --data "$data" ${CLUSTER_FLAGS:-} >&2
-  local port
-  port=$("$halcyon" cluster status --data "$data" -o json | python3 -c '
-import json, sys
-print(next(p["postgres"] for p in map(json.loads, filter(str.strip, sys.stdin)) if p.get("postgres")))')
-  url="postgresql://halcyon@$port/halcyon"
+  # shellcheck disable=SC2086 # several flags in one variable
+  start_cluster --shards "${SHARDS:-3}" ${CLUSTER_FLAGS:-}
   measure
-  "$halcyon" cluster stop --data "$data" >&2
 }
 
 measure_postgres() {
-  "$here/peers/postgres.sh" start
-  url=postgresql://postgres@127.0.0.1:23931/postgres
+  start_peer postgres
   measure
-  "$here/peers/postgres.sh" stop
 }
 
-awk -v n="$rows" 'BEGIN { for (i = 1; i <= n; i++) print i "\t" i % 100 "\t" (i * 7919) % 10000 "\t" i % 1000 }' >"$work/fact.tsv"
+fact_rows "$rows" >"$work/fact.tsv"
 awk 'BEGIN { for (i = 0; i < 10000; i++) print i "\t" i % 50 }' >"$work/dim.tsv"
 rm -f "$work/bulk.tsv" "$work"/answers.*
-for system in ${SYSTEMS:-halcyon postgres}; do "measure_$system"; done
+for_each_system "halcyon postgres"
 [ -n "${SYSTEMS:-}" ] || cmp "$work/answers.halcyon" "$work/answers.postgres"
 [ "$suite" = bulk ] || rows=0
-awk -F'\t' -v n="$rows" '
+awk -F'\t' -v OFS='\t' -v n="$rows" '
   { ms[$1, $2] = $3; if (!($2 in seen)) { seen[$2] = 1; order[++count] = $2 } }
   END {
-    print "| step | Halcyon ms | rows/s | PostgreSQL ms | ratio |"
-    print "|---|---|---|---|---|"
     for (i = 1; i <= count; i++) {
       step = order[i]; h = ms["halcyon", step]; p = ms["postgres", step]
-      printf "| %s | %s | %s | %s | %s |\n", step, h, h && n ? int(1000 * n / h) : "", p, h && p ? sprintf("%.2f", p / h) : ""
+      print step, h, h && n ? int(1000 * n / h) : "", p, h && p ? sprintf("%.2f", p / h) : ""
     }
-  }' "$work/bulk.tsv"
+  }' "$work/bulk.tsv" | table step 'Halcyon ms' rows/s 'PostgreSQL ms' ratio

@@ -7,32 +7,20 @@
 # PostgreSQL, and prints a table with the ratios and, from the router's metrics, how long the phases of
 # commits took. Results are appended to $BENCH_WORK/transfers.jsonl. It fails if a sum of balances is wrong.
 #
-#   bench/compare-transfers.sh
-#   ROUNDS=3 bench/compare-transfers.sh   # rounds alternate, the median is reported
+#   tools/bench/compare-transfers.sh
+#   ROUNDS=3 tools/bench/compare-transfers.sh   # rounds alternate, the median is reported
 #
 # Environment: STEPS (of "one-shard across one-shot contended stepwise contended-lock"), ROUNDS (1), CLIENTS
 # (32), WARM_UP (45; the JVMs need it) and DURATION (20) in seconds for Halcyon, PEER_WARM_UP (10), ACCOUNTS
 # (100000), CONTENDED (10), NODES (3), ROUTERS (1), SHARDS (3), CLUSTER_FLAGS (more flags of `halcyon cluster
 # start`), COMPILE (150: seconds of load for the JVMs' compilers before the first step), HALCYON (./halcyon),
 # BENCH_WORK, SYSTEMS ("halcyon postgres"; either alone is possible).
-set -euo pipefail
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-halcyon=${HALCYON:-$here/../../halcyon}
-work=${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}
-export BENCH_WORK=$work
+source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+begin transfers
 steps=${STEPS:-one-shard across one-shot contended}
-rounds=${ROUNDS:-1}
 contended=${CONTENDED:-10}
-run=$work/transfers.$$.jsonl
-phases=$work/phases.$$.md
-data=$work/cluster
-mkdir -p "$work"
-
-stop_all() {
-  "$here/peers/postgres.sh" stop || true
-  [ -d "$data" ] && "$halcyon" cluster stop --data "$data" >/dev/null 2>&1 || true
-}
-trap stop_all EXIT
+run=$work/run.jsonl
+phases=$work/phases.md
 
 transfers() { # flags of the system, then of the step
   "$halcyon" bench transfer --accounts "${ACCOUNTS:-100000}" --clients "${CLIENTS:-32}" \
@@ -47,70 +35,52 @@ flags() { # step
     stepwise) echo "--stepwise" ;;
     contended) echo "--contended $contended" ;;
     contended-lock) echo "--contended $contended --lock" ;;
-    *) echo "unknown step $1" >&2; exit 2 ;;
+    *) usage_error "unknown step $1" ;;
   esac
 }
 
 measure_halcyon() {
-  rm -rf "$data"
-  # shellcheck disable=SC2086
-  "$halcyon" cluster start --nodes "${NODES:-3}" --routers "${ROUTERS:-1}" --shards "${SHARDS:-3}" \
-    --data "$data" ${CLUSTER_FLAGS:-} >&2
-  local status step more
-  status=$("$halcyon" cluster status --data "$data" -o json)
+  local step pids more
+  # shellcheck disable=SC2086 # several flags in one variable
+  start_cluster --nodes "${NODES:-3}" --routers "${ROUTERS:-1}" --shards "${SHARDS:-3}" ${CLUSTER_FLAGS:-}
+  pids=$(cluster_pids)
   [ "${COMPILE:-150}" -eq 0 ] ||
-    "$halcyon" bench transfer --endpoints "$(field "$status" routers)" --accounts "${ACCOUNTS:-100000}" \
+    "$halcyon" bench transfer --endpoints "$routers" --accounts "${ACCOUNTS:-100000}" \
       --clients "${CLIENTS:-32}" --warm-up 0 --duration "${COMPILE:-150}" >&2
   for step in $steps; do
     more=(--label "halcyon, ${SHARDS:-3} shards")
     [ "$step" != one-shard ] || more=(--label "halcyon, 1 shard" --anchor-hash-tag t)
-    curl -fs "http://$(field "$status" http)/metrics" >"$work/before.prom"
+    curl -fs "http://$http/metrics" >"$work/before.prom"
     # shellcheck disable=SC2046
-    transfers --target halcyon --endpoints "$(field "$status" routers)" --server-pids "$(field "$status" pids)" \
+    transfers --target halcyon --endpoints "$routers" --server-pids "$pids" \
       --warm-up "${WARM_UP:-45}" "${more[@]}" $(flags "$step")
-    curl -fs "http://$(field "$status" http)/metrics" >"$work/after.prom"
-    "$here/phases.py" "$step" "$work/before.prom" "$work/after.prom" | tee -a "$phases"
+    curl -fs "http://$http/metrics" >"$work/after.prom"
+    {
+      printf '\n%s, warm-up included:\n\n' "$step"
+      summarize commits "$work/before.prom" "$work/after.prom"
+    } | tee -a "$phases"
   done
   # What no transfer can beat: one write to one shard, and no read.
-  "$halcyon" bench kv --router "$(field "$status" routers)" --steps "put:${CLIENTS:-32}" \
-    --server-pids "$(field "$status" pids)" --warm-up "${WARM_UP:-45}" --duration "${DURATION:-20}"
-  "$halcyon" cluster stop --data "$data" >&2
+  "$halcyon" bench kv --router "$routers" --steps "put:${CLIENTS:-32}" \
+    --server-pids "$pids" --warm-up "${WARM_UP:-45}" --duration "${DURATION:-20}"
 }
 
 measure_postgres() {
-  local step url pids interactive=
-  "$here/peers/postgres.sh" start
-  url=$("$here/peers/postgres.sh" url)
-  pids=$("$here/peers/postgres.sh" pids)
+  local step interactive=
+  start_peer postgres
   for step in $steps; do
     # It has no shards: one measurement stands for both.
     case $step in one-shard | across) [ -z "$interactive" ] || continue; interactive=1 ;; esac
     # shellcheck disable=SC2046
-    transfers --target postgres --url "$url" --server-pids "$pids" --label postgres \
+    transfers --target postgres --url "jdbc:$url" --server-pids "$(peer postgres pids)" --label postgres \
       --warm-up "${PEER_WARM_UP:-10}" $(flags "$step")
   done
-  "$here/peers/postgres.sh" stop
 }
 
-# The addresses of the routers, the first one's HTTP address, or all process ids, of `cluster status -o json`.
-field() {
-  python3 - "$1" "$2" <<'P'
-import json, sys
-processes, what = [json.loads(line) for line in sys.argv[1].splitlines() if line], sys.argv[2]
-routers = [p for p in processes if p["name"].startswith("r")]
-if what == "routers":
-    print(",".join(p["address"] for p in routers))
-elif what == "http":
-    print(routers[0]["http"])
-else:
-    print(",".join(str(p["pid"]) for p in processes))
-P
-}
-
-for _ in $(seq "$rounds"); do
-  for system in ${SYSTEMS:-halcyon postgres}; do "measure_$system"; done
-done
-cat "$run" >>"$work/transfers.jsonl"
-"$here/ratios.py" "$run" postgres
-[ ! -f "$phases" ] || cat "$phases"
-rm -f "$run" "$phases"
+for step in $steps; do flags "$step" >/dev/null; done
+: >"$run"
+: >"$phases"
+for _ in $(seq "${ROUNDS:-1}"); do for_each_system "halcyon postgres"; done
+cat "$run" >>"$BENCH_WORK/transfers.jsonl"
+summarize ratios "$run" --base postgres
+cat "$phases"

@@ -4,40 +4,19 @@
 # It starts three nodes and a router by `halcyon cluster start`, measures, stops them, does the same with
 # etcd, and prints a table with the ratios. Results are appended to $BENCH_WORK/results.jsonl.
 #
-#   bench/compare.sh                                  # the default steps
-#   STEPS=put:128,get:128 ROUNDS=3 bench/compare.sh   # rounds alternate, the median is reported
+#   tools/bench/compare.sh                                  # the default steps
+#   STEPS=put:128,get:128 ROUNDS=3 tools/bench/compare.sh   # rounds alternate, the median is reported
 #
 # Environment: STEPS, ROUNDS (1), WARM_UP (10) and DURATION (20) in seconds, KEYS (100000), VALUE_BYTES
 # (100), NODES (3), ROUTERS (1; "inside" for one in the first node's process), CLUSTER_FLAGS (more flags of
 # `halcyon cluster start`), COMPILE (120: seconds of load for the JVMs' compilers before the first step),
 # SHARDS (3), HALCYON (./halcyon), BENCH_WORK, SYSTEMS ("halcyon etcd"; either alone is possible).
-set -euo pipefail
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-halcyon=${HALCYON:-$here/../../halcyon}
+source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+begin kv
 flags=${CLUSTER_FLAGS:-}
 [[ $flags == *--shards* ]] || flags+=" --shards ${SHARDS:-3}"
-work=${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}
-export BENCH_WORK=$work
 steps=${STEPS:-put:1,put:32,put:128,get:1,get:32,get:128,ycsb-a:32,ycsb-a:128,ycsb-b:32,ycsb-b:128}
-rounds=${ROUNDS:-1}
-results=$work/results.jsonl
-run=$work/run.$$.jsonl
-data=$work/cluster
-mkdir -p "$work"
-
-own=()
-
-stop_own() {
-  [ ${#own[@]} -eq 0 ] || { kill "${own[@]}" && wait "${own[@]}"; } || true
-  own=()
-}
-
-stop_all() {
-  stop_own
-  "$here/peers/etcd.sh" stop || true
-  [ -d "$data" ] && "$halcyon" cluster stop --data "$data" >/dev/null 2>&1 || true
-}
-trap stop_all EXIT
+run=$work/run.jsonl
 
 measure() { # system endpoints pids
   "$halcyon" bench kv --target "$1" --endpoints "$2" --server-pids "$3" --label "$1" --steps "$steps" \
@@ -55,7 +34,7 @@ measure_compiled() { # endpoints pids
 
 # `cluster start` has routers of their own only; these nodes get the heap and the inlining that it gives its members.
 measure_inside() {
-  local n contacts=127.0.0.1:7410,127.0.0.1:7412,127.0.0.1:7414 router=(--with-router)
+  local n contacts=127.0.0.1:7410,127.0.0.1:7412,127.0.0.1:7414 router=(--with-router) pids=
   rm -rf "$work/inside"
   mkdir "$work/inside"
   for n in 0 1 2; do
@@ -64,49 +43,29 @@ measure_inside() {
       --node.peer-listen=127.0.0.1:$((7411 + 2 * n)) --node.http-listen=127.0.0.1:$((7481 + n)) \
       --node.membership.join=$contacts --node.membership.bootstrap-nodes=3 --node.membership.shards="${SHARDS:-3}" \
       >"$work/inside/$n.log" 2>&1 &
-    own+=($!)
+    pids+=${pids:+,}$!
     router=()
   done
-  until curl -sf -o /dev/null http://127.0.0.1:7480/readyz; do kill -0 "${own[@]}"; sleep 1; done
-  measure_compiled 127.0.0.1:7400 "$(IFS=,; echo "${own[*]}")"
-  stop_own
+  until curl -sf -o /dev/null http://127.0.0.1:7480/readyz; do kill -0 "${pids%%,*}"; sleep 1; done
+  measure_compiled 127.0.0.1:7400 "$pids"
 }
 
 measure_halcyon() {
   if [ "${ROUTERS:-}" = inside ]; then
     measure_inside
-    return
+  else
+    # shellcheck disable=SC2086 # several flags in one variable
+    start_cluster --nodes "${NODES:-3}" --routers "${ROUTERS:-1}" $flags
+    measure_compiled "$routers" "$(cluster_pids)"
   fi
-  rm -rf "$data"
-  # shellcheck disable=SC2086
-  "$halcyon" cluster start --nodes "${NODES:-3}" --routers "${ROUTERS:-1}" --data "$data" $flags >&2
-  local status
-  status=$("$halcyon" cluster status --data "$data" -o json)
-  measure_compiled "$(field "$status" routers)" "$(field "$status" pids)"
-  "$halcyon" cluster stop --data "$data" >&2
 }
 
 measure_etcd() {
-  "$here/peers/etcd.sh" start
-  measure etcd "$("$here/peers/etcd.sh" endpoints)" "$("$here/peers/etcd.sh" pids)"
-  "$here/peers/etcd.sh" stop
+  start_peer etcd
+  measure etcd "$(peer etcd endpoints)" "$(peer etcd pids)"
 }
 
-# The addresses of the routers, or all process ids, of `cluster status -o json`, joined by commas.
-field() {
-  python3 - "$1" "$2" <<'P'
-import json, sys
-processes, what = [json.loads(line) for line in sys.argv[1].splitlines() if line], sys.argv[2]
-if what == "routers":
-    print(",".join(p["address"] for p in processes if p["name"].startswith("r")))
-else:
-    print(",".join(str(p["pid"]) for p in processes))
-P
-}
-
-for _ in $(seq "$rounds"); do
-  for system in ${SYSTEMS:-halcyon etcd}; do "measure_$system"; done
-done
-cat "$run" >>"$results"
-"$here/ratios.py" "$run"
-rm -f "$run"
+: >"$run"
+for _ in $(seq "${ROUNDS:-1}"); do for_each_system "halcyon etcd"; done
+cat "$run" >>"$BENCH_WORK/results.jsonl"
+summarize ratios "$run" --base etcd

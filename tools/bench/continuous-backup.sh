@@ -4,41 +4,24 @@
 # It then compares the backup with a full one, and restores a table from it.
 #
 # Environment: SCALE (5), CLIENTS (8), DURATION (60), HALCYON, BENCH_WORK. Needs pgbench.
-set -euo pipefail
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-halcyon=${HALCYON:-$here/../../halcyon}
-work=${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}/continuous-backup
-writer=
-
-cluster() { "$halcyon" cluster "$@" --data "$work/cluster"; }
-
-discard() {
-  [ -z "$writer" ] || kill "$writer" || true
-  [ ! -d "$work/cluster" ] || cluster stop >&2
-  rm -rf "$work"
-}
-
-trap discard EXIT
-discard
-mkdir -p "$work"
-cluster start --nodes 3 --routers 1 --shards 3 >&2
-status=$(cluster status -o json)
-router=--router=$(sed -n 's/.*"address": *"\([^"]*\)", *"postgres": *".*/\1/p' <<<"$status")
-url=postgresql://halcyon@$(sed -n 's/.*"postgres": *"\([^"]*\)".*/\1/p' <<<"$status")/halcyon
+source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+begin continuous-backup
+rm -rf "$work/continuous" "$work/full"
+start_cluster --shards 3
+router=--router=$routers
 
 "$halcyon" backup continuous "$router" --in "$work/continuous" --rounds 1 >&2
 "$halcyon" backup continuous "$router" --in "$work/continuous" -o json >"$work/rounds" &
-writer=$!
 pgbench -i -q -s "${SCALE:-5}" "$url" >&2
-pgbench -n -c "${CLIENTS:-8}" -T "${DURATION:-60}" --max-tries 0 "$url" | grep '^tps'
-kill "$writer"
-wait "$writer" || true
-writer=
-sed -n 's/.*"lag_millis":\([0-9]*\).*/\1/p' "$work/rounds" | sort -n | awk '
-  { lag[NR] = $1 / 1000 }
-  END { printf "peak lag of %d rounds: median %.1f s, worst %.1f s\n", NR, lag[int((NR + 1) / 2)], lag[NR] }'
+rate=$(run_pgbench "${DURATION:-60}" -c "${CLIENTS:-8}" --max-tries 0 | cut -d' ' -f1)
+stop_jobs
+sed -n 's/.*"lag_millis":\([0-9]*\).*/\1/p' "$work/rounds" | sort -n >"$work/lags"
+printf '%.0f\t%d\t%s\t%s\n' "$rate" "$(wc -l <"$work/lags")" "$(median <"$work/lags")" "$(tail -n1 "$work/lags")" |
+  table transactions/s rounds "median of the rounds' peak lag, ms" 'worst, ms'
 
 "$halcyon" backup create "$router" --to "$work/full" >&2
 "$halcyon" backup continuous "$router" --in "$work/continuous" --rounds 1 >&2
 "$halcyon" backup verify "$work/continuous" --against "$work/full"
 "$halcyon" restore "$router" --from "$work/continuous" --table pgbench_accounts --as restored
+stop_cluster
+rm -rf "$work"

@@ -11,19 +11,13 @@
 #
 # Without arguments all of them. Three nodes and two routers are started by `halcyon cluster start`.
 # Environment: KEYS (100000), VALUE_BYTES (1000), RATE of YCSB-B (500), DURATION in seconds (30), HALCYON, BENCH_WORK.
-set -euo pipefail
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-halcyon=${HALCYON:-$here/../../halcyon}
-work=${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}/operations
+source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+begin operations
 duration=${DURATION:-30}
-export HALCYON_ROUTER=127.0.0.1:7400,127.0.0.1:7401
-
-cluster() { "$halcyon" cluster "$@" --data "$work/cluster"; }
 
 fresh() {
-  [ ! -d "$work/cluster" ] || cluster stop >&2
-  rm -rf "$work/cluster"
-  cluster start --routers 2 --shards 3 >&2
+  start_cluster --routers 2 --shards 3
+  export HALCYON_ROUTER=$routers
 }
 
 load() { # label flags...; each second's line goes to LABEL.log, the result to LABEL.json, too
@@ -47,7 +41,7 @@ under_load() { # label seconds command...
   wait $!
 }
 
-rate_of() { python3 -c 'import json, sys; print(int(json.load(sys.stdin)["ops_per_s"]))' <"$work/$1.json"; }
+rate_of() { grep -o '"ops_per_s":[0-9]*' "$work/$1.json" | sed -n '1s/.*://p'; }
 
 peak() { load peak --no-load --steps put:4096 --warm-up "$1" --duration "$duration"; }
 
@@ -69,7 +63,7 @@ overload() {
 take_share() { # node
   "$halcyon" admin rebalance resume
   # The console's events cost less to ask for than a command's JVM.
-  until [ "$(curl -sf http://127.0.0.1:7480/cluster.json | grep -oE "is on n[1-3], n[1-3], $1" | wc -l)" -ge 3 ]; do sleep 1; done
+  until [ "$(curl -sf "http://$http/cluster.json" | grep -oE "is on n[1-3], n[1-3], $1" | wc -l)" -ge 3 ]; do sleep 1; done
 }
 
 # The new JVM's start is measured apart: here it takes the others' cores, which it would not on a machine of its own.
@@ -80,7 +74,7 @@ add_node() { # node
   under_load "grow-$1" "$duration" take_share "$1"
 }
 
-# The first time the old nodes compile much of their code anew, for ways that it has never gone; the second is as in
+# The first time the old nodes recompile much of their code, for paths that it has never taken; the second is as in
 # a cluster that has run for a while.
 grow() {
   steady warm-up $((2 * duration)) >/dev/null
@@ -95,13 +89,10 @@ restart_each() { for member in n1 n2 n3 r1 r2; do cluster restart $member; done;
 
 roll() { under_load roll $((5 * duration)) restart_each; }
 
-moved() { cat "$work"/cluster/n*.log | sed -n 's/.*tokens moved.* bytes="\([0-9]*\)".*/\1/p' | awk '{ sum += $1 } END { print int(sum / 1e6) }'; }
+moved() { cat "$data"/n*.log | sed -n 's/.*tokens moved.* bytes="\([0-9]*\)".*/\1/p' | awk '{ sum += $1 } END { print int(sum / 1e6) }'; }
 
 # MB that the servers have had written to the disk (Linux).
-written() {
-  cluster status -o json | sed -n 's|.*"pid": *\([0-9]*\).*|/proc/\1/io|p' |
-    xargs awk '$1 == "write_bytes:" { sum += $2 } END { print int(sum / 1e6) }'
-}
+written() { process_usage "$(cluster_pids)" | awk '{ print int($2) }'; }
 
 disk() {
   echo "the disk alone: $(dd if=/dev/zero of="$work/zeros" bs=1M count=1024 oflag=dsync 2>&1 | tail -n 1)"
@@ -135,10 +126,10 @@ majority() {
 
 replace() {
   cluster kill n3
-  rm -rf "$work/cluster/n3"
+  rm -rf "$data/n3"
   cluster restart n3
   time "$halcyon" admin node decommission n3
-  echo "it has $(du -sm "$work/cluster/n3/stores" | cut -f1) MiB in its stores"
+  echo "it has $(du -sm "$data/n3/stores" | cut -f1) MiB in its stores"
 }
 
 backup() {
@@ -151,14 +142,12 @@ backup() {
 
 TIMEFORMAT='took %R s'
 [ $# -gt 0 ] || set -- move majority replace backup roll grow overload
-mkdir -p "$work"
-trap 'cluster stop >&2' EXIT
 fresh
 load loaded --steps ycsb-b:32 --duration 1 >&2
 for part in "$@"; do
   echo "## $part"
   case $part in
     overload | grow | roll | move | majority | replace | backup) "$part" ;;
-    *) echo "no such part: $part" >&2 && exit 2 ;;
+    *) usage_error "no such part: $part" ;;
   esac
 done

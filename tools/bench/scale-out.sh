@@ -3,12 +3,11 @@
 #
 # It runs `halcyon bench scale-out`, which starts its own clusters. Arguments go to that command; see --help.
 #
-#   bench/scale-out.sh
-#   bench/scale-out.sh --nodes 3,12 --rate 5000
+#   tools/bench/scale-out.sh
+#   tools/bench/scale-out.sh --nodes 3,12 --rate 5000
 #
 # Environment: HALCYON (./halcyon), BENCH_WORK.
-set -euo pipefail
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 # The client shares the machine with the servers, so it gets a small heap and the cheap compiler.
-HALCYON_JAVA_OPTS="-Xmx256m -XX:TieredStopAtLevel=1" exec "$here/../../halcyon" bench scale-out \
-  --launcher "${HALCYON:-$here/../../halcyon}" --work "${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}" "$@"
+HALCYON_JAVA_OPTS="-Xmx256m -XX:TieredStopAtLevel=1" exec "$root/halcyon" bench scale-out \
+  --launcher "$halcyon" --work "$BENCH_WORK" "$@"

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # etcd.sh start|stop|pids|endpoints - three etcd members on loopback, for a comparison in one run.
-# Data, logs and process ids go under ${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}/etcd; start begins with
+# Data, logs and process ids go under $BENCH_WORK/etcd; start begins with
 # empty data, stop ends only what start began. Needs etcd (Debian: etcd-server) on the PATH, or ETCD=path.
 # etcd syncs its log before every acknowledgement; no option here changes that.
-set -euo pipefail
+source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 etcd=${ETCD:-etcd}
-dir=${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}/etcd
+dir=$BENCH_WORK/etcd
 ports=(23891 23892 23893)
 
 stop() {
@@ -54,5 +54,5 @@ case ${1:-} in
   stop) stop ;;
   pids) paste -sd, "$dir/pids" ;;
   endpoints) printf '127.0.0.1:%s,127.0.0.1:%s,127.0.0.1:%s\n' "${ports[@]}" ;;
-  *) echo "usage: $0 start|stop|pids|endpoints" >&2; exit 2 ;;
+  *) usage_error "usage: $0 start|stop|pids|endpoints" ;;
 esac

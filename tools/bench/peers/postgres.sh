@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
 # postgres.sh start|stop|pids|url - PostgreSQL 15 with two streaming standbys on loopback, for a comparison in
 # one run. A commit waits for the primary's own sync of the log and for that of any one standby: two of three
-# copies, as in Halcyon. Data, logs and process ids go under ${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}/postgres;
+# copies, as in Halcyon. Data, logs and process ids go under $BENCH_WORK/postgres;
 # start begins with empty data, stop ends only what start began. As root, the servers run as user postgres.
-# Needs Debian's postgresql-15, or PGBIN=directory of initdb, pg_ctl and pg_basebackup.
-set -euo pipefail
+# `start --reference` starts one server with nothing durable instead, to compare answers with.
+# The port is POSTGRES_PORT (23931). Needs Debian's postgresql-15, or PGBIN=directory of initdb, pg_ctl and pg_basebackup.
+source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 bin=${PGBIN:-/usr/lib/postgresql/15/bin}
-dir=${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}/postgres
-port=23931 # of the primary; the standbys have the next two
+dir=$BENCH_WORK/postgres
+port=${POSTGRES_PORT:-23931} # of the primary; the standbys have the next two
 
 as_postgres() {
   if [ "$(id -u)" = 0 ]; then
@@ -19,8 +20,8 @@ as_postgres() {
 
 query() { as_postgres psql -AtqX -h 127.0.0.1 -p "$port" -U postgres -d postgres -c "$1"; }
 
-server() { # name port
-  as_postgres "$bin/pg_ctl" -s -w -t 60 -D "$dir/$1" -l "$dir/$1.log" -o "-p $2" start
+server() { # name port [options]
+  as_postgres "$bin/pg_ctl" -s -w -t 60 -D "$dir/$1" -l "$dir/$1.log" -o "-p $2 ${3:-}" start
 }
 
 stop() {
@@ -32,13 +33,23 @@ stop() {
   done
 }
 
-start() {
+initialize() { # options of initdb
   [ -x "$bin/initdb" ] || { echo "PostgreSQL 15 not found; on Debian: apt-get install postgresql-15" >&2; exit 1; }
   stop
   rm -rf "$dir"
   mkdir -p "$dir"
   [ "$(id -u)" != 0 ] || chown postgres "$dir"
-  as_postgres "$bin/initdb" -D "$dir/p" -U postgres -A trust --no-instructions >/dev/null
+  as_postgres "$bin/initdb" -D "$dir/p" -U postgres -A trust --no-instructions "$@" >/dev/null
+}
+
+# Texts compare by code points, and case is mapped for all of Unicode, as in Halcyon.
+start_reference() {
+  initialize --encoding=UTF8 --lc-collate=C --lc-ctype=C.UTF-8
+  server p "$port" "-c listen_addresses=127.0.0.1 -c unix_socket_directories= -c fsync=off -c jit=off"
+}
+
+start() {
+  initialize
   # Memory and log sizes above the defaults, so that neither reads nor checkpoints hold it back; durability is
   # the default everywhere.
   as_postgres tee -a "$dir/p/postgresql.conf" >/dev/null <<'C'
@@ -74,10 +85,10 @@ C
 }
 
 case ${1:-} in
-  start) start ;;
+  start) if [ "${2:-}" = --reference ]; then start_reference; else start; fi ;;
   stop) stop ;;
   # the servers; each has children that serve connections
   pids) for name in p s1 s2; do head -1 "$dir/$name/postmaster.pid"; done | paste -sd, ;;
   url) echo "jdbc:postgresql://127.0.0.1:$port/postgres?user=postgres" ;;
-  *) echo "usage: $0 start|stop|pids|url" >&2; exit 2 ;;
+  *) usage_error "usage: $0 start [--reference]|stop|pids|url" ;;
 esac
