@@ -147,7 +147,7 @@ public final class Cluster implements AutoCloseable {
   /// Waits until all servers are ready, and gives each data shard to its preferred leader, so that
   /// the cluster has no reason to move a leader during a measurement.
   public void balance() throws InterruptedException {
-    driver.awaitReady(Waits.PATIENCE);
+    driver.awaitReady(Waits.TIMEOUT);
     for (Topology.Shard shard : admin.topology().dataShards()) {
       moveLeader(shard.id(), shard.replicas().getFirst());
     }
@@ -155,7 +155,7 @@ public final class Cluster implements AutoCloseable {
 
   /// Retries, because a transfer is refused during an election or another transfer.
   public void moveLeader(int shard, ServerId to) throws InterruptedException {
-    long deadline = System.nanoTime() + Waits.PATIENCE.toNanos();
+    long deadline = System.nanoTime() + Waits.TIMEOUT.toNanos();
     String refusal = "";
     while (!admin.topology().shard(shard).isLedBy(to)) {
       if (System.nanoTime() - deadline >= 0) {

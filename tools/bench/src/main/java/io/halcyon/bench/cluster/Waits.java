@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 
 /// Waiting in real time. Every wait can be interrupted, which is how a benchmark is timed out.
 public final class Waits {
-  public static final Duration PATIENCE = Duration.ofMinutes(2);
+  public static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration POLL = Duration.ofMillis(250);
 
   private Waits() {}

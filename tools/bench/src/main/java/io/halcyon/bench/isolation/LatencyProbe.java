@@ -103,7 +103,7 @@ final class LatencyProbe implements AutoCloseable {
   /// counts.
   Window takeAfterNextSuccess() throws InterruptedException {
     long before = completed();
-    Waits.until(() -> completed() > before, Waits.PATIENCE);
+    Waits.until(() -> completed() > before, Waits.TIMEOUT);
     return take();
   }
 

@@ -96,7 +96,7 @@ final class PartRunner implements AutoCloseable {
     }
     // Killing the servers also ends a statement that the part is blocked in.
     close();
-    thread.join(Waits.PATIENCE);
+    thread.join(Waits.TIMEOUT);
     return false;
   }
 

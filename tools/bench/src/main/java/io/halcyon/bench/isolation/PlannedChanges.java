@@ -106,7 +106,7 @@ final class PlannedChanges {
     for (Topology.Shard shard : cluster.admin().topology().dataShards()) {
       cluster.moveLeader(shard.id(), shard.replicas().getLast());
     }
-    if (!Waits.until(this::isBalanced, Waits.PATIENCE)) {
+    if (!Waits.until(this::isBalanced, Waits.TIMEOUT)) {
       throw new IllegalStateException("balancing did not move the leaders back");
     }
   }
@@ -119,7 +119,7 @@ final class PlannedChanges {
   private void drainAll() throws InterruptedException {
     for (ServerId node : Cluster.NODES) {
       cluster.admin().drain(node);
-      if (!Waits.until(() -> cluster.driver().ledShards(node).isEmpty(), Waits.PATIENCE)) {
+      if (!Waits.until(() -> cluster.driver().ledShards(node).isEmpty(), Waits.TIMEOUT)) {
         throw new IllegalStateException(node + " still leads shards after its drain");
       }
       cluster.admin().undrain(node);
@@ -128,11 +128,11 @@ final class PlannedChanges {
 
   private void restartAll() {
     for (ServerId node : Cluster.NODES) {
-      if (!cluster.driver().stop(node, Waits.PATIENCE)) {
+      if (!cluster.driver().stop(node, Waits.TIMEOUT)) {
         throw new IllegalStateException(node + " did not shut down on SIGTERM");
       }
       cluster.driver().start(node);
-      cluster.driver().awaitReady(Waits.PATIENCE);
+      cluster.driver().awaitReady(Waits.TIMEOUT);
     }
   }
 }

@@ -46,7 +46,7 @@ final class SilentNodes {
         commits(name + ": longest commit", probes.takeAll(), FOLLOWER_MILLIS_MAX);
         outage.end(cluster.driver(), node);
         Waits.elapse(Duration.ofSeconds(1));
-        cluster.driver().awaitReady(Waits.PATIENCE);
+        cluster.driver().awaitReady(Waits.TIMEOUT);
         ShardProbes.Latencies rejoin = probes.takeAll();
         report.latency(
             name + ": longest commit while it rejoins",
@@ -128,7 +128,7 @@ final class SilentNodes {
   /// Places the leaders, and checks that the victim then leads exactly the intended shards.
   private void arrange(ServerId systemLeader, ServerId victim, List<Integer> intended)
       throws InterruptedException {
-    long deadline = System.nanoTime() + Waits.PATIENCE.toNanos();
+    long deadline = System.nanoTime() + Waits.TIMEOUT.toNanos();
     do {
       cluster.balance();
       cluster.moveLeader(Topology.SYSTEM_SHARD, systemLeader);

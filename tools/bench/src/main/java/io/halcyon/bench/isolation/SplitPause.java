@@ -43,7 +43,7 @@ final class SplitPause {
     List<Sql> sessions = new ArrayList<>();
     try (HalcyonClient client = cluster.client();
         Sql setup = cluster.sql()) {
-      load(client.withTimeout(Waits.PATIENCE));
+      load(client.withTimeout(Waits.TIMEOUT));
       setup.execute("CREATE TABLE probe (id int PRIMARY KEY, n int)");
       setup.execute("INSERT INTO probe SELECT g, 0 FROM generate_series(0, 99) g");
       for (int i = 0; i < WRITERS; i++) {
@@ -58,7 +58,7 @@ final class SplitPause {
         probes.add(LatencyProbe.start(() -> transact(session, update)));
       }
       measure();
-      long keys = client.withTimeout(Waits.PATIENCE).count(KeyRange.prefix("data"));
+      long keys = client.withTimeout(Waits.TIMEOUT).count(KeyRange.prefix("data"));
       if (keys != (long) megabytes * VALUES_PER_MEGABYTE) {
         throw new IllegalStateException("wrong result: " + keys + " keys after the split");
       }

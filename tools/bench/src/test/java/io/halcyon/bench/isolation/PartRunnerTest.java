@@ -22,7 +22,7 @@ class PartRunnerTest {
 
   @Test
   void aFailedPartIsReportedAndTheNextOneRuns() throws InterruptedException {
-    try (PartRunner runner = runner(Waits.PATIENCE)) {
+    try (PartRunner runner = runner(Waits.TIMEOUT)) {
       runner.alone(
           "first",
           () -> {
