@@ -71,7 +71,8 @@ final class ComparisonReport {
         both("%.0f", builds.map(build -> 100 * build.jitShare())),
         both("%,.0f", builds.map(Summary::perSecond)),
         both("%,.0f", result.peak()),
-        result.exceeds(ratioMax) ? "SLOWER" : "ok");
+        (result.exceeds(ratioMax) ? "SLOWER" : "ok")
+            + (result.isLoadTooLight() ? ", but mostly idle" : ""));
   }
 
   private static String both(String format, Pair<Double> values) {
@@ -88,6 +89,7 @@ final class ComparisonReport {
     node.put("ratio_upper_quartile", ratio.upper());
     result.roundRatios().forEach(node.putArray("round_ratios")::add);
     node.put("exceeded", result.exceeds(ratioMax));
+    node.put("mostly_idle", result.isLoadTooLight());
     node.put("offered_ops_per_s", result.offeredRate());
     Pair<Summary> builds = result.summaries();
     Pair<ObjectNode> nodes = new Pair<>("baseline", "candidate").map(node::putObject);

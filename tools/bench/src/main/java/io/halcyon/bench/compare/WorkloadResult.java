@@ -43,6 +43,17 @@ record WorkloadResult(
     return ratio().median() > ratioMax;
   }
 
+  /// Returns whether either build used less than twice its idle CPU under the load. The ratio then
+  /// says more about background work than about the operations.
+  boolean isLoadTooLight() {
+    return cores(Pair::baseline) < 2 * idleCores.baseline()
+        || cores(Pair::candidate) < 2 * idleCores.candidate();
+  }
+
+  private double cores(Function<Pair<Sample>, Sample> build) {
+    return Quartiles.of(rounds.stream().map(build).mapToDouble(Sample::cores)).median();
+  }
+
   Pair<Summary> summaries() {
     return new Pair<>(summary(Pair::baseline), summary(Pair::candidate));
   }

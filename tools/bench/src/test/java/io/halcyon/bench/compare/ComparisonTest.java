@@ -118,6 +118,14 @@ class ComparisonTest {
   }
 
   @Test
+  void aLoadThatCostsLessThanIdlingIsMarked() throws InterruptedException {
+    var candidate = new SimulatedBuild(4_000, IDLE_CORES, () -> 100);
+
+    assertThat(compare(baseline, candidate, OptionalDouble.of(1_000)).isLoadTooLight()).isTrue();
+    assertThat(compare(baseline, candidate, OptionalDouble.of(3_000)).isLoadTooLight()).isFalse();
+  }
+
+  @Test
   void aLoadThatCostsNothingMeasurableGivesNoRatio() throws InterruptedException {
     WorkloadResult result = compareWith(new SimulatedBuild(4_000, IDLE_CORES, () -> 0));
 
