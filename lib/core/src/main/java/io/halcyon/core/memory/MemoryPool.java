@@ -1,6 +1,6 @@
 package io.halcyon.core.memory;
 
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /// A limit on the bytes that concurrent requests hold together. It allocates nothing: callers
@@ -13,9 +13,12 @@ import org.jspecify.annotations.Nullable;
 /// two, other threads see the refused bytes as reserved, so a nearly full pool may refuse a request
 /// that would fit. It never grants one that does not.
 public final class MemoryPool {
+  private static final AtomicLongFieldUpdater<MemoryPool> BYTES =
+      AtomicLongFieldUpdater.newUpdater(MemoryPool.class, "bytes");
+
   private final long bytesMax;
   private final @Nullable MemoryPool parent;
-  private final AtomicLong bytes = new AtomicLong();
+  private volatile long bytes;
 
   public MemoryPool(long bytesMax) {
     this(bytesMax, null);
@@ -53,12 +56,12 @@ public final class MemoryPool {
 
   /// Returns the reserved bytes. They exceed the limit only through {@link #forceReserve}.
   public long bytes() {
-    return bytes.get();
+    return bytes;
   }
 
   /// Returns whether `count` more bytes would fit now, without reserving them.
   public boolean fits(long count) {
-    return bytes.get() + count <= bytesMax;
+    return bytes + count <= bytesMax;
   }
 
   /// Returns whether more than the limit is reserved.
@@ -68,8 +71,8 @@ public final class MemoryPool {
 
   /// Reserves `count` bytes if they fit, and returns whether it did.
   public boolean tryReserve(long count) {
-    if (bytes.addAndGet(count) > bytesMax) {
-      bytes.addAndGet(-count);
+    if (BYTES.addAndGet(this, count) > bytesMax) {
+      BYTES.addAndGet(this, -count);
       return false;
     }
     if (parent != null) {
@@ -86,7 +89,7 @@ public final class MemoryPool {
     if (parent != null) {
       parent.forceReserve(count);
     }
-    return bytes.addAndGet(count);
+    return BYTES.addAndGet(this, count);
   }
 
   /// Releases `count` bytes that the caller has reserved.
