@@ -286,8 +286,9 @@ class PeerTransportTest {
     assertThat(a.queuedBytes(TWO)).isLessThanOrEqualTo(TestPeers.CONFIG.queueBytesMax());
     assertThat(results.get(3)).isCompletedExceptionally();
     var tooLarge = PeerMessage.of(new byte[TestPeers.CONFIG.frameBytesMax()]);
-    assertThat(a.request(ONE.equals(TWO) ? ONE : TWO, ECHO, tooLarge, SHORT))
-        .isCompletedExceptionally();
+    long queued = a.queuedBytes(TWO);
+    assertThat(a.request(TWO, ECHO, tooLarge, SHORT)).isCompletedExceptionally();
+    assertThat(a.queuedBytes(TWO)).isEqualTo(queued);
     assertThat(a.counters().snapshot().queueFull()).isEqualTo(2);
   }
 
