@@ -57,7 +57,8 @@ final class AddRelocatedMethods {
     });
   }
 
-  /// The methods only call `GrpcSecurity`, so nothing but calls needs relocating.
+  /// The methods have no branches, and reach those libraries only by calling `rpc.security`. So
+  /// nothing but calls needs relocating.
   private static void copy(CodeElement element, CodeBuilder code) {
     if (element instanceof InvokeInstruction call) {
       code.invoke(
@@ -76,6 +77,6 @@ final class AddRelocatedMethods {
     return descriptor
         .replace("Lio/grpc/", SHADED + "io/grpc/")
         .replace("Lio/netty/", SHADED + "io/netty/")
-        .replace("Lio/halcyon/rpc/GrpcSecurity;", SHADED + "rpc/GrpcSecurity;");
+        .replace("Lio/halcyon/rpc/security/", SHADED + "rpc/security/");
   }
 }

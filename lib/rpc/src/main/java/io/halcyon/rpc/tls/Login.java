@@ -1,7 +1,7 @@
 package io.halcyon.rpc.tls;
 
 import io.grpc.Metadata;
-import io.halcyon.rpc.GrpcSecurity;
+import io.halcyon.rpc.security.AuthorizationHeader;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
@@ -25,12 +25,12 @@ public record Login(String user, String password) {
 
   /// Returns gRPC metadata that carries this login. Requires `io.halcyon:rpc` on the class path.
   public Metadata headers() {
-    return GrpcSecurity.headers(this);
+    return AuthorizationHeader.headers(header());
   }
 
   /// Parses the login in gRPC metadata; empty if it is absent or malformed.
   public static Optional<Login> of(Metadata headers) {
-    return GrpcSecurity.login(headers);
+    return ofHeader(AuthorizationHeader.valueIn(headers));
   }
 
   /// Parses the value of an `Authorization` header; empty if it is null or malformed.

@@ -2,7 +2,7 @@ package io.halcyon.rpc.tls;
 
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
-import io.halcyon.rpc.GrpcSecurity;
+import io.halcyon.rpc.security.SslContexts;
 import io.netty.handler.ssl.SslContext;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -135,12 +135,14 @@ public final class Tls {
   ///
   /// @throws IOException if this process has no certificate
   public SslContext grpcServer() throws IOException {
-    return GrpcSecurity.serverContext(this);
+    Side side = serverSide();
+    return SslContexts.server(side.keys(), side.trust(), side.protocols(), side.mutual());
   }
 
   /// Returns a context for gRPC channels. Needs `io.halcyon:rpc` on the class path.
   public SslContext grpcClient() {
-    return GrpcSecurity.clientContext(this);
+    Side side = clientSide();
+    return SslContexts.client(side.keys(), side.trust(), side.protocols());
   }
 
   /// Returns an engine for a non-gRPC connection between nodes.
