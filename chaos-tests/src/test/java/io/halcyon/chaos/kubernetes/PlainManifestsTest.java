@@ -2,6 +2,7 @@ package io.halcyon.chaos.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.testing.GeneratedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,11 +45,7 @@ class PlainManifestsTest {
 
   @Test
   void areWhatTheChartRenders() throws IOException {
-    Path file = DIRECTORY.resolve("halcyon.yaml");
-    if (Boolean.getBoolean("halcyon.rewrite")) {
-      Files.writeString(file, rendered());
-    }
-    assertThat(Files.readString(file)).isEqualTo(rendered());
+    GeneratedFile.assertFresh(DIRECTORY.resolve("halcyon.yaml"), rendered());
   }
 
   @Test

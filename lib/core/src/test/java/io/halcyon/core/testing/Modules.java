@@ -14,7 +14,17 @@ public final class Modules {
 
   private Modules() {}
 
-  /// Returns their directories, relative to the root of the repository.
+  /// Returns the root of the repository, which contains the working directory.
+  public static Path root() {
+    for (Path at = Path.of("").toAbsolutePath(); at != null; at = at.getParent()) {
+      if (Files.exists(at.resolve("LICENSE"))) {
+        return at;
+      }
+    }
+    throw new IllegalStateException("not inside the source tree");
+  }
+
+  /// Returns the modules' directories, relative to the root of the repository.
   public static List<String> names(Path root) throws IOException {
     return MODULE
         .matcher(Files.readString(root.resolve("pom.xml")))

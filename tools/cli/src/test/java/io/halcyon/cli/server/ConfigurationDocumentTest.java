@@ -5,18 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.config.ConfigDocument;
 import io.halcyon.core.config.Setting;
 import io.halcyon.core.runtime.Machine;
+import io.halcyon.core.testing.GeneratedFile;
+import io.halcyon.core.testing.Modules;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 class ConfigurationDocumentTest {
   private static final String HEAD =
       """
       # Configuration
-
-      Generated from the configuration records; `mvn -pl cli -am test -Dhalcyon.rewrite=true
-      -Dtest=ConfigurationDocumentTest -Dsurefire.failIfNoSpecifiedTests=false` regenerates it.
 
       A setting comes from the strongest of four layers: its default, the YAML file (`--config FILE` or
       `HALCYON_CONFIG`), the environment, a flag. `node.data` is `data:` below `node:` in the file,
@@ -33,16 +30,12 @@ class ConfigurationDocumentTest {
     String expected =
         HEAD
             + markDerived(
-                ConfigDocument.markdown("", ServerConfig.DEFAULT, new ParameterComments(root())));
+                ConfigDocument.markdown(
+                    "", ServerConfig.DEFAULT, new ParameterComments(Modules.root())));
     assertThat(expected.lines())
         .as("keys without a description")
         .noneMatch(l -> l.endsWith("|  |"));
-    Path file = root().resolve("docs/reference/configuration.md");
-    if (Boolean.getBoolean("halcyon.rewrite")) {
-      Files.createDirectories(file.getParent());
-      Files.writeString(file, expected);
-    }
-    assertThat(file).content().as("run the command at its top").isEqualTo(expected);
+    GeneratedFile.assertFreshReference("configuration.md", getClass(), expected);
   }
 
   private static String markDerived(String tables) {
@@ -55,17 +48,5 @@ class ConfigurationDocumentTest {
       }
     }
     return marked;
-  }
-
-  static Path root() {
-    Path directory = Path.of("").toAbsolutePath();
-    while (!Files.exists(directory.resolve("LICENSE"))) {
-      Path parent = directory.getParent();
-      if (parent == null) {
-        throw new IllegalStateException("not inside the source tree");
-      }
-      directory = parent;
-    }
-    return directory;
   }
 }

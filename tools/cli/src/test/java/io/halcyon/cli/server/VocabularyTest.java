@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.cli.HalcyonCommand;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.core.config.ConfigDocument;
+import io.halcyon.core.testing.Modules;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
@@ -37,7 +38,7 @@ class VocabularyTest {
 
   @Test
   void settingsHaveNoRetiredWords() {
-    var comments = new ParameterComments(ConfigurationDocumentTest.root());
+    var comments = new ParameterComments(Modules.root());
     String reference = ConfigDocument.markdown("", ServerConfig.DEFAULT, comments);
 
     assertThat(reference).contains("node.replica.gc-window");

@@ -2,6 +2,7 @@ package io.halcyon.sql.plan.rule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.testing.GeneratedFile;
 import io.halcyon.sql.plan.CatalogFixture;
 import io.halcyon.sql.plan.PlannedQuery;
 import io.halcyon.sql.plan.logical.RuleName;
@@ -29,10 +30,7 @@ class RulePlansTest {
 
     String transcript =
         String.join("\n", query, "", "-- before", before, "", "-- after", after, "");
-    if (Boolean.getBoolean("halcyon.rewrite")) {
-      Files.writeString(file, transcript);
-    }
-    assertThat(file).hasContent(transcript);
+    GeneratedFile.assertFresh(file, transcript);
     assertThat(after).isNotEqualTo(before);
   }
 }
