@@ -116,7 +116,7 @@ public final class FragmentRun {
               throw new IllegalStateException("no queries at shards");
             },
             List.of(),
-            new Room(going));
+            new FragmentMemory(going));
     this.conditions = Conjunction.of(fragment.conditions(), width);
     this.types = fragment.types();
     this.needed = needed(fragment);
@@ -133,7 +133,7 @@ public final class FragmentRun {
             : new GroupStates(
                 grouping.keys(), grouping.aggregates(), fragment.rowTypes().size(), context);
     if (groups != null) {
-      groups.setMemory(new Room(going));
+      groups.setMemory(new FragmentMemory(going));
     }
     TopN topN = fragment.topN();
     this.ranked = topN == null ? null : new RankedPage(topN, types, width, context);
@@ -260,11 +260,11 @@ public final class FragmentRun {
     return true;
   }
 
-  private final class Room implements ExpressionMemory, GroupStates.GroupMemory {
+  private final class FragmentMemory implements ExpressionMemory, GroupStates.GroupMemory {
     private final Runnable going;
     private int calls;
 
-    Room(Runnable going) {
+    FragmentMemory(Runnable going) {
       this.going = going;
     }
 
