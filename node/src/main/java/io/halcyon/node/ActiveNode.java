@@ -22,10 +22,10 @@ import io.halcyon.node.membership.Members;
 import io.halcyon.node.rebalance.TokenSteps;
 import io.halcyon.node.repair.ReplicaComparisons;
 import io.halcyon.node.repair.Scrubber;
-import io.halcyon.node.replica.Replica;
-import io.halcyon.node.replica.ReplicaContext;
-import io.halcyon.node.replica.ReplicaListener;
-import io.halcyon.node.replica.ReplicaSet;
+import io.halcyon.node.replica.host.Replica;
+import io.halcyon.node.replica.host.ReplicaContext;
+import io.halcyon.node.replica.host.ReplicaListener;
+import io.halcyon.node.replica.host.ReplicaSet;
 import io.halcyon.node.replica.state.Lease;
 import io.halcyon.node.replica.txn.LockMemoryLimiter;
 import io.halcyon.node.sharding.AutoSharder;
@@ -85,7 +85,7 @@ final class ActiveNode implements AutoCloseable {
   private volatile @Nullable SystemLeader systemLeader;
   private volatile @Nullable SystemShard systemShard;
   private final ReplicaReconciler reconciler;
-  private final ReplicaRepairManager repairs;
+  private final ReplicaRepairer repairs;
   private final TokenSteps tokenSteps;
   private final ReplicaComparisons comparisons;
   private final Scrubber scrubber;
@@ -152,7 +152,7 @@ final class ActiveNode implements AutoCloseable {
             resources.timer());
     this.reconciler =
         new ReplicaReconciler(self.node(), resources, raft, replicas, new ReconcilerCallbacks());
-    this.repairs = new ReplicaRepairManager(this, resources, raft);
+    this.repairs = new ReplicaRepairer(this, resources, raft);
     this.tokenSteps =
         new TokenSteps(
             resources.peers(), resources.addresses().rpc(), resources.clock().physical());
@@ -360,7 +360,7 @@ final class ActiveNode implements AutoCloseable {
     return tokenSteps;
   }
 
-  ReplicaRepairManager repairs() {
+  ReplicaRepairer repairs() {
     return repairs;
   }
 
@@ -469,7 +469,7 @@ final class ActiveNode implements AutoCloseable {
     }
 
     @Override
-    public ReplicaRepairManager repairs() {
+    public ReplicaRepairer repairs() {
       return repairs;
     }
 

@@ -10,7 +10,7 @@ import io.halcyon.node.placement.Placement;
 import io.halcyon.node.rebalance.RingPlans;
 import io.halcyon.node.rebalance.RuleRecords;
 import io.halcyon.node.repair.ReplicaHealth;
-import io.halcyon.node.replica.Replica;
+import io.halcyon.node.replica.host.Replica;
 import io.halcyon.node.replica.state.IntentStats;
 import io.halcyon.node.rpc.AdminService;
 import io.halcyon.node.sharding.ShardingRecords;

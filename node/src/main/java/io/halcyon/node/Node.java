@@ -13,7 +13,7 @@ import io.halcyon.node.identity.NodeIdentity;
 import io.halcyon.node.membership.Bootstrap;
 import io.halcyon.node.placement.CheckpointThrottle;
 import io.halcyon.node.placement.LabelChanges;
-import io.halcyon.node.replica.Replica;
+import io.halcyon.node.replica.host.Replica;
 import io.halcyon.node.rpc.GrpcCheckpoints;
 import io.halcyon.node.rpc.GrpcPeers;
 import io.halcyon.node.rpc.NodeServer;

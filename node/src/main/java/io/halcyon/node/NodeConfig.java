@@ -6,7 +6,7 @@ import io.halcyon.node.liveness.LivenessConfig;
 import io.halcyon.node.membership.MembershipConfig;
 import io.halcyon.node.placement.PlacementConfig;
 import io.halcyon.node.repair.ScrubConfig;
-import io.halcyon.node.replica.state.ReplicaConfig;
+import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.sharding.ShardingConfig;
 import io.halcyon.raftstorage.engine.StorageConfig;
 import io.halcyon.raftstorage.ratis.RaftConfig;

@@ -2,8 +2,8 @@ package io.halcyon.node;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.node.replica.Replica;
-import io.halcyon.node.replica.state.ReplicaConfig;
+import io.halcyon.node.replica.ReplicaConfig;
+import io.halcyon.node.replica.host.Replica;
 import io.halcyon.node.rpc.NodeHistoryService;
 import io.halcyon.node.system.HistoryRecords;
 import io.halcyon.proto.internal.v1.EraseRecordsRequest;

@@ -6,7 +6,7 @@ import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.node.identity.NodeDirectory;
-import io.halcyon.node.replica.Replica;
+import io.halcyon.node.replica.host.Replica;
 import io.halcyon.node.replica.maintenance.ReplicaErasure;
 import io.halcyon.proto.internal.v1.PurgeFilesResponse;
 import io.halcyon.raftstorage.engine.ShardStore;

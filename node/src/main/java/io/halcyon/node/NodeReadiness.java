@@ -4,7 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.hlc.ClockProblem;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.node.cluster.ClusterView;
-import io.halcyon.node.replica.Replica;
+import io.halcyon.node.replica.host.Replica;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

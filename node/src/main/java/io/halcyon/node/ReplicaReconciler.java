@@ -6,10 +6,10 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.node.placement.LabelChanges;
-import io.halcyon.node.replica.Replica;
-import io.halcyon.node.replica.ReplicaContext;
-import io.halcyon.node.replica.ReplicaListener;
-import io.halcyon.node.replica.ReplicaSet;
+import io.halcyon.node.replica.host.Replica;
+import io.halcyon.node.replica.host.ReplicaContext;
+import io.halcyon.node.replica.host.ReplicaListener;
+import io.halcyon.node.replica.host.ReplicaSet;
 import io.halcyon.node.replica.state.EvaluationExecutors;
 import io.halcyon.node.replica.state.ReplicaMetrics;
 import io.halcyon.proto.v1.ClusterState;
@@ -39,7 +39,7 @@ final class ReplicaReconciler {
 
     ReplicaListener listener();
 
-    ReplicaRepairManager repairs();
+    ReplicaRepairer repairs();
 
     /// Called before the replica is started.
     void opening(Replica replica);

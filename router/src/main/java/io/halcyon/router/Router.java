@@ -10,7 +10,7 @@ import io.halcyon.core.runtime.Randomness;
 import io.halcyon.proto.internal.v1.RouterName;
 import io.halcyon.proto.v1.HoldHistoryRequest;
 import io.halcyon.router.access.Access;
-import io.halcyon.router.activity.Carriers;
+import io.halcyon.router.activity.CarrierScheduler;
 import io.halcyon.router.activity.ClusterEvents;
 import io.halcyon.router.activity.KeyNames;
 import io.halcyon.router.activity.OpenSessions;
@@ -190,7 +190,7 @@ public final class Router implements AutoCloseable {
             "halcyon-router",
             new HostPort(shownHost, config.listen().grpcPort()).toString());
     closers.push(tracing::close);
-    closers.push(Carriers.watch(loops.next())::close);
+    closers.push(CarrierScheduler.watch(loops.next())::close);
     HlcExchange hlc = HlcExchange.of(new HlcClock(clock, ClockConfig.DEFAULT, HlcBound.NONE));
     NodeConnections connections =
         new NodeConnections(view, config.connectionsPerNode(), FrameConfig.DEFAULT, loops, hlc);

@@ -1,6 +1,6 @@
 package io.halcyon.router;
 
-import io.halcyon.router.activity.Carriers;
+import io.halcyon.router.activity.CarrierScheduler;
 import io.halcyon.router.admin.ClusterSummary;
 import io.halcyon.router.history.HistoryGauges;
 import io.halcyon.router.history.ProtectedTimestamps;
@@ -29,7 +29,7 @@ final class RouterGauges {
     metrics.gauge(
         "halcyon.router.carriers",
         "Threads available to sessions; exceeds the core count while long statements run",
-        Carriers::count);
+        CarrierScheduler::count);
     metrics.gauge(
         "halcyon.router.ring.epoch",
         "Epoch of the ring the router routes by, 0 without one",

@@ -12,7 +12,7 @@ import io.halcyon.router.kv.KvConfig;
 import io.halcyon.router.kv.ScanConfig;
 import io.halcyon.router.pgwire.PostgresConfig;
 import io.halcyon.router.sql.SqlConfig;
-import io.halcyon.router.txn.TransactionsConfig;
+import io.halcyon.router.transact.TransactionsConfig;
 import io.halcyon.router.watch.WatchConfig;
 import io.halcyon.rpc.tls.TlsConfig;
 import java.nio.file.Path;

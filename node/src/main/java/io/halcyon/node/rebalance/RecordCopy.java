@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.ring.TokenSet;
-import io.halcyon.node.replica.Replica;
+import io.halcyon.node.replica.host.Replica;
 import io.halcyon.proto.internal.v1.MoveTokensRequest;
 import io.halcyon.proto.internal.v1.MoveTokensResponse;
 import io.halcyon.rpc.Failures;

@@ -8,7 +8,7 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.node.cluster.Peers;
 import io.halcyon.node.cluster.RingCodec;
-import io.halcyon.node.replica.Replica;
+import io.halcyon.node.replica.host.Replica;
 import io.halcyon.node.replica.ownership.TokenOwnership;
 import io.halcyon.proto.internal.v1.MoveTerms;
 import io.halcyon.proto.internal.v1.MoveTokensRequest;

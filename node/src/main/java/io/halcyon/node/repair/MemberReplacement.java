@@ -3,7 +3,7 @@ package io.halcyon.node.repair;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.NodeId;
-import io.halcyon.node.replica.Replica;
+import io.halcyon.node.replica.host.Replica;
 import io.halcyon.proto.internal.v1.ReplaceReplicaRequest;
 import io.halcyon.raftstorage.log.LogStatus;
 import io.halcyon.rpc.Failures;

@@ -7,7 +7,7 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.node.cluster.ClusterView;
 import io.halcyon.node.cluster.Peers;
-import io.halcyon.node.replica.Replica;
+import io.halcyon.node.replica.host.Replica;
 import io.halcyon.node.replica.maintenance.ReplicaHashes;
 import io.halcyon.node.replica.state.ReplicaMetrics;
 import io.halcyon.proto.internal.v1.HashReplicaRequest;

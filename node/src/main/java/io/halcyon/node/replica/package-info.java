@@ -1,10 +1,7 @@
-/// One shard replica. {@link io.halcyon.node.replica.Replica} assembles its parts and is the node's
-/// entry point, {@link io.halcyon.node.replica.Proposer} is the leader's evaluation loop, and
-/// {@link io.halcyon.node.replica.ReplicaEvents} handles the log's events. Start reading at
-/// `Replica`.
+/// One shard replica. This package holds only its settings, which testkit programs use. Start
+/// reading at {@link io.halcyon.node.replica.host.Replica}.
 ///
-/// The parts are in the subpackages. Each uses only those before it in this list, and none knows
-/// this package:
+/// Each subpackage uses only those before it in this list:
 ///
 /// - `command`: writes and their evaluation
 /// - `state`: the replica's role, data and term
@@ -14,6 +11,7 @@
 /// - `ownership`: ownership changes and lock handovers
 /// - `read`: reads at leaders and followers
 /// - `maintenance`: background work
+/// - `host`: the replicas that a node hosts, assembled from these parts
 @NullMarked
 package io.halcyon.node.replica;
 

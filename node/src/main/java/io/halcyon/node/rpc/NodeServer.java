@@ -3,7 +3,7 @@ package io.halcyon.node.rpc;
 import io.grpc.ServerInterceptors;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.node.membership.MembershipPort;
-import io.halcyon.node.replica.ReplicaSet;
+import io.halcyon.node.replica.host.ReplicaSet;
 import io.halcyon.proto.internal.v1.ShardsGrpc;
 import io.halcyon.rpc.ClientAddress;
 import io.halcyon.rpc.EventLoops;

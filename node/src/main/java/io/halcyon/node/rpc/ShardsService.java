@@ -9,7 +9,7 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.node.repair.MemberReplacement;
-import io.halcyon.node.replica.Replica;
+import io.halcyon.node.replica.host.Replica;
 import io.halcyon.node.watch.WatchSink;
 import io.halcyon.node.watch.WatchedKeys;
 import io.halcyon.proto.internal.v1.CheckpointChunk;

@@ -2,7 +2,7 @@ package io.halcyon.node.stop;
 
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
-import io.halcyon.node.replica.Replica;
+import io.halcyon.node.replica.host.Replica;
 import io.halcyon.proto.internal.v1.HelloResponse.StopPhase;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.raftstorage.log.LogStatus;

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.runtime.Randomness;
-import io.halcyon.node.replica.Replica;
+import io.halcyon.node.replica.host.Replica;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.v1.ClusterState;

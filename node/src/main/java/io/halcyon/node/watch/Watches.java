@@ -5,7 +5,7 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.core.wire.PairReader;
 import io.halcyon.node.floor.FloorKeeper;
-import io.halcyon.node.replica.Replica;
+import io.halcyon.node.replica.host.Replica;
 import io.halcyon.node.replica.state.Lease;
 import io.halcyon.raftstorage.entry.EffectKind;
 import io.halcyon.raftstorage.entry.EntryReader;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.hlc.HlcTimestamp;
-import io.halcyon.node.replica.state.ReplicaConfig;
+import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.v1.BackupRecord;
 import io.halcyon.proto.v1.ClusterState;

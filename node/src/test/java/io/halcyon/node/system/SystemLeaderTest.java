@@ -8,7 +8,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.node.liveness.LivenessConfig;
-import io.halcyon.node.replica.state.ReplicaConfig;
+import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.testing.TestShard;
 import io.halcyon.proto.internal.v1.ActivateRequest;
 import io.halcyon.proto.internal.v1.LeaveRequest;

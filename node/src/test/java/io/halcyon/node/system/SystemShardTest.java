@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.node.rebalance.RingPlans;
-import io.halcyon.node.replica.state.ReplicaConfig;
+import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.testing.TestShard;
 import io.halcyon.node.testing.TestStates;
 import io.halcyon.proto.v1.ChangeRingRequest;

@@ -27,7 +27,7 @@ public final class ClusterReports {
       "Only this router is shown until the cluster has version %d; see halcyon admin upgrade."
           .formatted(ClusterVersions.PLACEMENT);
 
-  private record Gathered(List<ConsoleReport> reports, List<String> warnings) {}
+  private record Reports(List<ConsoleReport> reports, List<String> warnings) {}
 
   private record ProcessKey(long node, long router, String address) {}
 
@@ -54,7 +54,7 @@ public final class ClusterReports {
 
   /// Returns `routers`, each with its `address` and its [Activity], and `warnings`.
   String activityJson() {
-    Gathered gathered = queryRouters(GetConsoleReport.newBuilder().setActivity(true).build());
+    Reports gathered = queryRouters(GetConsoleReport.newBuilder().setActivity(true).build());
     return Json.object(json -> {
       Json.strings(json, "warnings", gathered.warnings());
       Json.objects(
@@ -72,7 +72,7 @@ public final class ClusterReports {
   /// Returns the document of [HistoryJson].
   synchronized String historyJson(long nowMillis) {
     Map<NodeRecord, Future<MetricHistory>> replies = new LinkedHashMap<>();
-    Gathered gathered;
+    Reports gathered;
     try (ExecutorService tasks = Executors.newVirtualThreadPerTaskExecutor()) {
       if (isSupported()) {
         for (NodeRecord node : state.get().getNodesList()) {
@@ -105,18 +105,18 @@ public final class ClusterReports {
     return ClusterVersions.of(state.get()) >= ClusterVersions.PLACEMENT;
   }
 
-  private Gathered queryRouters(GetConsoleReport request) {
+  private Reports queryRouters(GetConsoleReport request) {
     ConsoleReport own = local.apply(request);
     if (!isSupported()) {
       boolean connected = state.get().getNodesCount() > 0;
-      return new Gathered(
+      return new Reports(
           List.of(own),
           connected ? List.of(NOT_FINALIZED) : unresponsiveWarning(List.of("any node")));
     }
     PeerRouters.Responses others =
         routers.broadcast(
             RouterQuestion.newBuilder().setConsoleReport(request).build(), _ -> false);
-    return new Gathered(
+    return new Reports(
         Stream.concat(
                 Stream.of(own), others.responses().stream().map(RouterAnswer::getConsoleReport))
             .toList(),

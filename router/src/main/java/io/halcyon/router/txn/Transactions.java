@@ -11,6 +11,7 @@ import io.halcyon.core.runtime.Randomness;
 import io.halcyon.router.activity.RecentEvents;
 import io.halcyon.router.dispatch.LoopTimer;
 import io.halcyon.router.history.ProtectedTimestamps;
+import io.halcyon.router.transact.TransactionsConfig;
 import io.halcyon.router.txn.shard.RingRouting;
 import io.halcyon.router.txn.shard.TxnShardClient;
 import io.halcyon.rpc.version.ClusterVersions;

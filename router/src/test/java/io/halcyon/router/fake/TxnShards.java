@@ -32,7 +32,7 @@ public final class TxnShards {
   }
 
   /// What becomes of a request.
-  public enum Fate {
+  public enum Delivery {
     SERVED,
     /// It never arrives.
     LOST,
@@ -43,8 +43,8 @@ public final class TxnShards {
   }
 
   /// Decides on the fate of requests.
-  public interface Fates {
-    Fate of(int shard, Request request);
+  public interface DeliveryPolicy {
+    Delivery of(int shard, Request request);
   }
 
   private record Place(int shard, long call) {}
@@ -56,7 +56,7 @@ public final class TxnShards {
   private final Map<Integer, FakeShard> shards = new HashMap<>();
   private final Map<Place, Waiting> waiting = new HashMap<>();
   private final List<Request> seen = new ArrayList<>();
-  private Fates fates = (_, _) -> Fate.SERVED;
+  private DeliveryPolicy fates = (_, _) -> Delivery.SERVED;
   private long hlc;
   private boolean stopped;
 
@@ -86,7 +86,7 @@ public final class TxnShards {
     stopped = true;
   }
 
-  public void fates(Fates decided) {
+  public void fates(DeliveryPolicy decided) {
     fates = decided;
   }
 
@@ -108,7 +108,7 @@ public final class TxnShards {
     }
     Request request = TxnCodec.decodeRequest(operation.body());
     seen.add(request);
-    Fate fate = fates.of(operation.shard(), request);
+    Delivery fate = fates.of(operation.shard(), request);
     switch (fate) {
       case LOST -> {}
       case REFUSED -> reply.fail(new Failure.OutOfRange("collected"));
@@ -116,7 +116,7 @@ public final class TxnShards {
         FakeShard shard = shard(operation.shard());
         shard.observe(hlc);
         Place place = new Place(operation.shard(), shard.ask(request));
-        waiting.put(place, new Waiting(reply, fate == Fate.UNANSWERED));
+        waiting.put(place, new Waiting(reply, fate == Delivery.UNANSWERED));
         answer();
       }
     }

@@ -151,10 +151,12 @@ class AtomicCallsTest {
         BatchRequest.newBuilder().setRequestId(TxnHarness.message(harness.request()));
     keys.forEach(key -> request.addWrites(add(key, 1)));
     harness.shards.fates((_, asked) ->
-        asked instanceof Request.Commit ? TxnShards.Fate.UNANSWERED : TxnShards.Fate.SERVED);
+        asked instanceof Request.Commit
+            ? TxnShards.Delivery.UNANSWERED
+            : TxnShards.Delivery.SERVED);
     Outcome outcome = submit(Call.newBuilder().setBatch(request));
     assertThat(outcome.failure()).isInstanceOf(Failure.Ambiguous.class);
-    harness.shards.fates((_, _) -> TxnShards.Fate.SERVED);
+    harness.shards.fates((_, _) -> TxnShards.Delivery.SERVED);
 
     assertThat(batch(request).getTimestamp()).isPositive();
 

@@ -11,6 +11,7 @@ import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.proto.v1.TxnLockKeys;
 import io.halcyon.router.fake.TxnHarness;
 import io.halcyon.router.fake.VirtualSession;
+import io.halcyon.router.transact.TransactionsConfig;
 import io.halcyon.rpc.version.ClusterVersions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

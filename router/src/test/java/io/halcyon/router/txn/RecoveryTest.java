@@ -16,6 +16,7 @@ import io.halcyon.proto.v1.TxnResponse;
 import io.halcyon.router.fake.TxnHarness;
 import io.halcyon.router.fake.TxnShards;
 import io.halcyon.router.fake.VirtualSession;
+import io.halcyon.router.transact.TransactionsConfig;
 import io.halcyon.txn.participant.Request;
 import java.time.Duration;
 import java.util.List;
@@ -33,18 +34,18 @@ class RecoveryTest {
 
   /// Dies when a request of a kind has been sent so often, before or after it arrives.
   private void killAt(
-      TxnHarness.VirtualRouter router, Class<? extends Request> kind, TxnShards.Fate fate) {
+      TxnHarness.VirtualRouter router, Class<? extends Request> kind, TxnShards.Delivery fate) {
     harness.shards.fates((_, request) -> {
       if (kind.isInstance(request)) {
         router.kill();
         return fate;
       }
-      return TxnShards.Fate.SERVED;
+      return TxnShards.Delivery.SERVED;
     });
   }
 
   private List<String> afterRecovery(TxnHarness.VirtualRouter survivor, List<String> keys) {
-    harness.shards.fates((_, _) -> TxnShards.Fate.SERVED);
+    harness.shards.fates((_, _) -> TxnShards.Delivery.SERVED);
     harness.loop.pass(3_000);
     VirtualSession reader = survivor.session();
     reader.begin();
@@ -61,7 +62,7 @@ class RecoveryTest {
     VirtualSession session = dying.session();
     session.begin();
     keys.forEach(key -> session.say(put(key, "x")));
-    killAt(dying, Request.Commit.class, TxnShards.Fate.LOST);
+    killAt(dying, Request.Commit.class, TxnShards.Delivery.LOST);
     session.send(commit());
     harness.loop.pass(100);
     assertThat(harness.shards.intents()).isEqualTo(2);
@@ -76,7 +77,7 @@ class RecoveryTest {
     VirtualSession session = dying.session();
     session.begin();
     keys.forEach(key -> session.say(put(key, "x")));
-    killAt(dying, Request.Commit.class, TxnShards.Fate.SERVED);
+    killAt(dying, Request.Commit.class, TxnShards.Delivery.SERVED);
     session.send(commit());
     harness.loop.pass(100);
 
@@ -94,10 +95,10 @@ class RecoveryTest {
     VirtualSession first = dying.session();
     first.say(VirtualSession.begin(begin));
     keys.forEach(key -> first.say(put(key, "first")));
-    killAt(dying, Request.Commit.class, TxnShards.Fate.SERVED);
+    killAt(dying, Request.Commit.class, TxnShards.Delivery.SERVED);
     first.send(commit());
     harness.loop.pass(100);
-    harness.shards.fates((_, _) -> TxnShards.Fate.SERVED);
+    harness.shards.fates((_, _) -> TxnShards.Delivery.SERVED);
 
     TxnHarness.VirtualRouter other = harness.router();
     VirtualSession second = other.session();
@@ -170,9 +171,9 @@ class RecoveryTest {
     TxnHarness.VirtualRouter router = harness.router();
     harness.shards.fates((_, request) ->
         switch (random.nextInt(20)) {
-          case 0 -> TxnShards.Fate.LOST;
-          case 1 -> TxnShards.Fate.UNANSWERED;
-          default -> TxnShards.Fate.SERVED;
+          case 0 -> TxnShards.Delivery.LOST;
+          case 1 -> TxnShards.Delivery.UNANSWERED;
+          default -> TxnShards.Delivery.SERVED;
         });
     List<Incrementer> all = Stream.generate(() -> new Incrementer(router, keys)).limit(4).toList();
     all.forEach(Incrementer::start);
@@ -182,7 +183,7 @@ class RecoveryTest {
       return all.stream().allMatch(each -> each.over);
     });
 
-    harness.shards.fates((_, _) -> TxnShards.Fate.SERVED);
+    harness.shards.fates((_, _) -> TxnShards.Delivery.SERVED);
     int committed = all.stream().mapToInt(each -> each.committed).sum();
     assertThat(committed).isPositive();
     int unknown = all.stream().mapToInt(each -> each.unknown).sum();

@@ -14,7 +14,7 @@ import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.membership.MembershipConfig;
-import io.halcyon.node.replica.Replica;
+import io.halcyon.node.replica.host.Replica;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord.Liveness;
 import io.halcyon.raftstorage.log.ApplyFailures;

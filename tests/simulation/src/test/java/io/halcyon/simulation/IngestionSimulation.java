@@ -45,7 +45,7 @@ final class IngestionSimulation {
   private record Close(long timestamp) implements Effect {}
 
   /// A split or a token move.
-  private record Own() implements Effect {}
+  private record ChangeOwnership() implements Effect {}
 
   private record Entry(int term, Effect effect) {}
 
@@ -198,7 +198,7 @@ final class IngestionSimulation {
   }
 
   private static int epoch(List<Entry> log) {
-    return (int) log.stream().filter(entry -> entry.effect instanceof Own).count();
+    return (int) log.stream().filter(entry -> entry.effect instanceof ChangeOwnership).count();
   }
 
   private void store(Replica replica, SstFile file) {
@@ -235,7 +235,7 @@ final class IngestionSimulation {
   }
 
   private void changeOwnership(Replica leader) {
-    leader.log.add(new Entry(leader.term, new Own()));
+    leader.log.add(new Entry(leader.term, new ChangeOwnership()));
     if (mutant != Mutant.HELD_ACROSS_OWNERSHIP) {
       leader.held.clear();
     }

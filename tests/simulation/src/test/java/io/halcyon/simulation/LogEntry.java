@@ -98,10 +98,10 @@ record LogEntry(long term, Payload payload) {
   record Proposed(boolean applied, long term) {}
 
   /// Waits for the end of a proposal.
-  interface Landing {
+  interface CompletionListener {
     void done(Proposed result);
   }
 
   /// A proposal that waits at an index.
-  record Waiting(LogEntry entry, @Nullable Landing callback) {}
+  record Waiting(LogEntry entry, @Nullable CompletionListener callback) {}
 }

@@ -3,7 +3,7 @@ package io.halcyon.simulation;
 import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
-import io.halcyon.simulation.LogEntry.Landing;
+import io.halcyon.simulation.LogEntry.CompletionListener;
 import io.halcyon.simulation.LogEntry.Payload;
 import io.halcyon.simulation.LogEntry.Proposed;
 import java.util.ArrayList;
@@ -117,7 +117,7 @@ final class RaftMember {
   /// is applied here.
   ///
   /// @return whether the entry was appended
-  boolean propose(Payload payload, @Nullable Landing callback) {
+  boolean propose(Payload payload, @Nullable CompletionListener callback) {
     if (role != Role.LEADER) {
       return false;
     }

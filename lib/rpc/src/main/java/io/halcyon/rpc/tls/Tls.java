@@ -28,7 +28,7 @@ public final class Tls {
   private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
   private static final String[] MEMBER_PROTOCOLS = {"TLSv1.3"};
 
-  private final ReloadingKeyManager credentials;
+  private final ReloadingCredentials credentials;
   private final PeerRole clients;
   private final PeerRole servers;
   private final SSLContext peers;
@@ -37,7 +37,7 @@ public final class Tls {
   private final @Nullable Login login;
 
   private Tls(
-      ReloadingKeyManager credentials, PeerRole clients, PeerRole servers, @Nullable Login login) {
+      ReloadingCredentials credentials, PeerRole clients, PeerRole servers, @Nullable Login login) {
     this.login = login;
     this.credentials = credentials;
     this.clients = clients;
@@ -72,7 +72,7 @@ public final class Tls {
   /// @throws IOException if the files are unreadable or invalid
   public static Tls client(PemFiles files, Login login) throws IOException {
     return new Tls(
-        new ReloadingKeyManager(files, CHECK_EVERY, SystemClock.INSTANCE),
+        new ReloadingCredentials(files, CHECK_EVERY, SystemClock.INSTANCE),
         PeerRole.CLIENT,
         PeerRole.NAMED_HOST,
         login);
@@ -80,13 +80,13 @@ public final class Tls {
 
   private static Tls of(PemFiles files, PeerRole clients, PeerRole servers) throws IOException {
     return new Tls(
-        new ReloadingKeyManager(files, CHECK_EVERY, SystemClock.INSTANCE), clients, servers, null);
+        new ReloadingCredentials(files, CHECK_EVERY, SystemClock.INSTANCE), clients, servers, null);
   }
 
   /// For tests, which advance the clock instead of waiting for the next reload check.
   static Tls of(PemFiles files, PeerRole clients, PeerRole servers, PhysicalClock clock)
       throws IOException {
-    return new Tls(new ReloadingKeyManager(files, CHECK_EVERY, clock), clients, servers, null);
+    return new Tls(new ReloadingCredentials(files, CHECK_EVERY, clock), clients, servers, null);
   }
 
   public @Nullable Login login() {
@@ -126,7 +126,7 @@ public final class Tls {
   private Side side(PeerRole other) {
     return new Side(
         credentials,
-        new PeerTrustManager(credentials, other),
+        new PeerCertificateVerifier(credentials, other),
         List.of(other.isMember() ? MEMBER_PROTOCOLS : PROTOCOLS),
         other.isMember());
   }
@@ -188,7 +188,7 @@ public final class Tls {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(
           new KeyManager[] {credentials},
-          new TrustManager[] {new PeerTrustManager(credentials, peerRole)},
+          new TrustManager[] {new PeerCertificateVerifier(credentials, peerRole)},
           null);
       return context;
     } catch (GeneralSecurityException e) {

@@ -64,7 +64,7 @@ public final class Participant {
   private final InFlightProposals inFlight = new InFlightProposals();
   private final WaitQueue waitQueue = new WaitQueue();
   private final LockTable locks;
-  private final TxnRecordManager txnRecords;
+  private final TxnRecords txnRecords;
   private final Reader reader;
   private final Writer writer;
   private final SequenceAllocator sequences;
@@ -95,7 +95,7 @@ public final class Participant {
     ParticipantContext context =
         new ParticipantContext(
             bound, this.state, intents, cache, inFlight, locks, new RecentWriters(), patcher);
-    this.txnRecords = new TxnRecordManager(context, config);
+    this.txnRecords = new TxnRecords(context, config);
     this.resolver = new Resolver(context, this::wakeLockWaiters);
     this.validator = new Validator(context);
     this.pager = new IntentPager(context, resolver);

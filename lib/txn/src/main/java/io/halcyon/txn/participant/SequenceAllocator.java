@@ -67,7 +67,7 @@ final class SequenceAllocator {
   }
 
   private final ParticipantContext context;
-  private final TxnRecordManager txnRecords;
+  private final TxnRecords txnRecords;
   private final Writer writer;
   private final UnlockListener unlockListener;
   private final Map<Key, Counter> counters = new LinkedHashMap<>();
@@ -76,7 +76,7 @@ final class SequenceAllocator {
 
   SequenceAllocator(
       ParticipantContext context,
-      TxnRecordManager txnRecords,
+      TxnRecords txnRecords,
       Writer writer,
       UnlockListener unlockListener) {
     this.context = context;

@@ -36,7 +36,7 @@ final class Writer {
   private static final int INTENTS_REPORTED_MAX = 8;
 
   private final ParticipantContext context;
-  private final TxnRecordManager txnRecords;
+  private final TxnRecords txnRecords;
   private final Reader reader;
   private final Validator validator;
   private final UnlockListener unlockListener;
@@ -44,7 +44,7 @@ final class Writer {
 
   Writer(
       ParticipantContext context,
-      TxnRecordManager txnRecords,
+      TxnRecords txnRecords,
       Reader reader,
       Validator validator,
       UnlockListener unlockListener) {
@@ -193,7 +193,7 @@ final class Writer {
     txnRecords.recordActivity(step, txn);
     Response ended = knownOutcome(txn, prepare.writes());
     if (ended != null) {
-      return step.reply(call, ended, TxnRecordManager.exposedTimestamp(ended));
+      return step.reply(call, ended, TxnRecords.exposedTimestamp(ended));
     }
     Response rejection = earlyRejection(step, txn, prepare.writes());
     if (rejection != null) {
@@ -390,7 +390,7 @@ final class Writer {
     RequestId request = txn.id().request();
     Response decided = txnRecords.decided(txn);
     if (decided != null) {
-      step.reply(call, decided, TxnRecordManager.exposedTimestamp(decided));
+      step.reply(call, decided, TxnRecords.exposedTimestamp(decided));
       if (decided instanceof Response.Ended(TxnRef winner, TxnOutcome.Committed _, _)
           && winner.id().equals(txn.id())) {
         // Its locks are still here if they were handed over while the commit was in flight.

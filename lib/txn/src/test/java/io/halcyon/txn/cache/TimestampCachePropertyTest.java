@@ -16,27 +16,27 @@ class TimestampCachePropertyTest {
   private static final Owner OWN = new Owner(new RequestId(1, 1, 0), 1);
   private static final Owner OTHER = new Owner(new RequestId(1, 1, 0), 2);
 
-  private record Noted(Span span, long at, Owner reader) {}
+  private record RecordedRead(Span span, long at, Owner reader) {}
 
   @SeededTest(runs = 200)
   void noReadByOthersIsEverForgotten(RandomGenerator random) {
     long lowWater = random.nextLong(50);
     TimestampCache cache =
         new TimestampCache(1 << random.nextInt(6), 1 + random.nextInt(4), lowWater);
-    List<Noted> all = new ArrayList<>();
+    List<RecordedRead> all = new ArrayList<>();
     for (int i = 0; i < 60; i++) {
       Key start = key(random);
       Span span = random.nextBoolean() ? Span.point(start) : new Span(start, key(random));
       Owner reader = random.nextBoolean() ? OWN : OTHER;
       long at = random.nextLong(1_000);
       cache.recordRead(span, at, reader);
-      all.add(new Noted(span, at, reader));
+      all.add(new RecordedRead(span, at, reader));
 
       Key written = key(random);
       long exact =
           all.stream()
               .filter(noted -> !noted.reader.equals(OWN) && noted.span.contains(written))
-              .mapToLong(Noted::at)
+              .mapToLong(RecordedRead::at)
               .max()
               .orElse(0);
       long latest = cache.latest(written, OWN, 0);

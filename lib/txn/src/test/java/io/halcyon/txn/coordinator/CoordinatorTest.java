@@ -1,8 +1,8 @@
 package io.halcyon.txn.coordinator;
 
-import static io.halcyon.txn.coordinator.Said.get;
-import static io.halcyon.txn.coordinator.Said.put;
-import static io.halcyon.txn.coordinator.Said.rows;
+import static io.halcyon.txn.coordinator.TestCommands.get;
+import static io.halcyon.txn.coordinator.TestCommands.put;
+import static io.halcyon.txn.coordinator.TestCommands.rows;
 import static io.halcyon.txn.fake.FakeCluster.commit;
 import static io.halcyon.txn.fake.FakeCluster.value;
 import static org.assertj.core.api.Assertions.assertThat;

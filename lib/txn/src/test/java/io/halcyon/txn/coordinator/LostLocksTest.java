@@ -1,6 +1,6 @@
 package io.halcyon.txn.coordinator;
 
-import static io.halcyon.txn.coordinator.Said.put;
+import static io.halcyon.txn.coordinator.TestCommands.put;
 import static io.halcyon.txn.fake.FakeCluster.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 

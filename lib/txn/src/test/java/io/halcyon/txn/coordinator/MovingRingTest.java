@@ -111,8 +111,8 @@ class MovingRingTest {
   }
 
   private TxnRef splitUnderACommit() {
-    say(Said.put("a", "x"));
-    say(Said.put("m", "y"));
+    say(TestCommands.put("a", "x"));
+    say(TestCommands.put("m", "y"));
     say(FakeCluster.commit());
     Effect.Send commit = (Effect.Send) effects.remove();
     version++;
@@ -182,7 +182,7 @@ class MovingRingTest {
     say(SCAN);
     answer(EMPTY);
     answer(EMPTY);
-    say(Said.put("b", "x"));
+    say(TestCommands.put("b", "x"));
     say(FakeCluster.commit());
     answer(new Response.MustMove(9));
     answer(new Response.Done());

@@ -1,7 +1,7 @@
 package io.halcyon.txn.coordinator;
 
-import static io.halcyon.txn.coordinator.Said.put;
-import static io.halcyon.txn.coordinator.Said.rows;
+import static io.halcyon.txn.coordinator.TestCommands.put;
+import static io.halcyon.txn.coordinator.TestCommands.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.testing.SeededTest;

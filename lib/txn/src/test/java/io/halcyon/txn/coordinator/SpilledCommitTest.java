@@ -1,7 +1,7 @@
 package io.halcyon.txn.coordinator;
 
-import static io.halcyon.txn.coordinator.Said.put;
-import static io.halcyon.txn.coordinator.Said.rows;
+import static io.halcyon.txn.coordinator.TestCommands.put;
+import static io.halcyon.txn.coordinator.TestCommands.rows;
 import static io.halcyon.txn.fake.FakeCluster.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -35,7 +35,7 @@ class SpilledCommitTest {
   private Session large(String value) {
     Session txn = cluster.begin(Isolation.READ_COMMITTED);
     txn.say(new TxnCommand.NewSnapshot());
-    txn.say(Said.get("a"));
+    txn.say(TestCommands.get("a"));
     for (int i = 0; i < KEYS; i++) {
       txn.say(put(key(i * 7 % KEYS), value));
       if (i % 200 == 0) {
@@ -181,7 +181,7 @@ class SpilledCommitTest {
     TxnCommand.Put put = new TxnCommand.Put(Key.of("a1"), FakeCluster.value("x"));
     Session txn = locking(0);
     assertThat(txn.coordinator().tryBuffer(put, 0)).isTrue();
-    assertThat(rows(txn.say(Said.get("a1")))).containsExactly("a1=x");
+    assertThat(rows(txn.say(TestCommands.get("a1")))).containsExactly("a1=x");
 
     Value large = new Value(new byte[1 << 20], 0);
     int accepted = 0;

@@ -1,10 +1,10 @@
 package io.halcyon.node.replica.mode;
 
 import io.halcyon.node.floor.FloorKeeper;
+import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.replica.command.PendingWrite;
 import io.halcyon.node.replica.state.InFlightEntry;
 import io.halcyon.node.replica.state.LeaderState;
-import io.halcyon.node.replica.state.ReplicaConfig;
 import io.halcyon.node.replica.state.ReplicaData;
 import io.halcyon.node.replica.state.ReplicaRole;
 import io.halcyon.node.replica.state.ShardExecutor;

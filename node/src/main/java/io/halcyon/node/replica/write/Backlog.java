@@ -3,7 +3,7 @@ package io.halcyon.node.replica.write;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.memory.MemoryPool;
-import io.halcyon.node.replica.state.ReplicaConfig;
+import io.halcyon.node.replica.ReplicaConfig;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,8 +1,8 @@
 package io.halcyon.node.replica.write;
 
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.replica.state.EvaluationExecutors;
-import io.halcyon.node.replica.state.ReplicaConfig;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Decides when a shard's next entry may be proposed, and wakes the shard after a {@link

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.InvariantViolation;
-import io.halcyon.node.replica.ReplicaInternals;
+import io.halcyon.node.replica.host.ReplicaInternals;
 import io.halcyon.node.replica.state.InFlightEntry;
 import io.halcyon.node.replica.state.LeaderState;
 import io.halcyon.node.testing.TestShard;

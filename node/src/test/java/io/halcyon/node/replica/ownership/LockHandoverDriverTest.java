@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
-import io.halcyon.node.replica.Replica;
+import io.halcyon.node.replica.host.Replica;
 import io.halcyon.node.testing.TestShard;
 import io.halcyon.node.testing.TxnAnswer;
 import io.halcyon.raftstorage.entry.EffectKind;

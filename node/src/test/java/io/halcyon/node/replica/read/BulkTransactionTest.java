@@ -5,7 +5,7 @@ import static io.halcyon.node.testing.Transactions.set;
 import static io.halcyon.node.testing.Transactions.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.node.replica.ReplicaInternals;
+import io.halcyon.node.replica.host.ReplicaInternals;
 import io.halcyon.node.testing.Answer;
 import io.halcyon.node.testing.Requests;
 import io.halcyon.node.testing.TestShard;

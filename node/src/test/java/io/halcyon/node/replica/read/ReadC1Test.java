@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.hlc.HlcTimestamp;
-import io.halcyon.node.replica.ReplicaInternals;
+import io.halcyon.node.replica.host.ReplicaInternals;
 import io.halcyon.node.replica.state.PendingKeys;
 import io.halcyon.node.testing.Answer;
 import io.halcyon.node.testing.Requests;

@@ -72,7 +72,7 @@ class ReadsAmongWritersT2Test {
   /// A request of the writer that is under way.
   ///
   /// @param then takes the answer; changes nothing if that is a failure, so that it is asked again
-  private record Asked(BooleanSupplier answered, Runnable then) {}
+  private record PendingRequest(BooleanSupplier answered, Runnable then) {}
 
   private static final class Run {
     private final TestShard shard;
@@ -82,8 +82,8 @@ class ReadsAmongWritersT2Test {
     private int leader = 1;
 
     // The one writer: what it asks next, null between two writes; and what it waits for.
-    private @Nullable Supplier<Asked> next;
-    private @Nullable Asked asked;
+    private @Nullable Supplier<PendingRequest> next;
+    private @Nullable PendingRequest asked;
 
     Run(TestShard shard, RandomGenerator random) {
       this.shard = shard;
@@ -123,7 +123,7 @@ class ReadsAmongWritersT2Test {
       }
     }
 
-    private Supplier<Asked> begin(String value) {
+    private Supplier<PendingRequest> begin(String value) {
       TxnRef txn = Transactions.txn("elsewhere");
       return switch (random.nextInt(4)) {
         case 0 -> single(value);
@@ -150,11 +150,11 @@ class ReadsAmongWritersT2Test {
       };
     }
 
-    private Supplier<Asked> single(String value) {
+    private Supplier<PendingRequest> single(String value) {
       OpRequest put = Requests.put(KEY, value);
       return () -> {
         Answer answer = shard.submit(leader, put);
-        return new Asked(
+        return new PendingRequest(
             answer::answered,
             () -> {
               if (answer.succeeded()) {
@@ -165,10 +165,10 @@ class ReadsAmongWritersT2Test {
       };
     }
 
-    private Supplier<Asked> asking(Request request, Consumer<Response> then) {
+    private Supplier<PendingRequest> asking(Request request, Consumer<Response> then) {
       return () -> {
         TxnAnswer answer = shard.ask(leader, request);
-        return new Asked(
+        return new PendingRequest(
             answer::answered, () -> Optional.ofNullable(answer.response()).ifPresent(then));
       };
     }

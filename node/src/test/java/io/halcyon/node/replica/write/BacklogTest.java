@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.ShardId;
-import io.halcyon.node.replica.state.ReplicaConfig;
+import io.halcyon.node.replica.ReplicaConfig;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -289,8 +289,8 @@ class ProgramExecutionTest {
     RequestId id = harness.request();
     harness.shards.fates((_, request) ->
         request instanceof Request.CommitOnePhase
-            ? TxnShards.Fate.UNANSWERED
-            : TxnShards.Fate.SERVED);
+            ? TxnShards.Delivery.UNANSWERED
+            : TxnShards.Delivery.SERVED);
     End end = new End();
     router.programExecutor.execute(
         program(set(a, "1")).setRequestId(TxnHarness.message(id)).build(),
@@ -302,7 +302,7 @@ class ProgramExecutionTest {
     finish(end);
 
     assertThat(end.failure).isInstanceOf(Failure.Ambiguous.class);
-    harness.shards.fates((_, _) -> TxnShards.Fate.SERVED);
+    harness.shards.fates((_, _) -> TxnShards.Delivery.SERVED);
     assertThat(status(router, id, a).hasCommitted()).isTrue();
     assertThat(status(router, harness.request(), a).hasUndecided()).isTrue();
   }

@@ -32,7 +32,7 @@ import io.halcyon.router.fake.TxnHarness;
 import io.halcyon.router.fake.TxnShards;
 import io.halcyon.router.fake.VirtualSession;
 import io.halcyon.router.kv.AdmissionConfig;
-import io.halcyon.router.txn.TransactionsConfig;
+import io.halcyon.router.transact.TransactionsConfig;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.record.Value;
 import java.time.Duration;
@@ -310,7 +310,7 @@ class SessionLimitsTest {
     VirtualSession session = router.session();
     session.begin();
     harness.shards.fates((_, request) ->
-        request instanceof Request.Read ? TxnShards.Fate.REFUSED : TxnShards.Fate.SERVED);
+        request instanceof Request.Read ? TxnShards.Delivery.REFUSED : TxnShards.Delivery.SERVED);
 
     TxnResponse refused = session.say(get(a));
 
@@ -329,8 +329,8 @@ class SessionLimitsTest {
     int refusing = harness.shards.shardOf(b);
     harness.shards.fates((shard, request) ->
         request instanceof Request.Prepare && shard == refusing
-            ? TxnShards.Fate.REFUSED
-            : TxnShards.Fate.SERVED);
+            ? TxnShards.Delivery.REFUSED
+            : TxnShards.Delivery.SERVED);
 
     assertThat(failure(session.say(commit()))).isInstanceOf(Failure.OutOfRange.class);
 

@@ -43,7 +43,7 @@ class AnswerTest {
 
   static List<String> lines(Entry entry) {
     try {
-      return OwnAnswer.of(entry.zone(), entry.sql()).lines();
+      return HalcyonAnswer.of(entry.zone(), entry.sql()).lines();
     } catch (RuntimeException | StackOverflowError broken) {
       return List.of("broken: " + broken);
     }

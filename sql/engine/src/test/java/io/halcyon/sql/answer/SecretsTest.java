@@ -16,6 +16,6 @@ class SecretsTest {
   }
 
   private static String answer(String call) {
-    return OwnAnswer.of("UTC", "SELECT " + call).lines().getLast();
+    return HalcyonAnswer.of("UTC", "SELECT " + call).lines().getLast();
   }
 }

@@ -5,9 +5,9 @@ import java.util.stream.Stream;
 /// Conditions of the kinds that planners have rules for, over the columns of {@link Tables}. None
 /// can fail, whatever it is computed for.
 final class Conditions {
-  private final Dice dice;
+  private final SeededChoices dice;
 
-  Conditions(Dice dice) {
+  Conditions(SeededChoices dice) {
     this.dice = dice;
   }
 

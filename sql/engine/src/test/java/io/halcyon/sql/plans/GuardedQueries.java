@@ -9,15 +9,15 @@ import java.util.List;
 /// conditional expression or a set operation removes first. PostgreSQL answers all of them by any
 /// plan.
 final class GuardedQueries {
-  private final Dice dice;
+  private final SeededChoices dice;
 
-  private GuardedQueries(Dice dice) {
+  private GuardedQueries(SeededChoices dice) {
     this.dice = dice;
   }
 
   /// Returns the statements of one seed: tables, then queries.
   static List<Query> workload(long seed, int queries) {
-    GuardedQueries generator = new GuardedQueries(new Dice(seed));
+    GuardedQueries generator = new GuardedQueries(new SeededChoices(seed));
     List<String> all = new ArrayList<>(generator.tables());
     for (int i = 0; i < queries; i++) {
       all.add(generator.query());

@@ -8,10 +8,10 @@ import java.util.stream.Stream;
 
 /// Queries over {@link Tables} for what {@link Queries} seldom has: many inputs, cycles,
 /// disjunctions across inputs, aggregates over joins and nested correlation.
-record JoinQueries(Dice dice, Conditions conditions) {
+record JoinQueries(SeededChoices dice, Conditions conditions) {
   /// Returns the statements of a seed, from an empty database on.
   static List<Query> workload(long seed, int queries) {
-    Dice dice = new Dice(seed);
+    SeededChoices dice = new SeededChoices(seed);
     Conditions conditions = new Conditions(dice);
     List<Query> all =
         new ArrayList<>(

@@ -41,9 +41,9 @@ final class PrivilegedStatements {
       """;
   private static final String NO_OID = "99999999::oid";
 
-  private final Dice dice;
+  private final SeededChoices dice;
 
-  PrivilegedStatements(Dice dice) {
+  PrivilegedStatements(SeededChoices dice) {
     this.dice = dice;
   }
 

@@ -12,7 +12,7 @@ class PrivilegedStatementsTest extends SeededComparison {
 
   @Override
   List<Query> statements(long seed) {
-    return new PrivilegedStatements(new Dice(seed)).statements(PER_SEED);
+    return new PrivilegedStatements(new SeededChoices(seed)).statements(PER_SEED);
   }
 
   /// A function turns errors into their codes, which are compared.

@@ -8,11 +8,11 @@ import java.util.stream.Stream;
 /// Queries over {@link Tables} whose rows are determined. Each that stands in a `FROM` has the
 /// tables' columns and few rows of one id, so that any can take the place of any other.
 final class Queries {
-  private final Dice dice;
+  private final SeededChoices dice;
   private final Conditions conditions;
   private int aliases;
 
-  Queries(Dice dice, Conditions conditions) {
+  Queries(SeededChoices dice, Conditions conditions) {
     this.dice = dice;
     this.conditions = conditions;
   }

@@ -15,10 +15,10 @@ final class Tables {
   private static final List<String> ALL = List.of("big", "half", "few");
   private static final List<Integer> STEPS = List.of(1, 3, 149);
 
-  private final Dice dice;
+  private final SeededChoices dice;
   private final Conditions conditions;
 
-  Tables(Dice dice, Conditions conditions) {
+  Tables(SeededChoices dice, Conditions conditions) {
     this.dice = dice;
     this.conditions = conditions;
   }

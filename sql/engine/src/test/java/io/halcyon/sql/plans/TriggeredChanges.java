@@ -6,7 +6,7 @@ import java.util.List;
 
 /// Two tables with random triggers, and transactions that change them. What a trigger does never
 /// depends on the order of the rows, which SQL leaves open.
-record TriggeredChanges(Dice dice) {
+record TriggeredChanges(SeededChoices dice) {
   private static final String PASS = " if tg_op = 'DELETE' then return old; end if; ";
   private static final String NOTE =
       "insert into log values (tg_name, tg_op, old.id, new.id, new.v);";

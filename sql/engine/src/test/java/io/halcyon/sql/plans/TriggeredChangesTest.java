@@ -13,7 +13,7 @@ class TriggeredChangesTest extends SeededComparison {
 
   @Override
   List<Query> statements(long seed) {
-    return new TriggeredChanges(new Dice(seed)).statements(PER_SEED);
+    return new TriggeredChanges(new SeededChoices(seed)).statements(PER_SEED);
   }
 
   @Override

@@ -11,7 +11,7 @@ final class Workload {
 
   /// @param queries how many of the statements are
   static List<Query> of(long seed, int queries) {
-    Dice dice = new Dice(seed);
+    SeededChoices dice = new SeededChoices(seed);
     Conditions conditions = new Conditions(dice);
     Tables tables = new Tables(dice, conditions);
     Queries asked = new Queries(dice, conditions);

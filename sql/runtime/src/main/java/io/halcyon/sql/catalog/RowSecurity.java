@@ -35,7 +35,7 @@ public record RowSecurity(boolean enabled, boolean forced, List<Policy> policies
   }
 
   /// Keeps {@link #NONE} out of the stored descriptors, which earlier releases read.
-  static final class Unsaid {
+  static final class OmitNone {
     @Override
     public boolean equals(@Nullable Object security) {
       return NONE.equals(security);

@@ -50,7 +50,7 @@ public record TableDescriptor(
     @Nullable String comment,
     @Nullable Materialized materialized,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TriggerDescriptor> triggers,
-    @JsonInclude(value = JsonInclude.Include.CUSTOM, valueFilter = RowSecurity.Unsaid.class)
+    @JsonInclude(value = JsonInclude.Include.CUSTOM, valueFilter = RowSecurity.OmitNone.class)
         RowSecurity security,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, String> constraintComments,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable PartitionKey partitionKey,

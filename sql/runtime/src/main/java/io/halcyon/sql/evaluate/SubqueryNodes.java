@@ -20,12 +20,12 @@ final class SubqueryNodes {
   private SubqueryNodes() {}
 
   /// What was made of some rows.
-  private record Made(List<@Nullable Object[]> of, @Nullable Object value) {}
+  private record CachedResult(List<@Nullable Object[]> of, @Nullable Object value) {}
 
   @SuppressWarnings("ReferenceEquality") // The same list, not one that looks alike.
   static Node node(Subquery subquery) {
     // Mostly the rows are the same for all batches, and an array of them may be long.
-    AtomicReference<@Nullable Made> last = new AtomicReference<>();
+    AtomicReference<@Nullable CachedResult> last = new AtomicReference<>();
     return (batch, context) -> {
       VectorBuilder result = new VectorBuilder(subquery.type().physicalType(), batch.size());
       IntFunction<List<@Nullable Object[]>> rows =
@@ -34,9 +34,9 @@ final class SubqueryNodes {
       long bytes = 0;
       for (int row = 0; row < batch.size(); row++) {
         List<@Nullable Object[]> found = rows.apply(row);
-        Made made = last.get();
+        CachedResult made = last.get();
         if (made == null || made.of() != found) {
-          made = new Made(found, value(subquery, found));
+          made = new CachedResult(found, value(subquery, found));
           last.set(made);
           // One answer alone was reserved for as rows.
           bytes += row == 0 ? 0 : SizeEstimator.ofValue(made.value());

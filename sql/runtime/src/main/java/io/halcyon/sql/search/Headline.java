@@ -18,12 +18,12 @@ import java.util.Set;
 /// `ts_headline` does (its manual, section 12.3.4). Serves one call.
 public final class Headline {
   /// Tokens from one to another, both included.
-  private record Stretch(int first, int last) {
-    boolean has(Stretch other) {
+  private record TokenRange(int first, int last) {
+    boolean has(TokenRange other) {
       return first <= other.first && last >= other.last;
     }
 
-    boolean meets(Stretch other) {
+    boolean meets(TokenRange other) {
       return first <= other.last && other.first <= last;
     }
   }
@@ -110,14 +110,14 @@ public final class Headline {
 
   /// Returns, for each hit from which the query can be matched soon, the shortest stretch that
   /// does.
-  private List<Stretch> covers() {
+  private List<TokenRange> covers() {
     int[] at = marked.stream().toArray();
     long reach = Math.max(options.maxWords() * 10L, 100) * Math.max(1, options.maxFragments());
-    List<Stretch> covers = new ArrayList<>();
+    List<TokenRange> covers = new ArrayList<>();
     for (int first = 0; first < at.length; first++) {
       for (int last = first; last < at.length && at[last] - at[first] < reach; last++) {
         if (hits.cover(first, last)) {
-          covers.add(new Stretch(at[first], at[last]));
+          covers.add(new TokenRange(at[first], at[last]));
           break;
         }
       }
@@ -127,10 +127,10 @@ public final class Headline {
 
   /// The best has all of its cover, then the most hits, then a good end.
   private void showBest() {
-    Stretch best = null;
+    TokenRange best = null;
     long bestScore = -1;
-    for (Stretch cover : covers()) {
-      Stretch around = around(cover);
+    for (TokenRange cover : covers()) {
+      TokenRange around = around(cover);
       long score =
           (around.has(cover) ? 1L << 40 : 0)
               + 2L * count(marked, around.first(), around.last())
@@ -146,7 +146,7 @@ public final class Headline {
   }
 
   /// Cuts a cover that is too long; lets another grow behind, and if need be before it.
-  private Stretch around(Stretch cover) {
+  private TokenRange around(TokenRange cover) {
     int first = cover.first();
     int last = forward(first, cover.last(), options.maxWords());
     int length = count(words, first, last);
@@ -157,7 +157,7 @@ public final class Headline {
         length -= words.get(at) ? 1 : 0;
         last = at - 1;
       }
-      return new Stretch(first, last);
+      return new TokenRange(first, last);
     }
     while (last + 1 < tokens.size() && !mayEnd(last, length)) {
       length += words.get(++last) ? 1 : 0;
@@ -168,7 +168,7 @@ public final class Headline {
       enough = mayEnd(first, length);
     }
     work.spend(last - first + 1L);
-    return new Stretch(first, last);
+    return new TokenRange(first, last);
   }
 
   private boolean mayEnd(int at, int length) {
@@ -177,21 +177,21 @@ public final class Headline {
 
   /// Takes the pieces of covers that have the most hits, and of those the shortest.
   private void showFragments() {
-    List<Stretch> pieces = new ArrayList<>();
-    for (Stretch cover : covers()) {
+    List<TokenRange> pieces = new ArrayList<>();
+    for (TokenRange cover : covers()) {
       for (int first = cover.first(); first >= 0 && first <= cover.last(); ) {
         int end = forward(first, cover.last(), options.maxWords()) + 1;
         int last = end >= cover.last() ? cover.last() : marked.previousSetBit(end);
-        pieces.add(new Stretch(first, last));
+        pieces.add(new TokenRange(first, last));
         ValueLimit.requireParts(pieces.size());
         first = marked.nextSetBit(last + 1);
       }
     }
     pieces.sort(
-        Comparator.<Stretch>comparingInt(each -> -count(marked, each.first(), each.last()))
+        Comparator.<TokenRange>comparingInt(each -> -count(marked, each.first(), each.last()))
             .thenComparingInt(each -> count(words, each.first(), each.last())));
     for (int i = 0; i < options.maxFragments() && !pieces.isEmpty(); i++) {
-      Stretch chosen = stretched(pieces.getFirst());
+      TokenRange chosen = stretched(pieces.getFirst());
       shown.set(chosen.first(), chosen.last() + 1);
       work.spend(pieces.size());
       pieces.removeIf(chosen::meets);
@@ -200,7 +200,7 @@ public final class Headline {
 
   /// Gives half of the words that are left to what stands before a piece, and the rest to what
   /// follows.
-  private Stretch stretched(Stretch piece) {
+  private TokenRange stretched(TokenRange piece) {
     int spare = options.maxWords() - count(words, piece.first(), piece.last());
     int first = piece.first();
     for (int taken = 0; first > 0 && taken < spare / 2 && !shown.get(first - 1); ) {
@@ -218,7 +218,7 @@ public final class Headline {
     while (last > piece.last() && isBadEnd(last)) {
       last--;
     }
-    return new Stretch(first, last);
+    return new TokenRange(first, last);
   }
 
   private String text() {

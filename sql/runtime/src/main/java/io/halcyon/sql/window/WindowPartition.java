@@ -58,12 +58,12 @@ public final class WindowPartition {
   }
 
   /// Takes rows that follow each other in a batch.
-  interface Stretch {
+  interface RowRangeConsumer {
     void take(Batch rows, int from, int to);
   }
 
   /// Goes through the rows from one up to another, a page at a time.
-  void each(int from, int to, Stretch taker) {
+  void each(int from, int to, RowRangeConsumer taker) {
     for (int row = from; row < to; ) {
       int at = turnTo(row);
       int count = Math.min(to - row, page.rows().size() - at);

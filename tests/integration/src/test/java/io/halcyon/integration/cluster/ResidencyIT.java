@@ -3,7 +3,7 @@ package io.halcyon.integration.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.integration.Erasing;
+import io.halcyon.integration.Erasures;
 import io.halcyon.integration.Eventually;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.FileSearch;
@@ -168,7 +168,7 @@ class ResidencyIT {
             .replace("@", marker));
     Eventually.holds("the rows are outside", () -> !files(OUTSIDE, marker).isEmpty());
     run("alter table p set tablespace eu; analyze p");
-    Erasing.erase(cluster);
+    Erasures.erase(cluster);
     assertOnlyInside(marker);
     assertThat(run("select count(*) from p")).isEqualTo("100");
     assertThat(run("select status from halcyon_jobs where table_name = 'p0'"))

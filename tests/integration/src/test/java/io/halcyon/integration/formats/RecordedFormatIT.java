@@ -12,7 +12,7 @@ import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlOptions;
 import io.halcyon.client.WriteOptions;
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.integration.Erasing;
+import io.halcyon.integration.Erasures;
 import io.halcyon.proto.v1.FinalizeUpgradeRequest;
 import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.testkit.EmbeddedCluster;
@@ -527,7 +527,7 @@ class RecordedFormatIT {
 
   private static void write(EmbeddedCluster cluster) {
     // First, because it empties the logs.
-    Erasing.erase(cluster);
+    Erasures.erase(cluster);
     HalcyonClient client = cluster.client().withTimeout(PATIENCE);
     for (String version : List.of("first", "second")) {
       for (int i = 0; i < KEYS; i++) {

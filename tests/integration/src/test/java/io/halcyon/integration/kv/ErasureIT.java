@@ -14,7 +14,7 @@ import io.halcyon.client.SqlSession;
 import io.halcyon.client.WriteOptions;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.integration.Erasing;
+import io.halcyon.integration.Erasures;
 import io.halcyon.integration.Eventually;
 import io.halcyon.proto.v1.AddShard;
 import io.halcyon.proto.v1.ChangeRingRequest;
@@ -125,7 +125,7 @@ class ErasureIT {
       old.update("BEGIN ISOLATION LEVEL REPEATABLE READ");
       assertThat(old.query("SELECT * FROM truncated")).isEmpty();
 
-      assertThat(Erasing.erase(cluster).getReplicas()).isEqualTo(9);
+      assertThat(Erasures.erase(cluster).getReplicas()).isEqualTo(9);
 
       assertThatThrownBy(() -> old.query("SELECT * FROM people")).hasMessageContaining("erased");
     }
@@ -167,12 +167,12 @@ class ErasureIT {
       client.delete("qzabsent");
 
       assertThatThrownBy(
-              () -> Erasing.erase(cluster, Erasing.forced().setWaitMillis(1_000), _ -> {}))
+              () -> Erasures.erase(cluster, Erasures.forced().setWaitMillis(1_000), _ -> {}))
           .hasMessageContaining("incomplete");
       assertThat(FileSearch.filesContaining(disk, "qzabsent")).isNotEmpty();
 
       cluster.node(3).start();
-      var _ = Erasing.erase(cluster, Erasing.forced().setReason("request 7"), _ -> {});
+      var _ = Erasures.erase(cluster, Erasures.forced().setReason("request 7"), _ -> {});
       assertThat(files("qzabsent")).isEmpty();
       assertThat(lines.list)
           .extracting(ILoggingEvent::getMessage)

@@ -3,9 +3,9 @@ package io.halcyon.integration.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.testing.Tier;
-import io.halcyon.integration.sql.Rivals.Answered;
-import io.halcyon.integration.sql.Rivals.Outcome;
-import io.halcyon.integration.sql.Rivals.Step;
+import io.halcyon.integration.sql.InterleavedSessions.Answered;
+import io.halcyon.integration.sql.InterleavedSessions.Outcome;
+import io.halcyon.integration.sql.InterleavedSessions.Step;
 import io.halcyon.testkit.SharedCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,15 +40,17 @@ class InterleavingsIT {
 
   @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3);
 
-  private static Rivals halcyon;
-  private static @Nullable Rivals postgres;
+  private static InterleavedSessions halcyon;
+  private static @Nullable InterleavedSessions postgres;
 
   @BeforeAll
   static void setUp() throws Exception {
-    halcyon = new Rivals(CLUSTER.jdbcUrl("test"));
+    halcyon = new InterleavedSessions(CLUSTER.jdbcUrl("test"));
     Integer port = Integer.getInteger("halcyon.differential.postgres");
     if (port != null) {
-      postgres = new Rivals("jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=postgres");
+      postgres =
+          new InterleavedSessions(
+              "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=postgres");
     }
     if (Boolean.getBoolean("halcyon.differential.record")) {
       StringBuilder outcomes = new StringBuilder();
@@ -81,7 +83,7 @@ class InterleavingsIT {
     Outcome outcome = soundOutcome(SERIALIZABLE, seed);
 
     List<Integer> committed =
-        IntStream.range(0, Rivals.SESSIONS)
+        IntStream.range(0, InterleavedSessions.SESSIONS)
             .filter(session -> outcome.of(session).stream().noneMatch(Answered::failed))
             .boxed()
             .toList();
@@ -143,7 +145,7 @@ class InterleavingsIT {
   private static List<Step> shuffled(int seed) {
     RandomGenerator random = new SplittableRandom(seed);
     List<List<Step>> left = new ArrayList<>();
-    for (int session = 0; session < Rivals.SESSIONS; session++) {
+    for (int session = 0; session < InterleavedSessions.SESSIONS; session++) {
       left.add(transaction(session, random));
     }
     List<Step> steps = new ArrayList<>();
@@ -157,7 +159,7 @@ class InterleavingsIT {
   private static List<Step> transaction(int session, RandomGenerator random) {
     List<Step> steps = new ArrayList<>();
     for (int i = random.nextInt(4); i >= 0; i--) {
-      steps.add(new Step(session, RivalStatements.any(random)));
+      steps.add(new Step(session, ConflictingStatements.any(random)));
     }
     if (steps.size() > 1) {
       if (random.nextInt(4) == 0) {
@@ -176,13 +178,13 @@ class InterleavingsIT {
     RandomGenerator random = new SplittableRandom(seed);
     return List.of(
         new Step(0, "BEGIN"),
-        new Step(0, RivalStatements.ofValues(random)),
-        new Step(0, RivalStatements.ofValues(random)),
-        new Step(0, RivalStatements.ofValues(random)),
+        new Step(0, ConflictingStatements.ofValues(random)),
+        new Step(0, ConflictingStatements.ofValues(random)),
+        new Step(0, ConflictingStatements.ofValues(random)),
         new Step(1, "BEGIN"),
-        new Step(1, RivalStatements.ofValues(random)),
+        new Step(1, ConflictingStatements.ofValues(random)),
         new Step(0, random.nextInt(8) == 0 ? "ROLLBACK" : "COMMIT"),
-        new Step(1, RivalStatements.ofValues(random)),
+        new Step(1, ConflictingStatements.ofValues(random)),
         new Step(1, "COMMIT"));
   }
 }

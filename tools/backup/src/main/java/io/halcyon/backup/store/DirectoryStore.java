@@ -91,7 +91,7 @@ final class DirectoryStore implements Store {
     Path file = directory.resolve(name);
     Path folder = parent(file);
     DurableFiles.createDirectories(folder);
-    return new Draft(file, folder.resolve(file.getFileName() + DRAFT));
+    return new TemporaryFile(file, folder.resolve(file.getFileName() + DRAFT));
   }
 
   private static Path parent(Path file) {
@@ -103,13 +103,13 @@ final class DirectoryStore implements Store {
   }
 
   /// A file under another name so far.
-  private static final class Draft implements PendingFile {
+  private static final class TemporaryFile implements PendingFile {
     private final Path file;
     private final Path draft;
     private final FileOutputStream stream;
     private boolean finished;
 
-    Draft(Path file, Path draft) throws IOException {
+    TemporaryFile(Path file, Path draft) throws IOException {
       this.file = file;
       this.draft = draft;
       this.stream = new FileOutputStream(draft.toFile());

@@ -21,13 +21,13 @@ import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.floor.FloorKeeper;
-import io.halcyon.node.replica.Replica;
-import io.halcyon.node.replica.ReplicaContext;
-import io.halcyon.node.replica.ReplicaListener;
+import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.replica.command.Reply;
+import io.halcyon.node.replica.host.Replica;
+import io.halcyon.node.replica.host.ReplicaContext;
+import io.halcyon.node.replica.host.ReplicaListener;
 import io.halcyon.node.replica.state.EvaluationExecutors;
 import io.halcyon.node.replica.state.Lease;
-import io.halcyon.node.replica.state.ReplicaConfig;
 import io.halcyon.node.replica.state.ReplicaMetrics;
 import io.halcyon.node.replica.txn.LockMemoryLimiter;
 import io.halcyon.proto.internal.v1.Call;
@@ -110,7 +110,7 @@ public class LeaderBenchmark {
             ReplicaConfig.DEFAULT,
             new EvaluationExecutors(Runnable::run, Runnable::run, Runnable::run, (_, _) -> {}),
             ReplicaMetrics.unexported(SHARD),
-            new ReplicaNews());
+            new BenchmarkListener());
     replica = leader;
     LogListener[] news = new LogListener[1];
     leader.start(listener -> {
@@ -229,7 +229,7 @@ public class LeaderBenchmark {
     }
   }
 
-  private static final class ReplicaNews implements ReplicaListener {
+  private static final class BenchmarkListener implements ReplicaListener {
     @Override
     public void leading(ShardId shard, long term) {}
 

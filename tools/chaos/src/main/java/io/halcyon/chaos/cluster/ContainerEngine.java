@@ -19,18 +19,18 @@ final class ContainerEngine {
   private static final String LABEL = "halcyon.chaos";
 
   /// Something that the engine keeps: the commands that list and remove it.
-  private record Kept(List<String> list, List<String> remove) {
-    Kept(String list, String remove) {
+  private record ResourceKind(List<String> list, List<String> remove) {
+    ResourceKind(String list, String remove) {
       this(List.of(list.split(" ")), List.of(remove.split(" ")));
     }
   }
 
   /// In the order in which they can be removed.
-  private static final List<Kept> KEPT =
+  private static final List<ResourceKind> KEPT =
       List.of(
-          new Kept("ps --all --format {{.Names}}", "rm --force --volumes"),
-          new Kept("volume ls --format {{.Name}}", "volume rm"),
-          new Kept("network ls --format {{.Name}}", "network rm"));
+          new ResourceKind("ps --all --format {{.Names}}", "rm --force --volumes"),
+          new ResourceKind("volume ls --format {{.Name}}", "volume rm"),
+          new ResourceKind("network ls --format {{.Name}}", "network rm"));
 
   private final String docker = Shell.find("docker").orElseThrow();
 
@@ -102,7 +102,7 @@ final class ContainerEngine {
   }
 
   private void remove(Predicate<String> ofRun) {
-    for (Kept kind : KEPT) {
+    for (ResourceKind kind : KEPT) {
       List<String> list = new ArrayList<>(kind.list());
       list.add(list.removeLast() + " {{.Label \"" + LABEL + "\"}}");
       list.add("--filter=label=" + LABEL);

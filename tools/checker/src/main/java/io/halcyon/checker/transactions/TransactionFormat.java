@@ -97,21 +97,22 @@ public final class TransactionFormat {
   ///
   /// @throws IOException if a line is malformed (its number is in the message) or reading fails
   public static TransactionHistory read(Reader in) throws IOException {
-    Map<Long, Draft> drafts = new LinkedHashMap<>();
+    Map<Long, PartialTransaction> drafts = new LinkedHashMap<>();
     JsonLines.read(in, fields -> event(fields, drafts));
-    return new TransactionHistory(drafts.values().stream().map(Draft::transaction).toList());
+    return new TransactionHistory(
+        drafts.values().stream().map(PartialTransaction::transaction).toList());
   }
 
-  private static void event(HistoryLine fields, Map<Long, Draft> drafts) {
+  private static void event(HistoryLine fields, Map<Long, PartialTransaction> drafts) {
     long id = fields.number("txn");
     String type = fields.text("type");
     if (type.equals("begin")) {
-      if (drafts.put(id, new Draft(id, fields)) != null) {
+      if (drafts.put(id, new PartialTransaction(id, fields)) != null) {
         throw new IllegalArgumentException("transaction " + id + " begins twice");
       }
       return;
     }
-    Draft draft = drafts.get(id);
+    PartialTransaction draft = drafts.get(id);
     if (draft == null || draft.ended) {
       throw new IllegalArgumentException("transaction " + id + " is not open");
     }
@@ -147,7 +148,7 @@ public final class TransactionFormat {
   }
 
   /// A transaction of which not all lines have been read.
-  private static final class Draft {
+  private static final class PartialTransaction {
     private final long id;
     private final long process;
     private final long invokedNanos;
@@ -157,7 +158,7 @@ public final class TransactionFormat {
     private long completedNanos = Transaction.NEVER;
     private boolean ended;
 
-    Draft(long id, HistoryLine begin) {
+    PartialTransaction(long id, HistoryLine begin) {
       this.id = id;
       process = begin.number("process");
       invokedNanos = begin.number("time");

@@ -16,14 +16,14 @@ import java.util.TreeMap;
 /// register shrink. Deliberately stale reads are subject only to the second rule. An absent value
 /// is less than all others.
 public record MonotonicCheck() implements WorkloadCheck {
-  private record Sight(Transaction transaction, String key, long value) {}
+  private record Observation(Transaction transaction, String key, long value) {}
 
   @Override
   public WorkloadVerdict check(TransactionHistory history) {
     ViolationCollector violations = new ViolationCollector("monotonic");
     violations.figure("reads", 0);
-    Map<String, List<Sight>> reads = new TreeMap<>();
-    Map<String, List<Sight>> known = new HashMap<>();
+    Map<String, List<Observation>> reads = new TreeMap<>();
+    Map<String, List<Observation>> known = new HashMap<>();
     for (Transaction transaction : history.transactions()) {
       if (transaction.outcome() == ClientOutcome.COMMITTED) {
         collect(transaction, reads, known, violations);
@@ -38,36 +38,37 @@ public record MonotonicCheck() implements WorkloadCheck {
 
   private static void collect(
       Transaction transaction,
-      Map<String, List<Sight>> reads,
-      Map<String, List<Sight>> known,
+      Map<String, List<Observation>> reads,
+      Map<String, List<Observation>> known,
       ViolationCollector violations) {
     for (Action action : transaction.actions()) {
       if (action instanceof Action.Read read) {
         Long value = read.value();
-        Sight sight = new Sight(transaction, read.key(), value == null ? Long.MIN_VALUE : value);
+        Observation sight =
+            new Observation(transaction, read.key(), value == null ? Long.MIN_VALUE : value);
         violations.count("reads");
         reads.computeIfAbsent(read.key(), _ -> new ArrayList<>()).add(sight);
         known.computeIfAbsent(read.key(), _ -> new ArrayList<>()).add(sight);
       } else if (action instanceof Action.Write write) {
         known
             .computeIfAbsent(write.key(), _ -> new ArrayList<>())
-            .add(new Sight(transaction, write.key(), write.value()));
+            .add(new Observation(transaction, write.key(), write.value()));
       }
     }
   }
 
   private static void checkRealTime(
-      List<Sight> reads, List<Sight> known, ViolationCollector violations) {
-    List<Sight> byEnd = new ArrayList<>(known);
+      List<Observation> reads, List<Observation> known, ViolationCollector violations) {
+    List<Observation> byEnd = new ArrayList<>(known);
     byEnd.sort(Comparator.comparingLong(sight -> sight.transaction().completedNanos()));
-    List<Sight> byBegin = new ArrayList<>(reads);
+    List<Observation> byBegin = new ArrayList<>(reads);
     byBegin.removeIf(sight -> sight.transaction().stale());
     byBegin.sort(Comparator.comparingLong(sight -> sight.transaction().invokedNanos()));
     int ended = 0;
-    Sight greatest = null;
-    for (Sight read : byBegin) {
+    Observation greatest = null;
+    for (Observation read : byBegin) {
       while (ended < byEnd.size() && byEnd.get(ended).transaction().precedes(read.transaction())) {
-        Sight next = byEnd.get(ended++);
+        Observation next = byEnd.get(ended++);
         greatest = greatest == null || next.value() > greatest.value() ? next : greatest;
       }
       if (greatest != null && read.value() < greatest.value()) {
@@ -76,12 +77,12 @@ public record MonotonicCheck() implements WorkloadCheck {
     }
   }
 
-  private static void checkProcesses(List<Sight> reads, ViolationCollector violations) {
-    List<Sight> inOrder = new ArrayList<>(reads);
+  private static void checkProcesses(List<Observation> reads, ViolationCollector violations) {
+    List<Observation> inOrder = new ArrayList<>(reads);
     inOrder.sort(Comparator.comparingLong(sight -> sight.transaction().invokedNanos()));
-    Map<Long, Sight> last = new HashMap<>();
-    for (Sight read : inOrder) {
-      Sight before = last.put(read.transaction().process(), read);
+    Map<Long, Observation> last = new HashMap<>();
+    for (Observation read : inOrder) {
+      Observation before = last.put(read.transaction().process(), read);
       boolean stale = read.transaction().stale();
       if (before != null
           && read.value() < before.value()
@@ -93,7 +94,8 @@ public record MonotonicCheck() implements WorkloadCheck {
     }
   }
 
-  private static void report(Sight before, Sight after, String how, ViolationCollector violations) {
+  private static void report(
+      Observation before, Observation after, String how, ViolationCollector violations) {
     violations.add(
         "%s read %s = %s after %s %s %d"
             .formatted(

@@ -173,7 +173,7 @@ final class RebalanceCommand implements Runnable {
       description = "Waits for completion; interrupting the wait does not stop the move.")
   static final class Start implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
-    @Mixin private final ShardCommand.Pace pace = new ShardCommand.Pace();
+    @Mixin private final ShardCommand.MoveOptions pace = new ShardCommand.MoveOptions();
     private final Terminal terminal;
 
     Start(Terminal terminal) {
@@ -198,7 +198,7 @@ final class RebalanceCommand implements Runnable {
       })
   static final class Undo implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
-    @Mixin private final ShardCommand.Pace pace = new ShardCommand.Pace();
+    @Mixin private final ShardCommand.MoveOptions pace = new ShardCommand.MoveOptions();
     private final Terminal terminal;
 
     Undo(Terminal terminal) {

@@ -134,7 +134,7 @@ final class ShardCommand implements Runnable {
   }
 
   /// What the commands that move tokens have in common.
-  static final class Pace {
+  static final class MoveOptions {
     @Option(
         names = "--throttle",
         paramLabel = "SIZE",
@@ -292,7 +292,7 @@ final class ShardCommand implements Runnable {
       description = "Waits for completion; interrupting the wait does not stop the move.")
   static final class Add implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
-    @Mixin private final Pace pace = new Pace();
+    @Mixin private final MoveOptions pace = new MoveOptions();
     private final Terminal terminal;
 
     Add(Terminal terminal) {
@@ -314,7 +314,7 @@ final class ShardCommand implements Runnable {
       description = "Waits for completion; interrupting the wait does not stop the move.")
   static final class Remove implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
-    @Mixin private final Pace pace = new Pace();
+    @Mixin private final MoveOptions pace = new MoveOptions();
     private final Terminal terminal;
 
     @Parameters(paramLabel = "SHARD", description = "For instance s3.")
@@ -339,7 +339,7 @@ final class ShardCommand implements Runnable {
       header = "Moves one virtual node, the range of tokens that a key belongs to.")
   static final class Move implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
-    @Mixin private final Pace pace = new Pace();
+    @Mixin private final MoveOptions pace = new MoveOptions();
     private final Terminal terminal;
 
     @Option(

@@ -56,7 +56,7 @@ public final class BackupCommand implements Runnable {
   public static CommandLine line(Terminal terminal) {
     CommandLine line = new CommandLine(new BackupCommand());
     line.addSubcommand(new Create(terminal));
-    line.addSubcommand(new ListThem(terminal));
+    line.addSubcommand(new ListBackups(terminal));
     line.addSubcommand(new Show(terminal));
     line.addSubcommand(new VerifyBackupCommand(terminal));
     line.addSubcommand(new TryCommand(terminal));
@@ -175,7 +175,7 @@ public final class BackupCommand implements Runnable {
   @Command(
       name = "list",
       header = "Lists the backups in a location and its immediate subdirectories, oldest first.")
-  static final class ListThem implements Callable<Integer> {
+  static final class ListBackups implements Callable<Integer> {
     @Mixin private final Output output = new Output();
     @Mixin private final BackupLocationOptions locations = new BackupLocationOptions();
     private final Terminal terminal;
@@ -183,7 +183,7 @@ public final class BackupCommand implements Runnable {
     @Parameters(paramLabel = "PLACE", description = "A directory, or s3://BUCKET/PATH.")
     private String place = "";
 
-    ListThem(Terminal terminal) {
+    ListBackups(Terminal terminal) {
       this.terminal = terminal;
     }
 

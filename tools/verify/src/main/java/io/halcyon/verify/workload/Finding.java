@@ -16,7 +16,8 @@ public sealed interface Finding {
       implements Finding {}
 
   /// Of the workload's own promise.
-  record Promise(TransactionHistory history, WorkloadVerdict verdict) implements Finding {}
+  record WorkloadInvariant(TransactionHistory history, WorkloadVerdict verdict)
+      implements Finding {}
 
   default Decision decision() {
     return switch (this) {
@@ -32,7 +33,7 @@ public sealed interface Finding {
             case VIOLATED -> Decision.ANOMALIES;
             case UNKNOWN -> Decision.UNKNOWN;
           };
-      case Promise found -> found.verdict().valid() ? Decision.VALID : Decision.ANOMALIES;
+      case WorkloadInvariant found -> found.verdict().valid() ? Decision.VALID : Decision.ANOMALIES;
     };
   }
 
@@ -41,7 +42,7 @@ public sealed interface Finding {
     return switch (this) {
       case Linearizability found -> found.verdict().headline();
       case Isolation found -> found.verdict().headline();
-      case Promise found ->
+      case WorkloadInvariant found ->
           found.verdict().valid()
               ? "no violation"
               : "%d problems, first: %s"
@@ -59,7 +60,7 @@ public sealed interface Finding {
               ? invalid.explanation()
               : found.verdict().headline();
       case Isolation found -> found.verdict().explanation();
-      case Promise found -> found.verdict().explanation();
+      case WorkloadInvariant found -> found.verdict().explanation();
     };
   }
 
@@ -74,7 +75,7 @@ public sealed interface Finding {
               kind.title() + ": " + found.verdict().model().title(),
               found.history(),
               found.verdict());
-      case Promise found -> report.workload(found.history(), found.verdict());
+      case WorkloadInvariant found -> report.workload(found.history(), found.verdict());
     }
   }
 }

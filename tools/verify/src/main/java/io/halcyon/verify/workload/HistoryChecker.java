@@ -79,7 +79,7 @@ public final class HistoryChecker {
   }
 
   private static Finding promise(TransactionHistory history, WorkloadCheck check) {
-    return new Finding.Promise(history, check.check(history));
+    return new Finding.WorkloadInvariant(history, check.check(history));
   }
 
   private static Finding isolation(TransactionHistory history) {
@@ -112,7 +112,7 @@ public final class HistoryChecker {
     for (String counter : MonotonicWorkload.COUNTERS) {
       verdicts.add(new SequenceCheck(MonotonicWorkload.givenOut(counter), true).check(history));
     }
-    return new Finding.Promise(history, merged(WorkloadKind.MONOTONIC, verdicts));
+    return new Finding.WorkloadInvariant(history, merged(WorkloadKind.MONOTONIC, verdicts));
   }
 
   /// Splits the history by set, so that each check scans only its own transactions.
@@ -126,7 +126,7 @@ public final class HistoryChecker {
     List<WorkloadVerdict> verdicts = new ArrayList<>();
     bySet.forEach(
         (set, own) -> verdicts.add(new SetCheck(set, true).check(new TransactionHistory(own))));
-    return new Finding.Promise(history, merged(WorkloadKind.SETS, verdicts));
+    return new Finding.WorkloadInvariant(history, merged(WorkloadKind.SETS, verdicts));
   }
 
   private static WorkloadVerdict merged(WorkloadKind kind, List<WorkloadVerdict> verdicts) {

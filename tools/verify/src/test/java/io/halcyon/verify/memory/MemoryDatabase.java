@@ -24,12 +24,12 @@ public final class MemoryDatabase implements Database {
 
   private final Defect defect;
   private final RandomGenerator random;
-  private final Turns turns;
+  private final SeededScheduler turns;
   private final boolean transactions;
   private final List<NavigableMap<String, String>> states = new ArrayList<>();
   private final Map<String, MemoryDatabase> schemas = new HashMap<>();
 
-  public MemoryDatabase(Defect defect, long seed, Turns turns, boolean transactions) {
+  public MemoryDatabase(Defect defect, long seed, SeededScheduler turns, boolean transactions) {
     this.defect = defect;
     this.random = Randomness.seeded(seed);
     this.turns = turns;

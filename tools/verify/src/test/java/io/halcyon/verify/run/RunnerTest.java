@@ -8,7 +8,7 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.verify.memory.Defect;
 import io.halcyon.verify.memory.MemoryDatabase;
-import io.halcyon.verify.memory.Turns;
+import io.halcyon.verify.memory.SeededScheduler;
 import io.halcyon.verify.workload.Decision;
 import io.halcyon.verify.workload.HistoryChecker;
 import io.halcyon.verify.workload.WorkloadKind;
@@ -43,7 +43,7 @@ class RunnerTest {
       throws InterruptedException {
     RunSpec spec =
         new RunSpec(5, Duration.ofHours(1), clients, 0, OPERATIONS, Duration.ofMinutes(1));
-    Turns nobodyWaits = new Turns(Randomness.seeded(1));
+    SeededScheduler nobodyWaits = new SeededScheduler(Randomness.seeded(1));
     try (MemoryDatabase database = new MemoryDatabase(defect, 2, nobodyWaits, transactions)) {
       return new Runner(spec, database, SystemClock.INSTANCE, Watcher.NONE)
           .run(kinds, faultInjector, JUDGE);

@@ -8,8 +8,8 @@ import io.halcyon.core.testing.Tier;
 import io.halcyon.verify.database.WrongAnswerException;
 import io.halcyon.verify.memory.Defect;
 import io.halcyon.verify.memory.MemoryDatabase;
+import io.halcyon.verify.memory.SeededScheduler;
 import io.halcyon.verify.memory.TickingClock;
-import io.halcyon.verify.memory.Turns;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -45,7 +45,7 @@ class WorkloadsTest {
 
   private static Outcome run(
       WorkloadKind kind, Defect defect, long seed, boolean transactions, TickingClock clock) {
-    Turns turns = new Turns(Randomness.seeded(seed));
+    SeededScheduler turns = new SeededScheduler(Randomness.seeded(seed));
     Workload workload = kind.create(new WorkloadContext(10_000, transactions));
     AtomicInteger damaged = new AtomicInteger();
     try (MemoryDatabase database = new MemoryDatabase(defect, seed + 1, turns, transactions)) {

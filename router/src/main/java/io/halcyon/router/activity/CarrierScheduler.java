@@ -1,0 +1,82 @@
+package io.halcyon.router.activity;
+
+import io.halcyon.router.dispatch.LoopTimer;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.concurrent.ScheduledExecutorService;
+import jdk.management.VirtualThreadSchedulerMXBean;
+
+/// Prevents CPU-bound statements from starving other sessions
+/// (docs/internals/admission-control.md#cpu).
+///
+/// Sessions are virtual threads, which the JVM never preempts, on one carrier thread per core. When
+/// all carriers are busy, this class starts a virtual thread as a probe. While the probe is not
+/// scheduled, it adds carriers, among which the operating system shares the cores. It removes them
+/// again when they are idle.
+///
+/// The carriers belong to the whole process. Runs on an event loop.
+public final class CarrierScheduler implements AutoCloseable {
+  private static final Duration TICK = Duration.ofMillis(50);
+
+  /// The JVM's default of `jdk.virtualThreadScheduler.maxPoolSize`.
+  private static final int MAX = 256;
+
+  private static final VirtualThreadSchedulerMXBean SCHEDULER =
+      ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+  private static final int USUAL = SCHEDULER.getParallelism();
+
+  private final ScheduledExecutorService loop;
+  private volatile boolean probeWaits;
+  private volatile boolean closed;
+
+  private CarrierScheduler(ScheduledExecutorService loop) {
+    this.loop = loop;
+  }
+
+  /// Starts monitoring the scheduler, until the result is closed.
+  public static CarrierScheduler watch(ScheduledExecutorService loop) {
+    CarrierScheduler carriers = new CarrierScheduler(loop);
+    carriers.later();
+    return carriers;
+  }
+
+  /// Returns the current number of carrier threads. Callable from any thread.
+  public static int count() {
+    return SCHEDULER.getParallelism();
+  }
+
+  private void later() {
+    var _ = LoopTimer.after(loop, TICK.toNanos(), this::tick);
+  }
+
+  private void tick() {
+    if (closed) {
+      return;
+    }
+    later();
+    int carriers = count();
+    int taken = SCHEDULER.getMountedVirtualThreadCount();
+    if (probeWaits) {
+      if (carriers < MAX) {
+        SCHEDULER.setParallelism(Math.min(MAX, carriers + 1 + carriers / 4));
+        wake();
+      }
+    } else if (taken >= carriers) {
+      probeWaits = true;
+      Thread.ofVirtual().name("halcyon-probe").start(() -> probeWaits = false);
+    } else if (carriers > USUAL && taken + 1 < carriers) {
+      SCHEDULER.setParallelism(carriers - 1);
+    }
+  }
+
+  /// The scheduler starts a carrier only when a task is submitted to an empty queue. This thread's
+  /// queue holds the probe, so a new thread, which gets another queue, submits the task.
+  private static void wake() {
+    Thread.ofPlatform().daemon().start(() -> Thread.startVirtualThread(() -> {}));
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+  }
+}

@@ -1,0 +1,83 @@
+package io.halcyon.sql.engine.schemachange;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.engine.EngineRunner;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Whose transactions a change of the schema must not pass (ADR 48).
+class DdlConflictsTest {
+  private final EngineRunner sql = new EngineRunner();
+
+  @BeforeEach
+  void make() {
+    sql.run("create type mood as enum ('fine')");
+    sql.run("create domain age as int");
+    sql.run("create table a (id int primary key, m mood)");
+    sql.run("create table b (id int primary key, years age)");
+    sql.run("create table child (b int references b)");
+    sql.run("create view v as select * from a");
+    sql.run("create user alice");
+    sql.run("grant select on a, b, v to alice");
+    sql.block("create user admin superuser", "create role team superuser", "grant team to alice");
+    sql.as("admin")
+        .block(
+            "create sequence q",
+            "create sequence own",
+            "create sequence inherited",
+            "create function f() returns int return 1",
+            "create function definer() returns int security definer return 1",
+            "create view called as select f() from a",
+            "create view tableless as select 1",
+            "grant all on q, called, tableless to alice",
+            "alter sequence own owner to alice",
+            "alter sequence inherited owner to team");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          create table c (id int)                    |
+          create view w as select * from b           |
+          create role bob                            |
+          grant insert on a to alice                 |
+          alter user alice password 'other'          |
+          create index on a (m)                      | a
+          truncate a                                 | a
+          drop table a cascade                       | a
+          create table c (a int references a)        | a
+          drop table child                           | b child
+          alter type mood add value 'tired'          | a
+          alter domain age add check (value >= 0)    | b
+          revoke select on b from alice              | b
+          revoke select on v from alice              | a
+          revoke select on called from alice         | a b child
+          revoke select on tableless from alice      | a b child
+          revoke usage on sequence q from alice      | a b child
+          alter sequence q owner to alice            |
+          alter function f owner to alice            |
+          alter view called owner to alice           | a
+          alter function definer owner to alice      | a b child
+          alter sequence own owner to team           |
+          alter sequence own owner to admin          | a b child
+          alter sequence inherited owner to admin    | a b child
+          """)
+  void exactlyTheConcernedTablesBecomeOthers(String change, @Nullable String tables) {
+    CatalogSnapshot before = sql.engine.catalog();
+    sql.run(change);
+    CatalogSnapshot after = sql.engine.catalog();
+    assertThat(before.all())
+        .filteredOn(old -> old instanceof TableDescriptor && !before.sameTable(old.id(), after))
+        .extracting(Descriptor::name)
+        .containsExactly(tables == null ? new String[0] : tables.split(" "));
+  }
+}
