@@ -21,30 +21,6 @@ import org.junit.jupiter.api.Test;
 /// No package depends on itself through others. Dependencies are the imports and qualified names in
 /// the sources, which are much quicker to read than the class files.
 class PackageCyclesTest {
-  /// Packages that are still part of a cycle. Only remove from this set.
-  private static final Set<String> EXCEPTIONS =
-      Set.of(
-          "bench",
-          "bench.scaleout",
-          "cli",
-          "cli.demo",
-          "cli.shell",
-          "core.failure",
-          "core.id",
-          "node.floor",
-          "node.liveness",
-          "node.membership",
-          "node.movement",
-          "node.placement",
-          "node.repair",
-          "node.replica",
-          "node.sharding",
-          "node.system",
-          "raftstorage.ratis",
-          "raftstorage.ratis.rpc",
-          "rpc",
-          "rpc.tls");
-
   private static final Pattern PACKAGE = Pattern.compile("package io\\.halcyon\\.([\\w.]+);");
   private static final Pattern REFERENCE =
       Pattern.compile("(?<!\")io\\.halcyon\\.([a-z0-9.]+)\\.[A-Z@*]");
@@ -57,10 +33,7 @@ class PackageCyclesTest {
       addSource(Files.readString(file));
     }
     assertThat(dependencies.get("sql.parser")).contains("sql.ast");
-    Map<String, String> cycles = cycles();
-    assertThat(cycles.keySet()).as("exceptions that are still needed").containsAll(EXCEPTIONS);
-    cycles.keySet().removeAll(EXCEPTIONS);
-    assertThat(cycles.values()).isEmpty();
+    assertThat(cycles().values()).isEmpty();
   }
 
   @Test
