@@ -1,58 +1,40 @@
 package io.halcyon.clients;
 
-import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.halcyon.testkit.SharedCluster;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
+import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/// Starts one cluster for all suites of a run, ended with the run: starting one for each would cost
-/// more than most of the suites. Suites keep apart by schemas. Thread-safe.
+/// The server that a suite runs against: a {@link SharedCluster} of three nodes, with a database
+/// for the suite.
 ///
-/// With `-Dhalcyon.clients.address=HOST:PORT` there is no cluster, and the suites ask the server
-/// there, which may be PostgreSQL itself: it has to have a user and a database named halcyon.
-public final class ClusterOfSuites implements BeforeAllCallback {
-  private static final String ADDRESS = "halcyon.clients.address";
+/// With `-Dhalcyon.clients.address=HOST:PORT` there is no cluster, and the suites use the server
+/// there, which may be PostgreSQL itself. It must have a user and a database named halcyon.
+public final class ClusterOfSuites implements BeforeAllCallback, AfterAllCallback {
+  private static final String EXTERNAL_ADDRESS = System.getProperty("halcyon.clients.address", "");
+  private static final String EXTERNAL_DATABASE = "halcyon";
   private static final String USER = "halcyon";
-  private static final String DATABASE = "halcyon";
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
-  private String address = "";
 
-  private record Running(EmbeddedCluster cluster) implements AutoCloseable {
-    static Running start() {
-      try {
-        return new Running(Halcyon.cluster(3).shards(3).readyWithin(PATIENCE).start());
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
+  private final SharedCluster shared = SharedCluster.ofNodes(3);
+  private String address = EXTERNAL_ADDRESS;
+  private String database = EXTERNAL_DATABASE;
 
-    @Override
-    public void close() {
-      cluster.close();
+  @Override
+  public void beforeAll(ExtensionContext context) {
+    if (EXTERNAL_ADDRESS.isEmpty()) {
+      shared.beforeAll(context);
+      address = shared.routerPostgresAddress();
+      database = shared.database();
     }
   }
 
   @Override
-  public void beforeAll(ExtensionContext context) {
-    String given = System.getProperty(ADDRESS, "");
-    if (!given.isEmpty()) {
-      address = given;
-      return;
-    }
-    address =
-        context
-            .getRoot()
-            .getStore(ExtensionContext.Namespace.GLOBAL)
-            .computeIfAbsent(Running.class, _ -> Running.start(), Running.class)
-            .cluster()
-            .routerPostgresAddress();
+  public void afterAll(ExtensionContext context) {
+    shared.afterAll(context);
   }
 
   /// Returns the host of the PostgreSQL port.
@@ -70,9 +52,9 @@ public final class ClusterOfSuites implements BeforeAllCallback {
     return USER;
   }
 
-  /// Returns the name of the database that the suites share.
+  /// Returns the name of the suite's database.
   public String database() {
-    return DATABASE;
+    return database;
   }
 
   /// Returns an address for pgjdbc.
@@ -81,7 +63,7 @@ public final class ClusterOfSuites implements BeforeAllCallback {
   /// @param options further settings of the driver, each begun by `&`
   public String jdbc(String schema, String options) {
     return "jdbc:postgresql://%s/%s?user=%s&currentSchema=%s%s"
-        .formatted(address, DATABASE, USER, schema, options);
+        .formatted(address, database, USER, schema, options);
   }
 
   /// Opens a connection of pgjdbc.

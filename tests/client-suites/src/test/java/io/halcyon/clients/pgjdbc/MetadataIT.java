@@ -91,16 +91,16 @@ class MetadataIT {
                 "TABLE_TYPE",
                 "REMARKS"))
         .containsExactlyInAnyOrder(
-            "halcyon|jdbc_metadata|customer_email_key|INDEX|null",
-            "halcyon|jdbc_metadata|customer_pkey|INDEX|null",
-            "halcyon|jdbc_metadata|purchase_at|INDEX|null",
-            "halcyon|jdbc_metadata|purchase_note|INDEX|null",
-            "halcyon|jdbc_metadata|purchase_pk|INDEX|null",
-            "halcyon|jdbc_metadata|counter|SEQUENCE|null",
-            "halcyon|jdbc_metadata|customer_id_seq|SEQUENCE|null",
-            "halcyon|jdbc_metadata|customer|TABLE|who buys",
-            "halcyon|jdbc_metadata|purchase|TABLE|null",
-            "halcyon|jdbc_metadata|rich|VIEW|null");
+            CLUSTER.database() + "|jdbc_metadata|customer_email_key|INDEX|null",
+            CLUSTER.database() + "|jdbc_metadata|customer_pkey|INDEX|null",
+            CLUSTER.database() + "|jdbc_metadata|purchase_at|INDEX|null",
+            CLUSTER.database() + "|jdbc_metadata|purchase_note|INDEX|null",
+            CLUSTER.database() + "|jdbc_metadata|purchase_pk|INDEX|null",
+            CLUSTER.database() + "|jdbc_metadata|counter|SEQUENCE|null",
+            CLUSTER.database() + "|jdbc_metadata|customer_id_seq|SEQUENCE|null",
+            CLUSTER.database() + "|jdbc_metadata|customer|TABLE|who buys",
+            CLUSTER.database() + "|jdbc_metadata|purchase|TABLE|null",
+            CLUSTER.database() + "|jdbc_metadata|rich|VIEW|null");
     assertThat(ask(m -> m.getTables(null, SCHEMA, "cust%", new String[] {"TABLE"}), "TABLE_NAME"))
         .containsExactly("customer");
   }
@@ -199,7 +199,8 @@ class MetadataIT {
 
   @Test
   void theDatabaseItself() throws Exception {
-    assertThat(ask(DatabaseMetaData::getCatalogs, "TABLE_CAT")).contains("halcyon");
+    assertThat(ask(DatabaseMetaData::getCatalogs, "TABLE_CAT"))
+        .contains("halcyon", CLUSTER.database());
     assertThat(ask(DatabaseMetaData::getSchemas, "TABLE_SCHEM"))
         .contains("information_schema", "pg_catalog", "public", SCHEMA);
     assertThat(ask(DatabaseMetaData::getTypeInfo, "TYPE_NAME"))
