@@ -40,8 +40,8 @@ import org.testcontainers.containers.startupcheck.StartupCheckStrategy;
 import org.testcontainers.containers.wait.strategy.WaitAllStrategy;
 import org.testcontainers.utility.DockerImageName;
 
-/// Runs pods as containers of this build's image, in a network of their own: with the arguments,
-/// environment, user, limits, restrictions and volumes that their specs have, and nothing else.
+/// Runs pods as containers of this build's image, in a dedicated network. A container gets exactly
+/// the arguments, environment, user, limits, restrictions and volumes of its pod spec.
 final class Kubelet implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(4);
   private static final int LOG_CHARACTERS = 20_000;
@@ -78,7 +78,7 @@ final class Kubelet implements AutoCloseable {
       this.started = started;
     }
 
-    /// Returns `host:port` at which this machine reaches a port of it.
+    /// Returns the `host:port` at which this machine reaches the named port of the pod.
     String address(String port) {
       int inside =
           container.getPorts().stream()
@@ -105,7 +105,7 @@ final class Kubelet implements AutoCloseable {
       return started.getLogs();
     }
 
-    /// Returns a page; empty unless it is served with status 200.
+    /// Returns the body of an HTTP page, or empty unless the status is 200.
     Optional<String> page(String port, String path) {
       var request =
           HttpRequest.newBuilder(URI.create("http://" + address(port) + path))
@@ -133,13 +133,14 @@ final class Kubelet implements AutoCloseable {
       }
     }
 
-    /// Waits for its end, and returns the exit code.
+    /// Waits for the container to exit and returns its exit code.
     long awaitEnd() {
       await(() -> !started.isRunning());
       return Objects.requireNonNull(started.getCurrentContainerInfo().getState().getExitCodeLong());
     }
 
-    /// Ends it as a deleted pod is ended: its hook, SIGTERM, and SIGKILL after the grace.
+    /// Stops the container as Kubernetes deletes a pod: the preStop hook, SIGTERM, and SIGKILL
+    /// after the grace period.
     long delete() throws IOException, InterruptedException {
       if (container.getLifecycle() != null) {
         String[] hook =
@@ -163,7 +164,8 @@ final class Kubelet implements AutoCloseable {
     }
   }
 
-  /// Returns how the logs of all pods that run end: who waits in vain seldom knows why.
+  /// Returns the log tails of all running pods, because the cause of a timeout is often in another
+  /// pod.
   private String logs() {
     StringBuilder all = new StringBuilder();
     for (GenericContainer<?> each : containers) {
@@ -176,9 +178,9 @@ final class Kubelet implements AutoCloseable {
     return all.toString();
   }
 
-  /// Starts a pod, without waiting for anything.
+  /// Starts a pod without waiting for readiness.
   ///
-  /// @param hostNames what services would make it known by
+  /// @param hostNames the DNS names that services would give the pod
   Running start(String name, PodSpec spec, String... hostNames) throws IOException {
     Container container = spec.getContainers().getFirst();
     List<Bind> binds = new ArrayList<>();
@@ -204,7 +206,8 @@ final class Kubelet implements AutoCloseable {
     return new Running(spec, made);
   }
 
-  /// Has another container take the first free address, as happens to that of a deleted pod.
+  /// Starts another container that takes the first free IP address, as happens to the address of a
+  /// deleted pod.
   void takeAddress() throws IOException {
     container()
         .withCreateContainerCmdModifier(command -> command.withEntrypoint("sleep"))
@@ -222,7 +225,7 @@ final class Kubelet implements AutoCloseable {
     return made;
   }
 
-  /// A job may have ended by the time anybody looks.
+  /// Skips the startup check, because a job may exit before the check runs.
   private static final class Unchecked extends StartupCheckStrategy {
     @Override
     public StartupStatus checkStartupState(DockerClient client, String container) {
@@ -248,7 +251,8 @@ final class Kubelet implements AutoCloseable {
                 .longValue());
   }
 
-  /// Returns where a volume is; one that the spec does not have is the pod's own claim.
+  /// Returns the directory of a volume. A volume that the spec does not list is the pod's own
+  /// volume claim.
   Path volume(String pod, PodSpec spec, String name) throws IOException {
     Volume volume =
         spec.getVolumes().stream()
@@ -303,7 +307,7 @@ final class Kubelet implements AutoCloseable {
       case "metadata.name" -> pod;
       case "spec.nodeName" -> "machine-of-" + pod;
       case "metadata.labels['topology.kubernetes.io/zone']" -> "zone-of-" + pod;
-      // Docker gives an address only with the start; its names follow at once.
+      // Docker assigns the IP address only at startup, and its DNS names follow immediately.
       case "status.podIP", "metadata.labels['topology.kubernetes.io/region']" -> "";
       default -> throw new AssertionError("no such field here: " + source);
     };

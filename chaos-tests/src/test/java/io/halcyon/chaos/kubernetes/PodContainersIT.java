@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The life of an installation, with the pods that the chart renders as containers.
+/// Tests the life cycle of an installation by running the chart's pods as containers.
 @Timeout(900)
 @Tag("environment") // Helm's library is built for Linux on amd64 only
 class PodContainersIT {
@@ -47,7 +47,8 @@ class PodContainersIT {
           "1024",
           "router.memoryMiB",
           "512",
-          // Many JVMs start on few cores, and none lives long enough to gain by a second compiler.
+          // Many JVMs start on few cores, and none runs long enough to benefit from the C2
+          // compiler.
           "javaOptions",
           "-XX:TieredStopAtLevel=1",
           "users.secret",
@@ -102,7 +103,7 @@ class PodContainersIT {
         assertThat(run(kubelet, hook(tooFew, "scale-in"), 1)).contains("cannot be decommissioned");
         assertThat(run(kubelet, hook(Chart.render("node.count", "3"), "scale-in"), 0))
             .contains("replicas left on n4: 0");
-        // Had the fourth kept its replicas, some shard would lose its majority now.
+        // If the fourth node still had replicas, some shard would lose its quorum now.
         assertThat(nodes.get(3).delete()).isZero();
         assertThat(nodes.get(2).delete()).isZero();
         assertThat(client.sql().query("SELECT count(*) FROM helm_test").getFirst().getLong(0))
@@ -152,14 +153,14 @@ class PodContainersIT {
         .getSpec();
   }
 
-  /// Runs a job to its end; returns what it printed.
+  /// Runs a job to completion and returns its output.
   private static String run(Kubelet kubelet, PodSpec job, long exitCode) throws IOException {
     Kubelet.Running running = kubelet.start("job", job);
     assertThat(running.awaitEnd()).as(running::log).isEqualTo(exitCode);
     return running.log();
   }
 
-  /// Alerts and dashboards that ask for what nobody measures would be silent for ever.
+  /// An alert or dashboard that queries a metric that no server exports would never show anything.
   private static void metricsOfRulesAndDashboardExist(Kubelet.Running node, Kubelet.Running router)
       throws IOException {
     Set<String> measured =

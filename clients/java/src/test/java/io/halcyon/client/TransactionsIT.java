@@ -217,7 +217,7 @@ class TransactionsIT {
 
   @Test
   void anUndecidedCommitIsMadeAgainAndTheAttemptThatWonTells() {
-    // The first commit is told to be ambiguous and arrives while the second attempt is under way.
+    // The first commit is reported as ambiguous, and takes effect during the second attempt.
     first.next(
         KindCase.COMMIT,
         (conversation, said) -> {
@@ -432,7 +432,7 @@ class TransactionsIT {
       try {
         var _ = txn.get(key);
       } catch (HalcyonException broken) {
-        // The session has ended: so does the attempt, whatever the body makes of it.
+        // The session is closed, so the attempt fails even if the body ignores the exception.
         return;
       }
       txn.put(key, "v");
@@ -503,7 +503,7 @@ class TransactionsIT {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /// Answers as a router whose transaction has lost a conflict.
+  /// Responds like a router whose transaction must restart after a conflict.
   private static void mustRestart(FakeTransactions.Conversation conversation, TxnRequest said) {
     conversation.answer(
         said,

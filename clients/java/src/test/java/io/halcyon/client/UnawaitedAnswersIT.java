@@ -11,12 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// What becomes of failures whose answers the client has not waited for.
+/// Tests how the client reports failures of requests whose responses it did not wait for.
 class UnawaitedAnswersIT {
   private final FakeTransactions router = new FakeTransactions(new FakeTransactions.Cluster());
   @RegisterExtension final Connected connected = new Connected(router);
 
-  /// A refusal that came before the write has returned would be thrown by the write itself.
+  /// Delays the rejection until the write has returned. Otherwise the write itself would throw it.
   private void putAndBeRefusedLater(Transaction txn) {
     CompletableFuture<Void> returned = new CompletableFuture<>();
     router.next(

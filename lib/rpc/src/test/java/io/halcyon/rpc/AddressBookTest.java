@@ -54,7 +54,7 @@ class AddressBookTest {
     assertThat(book.advertised("a")).isNull();
   }
 
-  /// A name that is an address stands for one that the name server knows.
+  /// An IP literal stands in for a host name that DNS resolves.
   @Test
   void theNameServerComesSecondUnlessItLeadsToAnotherNode() throws UnknownHostException {
     NodeRecord moved = node("10.0.0.1", "10.0.0.2", Liveness.ACTIVE);

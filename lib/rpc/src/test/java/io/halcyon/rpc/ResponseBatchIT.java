@@ -14,7 +14,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Answers to the gets of one frame leave together, and nobody waits for long.
+/// Tests that responses to the gets of one frame are sent together, with a bounded delay.
 class ResponseBatchIT {
   private static final Duration FOR_EVER = Duration.ofHours(1);
 
@@ -23,7 +23,7 @@ class ResponseBatchIT {
   private final List<AutoCloseable> opened = new ArrayList<>(List.of(serverLoop, clientLoop));
   private final BlockingQueue<Responder> asked = new LinkedBlockingQueue<>();
 
-  /// For each answer, the number of the frame that has brought it.
+  /// For each response, the number of the frame that carried it.
   private final List<CompletableFuture<Long>> frameOf = new ArrayList<>();
 
   private long frames;
@@ -109,7 +109,7 @@ class ResponseBatchIT {
     };
   }
 
-  /// Gives the next answers, and the server's loop a turn after each.
+  /// Completes the next requests, and lets the server's event loop run after each.
   private void answer(int count) throws Exception {
     for (int i = 0; i < count; i++) {
       Responder next = asked.poll(20, SECONDS);
@@ -123,7 +123,7 @@ class ResponseBatchIT {
     return frameOf.stream().limit(first).map(f -> f.orTimeout(20, SECONDS).join()).toList();
   }
 
-  /// Each frame of answers brings the server's clock.
+  /// Counts response frames, each of which carries the server's HLC.
   private final class FrameCounter implements HlcExchange {
     @Override
     public long hlc() {

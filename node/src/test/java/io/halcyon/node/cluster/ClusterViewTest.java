@@ -44,7 +44,7 @@ class ClusterViewTest {
     assertThat(view.dialAddress(new NodeId(1))).isNull();
     assertThat(view.dialAddress(new NodeId(2))).hasToString("a/<unresolved>:1");
 
-    // Whoever is there now counts, whatever its id.
+    // The address belongs to the node that is there now, regardless of its id.
     nodes(node(1, Liveness.ACTIVE, "a:1"), node(2, Liveness.DOWN, "a:1"));
     assertThat(view.dialAddress(new NodeId(1))).hasToString("a/<unresolved>:1");
     assertThat(view.dialAddress(new NodeId(2))).isNull();

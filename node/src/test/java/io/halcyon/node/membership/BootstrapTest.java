@@ -25,7 +25,8 @@ class BootstrapTest {
     return HelloResponse.newBuilder().setRpcAddress(address).setClusterId(cluster).build();
   }
 
-  /// Nobody belongs to a cluster, and the last of the three answers at the third round only.
+  /// Returns peers of which only the last belongs to a cluster. That peer first responds in the
+  /// third round.
   private static Peers peers() {
     AtomicInteger rounds = new AtomicInteger();
     return (Peers)
@@ -47,7 +48,7 @@ class BootstrapTest {
   @Test
   void aNodeThatIsNotNamedAmongTheFirstFoundsNoCluster() throws Exception {
     try (NodeDirectory data = NodeDirectory.open(directory)) {
-      // It sorts first, and with it three would answer.
+      // This node's address sorts first, and with it three nodes would respond.
       Bootstrap.Discovery found = new Bootstrap(THREE, data, peers(), hello("a:1", "")).find();
 
       assertThat(found.identity()).isNull();

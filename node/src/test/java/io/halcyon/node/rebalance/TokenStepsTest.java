@@ -12,7 +12,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tokens are served by nobody while the followed replica has yet to apply their release.
+/// Tests the steps of a token move on a lagging replica. No shard serves the tokens until the
+/// followed replica has applied their release.
 class TokenStepsTest {
   private static final MoveTokensRequest FOLLOW =
       MoveTokensRequest.newBuilder()

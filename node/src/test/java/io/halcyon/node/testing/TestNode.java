@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One node of a {@link TestShard}.
 public final class TestNode implements AutoCloseable {
-  /// Room for two thousand locks.
+  /// Enough memory for 2,000 locks.
   private static final long HELD_BYTES_MAX = 1 << 20;
 
   private static final long TIMER_NANOS = 10_000_000;
@@ -67,7 +67,7 @@ public final class TestNode implements AutoCloseable {
     shard.incarnations(count).forEach(member -> floorSet.join(member, 0));
   }
 
-  /// Opens the replica, also again after {@link #close}.
+  /// Opens the replica, or reopens it after {@link #close}.
   public void open() throws IOException {
     Replica opened =
         new Replica(
@@ -98,7 +98,8 @@ public final class TestNode implements AutoCloseable {
     });
   }
 
-  /// Time passes only when there is nothing else to do, or by `TestShard.elapse` if it is much.
+  /// Schedules a task. A short delay elapses when the task queue reaches the task; a long delay
+  /// elapses only through `TestShard.elapse`.
   private void later(Runnable task, long delayNanos) {
     if (delayNanos >= TIMER_NANOS) {
       timers.add(new Timer(time.monotonicNanos() + delayNanos, task));
@@ -110,7 +111,7 @@ public final class TestNode implements AutoCloseable {
     });
   }
 
-  /// Runs the timers that have run out.
+  /// Runs the expired timers.
   void runTimers() {
     long now = time.monotonicNanos();
     List<Timer> due = timers.stream().filter(timer -> timer.atNanos() - now <= 0).toList();
@@ -144,22 +145,22 @@ public final class TestNode implements AutoCloseable {
     StoreDirectory.deleteTree(scratch);
   }
 
-  /// A silent member tells nobody its clock.
+  /// Sets whether this node withholds its clock readings from the other members.
   public void silent(boolean silent) {
     mute = silent;
   }
 
-  /// From now on the outcomes of proposals are lost, or no more.
+  /// Sets whether the outcomes of proposals are lost.
   public void loseOutcomes(boolean lose) {
     Objects.requireNonNull(faults).loseOutcomes(lose);
   }
 
-  /// From now on staging ends only with the returned future.
+  /// Blocks staging until the returned future is completed.
   public CompletableFuture<Void> holdStaging() {
     return Objects.requireNonNull(faults).holdStaging();
   }
 
-  /// From now on its log says that much is left to apply.
+  /// Makes the log report a large apply backlog from now on.
   public void fallBehind() {
     Objects.requireNonNull(faults).fallBehind();
   }
@@ -204,7 +205,7 @@ public final class TestNode implements AutoCloseable {
     return log().store();
   }
 
-  /// What the replica reported as failed for good.
+  /// Returns the permanent failures that the replica has reported.
   public List<Failure> failures() {
     return failures;
   }

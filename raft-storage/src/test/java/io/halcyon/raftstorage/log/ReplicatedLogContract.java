@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What every {@link ReplicatedLog} keeps; the implementations' tests extend it.
+/// The contract of every {@link ReplicatedLog}. The test of each implementation extends this class.
 public abstract class ReplicatedLogContract {
   private static final NodeId N1 = new NodeId(1);
   private static final NodeId N2 = new NodeId(2);
@@ -194,7 +194,7 @@ public abstract class ReplicatedLogContract {
   void aStoppedLeaderIsReplacedAndNothingAcknowledgedIsLost() {
     NodeId leader = cluster.leader();
     write(leader, "first", "v");
-    // The vote of a replica without any entry counts for nobody.
+    // The vote of a replica with an empty log does not count.
     followers(leader).forEach(follower -> awaitValue(follower, "first", "v"));
     write(leader, "k", "v");
     cluster.stop(leader);

@@ -12,8 +12,8 @@ import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 
 class RunningScanTest {
-  /// The fake shards know no tokens of a fragment. A statement that is a transaction by itself is
-  /// run again by its session.
+  /// The fake shards ignore the tokens of a fragment. The session retries an autocommit statement
+  /// that fails this way.
   @Test
   void rowsThatMoveToANodeOfAnEarlierReleaseEndTheStatementForARetry() {
     try (Harness harness = new Harness(3, 2)) {

@@ -105,7 +105,7 @@ class WriteWindowTest {
     assertThat(underWay).hasSize(2);
   }
 
-  /// A node that does one write after the other, also those that nobody waits for any more.
+  /// Models a node that executes writes serially, including those whose callers have timed out.
   @ParameterizedTest
   @ValueSource(ints = {2, 20, 200})
   void atFiveTimesItsCapacityANodeStillDoesMostOfItInTime(int millisEach) {

@@ -40,23 +40,23 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster in memory: every node holds a replica of every shard, one of them leads. Its data is
-/// shared by the nodes, so that a change of leaders loses nothing. Thread-safe.
+/// An in-memory cluster. Every node has a replica of every shard, and one replica leads. The nodes
+/// share the data, so a leader change loses nothing. Thread-safe.
 public final class FakeCluster {
-  /// What a node answers.
+  /// A node's response.
   public sealed interface Answer {
     record Ok(byte[] body) implements Answer {}
 
     record Failed(Failure failure) implements Answer {}
   }
 
-  /// How many orders are refused because the system shard has no leader.
+  /// The number of admin requests to reject because the system shard has no leader.
   public final AtomicInteger ordersBeforeElection = new AtomicInteger();
 
-  /// Sees each load that reaches its leader; may throw.
+  /// Called for each load request that reaches its leader; may throw.
   public volatile Consumer<ShardLoadRequest> beforeLoad = _ -> {};
 
-  /// Keys with intents of routers that have died; they go when they are read.
+  /// Keys with intents of crashed routers. Reading a key removes it from this set.
   public final Set<ByteString> abandoned = ConcurrentHashMap.newKeySet();
 
   private final int nodes;
@@ -87,7 +87,7 @@ public final class FakeCluster {
     }
   }
 
-  /// What a router is told.
+  /// Returns the cluster state that routers receive.
   public synchronized ClusterState state() {
     ClusterState.Builder state =
         ClusterState.newBuilder().setClusterId("fake").setLevel(level).setVersion(version);
@@ -98,7 +98,7 @@ public final class FakeCluster {
                 .setLiveness(NodeRecord.Liveness.ACTIVE)
                 .setRpcAddress(address)));
     for (int shard : shards.keySet()) {
-      // Nobody here keeps his tokens when the ring moves.
+      // No fake shard keeps its old tokens after a ring change.
       ShardRecord.Builder record =
           ShardRecord.newBuilder().setId(shard).setOwnedEpoch(ring.epoch().value());
       for (long node = 1; node <= nodes; node++) {
@@ -122,7 +122,7 @@ public final class FakeCluster {
     leaders.put(shard, node);
   }
 
-  /// Lets a shard know the ring's epoch up to a value only; what it is asked later is refused.
+  /// Caps the ring epoch that a shard knows. The shard rejects requests with a later epoch.
   public synchronized void knows(int shard, long epoch) {
     epochs.put(shard, epoch);
   }
@@ -131,12 +131,12 @@ public final class FakeCluster {
     return leaders.getOrDefault(shard, 0L);
   }
 
-  /// Whether `NotLeader` names the leader.
+  /// Sets whether `NotLeader` includes a leader hint.
   public synchronized void hints(boolean named) {
     hints = named;
   }
 
-  /// Adds a shard: the ring moves on; data stays where it was written.
+  /// Adds a shard and advances the ring. Existing data is not moved.
   public synchronized void addShard(int shard) {
     ring = ring.withShard(new ShardId(shard), 1);
     shards.put(shard, new FakeShard(clock::incrementAndGet));
@@ -148,12 +148,12 @@ public final class FakeCluster {
     return ring.ownerIdOf(StoredKey.token(storedKey));
   }
 
-  /// How many writes all shards have applied.
+  /// Returns the number of writes that all shards have applied.
   public synchronized int applied() {
     return shards.values().stream().mapToInt(shard -> shard.applied).sum();
   }
 
-  /// How many operations a node was asked.
+  /// Returns the number of operations that a node has received.
   public synchronized int asked(long node) {
     return asked.getOrDefault(node, 0);
   }
@@ -304,7 +304,7 @@ public final class FakeCluster {
               () -> bytes(shard.conditional(call.getConditional())));
       case SHARD_SCAN -> bytes(shard.scan(call.getShardScan()));
       case SHARD_MULTI_GET -> bytes(shard.multiGet(call.getShardMultiGet()));
-      // Of exports only whether a shard answers, and what is in the way, is of interest.
+      // Export tests need only whether a shard responds and which intents block it.
       case SHARD_EXPORT ->
           bytes(
               CallResult.newBuilder()
@@ -365,7 +365,7 @@ public final class FakeCluster {
     return outcome;
   }
 
-  /// Sets the cluster version, for routers that are made afterwards.
+  /// Sets the cluster version for routers that are created afterwards.
   public synchronized void level(int finalized) {
     level = finalized;
     version++;

@@ -37,8 +37,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/// Routers over real participants in virtual time: everything on the test's thread, messages take a
-/// seeded random time.
+/// Runs routers over real participants in virtual time. Everything runs on the test's thread, and
+/// messages have seeded random delays.
 public final class TxnHarness {
   /// Settings that fit the participants' short timeouts.
   public static final TransactionsConfig CONFIG =
@@ -128,7 +128,7 @@ public final class TxnHarness {
                           handler));
     }
 
-    /// Dies: nothing leaves it any more, and nothing arrives.
+    /// Crashes the router: it no longer sends or receives messages.
     public void kill() {
       dead = true;
     }
@@ -177,7 +177,7 @@ public final class TxnHarness {
       return VirtualSession.open(loop, sessions, kvTransactions);
     }
 
-    /// Submits an operation and waits for its end.
+    /// Submits an operation and waits for its outcome.
     public Outcome submit(OpKind kind, byte[] body) {
       Outcome outcome = new Outcome();
       kvHandler.submit(
@@ -187,7 +187,7 @@ public final class TxnHarness {
     }
   }
 
-  /// Counts what transactions tell.
+  /// Records transaction events.
   public static final class Counting implements TransactionEvents {
     public final List<End> ends = new ArrayList<>();
     public final List<io.halcyon.txn.coordinator.Conflict.Kind> restarts = new ArrayList<>();
@@ -248,7 +248,7 @@ public final class TxnHarness {
     return ByteString.copyFromUtf8(text);
   }
 
-  /// Returns `count` keys, each on a shard of its own, beginning with `prefix`.
+  /// Returns `count` keys that start with `prefix`, each on a different shard.
   public List<String> apart(String prefix, int count) {
     List<String> found = new ArrayList<>();
     List<Integer> taken = new ArrayList<>();
@@ -268,7 +268,7 @@ public final class TxnHarness {
     return value == null ? "-" : ByteString.copyFrom(value.bytes()).toStringUtf8();
   }
 
-  /// Lets everything that is under way in the background end.
+  /// Runs until all of the router's transactions have finished their background work.
   public void settle(VirtualRouter router) {
     loop.runUntil(() -> router.transactions.count() == 0);
   }

@@ -19,30 +19,30 @@ import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// The participants of a {@link FakeCluster}: real ones, over states in memory, with what a node's
-/// shell does for them. All on one loop; a test may look at the shards only from there.
+/// Hosts real participants over in-memory state for a {@link FakeCluster}, in place of a node.
+/// Everything runs on one event loop, and a test may access the shards only from that loop.
 public final class TxnShards {
   private static final long TICK_MILLIS = 10;
 
-  /// Takes an answer.
+  /// The callback for a response.
   public interface Reply {
     void ok(byte[] body);
 
     void fail(Failure failure);
   }
 
-  /// What becomes of a request.
+  /// How a request is delivered.
   public enum Delivery {
     SERVED,
-    /// It never arrives.
+    /// The request is dropped.
     LOST,
-    /// It is served, and its answer never arrives.
+    /// The request is served, but its response is dropped.
     UNANSWERED,
-    /// A node refuses it for good.
+    /// The node rejects the request with a non-retryable failure.
     REFUSED
   }
 
-  /// Decides on the fate of requests.
+  /// Chooses the delivery of each request.
   public interface DeliveryPolicy {
     Delivery of(int shard, Request request);
   }
@@ -136,7 +136,7 @@ public final class TxnShards {
   }
 
   public FakeShard shard(int number) {
-    // One that was added begins empty: the fake moves no data with the ring.
+    // An added shard starts empty, because the fake moves no data on a ring change.
     return shards.computeIfAbsent(number, _ -> new FakeShard());
   }
 

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What each operation needs of somebody who may read `r/`, write `w/`, and do both with `b/`.
+/// Tests the privileges that each operation requires, for a role that may read `r/`, write `w/`,
+/// and both read and write `b/`.
 class KeyPrivilegesTest {
   private final Harness harness = new Harness(3, 1);
 

@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
-/// Somebody who uses a cluster all the while, one round after the other, and knows what each answer
-/// must be: nothing is lost, nothing counts twice, nothing fails.
+/// A background workload that runs rounds in sequence and checks every result: no write is lost or
+/// applied twice, and no operation fails.
 public final class Traffic implements AutoCloseable {
   private static final int KEYS = 12;
   private static final long EACH = 100;
@@ -32,7 +32,7 @@ public final class Traffic implements AutoCloseable {
   private final Future<?> rounds;
   private final AtomicLong done = new AtomicLong();
 
-  /// @param round is told how many were before it
+  /// @param round receives the number of completed rounds
   private Traffic(LongConsumer round, Duration patience) {
     this.patience = patience;
     this.rounds =
@@ -55,7 +55,7 @@ public final class Traffic implements AutoCloseable {
         patience);
   }
 
-  /// Moves money between accounts on all shards, and counts it all each time.
+  /// Transfers money between accounts on all shards, and checks the total after each transfer.
   public static Traffic bank(HalcyonClient shared, Duration patience) {
     HalcyonClient client = shared.withTimeout(patience);
     client.transact(txn -> {
@@ -97,7 +97,7 @@ public final class Traffic implements AutoCloseable {
     return Long.parseLong(new String(entry.value(), StandardCharsets.UTF_8));
   }
 
-  /// Inserts rows whose keys come from a sequence, and finds them by an index and by reading all.
+  /// Inserts rows with keys from a sequence, and verifies them by an index lookup and a full scan.
   public static Traffic inserting(HalcyonClient shared, Duration patience) {
     SqlClient sql = shared.withTimeout(patience).sql();
     sql.update("CREATE TABLE ledger (id bigserial PRIMARY KEY, branch int, amount int)");
@@ -117,7 +117,7 @@ public final class Traffic implements AutoCloseable {
         patience);
   }
 
-  /// Waits until every key has had its turn twice from now on.
+  /// Waits for two more rounds per key.
   public void goesOn() throws Exception {
     long goal = done.get() + 2 * KEYS;
     long end = SystemClock.INSTANCE.monotonicNanos() + patience.toNanos();

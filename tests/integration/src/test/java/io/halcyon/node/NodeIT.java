@@ -58,8 +58,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Nodes in one process, with real Raft, stores and connections: bootstrap, service, restart of one
-/// node, a fourth node.
+/// Tests nodes in one process with real Raft, stores and connections: bootstrap, serving requests,
+/// restarting a node and adding a fourth.
 class NodeIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final ShardId NEW = new ShardId(9);
@@ -215,7 +215,7 @@ class NodeIT {
     long previous = 0;
     for (int i = 0; i < 10; i++) {
       long at = put("key" + i, "value" + i);
-      // Real-time order over shards, whoever leads them.
+      // Timestamps follow real-time order across shards, regardless of their leaders.
       assertThat(at).isGreaterThan(previous);
       previous = at;
       assertThat(get("key" + i)).isEqualTo("value" + i);
@@ -320,7 +320,7 @@ class NodeIT {
     awaitReady();
     put("kept", "1");
 
-    // What Ratis does after a pause longer than pause-max.
+    // Close the server, as Ratis does after a pause longer than pause-max.
     Field server = RatisHost.class.getDeclaredField("server");
     server.setAccessible(true);
     ((Closeable) server.get(node.current().orElseThrow().raft())).close();
@@ -348,12 +348,12 @@ class NodeIT {
     start(1);
   }
 
-  /// Whoever restarts nodes in turn goes on when this one is ready.
+  /// A rolling restart proceeds to the next node as soon as this one is ready.
   @Test
   @Tag("slow")
   void aNodeIsNotReadyBeforeItHasOpenedTheReplicaOfANewShard() throws Exception {
     Node node = firstOfThree();
-    synchronized (node.current().orElseThrow().reconciler()) { // as if opening took long
+    synchronized (node.current().orElseThrow().reconciler()) { // simulates a slow open
       hearOfNewShard(node);
       assertThat(node.ready()).isFalse();
     }
@@ -377,7 +377,8 @@ class NodeIT {
                 .build());
   }
 
-  /// Takes the name under which the first node writes a file, as a full disk takes the space.
+  /// Simulates a full disk by creating a directory with the temporary name under which the first
+  /// node writes a file.
   private Path refuse(String file) throws InterruptedException {
     Path name = config(1).data().resolve(file + ".new");
     await("the name to be free", () -> name.toFile().mkdirs());

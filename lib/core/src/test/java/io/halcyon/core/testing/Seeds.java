@@ -4,17 +4,17 @@ import io.halcyon.core.runtime.Randomness;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
 
-/// Chooses the seeds of randomized tests. They are the same in every build, so that a commit passes
-/// or fails alike for everybody. `-Dhalcyon.explore=true` draws new ones, and `-Dhalcyon.seed=N`
-/// replays one.
+/// Chooses the seeds of randomized tests. The seeds are the same in every build, so a commit passes
+/// or fails reproducibly. `-Dhalcyon.explore=true` draws new seeds, and `-Dhalcyon.seed=N` replays
+/// one.
 ///
-/// @param replay the one seed to run, if any
-/// @param explore whether seeds are drawn anew
+/// @param replay the only seed to run, if any
+/// @param explore whether to draw new random seeds
 public record Seeds(OptionalLong replay, boolean explore) {
   static final String REPLAY_PROPERTY = "halcyon.seed";
   private static final String EXPLORE_PROPERTY = "halcyon.explore";
 
-  /// Returns what the system properties ask for.
+  /// Returns the configuration from the system properties.
   public static Seeds configured() {
     return parse(System.getProperty(REPLAY_PROPERTY, ""), Boolean.getBoolean(EXPLORE_PROPERTY));
   }
@@ -28,8 +28,8 @@ public record Seeds(OptionalLong replay, boolean explore) {
 
   /// Returns the seeds of a test that runs many times.
   ///
-  /// @param always come first, unless a seed is replayed
-  /// @param count how many generated ones follow
+  /// @param always the seeds that run first, unless a seed is replayed
+  /// @param count the number of generated seeds that follow
   public LongStream many(LongStream always, int count) {
     if (replay.isPresent()) {
       return replay.stream();
@@ -38,7 +38,7 @@ public record Seeds(OptionalLong replay, boolean explore) {
         always, (explore ? Randomness.unseeded() : Randomness.seeded(0)).longs(count));
   }
 
-  /// Returns the seed of a test that runs once. A new one is printed, for replay.
+  /// Returns the seed of a test that runs once. A newly drawn seed is printed for replay.
   public long one(long fixed) {
     if (replay.isPresent() || !explore) {
       return replay.orElse(fixed);

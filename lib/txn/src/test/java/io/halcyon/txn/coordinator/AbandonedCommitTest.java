@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A commit that nobody waits for any more is in nobody's way.
+/// Tests that a commit whose client has left blocks no other transaction.
 class AbandonedCommitTest {
   private static final long LIFETIME_MILLIS = 200;
 
@@ -34,7 +34,7 @@ class AbandonedCommitTest {
     return holder;
   }
 
-  /// Begins to commit `a1`, which is the anchor, and another key.
+  /// Starts to commit writes to the anchor `a1` and to another key.
   private static Session committing(Session txn, String other) {
     txn.say(put("a1", "x"));
     txn.say(put(other, "x"));
@@ -71,7 +71,8 @@ class AbandonedCommitTest {
         .containsExactlyElementsOf(List.of("a1=" + value, other + "=" + value));
   }
 
-  /// In one phase, at the decision and at a prepare; before and after it is told for whom it waits.
+  /// Covers a one-phase commit, the decision and a prepare, each before and after the coordinator
+  /// learns which transaction blocks it.
   @ParameterizedTest
   @CsvSource({"a2,a2,0", "a2,a2,100", "b1,a1,0", "b1,a1,100", "b1,b1,0", "b1,b1,100"})
   void itDoesNotWaitForLocks(String other, String held, long afterMillis) {

@@ -13,7 +13,7 @@ import io.halcyon.txn.record.Key;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What becomes of a transaction whose shard does not answer.
+/// Tests the outcome of a transaction whose shard does not respond.
 class LifetimeTest {
   private static final long LIFETIME = 500;
 
@@ -63,7 +63,7 @@ class LifetimeTest {
   @Test
   void aReaderLivesLongerButDoesNotWaitLonger() {
     cluster.pass(2 * LIFETIME);
-    // It must wait for an entry that is never committed.
+    // The reader must wait for an entry that is never committed.
     cluster.shardOf("b1").hold();
     Session writer = cluster.begin(Isolation.SERIALIZABLE);
     writer.say(put("b1", "x"));

@@ -20,7 +20,8 @@ import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// The router turns to a newer ring while a statement is under way, none of whose calls is refused.
+/// Tests a router that switches to a newer ring during a statement, although no shard rejects any
+/// of the statement's requests.
 class MovingRingTest {
   private static final List<ShardId> SHARDS = List.of(new ShardId(1), new ShardId(2));
   private static final TxnCommand SCAN =

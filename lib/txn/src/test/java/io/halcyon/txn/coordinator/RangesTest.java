@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Several ranges that are read at once.
+/// Tests reads of several ranges in one command.
 class RangesTest {
   private static final int ALL = Integer.MAX_VALUE;
 
@@ -83,13 +83,14 @@ class RangesTest {
         .containsExactly("b95=own", "b9=x", "a7=x", "a6=x");
   }
 
-  /// Commits after having read the first two rows of two ranges, and after somebody has written.
+  /// Reads the first two rows of each of two ranges, lets another transaction write a key, and
+  /// commits.
   private @Nullable TxnResult commitAfter(String written) {
     Session txn = cluster.begin(Isolation.SERIALIZABLE);
     txn.say(ranges(100, 2, false, span("a0", "a4"), span("a5", "a9")));
     txn.say(put("c1", "x"));
     cluster.put(written, "new");
-    // Whoever has read the key keeps the commit from being before that.
+    // This later read of the written key pushes the commit timestamp above it.
     cluster.begin(Isolation.SERIALIZABLE).say(get("a1", "c1"));
     return txn.say(commit());
   }
@@ -128,7 +129,8 @@ class RangesTest {
 
     List<String> found = new ArrayList<>();
     while (!left.isEmpty()) {
-      // With a limit of each range, all at once: what is left of one counts anew.
+      // With a per-range limit, read everything in one command: the limit would restart for the
+      // remainder of a range.
       int limit = each == ALL ? random.nextInt(1, 10) : 1_000;
       TxnResult result = txn.say(new TxnCommand.Ranges(left, limit, each, reverse, false));
       found.addAll(rows(result));

@@ -167,7 +167,8 @@ class SpilledCommitTest {
     txn.files().corruptRead(read);
 
     assertThatThrownBy(() -> txn.say(commit())).hasMessageContaining("corrupted");
-    // A router drops the coordinator here. This one gets the answers that are under way.
+    // A router would drop the coordinator here. In this test it still receives the responses in
+    // flight.
     Throwable later = catchThrowable(() -> cluster.pass(100));
 
     assertThat(later == null || later instanceof IllegalStateException).isTrue();

@@ -25,7 +25,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A shard with one replica: a participant, its state, its bound; new terms on demand.
+/// A single-replica shard with a participant, its state and its log bound. Tests start new terms on
+/// demand.
 public final class FakeShard {
   public static final ParticipantConfig CONFIG =
       new ParticipantConfig(1_000, 20, 500, 10, 600_000, 100);
@@ -53,7 +54,7 @@ public final class FakeShard {
     millis += 2 * LEAD_MILLIS;
   }
 
-  /// Begins a new term: everything in memory is lost.
+  /// Starts a new term. All in-memory state is lost.
   public void elect() {
     term++;
     held.clear();
@@ -70,19 +71,19 @@ public final class FakeShard {
             LockTable.seeded(term << 32));
   }
 
-  /// Asks and returns the number of the call.
+  /// Sends a request and returns its call number.
   public long ask(Request request) {
     return ask(request, Long.MAX_VALUE - millis);
   }
 
-  /// Asks for somebody who gives up after `patienceMillis`.
+  /// Sends a request whose caller times out after `patienceMillis`.
   public long ask(Request request, long patienceMillis) {
     calls++;
     step(new Input.RequestReceived(calls, request, millis + patienceMillis));
     return calls;
   }
 
-  /// Asks and returns the answer; null if there is none yet.
+  /// Sends a request and returns the response, or null if there is none yet.
   public @Nullable Response answer(Request request) {
     return answers.get(ask(request));
   }
@@ -95,17 +96,17 @@ public final class FakeShard {
     return answers.get(call);
   }
 
-  /// Returns what the floor must pass before an answer leaves.
+  /// Returns the timestamp that the floor must reach before the response is sent.
   public long shown(long call) {
     return shown.getOrDefault(call, 0L);
   }
 
-  /// Returns null if the call is not answered.
+  /// Returns the call's lock wait time, or null if the call has no response yet.
   public @Nullable Long lockWaitMillis(long call) {
     return lockWaits.get(call);
   }
 
-  /// Returns the calls answered since the last time, in order.
+  /// Returns the calls that got a response since the last invocation, in order.
   public List<Long> takeAnswered() {
     List<Long> taken = List.copyOf(unread);
     unread.clear();
@@ -117,7 +118,7 @@ public final class FakeShard {
     holding = true;
   }
 
-  /// Applies what is in flight.
+  /// Applies the in-flight proposals and stops holding new ones.
   public void land() {
     holding = false;
     List<Effect.Propose> landing = List.copyOf(held);
@@ -133,7 +134,7 @@ public final class FakeShard {
     return held.stream().flatMap(propose -> propose.changes().stream()).toList();
   }
 
-  /// Lets no entry renew the bound any more, as in a leader that is cut off.
+  /// Stops renewals of the bound, as on a partitioned leader.
   public void cutOff() {
     renews = false;
   }
@@ -160,7 +161,7 @@ public final class FakeShard {
     return hlc;
   }
 
-  /// Merges a timestamp that came with a message.
+  /// Merges the timestamp of a received message into the HLC.
   public void observe(long timestamp) {
     hlc = Math.max(hlc, timestamp);
   }
@@ -208,7 +209,8 @@ public final class FakeShard {
     step(new Input.ProposalCompleted(propose.proposal(), true));
   }
 
-  /// An entry's value is the key of its row, which is on its shard if they begin alike.
+  /// An index entry's value is its row's key. The row is on the same shard if both keys have the
+  /// same first byte.
   private static List<Key> namedRows(List<Row> entries) {
     List<Key> owned = new ArrayList<>();
     for (Row entry : entries) {
@@ -220,7 +222,7 @@ public final class FakeShard {
     return owned;
   }
 
-  /// A patch is appended; an empty one goes with nothing.
+  /// Appends the patch to the stored value. An empty patch is not applicable to any value.
   private static @Nullable Value appended(Value stored, Value patch) {
     int length = patch.bytes().length;
     byte[] both =

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.random.RandomGenerator;
 
-/// Holder and authority together, over a network that delays at will and clocks that run at
-/// different rates: nobody is declared down while it believes in its lease.
+/// Tests the lease holder and the authority together, with arbitrary network delays and different
+/// clock rates. No node is declared down while it considers its lease valid.
 class LeasePropertyTest {
   private static final long LEASE = 10_000;
   private static final long MARGIN = 600;

@@ -14,7 +14,8 @@ import io.halcyon.txn.record.Write;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Who gives up while he waits for a lock leaves nothing behind: nobody would release it again.
+/// Tests that a transaction that abandons a lock wait leaves no locks, because nothing would
+/// release them later.
 class LockWaitCancellationTest {
   private static final Key KEY = Key.of("k");
   private final FakeShard shard = new FakeShard();

@@ -462,7 +462,8 @@ class ParticipantTest {
   @Test
   void singleOperationsThatWereGivenUpAreInNobodysWay() {
     prepared(txn(1));
-    // Clients with little patience, one after the other: at any time somebody has just given up.
+    // Clients with short timeouts arrive in sequence, so at any time one of them has just timed
+    // out.
     for (int client = 2; client < 6; client++) {
       shard.ask(putIfAbsent(txn(client)), 100);
       shard.pass(90);

@@ -18,7 +18,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The keys of a dropped table go without leaving history, so nobody may read of when it was there.
+/// Tests dropping a table's keys. They leave no MVCC history, so reads at timestamps before the
+/// drop must be rejected.
 class DropTest {
   private static final long DROPPED = HlcTimestamp.packMillis(FakeClock.START_MILLIS - 1_000);
 

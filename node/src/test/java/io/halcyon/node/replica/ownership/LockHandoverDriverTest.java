@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What becomes of locks when a shard's leader or ownership changes.
+/// Tests what happens to locks when a shard's leader or token ownership changes.
 class LockHandoverDriverTest {
   private final TxnRef holder = txn("a");
   private TestShard shard;

@@ -34,18 +34,18 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
 
-/// T2 at a shard's replicas: whatever a read is answered, by any node and by either way of
-/// evaluation, is what was committed at its timestamp.
+/// Tests T2 on a shard's replicas: every read, on any node and in either evaluation mode, returns
+/// the value committed at its timestamp.
 ///
-/// The simulation checks the protocol; this checks what surrounds it. So nothing runs to its end by
-/// itself here: a read comes between any two steps of the log and of the evaluation, while leaders,
-/// ownership and the way of evaluation change.
+/// The simulation checks the protocol, and this test checks the code around it. Nothing runs to
+/// completion on its own here. A read can occur between any two steps of the log and of the
+/// evaluation, while the leader, the ownership and the evaluation mode change.
 class ReadsAmongWritersT2Test {
   private static final String KEY = "a";
   private static final int NODES = 3;
   private static final int STEPS = 3_000;
 
-  /// After which a shard without transactions goes back to the plain way.
+  /// The idle time after which a shard without transactions returns to plain mode.
   private static final long IDLE_MILLIS = 11_000;
 
   @TempDir Path directory;
@@ -61,17 +61,17 @@ class ReadsAmongWritersT2Test {
     }
   }
 
-  /// What a read has shown.
+  /// The result of a read.
   private record Seen(long readAt, @Nullable String value) {}
 
-  /// A read under way.
+  /// A read in flight.
   ///
-  /// @param seen null unless it has succeeded
+  /// @param seen supplies the result, or null unless the read has succeeded
   private record Read(String kind, Supplier<@Nullable Seen> seen) {}
 
-  /// A request of the writer that is under way.
+  /// An in-flight request of the writer.
   ///
-  /// @param then takes the answer; changes nothing if that is a failure, so that it is asked again
+  /// @param then handles the response; changes nothing on a failure, so the request is retried
   private record PendingRequest(BooleanSupplier answered, Runnable then) {}
 
   private static final class Run {
@@ -81,7 +81,7 @@ class ReadsAmongWritersT2Test {
     private final List<Read> reads = new ArrayList<>();
     private int leader = 1;
 
-    // The one writer: what it asks next, null between two writes; and what it waits for.
+    // The single writer's next request (null between two writes), and its pending request.
     private @Nullable Supplier<PendingRequest> next;
     private @Nullable PendingRequest asked;
 
@@ -141,7 +141,8 @@ class ReadsAmongWritersT2Test {
                 Transactions.prepare(txn, set(KEY, value)),
                 response -> {
                   if (response instanceof Response.Prepared(long at)) {
-                    // Nobody has pushed it, so its anchor may decide so.
+                    // No reader has pushed the transaction, so its anchor may commit at this
+                    // timestamp.
                     committed.put(at, value);
                     Request resolve = Transactions.resolve(txn, new TxnOutcome.Committed(at), KEY);
                     next = asking(resolve, _ -> next = null);
@@ -182,7 +183,7 @@ class ReadsAmongWritersT2Test {
         case 4, 5 -> read("multi-get", node, Requests.multiGet(at, KEY), Run::gotAll);
         case 6, 7 -> read("scan", node, Requests.scan(at), Run::scanned);
         default -> {
-          // Not too often: it brings the participant.
+          // Kept rare, because a transactional read starts the participant.
           if (random.nextInt(4) == 0) {
             TxnAnswer answer = shard.ask(node, Transactions.read(Transactions.txn(KEY), at, KEY));
             reads.add(new Read("transaction's read", () -> seen(answer.response())));
@@ -226,7 +227,7 @@ class ReadsAmongWritersT2Test {
     }
 
     void check() {
-      // The one elected last may have given up its term.
+      // The last elected leader may have stepped down.
       shard.settle();
       shard.lead(leader);
       for (int i = 0; next != null; i++) {

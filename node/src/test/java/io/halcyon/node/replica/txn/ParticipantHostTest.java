@@ -98,7 +98,7 @@ class ParticipantHostTest {
               .as(Response.Prepared.class)
               .at();
       shard.transact(1, commit(txn, at)).as(Response.Ended.class);
-      // Its record is here, so a reader needs nobody to tell it.
+      // The transaction record is on this shard, so the reader needs no push.
       assertThat(shard.read(1, get("a")).value()).isEqualTo("1");
       shard.transact(1, resolve(txn, new TxnOutcome.Committed(at), "a", "b"));
       assertThat(shard.read(1, get("b")).value()).isEqualTo("1");
@@ -241,7 +241,7 @@ class ParticipantHostTest {
     try (TestShard shard = TestShard.led(directory, 3)) {
       shard.write(1, put("b", "0"));
       shard.transact(1, prepare(txn("elsewhere"), set("a", "1")));
-      // Beyond the low-water mark of the first term, and the lag of closing.
+      // Advance past the first term's low-water mark and the closed timestamp lag.
       shard.elapse(1_500);
       shard.read(1, getStale("b", 2_000));
       shard.write(1, put("b", "1"));
@@ -341,7 +341,7 @@ class ParticipantHostTest {
         txn, IntStream.range(0, 1_000).mapToObj(i -> set(prefix + i, "1")).toArray(Write[]::new));
   }
 
-  /// The nodes here have room for two thousand locks.
+  /// The test nodes have memory for 2,000 locks.
   @Test
   void whoWantsMoreKeysThanThereIsRoomForIsRefusedAndOthersGoOn() throws IOException {
     try (TestShard shard = TestShard.led(directory, 1)) {
@@ -354,7 +354,7 @@ class ParticipantHostTest {
           .isInstanceOf(Failure.TxnTooLarge.class);
       shard.transact(1, prepare(txn("z"), set("z", "1"))).as(Response.Prepared.class);
 
-      // Without its lock an intent is in the way all the same.
+      // An intent blocks other transactions even without its in-memory lock.
       Request nowait =
           new Request.Lock(
               txn("a7"), List.of(key("a7")), LockMode.SHARED, Request.WaitPolicy.NOWAIT, 0);

@@ -58,7 +58,7 @@ class TokenRecordsPropertyTest {
     }
   }
 
-  /// What was on its way when a session failed is written or not, page by page.
+  /// Each page that is in flight when a session fails may or may not be written.
   @SeededTest(runs = 8)
   void aCopyThatCatchesUpOnItsWayAndLosesPagesGivesTheSameRecords(
       RandomGenerator random, @TempDir Path directory) {

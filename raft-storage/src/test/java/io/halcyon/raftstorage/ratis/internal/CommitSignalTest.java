@@ -16,7 +16,7 @@ class CommitSignalTest {
     assertThat(signal.await(1, MILLISECONDS)).isFalse();
   }
 
-  /// When this fails, Ratis has been mended.
+  /// If this test fails, the bug has been fixed in Ratis.
   @Test
   void ratisForgetsThem() throws InterruptedException {
     AwaitForSignal signal = new AwaitForSignal("test");

@@ -39,7 +39,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// The limits of sessions: of time, size and number; and what is refused.
+/// Tests the time, size and count limits of sessions, and the rejection of invalid requests.
 class SessionLimitsTest {
   private final TxnHarness harness = new TxnHarness(1);
   private final TxnHarness.VirtualRouter router = harness.router();
@@ -158,7 +158,7 @@ class SessionLimitsTest {
 
   @Test
   void whileLargeWritesQueueOnlyThoseAreRefusedWhoWouldBeginWithOne() {
-    // The router gets to know the leader, so that all want the same node.
+    // The router learns the leader, so all later writes queue for the same node.
     write(b, "1");
     String large = "x".repeat(100_000);
     VirtualSession advanced = router.session();
@@ -166,7 +166,7 @@ class SessionLimitsTest {
     advanced.say(put(a, large + large));
     VirtualSession fresh = router.session();
     fresh.begin();
-    // Nothing is answered any more.
+    // No request gets a response from now on.
     router.kill();
     byte[] body = OpBodyCodec.put(Harness.key(b), new byte[1_000_000], 0, new RequestId(7, 1, 1));
     for (int i = 0; i < 40; i++) {
@@ -403,7 +403,7 @@ class SessionLimitsTest {
     session.begin();
     session.say(put(a, "1"));
     long reads = session.send(get(a, b));
-    // The request is under way to the old owner.
+    // The request is in flight to the old owner.
     harness.cluster.addShard(5);
 
     TxnResponse moved = session.answer(reads);

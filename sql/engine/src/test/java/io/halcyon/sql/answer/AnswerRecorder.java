@@ -6,15 +6,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Asks a PostgreSQL 15 for the answers anew and rewrites the corpus. Run by hand, with the
-/// directory of the corpus, the port of a server that trusts user postgres on loopback, and the
-/// families (all if none is given):
+/// Records the answers of a PostgreSQL 15 server and rewrites the corpus. Run it manually with the
+/// corpus directory, the port of a server that trusts user postgres on loopback, and the families
+/// (all by default):
 ///
 /// `java … io.halcyon.sql.answer.AnswerRecorder sql/engine/src/test/resources/answers 5432 text
 /// array`
 ///
-/// The server's database must have encoding UTF8, collation C and character class C.UTF-8. New
-/// statements are added as `>` lines without an answer.
+/// The server's database must have encoding UTF8, collation C and character class C.UTF-8. Add new
+/// statements as `>` lines without an answer.
 final class AnswerRecorder {
   private AnswerRecorder() {}
 

@@ -9,8 +9,8 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// What PostgreSQL has answered to the statements of a session, which go on from each other:
-/// schemas and what becomes of them. Every answer is the same to the letter.
+/// Replays sessions recorded from PostgreSQL, in which each statement builds on earlier ones, such
+/// as schema definitions and later DDL. Every answer must match exactly.
 class SessionAnswerTest {
   static List<String> sessions() {
     return AnswerCorpus.SESSIONS;

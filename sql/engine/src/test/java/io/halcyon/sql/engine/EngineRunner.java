@@ -25,7 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Runs statements on an engine over keys in memory, each as a transaction of its own.
+/// Runs autocommit statements on an engine over in-memory storage.
 public final class EngineRunner {
   public static final SessionContext CONTEXT =
       new SessionContext(
@@ -36,7 +36,8 @@ public final class EngineRunner {
           1,
           "test",
           "halcyon",
-          // As by default: the first is of the user's name, and nobody has made it.
+          // Like the default search path: the first schema is named after the user and does not
+          // exist.
           List.of("test", "public"),
           Randomness.seeded(1));
 
@@ -49,12 +50,12 @@ public final class EngineRunner {
     this(new InMemoryStorage());
   }
 
-  /// An engine of its own over what others have stored.
+  /// Creates a separate engine over existing storage.
   public EngineRunner(InMemoryStorage storage) {
     this(storage, CONTEXT);
   }
 
-  /// An engine over what others have stored, whose statements have this much memory.
+  /// Creates an engine over existing storage, whose statements use the given memory.
   public EngineRunner(InMemoryStorage storage, ProcessMemory memory) {
     this(
         storage,
@@ -96,7 +97,7 @@ public final class EngineRunner {
     return new EngineRunner(storage, context.with(settings), engine);
   }
 
-  /// Returns another session of the same user, in a database.
+  /// Returns another session of the same user, connected to the given database.
   public EngineRunner in(String database) {
     return new EngineRunner(
         storage,
@@ -113,12 +114,12 @@ public final class EngineRunner {
             context.services()));
   }
 
-  /// Returns another session over the same data, of a user who has proved who he is.
+  /// Returns another session over the same data, for an authenticated user.
   public EngineRunner as(String user) {
     return as(user, AuditAndQuotaHook.NONE);
   }
 
-  /// @param log is told what he does with tables
+  /// @param log receives the user's table accesses
   public EngineRunner as(String user, AuditAndQuotaHook log) {
     SessionServices proved =
         new SessionServices() {
@@ -147,7 +148,7 @@ public final class EngineRunner {
             proved));
   }
 
-  /// Returns another session of the same user, in which names are looked up in one schema.
+  /// Returns another session of the same user, with a search path of one schema.
   public EngineRunner searching(String schema) {
     return new EngineRunner(
         storage,
@@ -164,19 +165,18 @@ public final class EngineRunner {
             context.services()));
   }
 
-  /// Runs a statement as a transaction of its own. Returns the rows, each as its texts with commas
-  /// between.
+  /// Runs an autocommit statement. Returns each row as comma-separated text.
   public List<String> run(String sql) {
     return block(sql);
   }
 
-  /// Runs statements as one transaction, `savepoint` and `rollback to` among them. Returns the rows
-  /// of the last.
+  /// Runs statements in one transaction; they may include `savepoint` and `rollback to`. Returns
+  /// the rows of the last statement.
   public List<String> block(String... statements) {
     return block(() -> {}, statements);
   }
 
-  /// @param meanwhile is run where one of the statements is `meanwhile`
+  /// @param meanwhile runs in place of each statement whose text is `meanwhile`
   public List<String> block(Runnable meanwhile, String... statements) {
     session.begin(TransactionMode.DEFAULT, statements.length == 1);
     boolean done = false;
@@ -207,12 +207,12 @@ public final class EngineRunner {
     return session.execute(prepared, new @Nullable Object[0], context);
   }
 
-  /// Cancels the statement under way.
+  /// Cancels the running statement.
   public void cancel() {
     session.cancel();
   }
 
-  /// Ends what {@link #open} began.
+  /// Rolls back the transaction that {@link #open} began.
   public void rollback() {
     session.rollback();
     session.resume();

@@ -46,10 +46,10 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
-/// Keys in memory, for transactions that do not write the same. Pages are as small as they may be,
-/// so that going on is tested too.
+/// In-memory storage for transactions that do not write the same keys. Pages are very small, so
+/// that tests also cover pagination.
 public final class InMemoryStorage implements Storage {
-  /// The level of compatibility that it works at.
+  /// The cluster version.
   public int level = Integer.MAX_VALUE;
 
   private static final int PAGE = 7;
@@ -58,40 +58,40 @@ public final class InMemoryStorage implements Storage {
 
   private final InMemoryPlacement placement = new InMemoryPlacement();
 
-  /// Most rows that several ranges have at once.
+  /// The maximum number of rows in one page of a multi-range scan.
   public int rangesPage = 10 * PAGE;
 
-  /// Whether shards evaluate parts of statements.
+  /// Whether shards evaluate plan fragments.
   public boolean evaluates = true;
 
-  /// The sizes in bytes of what shards have returned.
+  /// The sizes in bytes of the pages that shards have returned.
   public final List<Integer> evaluatedPages = new CopyOnWriteArrayList<>();
 
-  /// How often keys were asked for.
+  /// The number of read requests.
   public final AtomicInteger requests = new AtomicInteger();
 
-  /// The same by thread: statistics are loaded in the background.
+  /// The number of read requests per thread, because statistics are loaded in the background.
   public final Map<Thread, Integer> requestsOf = new ConcurrentHashMap<>();
 
-  /// How many single keys were asked for.
+  /// The number of keys requested by point reads.
   public final AtomicInteger keysRead = new AtomicInteger();
 
-  /// How many rows of ranges were returned.
+  /// The number of rows returned by range scans.
   public final AtomicInteger rowsRead = new AtomicInteger();
 
   /// The keys of the rows that shards would derive from index entries; null to derive none.
   public @Nullable List<byte[]> joinedRows;
 
-  /// Is told each key that a commit is about to store; may throw.
+  /// Called with each key that a commit is about to store; may throw.
   public volatile Consumer<byte[]> committing = _ -> {};
 
-  /// Is run when a keeper begins; may block.
+  /// Called when a lock-holder transaction begins; may block.
   public volatile Runnable keeping = () -> {};
 
-  /// How often keepers have locked something exclusively.
+  /// The number of exclusive lock requests by lock-holder transactions.
   public final AtomicInteger keptExclusively = new AtomicInteger();
 
-  /// Gets a permit whenever one of those has let go.
+  /// Gains a permit whenever such a transaction releases its exclusive locks.
   public final Semaphore givenBack = new Semaphore(0);
 
   /// The timestamp of all reads.
@@ -103,24 +103,24 @@ public final class InMemoryStorage implements Storage {
   /// The keys in the order in which they were stored.
   private final List<byte[]> log = new ArrayList<>();
 
-  /// Returns what is committed now.
+  /// Returns the currently committed data.
   public NavigableMap<byte[], byte[]> committed() {
     return committed;
   }
 
-  /// Stores a key behind the back of all transactions.
+  /// Stores a key outside any transaction.
   public synchronized void store(byte[] key, byte[] value) {
     committed = committed.plus(key, value);
     log.add(key);
   }
 
-  /// Removes a key behind the back of all transactions.
+  /// Removes a key outside any transaction.
   public synchronized void remove(byte[] key) {
     committed = committed.minus(key);
   }
 
-  /// What one thread has read by `get`, `peek` and `scan`, had shards evaluate, and written by
-  /// `put`.
+  /// One thread's counts of rows read by `get`, `peek` and `scan`, evaluated by shards, and written
+  /// by `put`.
   public static final class Counts {
     public long rowsRead;
     public long rowsEvaluated;
@@ -171,7 +171,7 @@ public final class InMemoryStorage implements Storage {
     return new InMemoryTransaction(false);
   }
 
-  /// Nobody writes beside a change of the schema.
+  /// Reports no changes, because no writes run concurrently with DDL here.
   @Override
   public KeyWatch watch(List<byte[]> prefixes, long after) {
     return new KeyWatch() {
@@ -210,7 +210,7 @@ public final class InMemoryStorage implements Storage {
     return level;
   }
 
-  /// Without versions nothing can be rolled back.
+  /// This storage keeps no MVCC versions, so a load cannot be rolled back.
   @Override
   public boolean supportsLoadDeadlines() {
     return false;
@@ -250,10 +250,10 @@ public final class InMemoryStorage implements Storage {
     private final boolean sees;
     private PSortedMap<byte[], byte[]> base;
     private PSortedMap<byte[], byte[]> now;
-    // How much of the log the snapshot has.
+    // The number of log entries that the snapshot includes.
     private int seen;
     private final Savepoints<PSortedMap<byte[], byte[]>> savepoints = new Savepoints<>();
-    // Some may be younger than the snapshot.
+    // The deleted keys. Some may be newer than the snapshot.
     private final List<byte[]> deleted = new ArrayList<>();
     private final NavigableSet<byte[]> written = new TreeSet<>(Arrays::compareUnsigned);
     private final List<byte[]> presumed = new ArrayList<>();
@@ -262,7 +262,7 @@ public final class InMemoryStorage implements Storage {
     private boolean exclusive;
     private boolean readOnly;
 
-    /// @param sees false for one that only locks
+    /// @param sees false for a transaction that only locks
     InMemoryTransaction(boolean sees) {
       this.sees = sees;
       this.base = sees ? committed : NOTHING;
@@ -318,7 +318,7 @@ public final class InMemoryStorage implements Storage {
       return values;
     }
 
-    /// Sees keys that are new, and the catalog's version.
+    /// Makes newly inserted keys and the current catalog version visible.
     @Override
     public void advance(long timestamp) {
       byte[] version = CatalogStore.versionKey();
@@ -445,7 +445,7 @@ public final class InMemoryStorage implements Storage {
           }
           FragmentRun run = FragmentRun.of(fragment, local, () -> {});
           FragmentRun other = FragmentRun.of(fragment, local, () -> {});
-          // Small pages, so that groups come in parts.
+          // Use small pages, so that groups are split across pages.
           boolean more = true;
           for (int rows = 0; more && rows < batches * 10 * PAGE && !left.isEmpty(); rows++) {
             var entry = left.pollFirstEntry();
@@ -454,7 +454,8 @@ public final class InMemoryStorage implements Storage {
             boolean longer = run.add(key, key.length, entry.getValue(), 0, entry.getValue().length);
             if (!longer || (rows + 1) % (10 * PAGE) == 0 || left.isEmpty()) {
               EntryColumns batch = run.batch();
-              // As from a shard's scan cache: another run has had it, and must leave no trace.
+              // Simulates a shard's scan cache: another run uses the batch first and must not
+              // modify it.
               var _ = other.take(batch);
               more = run.take(batch);
             }

@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Queries over {@link Tables} whose rows are determined. Each that stands in a `FROM` has the
-/// tables' columns and few rows of one id, so that any can take the place of any other.
+/// Generates queries over {@link Tables} with deterministic results. Each subquery in a `FROM`
+/// clause has the tables' columns and few rows per id, so subqueries and tables are
+/// interchangeable.
 final class Queries {
   private final SeededChoices dice;
   private final Conditions conditions;
@@ -17,7 +18,7 @@ final class Queries {
     this.conditions = conditions;
   }
 
-  /// @param ordered whether the order of the rows is determined, too
+  /// @param ordered whether the row order is also deterministic
   record Query(String sql, boolean ordered) {}
 
   Query next() {
@@ -37,7 +38,7 @@ final class Queries {
                 : "%s, %s FROM %s GROUP BY 1".formatted(key, aggregate(row), rest);
         yield new Query("SELECT %s ORDER BY 1%s%s".formatted(what, direction(), limit()), true);
       }
-      // Rows that are alike in the order are alike in what is shown of them.
+      // Rows that tie in the sort order have equal output.
       case 3 ->
           new Query(
               "SELECT %s FROM %s ORDER BY 1%s%s".formatted(key, rest, direction(), limit()), true);
@@ -71,7 +72,7 @@ final class Queries {
     };
   }
 
-  /// Returns a condition that a row has partners, or none.
+  /// Returns a predicate that tests whether a row has matching rows.
   private String partnered(String row, int depth) {
     String other = alias();
     String from = source(dice.oneIn(3) ? depth : 0) + " " + other;
@@ -105,7 +106,7 @@ final class Queries {
     return dice.any("", "", "", " DESC", " DESC", " NULLS FIRST", " DESC NULLS LAST");
   }
 
-  /// Returns an order in which only equal rows are peers.
+  /// Returns a sort order in which only identical rows tie.
   private String order(String row) {
     String first =
         dice.oneIn(2)
@@ -139,7 +140,7 @@ final class Queries {
     return dice.oneIn(6) ? "%s FILTER (WHERE %s)".formatted(call, conditions.of(row, 0)) : call;
   }
 
-  /// Returns a query that reads another twice.
+  /// Returns a query that reads a common table expression twice.
   private String shared() {
     String row = alias();
     return "WITH w AS %s(SELECT * FROM %s %s%s) SELECT x.id, y.a FROM w x %s w y ON %s WHERE %s"
@@ -182,7 +183,7 @@ final class Queries {
     return "(" + query + ")";
   }
 
-  /// Returns the rows with another value in one column.
+  /// Returns a query that replaces one column with an expression.
   private String computed(String row, String value, String rest) {
     String column = dice.any("a", "b");
     String list =
@@ -212,7 +213,8 @@ final class Queries {
             dice.oneIn(4) ? " HAVING %s > %d".formatted(aggregate(row), dice.below(9)) : "");
   }
 
-  /// Equal rows change places unseen.
+  /// Returns a window function call. Only identical rows can swap places, which does not change the
+  /// result.
   private String window(String row) {
     String partition = dice.any("", "PARTITION BY g ", "PARTITION BY a ", "PARTITION BY g, b ");
     String all = "ORDER BY " + order(row);
@@ -248,7 +250,7 @@ final class Queries {
             where(other, 1));
   }
 
-  /// Returns what follows `FROM` in a query that looks at a row around it.
+  /// Returns the text after `FROM` of a correlated subquery.
   private String around(String row, String other) {
     String link = dice.oneIn(2) ? conditions.key(row, other) : conditions.loose(row, other);
     return "%s %s WHERE %s%s"
@@ -296,7 +298,7 @@ final class Queries {
             where(dice.any(row, other), 1));
   }
 
-  /// The first of the partners stand for all, lest rows multiply with each join.
+  /// Keeps only the first matching row, so that rows do not multiply with each join.
   private String looselyJoined(String row, String from, int depth) {
     String other = alias();
     String pairs =
@@ -315,7 +317,7 @@ final class Queries {
         : pairs + " AND %s.id %% 7 = 0".formatted(dice.any(row, other));
   }
 
-  /// Returns the columns, each of one of two rows; at times all of one.
+  /// Returns a column list that takes each column from one of two rows, and sometimes all from one.
   private String mixed(String left, String right) {
     boolean one = dice.oneIn(5);
     return Stream.of(Tables.COLUMNS.split(", ", -1))

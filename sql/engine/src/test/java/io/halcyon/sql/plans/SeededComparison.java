@@ -29,23 +29,25 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Random statements are answered as by PostgreSQL; unlike in `DifferentialTest` no difference is
-/// excused.
+/// Compares the results of random statements with PostgreSQL's. Unlike `DifferentialTest`, it
+/// accepts no differences.
 ///
-/// The build goes by what PostgreSQL has answered for some seeds. When the statements change,
-/// `tools/bench/differential.sh --NAME --record` writes these anew.
+/// The build uses PostgreSQL's recorded answers for a few seeds. When the statements change, record
+/// them again with `tools/bench/differential.sh --NAME --record`.
 abstract class SeededComparison {
   private static final String RECORD = "halcyon.differential.record";
   static final int PER_SEED = 100;
   private static final List<Integer> RECORDED_SEEDS = List.of(1, 3, 4);
 
-  /// Returns the word by which its file of answers, and its option of the script, are named.
+  /// Returns the name of the answer files and of the script's option.
   abstract String name();
 
-  /// Returns the statements of a seed, from an empty database on; about {@link #PER_SEED} count.
+  /// Returns the statements of a seed, which start from an empty database. About {@link #PER_SEED}
+  /// of them are test cases.
   abstract List<Query> statements(long seed);
 
-  /// Returns whether statements may fail. Which of several errors they meet first is left open.
+  /// Returns whether statements may fail. Which of several errors a statement raises is
+  /// unspecified.
   abstract boolean mayFail();
 
   private Path recorded(int seed) {
@@ -113,7 +115,7 @@ abstract class SeededComparison {
       Function<String, Answer> postgres = servers.postgres();
       long end = Servers.firstSeed() + Math.ceilDiv(Servers.queries(), PER_SEED);
       for (long seed = Servers.firstSeed(); seed < end; seed++) {
-        // An engine in memory would keep the dropped tables.
+        // Use a new engine for each seed, because an in-memory engine would retain dropped tables.
         Function<String, Answer> halcyon = servers.halcyon();
         for (Query query : statements(seed)) {
           Answer theirs = postgres.apply(query.sql());

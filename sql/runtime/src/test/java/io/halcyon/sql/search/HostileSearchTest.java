@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// No text or query breaks a function, or keeps it busy for good.
+/// Tests that no text or query crashes a text search function or makes it run forever.
 class HostileSearchTest {
   private static final List<String> PARTS =
       List.of(

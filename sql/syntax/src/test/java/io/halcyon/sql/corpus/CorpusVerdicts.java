@@ -9,14 +9,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Asks a PostgreSQL 15 for the verdicts anew and rewrites the corpus. Run by hand, with the
-/// directory of the corpus and the port of a server that trusts user postgres on loopback:
+/// Records the verdicts of a PostgreSQL 15 server and rewrites the corpus. Run it manually with the
+/// corpus directory and the port of a server that trusts user postgres on loopback:
 ///
 /// `java … io.halcyon.sql.corpus.CorpusVerdicts sql/syntax/src/test/resources/corpus 5432 [mutants
 /// seed]`
 ///
-/// Lines may be added without a verdict, as `?`, a tab and the statement. With a number of mutants
-/// and a seed, the mutants are made anew as well.
+/// Add a line without a verdict as `?`, a tab and the statement. Given a mutant count and a seed,
+/// the tool also regenerates the mutants.
 final class CorpusVerdicts {
   private static final int MUTANT_CHARS_MAX = 600;
 

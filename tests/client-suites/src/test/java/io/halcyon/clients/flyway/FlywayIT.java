@@ -72,7 +72,7 @@ class FlywayIT {
       for (Future<Integer> one : under) {
         executed.add(one.get());
       }
-      // Flyway takes its lock anew for each migration.
+      // Flyway acquires its lock separately for each migration.
       assertThat(executed.stream().mapToInt(Integer::intValue).sum()).isEqualTo(3);
     }
     assertThat(purchases()).isEqualTo(2);

@@ -10,7 +10,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class GracefulShutdownIT {
-  /// Longer than the client's patience: an answer cannot have waited for it to run out.
+  /// Longer than the client's timeout, so a successful request cannot have waited for the lease to
+  /// expire.
   private static final Duration LEASE = Duration.ofMinutes(10);
 
   private static final int KEYS = 20;

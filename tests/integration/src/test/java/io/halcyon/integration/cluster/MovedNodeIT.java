@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// A node that comes back elsewhere, as a pod does, while its name leads to where it was.
+/// Tests a node that restarts at another IP address, as a pod does, while its host name still
+/// resolves to the old one.
 @Tag("environment") // a second loopback address, as on Linux
 class MovedNodeIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -28,7 +29,7 @@ class MovedNodeIT {
       first.start(elsewhere(first.config()));
       cluster.awaitReady(PATIENCE);
 
-      // What it leads is served by nobody else.
+      // Wait until the moved node leads a data shard, which no other node then serves.
       long moved = first.running().orElseThrow().id().orElseThrow().value();
       while (cluster.admin().cluster().getReplicasList().stream()
           .noneMatch(replica -> replica.getShard() > 0 && leadsAt(replica, moved))) {

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Replicas move between the nodes of a running cluster, while somebody counts: no increment is
-/// lost, and none fails.
+/// Tests replica moves between the nodes of a running cluster under a counter workload. No
+/// increment may be lost or fail.
 class PlacementIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -78,8 +78,8 @@ class PlacementIT {
     }
   }
 
-  /// A node follows the view of the first other one, and of the next when that stream breaks: so
-  /// the fourth and the fifth come to follow each other.
+  /// A node follows the cluster view of the first other node, and of the next when that stream
+  /// breaks. The fourth and fifth nodes thus end up following each other.
   @Test
   @Tag("slow")
   void nodesWithoutTheSystemShardHearOfChangesAfterARollingRestart() throws Exception {
@@ -135,7 +135,8 @@ class PlacementIT {
         .allMatch(shard -> !shard.hasMove() && shard.getReplicasCount() == 3);
   }
 
-  /// With so few entries every learner is within a few of the leader, and an empty one, too.
+  /// The log is so short that every learner, even an empty one, is within a few entries of the
+  /// leader.
   @Test
   @Tag("slow")
   void noReplicaIsGivenUpBeforeItsSuccessorHasTheDataAndItsLeaderCanLeaveMeanwhile()

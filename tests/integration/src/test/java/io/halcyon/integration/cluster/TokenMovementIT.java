@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tokens move between the shards of a running cluster; nobody who uses it notices.
+/// Tests that token moves between the shards of a running cluster are invisible to clients.
 class TokenMovementIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final int KEYS = 3_000;
@@ -71,7 +71,7 @@ class TokenMovementIT {
       fill(cluster.client());
       List<Integer> before = state(cluster).getRing().getShardsList();
       cluster.admin().rebalance(SetRebalanceRequest.newBuilder().setPaused(true).build(), PATIENCE);
-      // So slow that the change is under way still when it is undone.
+      // Throttled so that the change is still in progress when it is undone.
       change(
           cluster,
           ChangeRingRequest.newBuilder()
@@ -92,7 +92,7 @@ class TokenMovementIT {
     }
   }
 
-  /// A shard that is to end does not delete what it has given away.
+  /// A shard that is being removed does not delete the data that it has handed over.
   @Test
   @Tag("slow")
   void whatChangedDuringARemovalThatIsUndoneStaysChanged() throws Exception {
@@ -102,7 +102,7 @@ class TokenMovementIT {
       fill(client);
       List<Integer> before = state(cluster).getRing().getShardsList();
       long all = vnodes(state(cluster), 1);
-      // So slow that the change is under way still when it is paused.
+      // Throttled so that the change is still in progress when it is paused.
       change(
           cluster,
           ChangeRingRequest.newBuilder()
@@ -147,7 +147,7 @@ class TokenMovementIT {
       await(cluster, state -> state.getTokenMove().getBytes() > 2_000_000);
       throttle(cluster, 1);
       TokenMove before = state(cluster).getTokenMove();
-      // Between two slices a change of leader does no harm anyway.
+      // Repeat until an attempt fails, because a leader change between two slices has no effect.
       for (int turn = 0;
           state(cluster).getTokenMove().getAttempt() == before.getAttempt();
           turn++) {
@@ -246,7 +246,7 @@ class TokenMovementIT {
               TransferLeaderRequest.newBuilder().setShard(shard).setTargetNode(node).build(),
               PATIENCE);
     } catch (HalcyonException e) {
-      // The last one is not over yet.
+      // The previous transfer is still in progress.
       assertThat(e.failure()).isInstanceOfAny(Failure.Unavailable.class, Failure.NotLeader.class);
     }
   }

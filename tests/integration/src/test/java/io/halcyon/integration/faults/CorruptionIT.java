@@ -25,9 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Damage to what a replica has stored: found, reported, never served, and healed from the others
-/// without anybody's help. Each test damages all three replicas, one after the other, so that what
-/// is left at the end has been copied from replica to replica.
+/// Tests that corruption of a replica's files is detected, reported, never served, and repaired
+/// automatically from the other replicas. Most tests corrupt all three replicas in sequence, so the
+/// final data has been copied from replica to replica.
 class CorruptionIT {
   private static final Duration PATIENCE = Duration.ofMinutes(4);
   private static final int KEYS = 60;
@@ -43,7 +43,7 @@ class CorruptionIT {
         .start();
   }
 
-  /// Writes, and restarts, which leaves tables behind and empties all caches.
+  /// Writes the keys and stops the cluster, which flushes SST files and empties all caches.
   private void fill() throws IOException {
     try (var cluster = start(Duration.ZERO)) {
       for (int i = 0; i < KEYS; i++) {
@@ -97,7 +97,7 @@ class CorruptionIT {
     }
   }
 
-  /// Flips a byte in the data of each table of a store.
+  /// Flips a bit in the data of each SST file of a store.
   private void damageTables(int node, int shard) throws IOException {
     List<Path> tables = files(store(node, shard), ".*\\.sst");
     assertThat(tables).isNotEmpty();
@@ -163,7 +163,7 @@ class CorruptionIT {
       damageTables(leader, 1);
       assertWhole(cluster);
       awaitRepaired(cluster, leader, List.of(1));
-      // The others had no part in it.
+      // The other replicas were not affected.
       for (int node = 1; node <= 3; node++) {
         assertThat(metric(cluster, node, "halcyon_replica_corruptions_total", 1))
             .isEqualTo(node == leader ? 1 : 0);
@@ -172,8 +172,9 @@ class CorruptionIT {
     }
   }
 
-  /// Returns who leads the data once that is its preferred leader, so that it stays so. The system
-  /// shard may be led there, too: it stays where it was elected.
+  /// Waits until the preferred leader leads the data shard, so that leadership is stable, and
+  /// returns that node. The node may also lead the system shard, whose leader stays where it was
+  /// elected.
   private static int leader(EmbeddedCluster cluster) throws Exception {
     CountDownLatch never = new CountDownLatch(1);
     for (long tries = PATIENCE.toMillis() / 250; tries > 0; tries--) {
@@ -187,7 +188,7 @@ class CorruptionIT {
     throw new AssertionError("the data is not led by its preferred leader");
   }
 
-  /// Returns which node leads a shard; 0 if none does now.
+  /// Returns the node that leads a shard, or 0 if there is no leader.
   private static int leader(EmbeddedCluster cluster, int shard) throws Exception {
     for (int node = 1; node <= 3; node++) {
       if (metric(cluster, node, "halcyon_replica_leader", shard) == 1) {
@@ -252,7 +253,7 @@ class CorruptionIT {
     }
   }
 
-  /// What an earlier attempt has fetched.
+  /// The checkpoint that an earlier repair attempt has fetched.
   enum Checkpoint {
     NONE,
     WHOLE,

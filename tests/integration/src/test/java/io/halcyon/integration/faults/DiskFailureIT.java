@@ -22,12 +22,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A disk that takes no more for a while: for all nodes at once, so that nobody else has what is
-/// missing.
+/// Tests disks that temporarily reject writes. All nodes fail at once, so no other replica has the
+/// missing data.
 class DiskFailureIT {
   private static final Duration PATIENCE = Duration.ofMinutes(4);
 
-  /// More entries than a test makes.
+  /// More log entries than a test writes.
   private static final int ENTRIES_MAX = 2_000;
 
   @TempDir Path directory;
@@ -42,7 +42,8 @@ class DiskFailureIT {
         inTheWay.addAll(refuse(node));
       }
       fillLogs(cluster.client());
-      // The third may never be sent the entry that needs a new file: its leader stops first.
+      // The third replica may never receive the entry that needs a new file, because its leader
+      // stops first.
       awaitFailed(cluster, replicas -> replicas >= 2);
       for (Path each : inTheWay) {
         Files.delete(each);
@@ -56,8 +57,7 @@ class DiskFailureIT {
     }
   }
 
-  /// Takes the names of the files that a node's logs will need next, as a full disk takes the
-  /// space.
+  /// Simulates a full disk by creating directories with the names of a node's next log segments.
   private List<Path> refuse(int node) throws IOException {
     List<Path> logs;
     try (Stream<Path> groups = Files.list(directory.resolve("n" + node).resolve("raft/groups"))) {
@@ -75,7 +75,7 @@ class DiskFailureIT {
     return inTheWay;
   }
 
-  /// Writes until nothing is taken any more.
+  /// Writes until a write fails.
   private static void fillLogs(HalcyonClient client) {
     HalcyonClient hasty = client.withTimeout(Duration.ofSeconds(5));
     String much = "much ".repeat(100_000);

@@ -36,11 +36,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Data that an earlier build has written is read by this one: an upgrade leaves it where it is.
-/// The recorded node was killed, so that the newest entries are in its log only.
+/// Tests that this build reads data written by earlier builds, because an upgrade does not rewrite
+/// data. The recorded node was killed, so its newest entries are only in the Raft log.
 ///
-/// If this fails, a format has changed: give the new one a level of compatibility (ADR-0028), or
-/// everybody's data is lost.
+/// A failure means that a format has changed. Give the new format a cluster version (ADR-0028), or
+/// existing clusters lose their data.
 class RecordedFormatIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final SqlOptions SHOP = SqlOptions.DEFAULT.in("shop");
@@ -115,7 +115,7 @@ class RecordedFormatIT {
           "CREATE TYPE place AS (x int); CREATE TYPE visit AS (at place, rooms int[])",
           "CREATE VIEW numbers AS SELECT 0 AS n" + " UNION ALL SELECT 1".repeat(250));
 
-  /// Accepted at every level, and stored otherwise from this one on.
+  /// Accepted at every cluster version, but stored differently from version 11 on.
   private static final String OVERLOAD =
       """
       CREATE EXTENSION pg_trgm;
@@ -123,7 +123,8 @@ class RecordedFormatIT {
       CREATE FUNCTION aged() RETURNS text LANGUAGE sql AS 'SELECT age(current_date)::text'
       """;
 
-  /// Stored inside the role below level 12, and converted to rows when the role next changes.
+  /// Stored inside the role below cluster version 12, and converted to rows when the role next
+  /// changes.
   private static final String GRANTS_BEFORE_LEVEL_TWELVE =
       """
       CREATE ROLE porter; CREATE TABLE doors (n int); CREATE TABLE rooms (n int);
@@ -188,7 +189,7 @@ class RecordedFormatIT {
                   + "\"iv\":\"1 mon 2 days 03:00:00\",\"j\":{\"k\": [1, null]},\"a\":[1,null,3],\"m\":\"sad\"}",
               "{\"id\":2,\"b\":null,\"i\":null,\"l\":null,\"d\":null,\"n\":null,\"t\":null,\"by\":null,\"u\":null,"
                   + "\"da\":null,\"ts\":null,\"tz\":null,\"iv\":null,\"j\":null,\"a\":null,\"m\":null}");
-      // By the index, by the view, and what the constraints still forbid.
+      // Check the index, the view and the constraints.
       assertThat(sql.query("SELECT count(*) FROM orders WHERE customer = 'c7' AND total > 0"))
           .singleElement()
           .satisfies(row -> assertThat(row.getLong(0)).isEqualTo(10));
@@ -376,7 +377,7 @@ class RecordedFormatIT {
         "token", Long.toString(client.locks().campaign("chair", lease, "ada").fence().token()));
   }
 
-  /// Holds whether or not the recorded lease has expired by now.
+  /// Passes whether or not the recorded lease has expired by now.
   private static void readLease(HalcyonClient client) {
     var _ = client.leases().revoke(Long.parseLong(client.get("lease").orElseThrow().text()));
     try (Lease lease = client.leases().grant(PATIENCE);
@@ -492,7 +493,7 @@ class RecordedFormatIT {
                 .finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance(), PATIENCE)
                 .getLevel())
         .isEqualTo(ClusterVersions.BUILD.newest());
-    // A router that starts knows the level at once.
+    // A restarted router sees the new cluster version immediately.
     cluster.stopRouter();
     cluster.startRouter();
     cluster.awaitReady(PATIENCE);
@@ -512,8 +513,8 @@ class RecordedFormatIT {
             """);
   }
 
-  /// Writes the archive of a new level: once, by its first build, with
-  /// `-Dhalcyon.record.format=FILE -Dhalcyon.excludedGroups=`.
+  /// Writes the archive of a new cluster version. Run it once, on the first build of that version,
+  /// with `-Dhalcyon.record.format=FILE -Dhalcyon.excludedGroups=`.
   @Test
   @Tag("manual")
   @EnabledIfSystemProperty(named = "halcyon.record.format", matches = ".+")
@@ -526,7 +527,7 @@ class RecordedFormatIT {
   }
 
   private static void write(EmbeddedCluster cluster) {
-    // First, because it empties the logs.
+    // The erasure runs first, because it empties the Raft logs.
     Erasures.erase(cluster);
     HalcyonClient client = cluster.client().withTimeout(PATIENCE);
     for (String version : List.of("first", "second")) {
@@ -578,7 +579,7 @@ class RecordedFormatIT {
   private void pack(Path archive) throws IOException {
     try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(archive));
         Stream<Path> files = Files.walk(directory.resolve("n1"))) {
-      // RocksDB's own log names the directories of the machine.
+      // Skip RocksDB's info log, which contains paths of the recording machine.
       for (Path file :
           files.filter(each -> Files.isRegularFile(each) && !each.endsWith("LOG")).toList()) {
         zip.putNextEntry(new ZipEntry(directory.relativize(file).toString()));

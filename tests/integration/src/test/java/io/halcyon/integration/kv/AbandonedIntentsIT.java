@@ -35,7 +35,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Intents whose router has died are resolved although nobody reads their keys.
+/// Tests that the intents of a crashed router are resolved even if their keys are never read.
 @Tag("slow")
 class AbandonedIntentsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -53,7 +53,7 @@ class AbandonedIntentsIT {
               .filter(each -> map.locate(key(each).bytes()) != map.locate(ANCHOR.bytes()))
               .findFirst()
               .orElseThrow();
-      // The test is the coordinator, and dies before and after its decision.
+      // The test acts as a coordinator that crashes before one decision and after another.
       try (var node =
           FrameConnection.open(
               cluster.node(1).config().rpcListen(),
@@ -133,7 +133,7 @@ class AbandonedIntentsIT {
     return TxnCodec.decodeResponse(answer.get());
   }
 
-  /// Returns the sum over the shards of a gauge of replicas.
+  /// Returns the sum of a replica gauge over all shards.
   private static double metric(EmbeddedCluster cluster, String name) {
     return Pages.get(cluster.node(1).config().httpListen(), "/metrics")
         .body()

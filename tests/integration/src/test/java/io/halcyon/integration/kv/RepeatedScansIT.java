@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A table that is scanned again comes from the shards' scan cache, and nobody can tell
+/// Tests that repeated scans of a table use the shards' scan cache and return the same results
 /// (docs/internals/mvcc-storage.md#scan-cache).
 @Tag("slow")
 class RepeatedScansIT {
@@ -40,14 +40,14 @@ class RepeatedScansIT {
     cluster.close();
   }
 
-  /// Makes a table in which every `n` is 1.
+  /// Creates a table in which every `n` is 1.
   private static void ones(String table) throws Exception {
     sql.update("create table " + table + " (id int primary key, n int)");
     sql.update("insert into " + table + " select i, 1 from generate_series(1, " + ROWS + ") i");
     assertThat(ask("select sum(n) from " + table)).isEqualTo("20000");
   }
 
-  /// Asks until the answer comes mostly from the cache; all answers must be equal.
+  /// Repeats a query until most rows are cache hits. All results must be equal.
   private static String ask(String query) throws Exception {
     String first = text(sql.query(query));
     long end = SystemClock.INSTANCE.monotonicNanos() + PATIENCE.toNanos();

@@ -18,16 +18,17 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Inverted indexes over several shards find what a table without them does (ADR 73).
+/// Tests that inverted indexes over several shards give the same results as an unindexed table (ADR
+/// 73).
 ///
-/// `-Dhalcyon.inverted.rounds=N` goes on for longer, and `-Dhalcyon.seed=N` repeats a run.
+/// `-Dhalcyon.inverted.rounds=N` runs more rounds, and `-Dhalcyon.seed=N` replays a run.
 @Timeout(600)
 @Tag("slow")
 class InvertedIndexIT {
   private static final int ROWS = 3_000;
 
-  /// Values by a number `g`: some terms are in nearly all rows, some in few, and a few rows have
-  /// too many.
+  /// Column values derived from a number `g`. Some terms occur in nearly all rows and some in few;
+  /// a few rows have too many terms.
   private static final String VALUES =
       """
       CASE WHEN g % 997 = 0 THEN ARRAY(SELECT generate_series(g, g + 4200))
@@ -65,7 +66,7 @@ class InvertedIndexIT {
     sql.update("ANALYZE indexed");
     try (SqlSession session = sql.open()) {
       for (int round = 0; round < Integer.getInteger("halcyon.inverted.rounds", 4); round++) {
-        // Who only reads may give a search up for a scan.
+        // A read-only transaction may fall back from an index search to a scan.
         boolean reads = round % 4 == 3;
         session.update(
             reads
@@ -154,8 +155,8 @@ class InvertedIndexIT {
     return choices[random.nextInt(choices.length)];
   }
 
-  /// Each finds no row with both terms, and makes one: anew, or by giving one the term that it
-  /// lacks.
+  /// Each transaction finds no row with both terms and then creates one, by an insert or by adding
+  /// the missing term to a row.
   @ParameterizedTest
   @ValueSource(
       strings = {

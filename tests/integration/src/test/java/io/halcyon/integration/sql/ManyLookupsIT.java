@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Many values that are looked up at once in an index that is not unique, on real shards.
+/// Tests batched lookups of many values in a non-unique index, on real shards.
 @Timeout(120)
 @Tag("slow")
 class ManyLookupsIT {
@@ -36,7 +36,7 @@ class ManyLookupsIT {
     sql.update("CREATE TABLE users (id int PRIMARY KEY)");
     sql.update("INSERT INTO users SELECT i FROM generate_series(1, 1000) i");
     sql.update("CREATE TABLE orders (id int PRIMARY KEY, user_id int, created int, total int)");
-    // Ten for each user, the newest of the first user being 9001 and 8001.
+    // Ten orders for each user. The first user's newest orders are 9001 and 8001.
     sql.update(
         "INSERT INTO orders SELECT i, (i - 1) % 1000 + 1, i, 1 FROM generate_series(1, 10000) i");
     sql.update("CREATE INDEX orders_user ON orders (user_id, created)");
@@ -70,7 +70,7 @@ class ManyLookupsIT {
       session.query(JOINED);
       session.update("INSERT INTO users VALUES (5001)");
       sql.update("INSERT INTO orders VALUES (30001, 299, 0, 0)");
-      // Whoever has seen that there is no such user keeps the commit from being before that.
+      // This read of the absent user pushes the commit timestamp above it.
       assertThat(sql.query("SELECT id FROM users WHERE id = 5001")).isEmpty();
       assertThatThrownBy(() -> session.update("COMMIT"))
           .isInstanceOfSatisfying(

@@ -24,15 +24,16 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Open transactions and changes of the schema: who waits, who goes on, and who loses (ADR 48).
+/// Tests open transactions against concurrent DDL: which side waits, continues or gets a
+/// serialization failure (ADR 48).
 ///
-/// One node, because gates are lost when their shard gets another leader.
+/// Uses one node, because metadata locks are lost when their shard's leader changes.
 @Tag("slow")
 class TransactionsDuringDdlIT {
   private static final String LOST = "40001";
   private static final String LOCK_TIMEOUT = "55P03";
 
-  /// More than are indexed within a transaction.
+  /// More rows than an index build handles inside a transaction.
   private static final int MANY = 6_000;
 
   @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
@@ -106,7 +107,8 @@ class TransactionsDuringDdlIT {
     });
   }
 
-  /// Returns when a change waits at the gate of a table, so that newcomers wait, too.
+  /// Returns once the DDL waits for a table's metadata lock, so that new transactions queue behind
+  /// it.
   private void awaitChangeAt(String table, Future<?> change) throws Exception {
     run(third, "set lock_timeout = 1");
     while (true) {
@@ -138,7 +140,7 @@ class TransactionsDuringDdlIT {
     run(block, "begin; insert into a values (3, 3)");
     Future<?> change = later(changer, "alter table a alter v type text using 'v' || v");
     awaitChangeAt("a", change);
-    // The change lets others pass while it waits.
+    // The waiting DDL lets other transactions pass.
     run(third, "update a set v = 20 where id = 2");
     run(block, "insert into a values (4, 4); commit");
     change.get();
@@ -147,7 +149,7 @@ class TransactionsDuringDdlIT {
 
   @Test
   void aChangeWaitsForAnIdleBlockWhoseLeaseRunsOut() throws SQLException {
-    // Long enough for the router to take a lease again after the last change.
+    // Long enough for the router to reacquire a catalog lease after the last DDL.
     for (long end = System.nanoTime() + 2_500_000_000L; System.nanoTime() < end; ) {
       run(third, "select * from b");
     }
@@ -235,7 +237,8 @@ class TransactionsDuringDdlIT {
         later(
             changer, form.formatted("create unique index a_v on a (v) include (id) where v <> 5"));
     awaitChangeAt("a", build);
-    // Values pass from row to row; rows come, go, and enter and leave the index.
+    // Unique values move between rows. Rows are inserted and deleted, and enter and leave the
+    // partial index.
     run(third, "update a set v = v + 1 where id >= 1000");
     run(third, "delete from a where id between 100 and 199");
     run(block, "update a set v = 1 where id = 2; update a set v = 2 where id = 5");

@@ -31,10 +31,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Seeded sequences of restarts, crashes, cuts, new leaders and members, purges, and fetches that
-/// fail or take long; odd seeds have five voters, even ones three. Afterwards every replica must
-/// get everything, with no further write to help it. `-Dhalcyon.seeds=N` runs more of them, from
-/// `-Dhalcyon.seed` on.
+/// Runs seeded sequences of restarts, crashes, partitions, leader and membership changes, log
+/// purges, and failing or slow checkpoint fetches. Odd seeds use five voters and even seeds three.
+/// Afterwards every replica must catch up without a further write. `-Dhalcyon.seeds=N` runs more
+/// seeds, starting at `-Dhalcyon.seed`.
 @Tag("slow")
 class CatchingUpIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -149,7 +149,7 @@ class CatchingUpIT {
     return shuffled.subList(0, voters.size() / 2);
   }
 
-  /// They need a checkpoint afterwards, and may have to wait for it.
+  /// Makes the given nodes lag so far that they need a checkpoint, and holds their fetches.
   private void leaveBehind(List<NodeId> side) {
     cutOff(side, 5);
     IntStream.range(0, 4).forEach(_ -> write(9_000));
@@ -158,7 +158,8 @@ class CatchingUpIT {
     nodes.isolate(List.of());
   }
 
-  /// @param installing whether it goes on hearing from the leader, and so begins to install
+  /// @param installing whether the node stays connected to the leader, and so starts to install the
+  ///   checkpoint
   private void crashAfterFetch(NodeId node, boolean installing) {
     leaveBehind(List.of(node));
     StoreDirectory storeDir = cluster.home(node);
@@ -170,7 +171,8 @@ class CatchingUpIT {
     start(node);
   }
 
-  /// Nobody hears of what they do between the instant whose files they keep and their end.
+  /// Crashes nodes. They are isolated first, so that nothing they do between the crash image and
+  /// their stop reaches another node.
   private void crash(List<NodeId> victims) {
     nodes.silence(victims);
     List<CrashImage> images = victims.stream().map(n -> nodes.image(n, cluster.shard())).toList();
@@ -197,7 +199,8 @@ class CatchingUpIT {
     cluster.stop(node);
   }
 
-  /// If one of them leads, they are left with entries that will not be committed.
+  /// Partitions the given nodes from the rest. If one of them leads, they are left with entries
+  /// that never commit.
   private void cutOff(List<NodeId> side, int entries) {
     mend();
     nodes.isolate(side);
@@ -247,7 +250,7 @@ class CatchingUpIT {
 
   private void change(List<NodeId> members, List<NodeId> learners) {
     if (!learners.isEmpty()) {
-      // A learner is taken in when it answers.
+      // A learner is added only once it responds.
       nodes.isolate(List.of());
     }
     insist(
@@ -284,7 +287,7 @@ class CatchingUpIT {
             .purge(store.durableIndex());
   }
 
-  /// Tries at whoever leads until it is done.
+  /// Retries an operation on the current leader until it succeeds.
   private void insist(String what, Function<NodeId, CompletableFuture<Boolean>> attempt) {
     cluster.await(
         what,
@@ -299,7 +302,8 @@ class CatchingUpIT {
     cluster.await(node + " to catch up", () -> hasAll(node));
   }
 
-  /// Returns whether a replica has applied the whole log of a leader that all follow.
+  /// Returns whether a replica has applied the leader's whole log, and all running replicas are in
+  /// the leader's term.
   private boolean hasAll(NodeId node) {
     assertThat(cluster.listener(node).failures).as("failures of %s", node).isEmpty();
     var led = cluster.log(cluster.leader()).status();

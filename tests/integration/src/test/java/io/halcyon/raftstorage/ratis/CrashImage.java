@@ -12,8 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// What `kill -9` would leave of some directories: their content at one instant, while they are in
-/// use.
+/// An atomic copy of directories that are in use, as `kill -9` would leave them.
 final class CrashImage {
 
   private final List<Path> roots;
@@ -68,7 +67,7 @@ final class CrashImage {
     }
   }
 
-  /// Undoes all that has happened since; nobody may have the files open.
+  /// Restores the directories to this image. The files must not be open.
   void restore() {
     try {
       for (Path root : roots) {

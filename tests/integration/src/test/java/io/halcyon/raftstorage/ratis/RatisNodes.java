@@ -35,8 +35,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/// Ratis hosts of several nodes in one process, on loopback; many tests share them, each with a
-/// shard of its own, because a server takes seconds to close.
+/// The Ratis hosts of several nodes in one process, on loopback. Many tests share them, each with
+/// its own shard, because a server takes seconds to close.
 final class RatisNodes implements AutoCloseable {
   private static final AtomicInteger PORTS =
       new AtomicInteger(Randomness.unseeded().nextInt(5_000));
@@ -94,8 +94,8 @@ final class RatisNodes implements AutoCloseable {
     return addresses.computeIfAbsent(node, _ -> freeAddress());
   }
 
-  /// Neither one that the system gives to others while a node is down, nor one of other modules'
-  /// tests.
+  /// Returns a free port outside the ephemeral range, which the system could reassign while a node
+  /// is down, and outside the ranges of other modules' tests.
   private static InetSocketAddress freeAddress() {
     var loopback = InetAddress.getLoopbackAddress();
     IOException taken = null;
@@ -145,7 +145,7 @@ final class RatisNodes implements AutoCloseable {
             new HalcyonTransport(transport)));
   }
 
-  /// Fetches of a shard that do not end before they are let go.
+  /// Blocks a shard's checkpoint fetches until they are released.
   static final class Held {
     private final CountDownLatch letGo = new CountDownLatch(1);
     private final AtomicInteger waiting = new AtomicInteger();
@@ -155,7 +155,7 @@ final class RatisNodes implements AutoCloseable {
       return waiting.get();
     }
 
-    /// Has so many of the next ones fail when they are let go.
+    /// Makes the next `count` fetches fail when they are released.
     void refuse(int count) {
       refusals.set(count);
     }
@@ -230,12 +230,12 @@ final class RatisNodes implements AutoCloseable {
     return Objects.requireNonNull(transports.get(node));
   }
 
-  /// Cuts some nodes off from the others, and mends all other links.
+  /// Partitions some nodes from the others, and restores all other links.
   void isolate(List<NodeId> side) {
     link((from, to) -> side.contains(from) == side.contains(to));
   }
 
-  /// Cuts some nodes off from each other too.
+  /// Disconnects some nodes from all others, including each other.
   void silence(List<NodeId> silent) {
     link((from, to) -> !silent.contains(from) && !silent.contains(to));
   }
@@ -244,7 +244,7 @@ final class RatisNodes implements AutoCloseable {
     transports.values().forEach(each -> each.filter(filter));
   }
 
-  /// Closes a node's server; it starts again when it is used again.
+  /// Closes a node's server. The next use restarts it.
   void stop(NodeId node) {
     RatisHost host = hosts.remove(node);
     if (host != null) {

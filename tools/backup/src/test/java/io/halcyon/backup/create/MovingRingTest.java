@@ -43,7 +43,7 @@ class MovingRingTest {
   private static final int FILE_BYTES = 600;
   private static final long AT = 77;
 
-  /// Deals all keys out anew, to other shards, after every so many pages.
+  /// A fake cluster that redistributes all keys to other shards after a fixed number of pages.
   private static final class Cluster implements Exports {
     private final RandomGenerator random;
     private final int pagesOfRing;
@@ -63,7 +63,7 @@ class MovingRingTest {
       shards.clear();
       int first = random.nextInt(1, 4);
       int end = first + random.nextInt(1, 8);
-      // One more, which has nothing.
+      // The last shard stays empty.
       IntStream.rangeClosed(first, end).forEach(shard -> shards.put(shard, new TreeSet<>()));
       KEYS.forEach(key -> own(random.nextInt(first, end)).add(key));
     }

@@ -11,17 +11,17 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A store with versions, run by concurrent clients; correct, or wrong in one way.
+/// A simulated multi-version store with concurrent clients. It is either correct or has one defect.
 final class SimulatedStore {
-  /// What the store does.
+  /// The store's consistency behaviour.
   enum Behaviour {
     /// Each transaction reads and writes at one moment between its begin and its end.
     STRICT,
-    /// Reads at one moment, writes at a later one, and nobody checks.
+    /// A transaction reads at one moment and writes at a later one, without a conflict check.
     LOST_UPDATE,
-    /// As before, but the first to commit wins on each key: snapshot isolation.
+    /// Like `LOST_UPDATE`, but the first committer wins on each key: snapshot isolation.
     SNAPSHOT,
-    /// Some transactions that only read do so at a moment before they began.
+    /// Some read-only transactions read at a moment before they began.
     STALE_READ,
     /// Some transactions are acknowledged before they take effect.
     EARLY_ANSWER

@@ -7,13 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/// Arbitrary histories of a few transactions: each list has one order, each read saw some part of
-/// it; each register read saw anything that somebody wrote. About half of them have an explanation.
+/// Generates random histories of a few transactions. Each list has one order, and each list read
+/// returns a prefix of it. Each register read returns any written value. About half of the
+/// histories are serializable.
 final class SmallHistories {
-  /// Which keys a history has.
+  /// The kind of keys in a history.
   enum Keys {
     LISTS,
-    /// Registers that are never written without being read before.
+    /// Registers that are always read before they are written.
     UPDATED_REGISTERS,
     REGISTERS
   }
@@ -73,7 +74,7 @@ final class SmallHistories {
     }
   }
 
-  /// Fills in what a read returned.
+  /// Fills in the result of a read.
   private Action answered(Action action) {
     List<Long> all = values.getOrDefault(action.key(), List.of());
     return switch (action) {

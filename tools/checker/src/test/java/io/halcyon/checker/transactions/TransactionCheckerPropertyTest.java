@@ -54,7 +54,7 @@ class TransactionCheckerPropertyTest {
     }
   }
 
-  /// Whether no list has two appends that nobody read: what is unknown of their order matters to
+  /// Returns whether no list has two unread appends. Their order is unknown, and it matters to
   /// snapshot isolation.
   private static boolean unreadAppendsAreOrdered(TransactionHistory history) {
     Map<String, Set<Long>> unread = new HashMap<>();

@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The definitions of snapshot isolation and of read committed for clients, by trying all orders
-/// (Crooks, Pu, Alvisi & Clement, "Seeing is Believing", PODC 2017, table 1): transactions take
-/// effect one after the other, but read from an earlier state than the last one. For small
-/// histories of lists only.
+/// Checks the client-centric definitions of snapshot isolation and read committed by trying all
+/// orders (Crooks, Pu, Alvisi & Clement, "Seeing is Believing", PODC 2017, table 1). Transactions
+/// take effect serially, but may read from an earlier state than the latest. Supports only small
+/// histories of lists.
 final class WeakExplanation {
   private final List<Transaction> transactions;
   private final boolean snapshot;
 
-  /// @param snapshot whether all reads of a transaction are of one state, since which nobody else
-  ///   wrote what it writes; else each is of some state
+  /// @param snapshot whether all reads of a transaction use one state, after which no other
+  ///   transaction wrote its write set; otherwise each read may use any state
   WeakExplanation(TransactionHistory history, boolean snapshot) {
     this.transactions =
         history.transactions().stream()
@@ -77,8 +77,8 @@ final class WeakExplanation {
             key -> before.getOrDefault(key, List.of()).equals(after.getOrDefault(key, List.of())));
   }
 
-  /// @param visible the states that a read may be of
-  /// @param base the state on which the transaction's own writes are seen
+  /// @param visible the states that a read may use
+  /// @param base the state to which the transaction's own writes are applied
   private static boolean reads(
       Transaction transaction,
       List<Map<String, List<Long>>> visible,

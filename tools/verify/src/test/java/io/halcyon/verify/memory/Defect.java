@@ -1,24 +1,24 @@
 package io.halcyon.verify.memory;
 
-/// What a database may get wrong.
+/// A defect that the in-memory database can simulate.
 public enum Defect {
   NONE,
-  /// Transactions commit whatever others did to what they read.
+  /// Transactions commit even if other transactions changed their read set.
   LOST_UPDATE,
-  /// Transactions commit if nobody else wrote what they write: snapshot isolation.
+  /// Transactions commit unless another transaction changed their write set: snapshot isolation.
   WRITE_SKEW,
-  /// Some reads are of an earlier state.
+  /// Some reads return an earlier state.
   STALE_READ,
-  /// Reads of several keys see each of them at another moment.
+  /// A multi-key read sees each key at a different moment.
   UNRELATED_SNAPSHOTS,
   /// The writes of a commit become visible one after the other.
   TORN_COMMIT,
-  /// Some acknowledged writes are not made.
+  /// Some acknowledged writes are not applied.
   LOST_WRITE,
-  /// Some transactions take effect although they are said to have lost.
+  /// Some transactions take effect although they are reported as aborted.
   COMMITTED_ABORT,
-  /// Those who follow changes do not learn of all.
+  /// Watchers miss some changes.
   LOST_CHANGE,
-  /// Some values come back changed.
+  /// Some values are returned corrupted.
   DAMAGE
 }

@@ -9,18 +9,18 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.random.RandomGenerator;
 
-/// Lets one of several threads run at a time, and chooses the next by seed whenever one offers its
-/// turn: the same seed gives the same interleaving.
+/// Runs one of several threads at a time, and chooses the next from the seed whenever a thread
+/// yields. The same seed gives the same interleaving.
 public final class SeededScheduler {
   private final RandomGenerator random;
   private final Map<Thread, Semaphore> seats = new ConcurrentHashMap<>();
-  private final List<Thread> alive = new ArrayList<>(); // touched only by whoever has the turn
+  private final List<Thread> alive = new ArrayList<>(); // accessed only by the running thread
 
   public SeededScheduler(RandomGenerator random) {
     this.random = random;
   }
 
-  /// Runs all of them to their ends.
+  /// Runs each body on its own thread, and waits until all have finished.
   public void run(List<Runnable> bodies) throws InterruptedException {
     CountDownLatch over = new CountDownLatch(bodies.size());
     ConcurrentLinkedQueue<Throwable> crashes = new ConcurrentLinkedQueue<>();
@@ -51,7 +51,7 @@ public final class SeededScheduler {
     }
   }
 
-  /// Offers the turn; without effect for threads that are not scheduled here.
+  /// Yields to the next thread. Has no effect on threads that this scheduler does not manage.
   public void offer() {
     Semaphore own = seats.get(Thread.currentThread());
     if (own != null) {

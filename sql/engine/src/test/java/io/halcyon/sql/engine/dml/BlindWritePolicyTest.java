@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Statements that leave it to their commits to find keys vacant or rows there
-/// (docs/internals/two-phase-commit.md#blind-writes): no client can tell.
+/// Tests blind writes, whose commit checks that a key is absent or that a row exists
+/// (docs/internals/two-phase-commit.md#blind-writes). Clients must see no difference.
 class BlindWritePolicyTest {
   private final SessionRunner sql = new SessionRunner();
 
@@ -31,7 +31,7 @@ class BlindWritePolicyTest {
   }
 
   private int requests(String statement) {
-    // The first statement after a change of the schema reads the catalog.
+    // The first statement after DDL reads the catalog.
     sql.run("table t");
     sql.storage.requestsOf.clear();
     sql.run(statement);
@@ -81,7 +81,7 @@ class BlindWritePolicyTest {
     assertThat(requests("insert into parent select id + 1 from t")).isEqualTo(reading + 1);
   }
 
-  /// The key that is there may be its own.
+  /// The existing key may be the statement's own write.
   @Test
   void anOutcomeThatIsNotKnownIsNoDuplicate() {
     sql.storage.committing =
@@ -199,7 +199,7 @@ class BlindWritePolicyTest {
     makeWide(inBlocks);
     for (int i = 0; i < 150; i++) {
       String update = update(random);
-      // A new session is not wary.
+      // A new session has no blind-write backoff.
       Answer answer = new SessionRunner(alone.storage).ask(update);
       inBlocks.run("begin");
       assertThat(answer).as(update).isEqualTo(inBlocks.ask(update));

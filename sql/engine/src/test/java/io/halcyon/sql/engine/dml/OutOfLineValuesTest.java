@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Rows that are too large for a shard (docs/internals/mvcc-storage.md#large-values): nobody can
-/// tell, and nothing is left behind.
+/// Tests rows that are too large for a shard (docs/internals/mvcc-storage.md#large-values). Clients
+/// must see no difference, and no pieces may be orphaned.
 class OutOfLineValuesTest {
   private static final int LARGE = 1_200_000;
   private static final int PIECE_BYTES = 512 << 10;
@@ -47,7 +47,7 @@ class OutOfLineValuesTest {
     return List.copyOf(sql.storage.committed().subMap(all.start(), all.toBefore()).keySet());
   }
 
-  /// The temporary table keeps its rows whole.
+  /// The temporary table stores its rows inline and serves as the reference.
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void changesLeaveWhatTheyLeaveOfWholeRowsAndNoPieceMore(int seed) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Roles and privileges, with PostgreSQL's words and codes.
+/// Tests roles and privileges against PostgreSQL's messages and SQLSTATE codes.
 class RolesTest {
   private final EngineRunner owner = new EngineRunner();
   private final EngineRunner alice = owner.as("alice");
@@ -428,7 +428,7 @@ class RolesTest {
         .containsExactly("1");
     refused(alice, "alter table orders owner to nobody", "42704", "role \"nobody\" does not exist");
 
-    // Nobody is asked here who he is, and this user has no role.
+    // This session is not authenticated, and its user has no role.
     owner.run("alter table orders owner to current_user");
     denied("select * from orders");
   }

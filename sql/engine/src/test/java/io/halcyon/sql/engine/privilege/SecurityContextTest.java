@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Nobody gets more by `SET ROLE` and `SECURITY DEFINER` than he was given
-/// (docs/internals/catalog-and-ddl.md#privileges). What PostgreSQL answers is in
+/// Tests that `SET ROLE` and `SECURITY DEFINER` allow no privilege escalation
+/// (docs/internals/catalog-and-ddl.md#privileges). PostgreSQL's answers are in
 /// `answers/acting.txt`.
 class SecurityContextTest {
   private final SessionRunner owner = new SessionRunner();
@@ -54,7 +54,8 @@ class SecurityContextTest {
         .isEqualTo("42501");
   }
 
-  /// Her own code is run while a function is under way that has the owner's rights.
+  /// Eve's own code runs in the same statement or transaction as a function with the owner's
+  /// privileges.
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -81,7 +82,7 @@ class SecurityContextTest {
         "create table own (n int); create trigger x before insert on own execute function fire()");
   }
 
-  /// An object that no role lists would be the first role's, who may do everything.
+  /// An object without an owning role would belong to the first role, which is a superuser.
   @Test
   void aUserWhoIsDroppedWhileConnectedMakesNothing() {
     owner.run("create user gone; grant create on schema public to public");

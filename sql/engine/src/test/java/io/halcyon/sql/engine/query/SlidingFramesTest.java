@@ -9,11 +9,12 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// Aggregates over long frames that slide are those of each frame's rows, and take linear time.
+/// Tests that aggregates over long sliding frames match those of each frame's rows, and take linear
+/// time.
 class SlidingFramesTest {
   private static final EngineRunner SQL = new EngineRunner();
 
-  /// Equal numbers differ in their scale: it shows which of them `min` has kept.
+  /// Equal numbers differ in scale, which reveals which of them `min` returned.
   private static final String VALUES = "nullif(i * 37 % 101, 7) n, round(i * 37 % 11, i % 3) d";
 
   @BeforeAll
@@ -53,7 +54,7 @@ class SlidingFramesTest {
         .containsExactly("0");
   }
 
-  /// Anew for each row, it would be five billion additions.
+  /// Recomputing the sum for each row would take five billion additions.
   @Test
   void whatIsStillToComeIsSummedUpForManyRows() {
     assertThat(

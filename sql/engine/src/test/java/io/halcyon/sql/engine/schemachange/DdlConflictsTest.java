@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Whose transactions a change of the schema must not pass (ADR 48).
+/// Tests which tables' transactions conflict with each DDL statement (ADR 48).
 class DdlConflictsTest {
   private final EngineRunner sql = new EngineRunner();
 

@@ -18,13 +18,14 @@ import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A version of the catalog that takes over what an earlier one has worked out answers like one
-/// that is made anew.
+/// Tests that a catalog snapshot that reuses an earlier snapshot's derived data behaves like one
+/// built from scratch.
 class DerivedCatalogTest {
   private static final List<String> NAMES =
       List.of("a", "b", "c", "d", "a_pkey", "b_pkey", "i", "v");
 
-  /// Many fail; the others leave objects with the same ids, and others with the same names.
+  /// Many of these statements fail. The rest produce objects that share ids and objects that share
+  /// names.
   private static final List<String> CHANGES =
       List.of(
           "create table # (id int primary key, m mood, p int references #)",

@@ -7,13 +7,13 @@ import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.error.SqlError;
 import org.junit.jupiter.api.Test;
 
-/// What clients ask of the catalog, on an engine without a network.
+/// Tests the catalog queries that clients send, on an engine without a network.
 class ReflectionTest {
   private final EngineRunner sql = new EngineRunner();
 
   @Test
   void theCurrentSchemaIsOneThatThereIs() {
-    // The path begins with the user's own schema, which nobody has made.
+    // The search path starts with the user's own schema, which does not exist.
     assertThat(sql.run("select current_schema(), current_schemas(false)::text"))
         .containsExactly("public,{public}");
   }

@@ -11,8 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A statement that asks a sequence again and again takes values ahead, and nobody can tell
-/// (docs/internals/sql-execution.md#sequences).
+/// Tests that a statement that calls a sequence repeatedly reserves values in advance, with no
+/// visible effect (docs/internals/sql-execution.md#sequences).
 class SequenceReservationsTest {
   private final SessionRunner sql = new SessionRunner();
   private final SessionRunner other = new SessionRunner(sql.storage);
@@ -63,8 +63,8 @@ class SequenceReservationsTest {
     assertThat(String.join(",", sql.run("select n from seen order by at"))).isEqualTo(seen);
   }
 
-  /// Runs a body in whose midst, at its notice, the other session runs a statement; returns what
-  /// that has given.
+  /// Runs a `DO` block and, at its notice, a statement in the other session. Returns that
+  /// statement's result.
   private long meanwhile(String before, String others, String after) {
     List<String> given = new ArrayList<>();
     sql.noticed = () -> given.addAll(other.run(others));

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// A statement that is a transaction by itself, and loses again and again
+/// Tests an autocommit statement with repeated serialization failures
 /// (docs/internals/two-phase-commit.md#contention).
 class LosingStatementTest implements Timeouts {
   private static final String SCANS = "update busy set n = n + 1 where n >= 0";
@@ -63,7 +63,8 @@ class LosingStatementTest implements Timeouts {
     owner.run("insert into totals values (0)");
   }
 
-  /// From now on an attempt takes so long, and loses to a write to `busy` unless it has precedence.
+  /// Makes each later attempt take the given time and conflict with a write to `busy`, unless the
+  /// attempt holds the table's metadata lock.
   private void loseAfter(long attemptMillis) {
     byte[] busy = rows.getFirst();
     int closedBefore = storage.keptExclusively.get();

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Statements that compute for hours can be ended, and keep nobody else from being served.
+/// Tests that statements that would compute for hours can be cancelled and do not starve other
+/// sessions.
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class CostlyStatementsIT {
@@ -48,7 +49,7 @@ class CostlyStatementsIT {
     cluster.close();
   }
 
-  /// Returns a condition whose time grows with the square of a length, and that holds unless it is
+  /// Returns a predicate whose cost is quadratic in a length, and that is true unless the length is
   /// zero.
   private static String costly(String length) {
     return "regexp_replace(repeat('x', " + length + "), '(x|xx)*y', '') <> ''";
@@ -115,7 +116,7 @@ class CostlyStatementsIT {
 
   @Test
   void aShardAnswersWithWhatItHasBeforeItsPageIsFull() {
-    // The condition that only the router evaluates keeps the limit there.
+    // The predicate that only the router can evaluate prevents limit pushdown.
     String query = "select id from t where " + costly("80 * n") + " and random() < 2 limit 1";
 
     assertThat(sql.query(query).getFirst().getInt(0)).isEqualTo(1000);

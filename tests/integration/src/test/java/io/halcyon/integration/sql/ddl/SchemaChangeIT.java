@@ -28,9 +28,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// Changes of the schema beside transactions at two routers, each with a lease of the catalog.
+/// Tests DDL concurrent with transactions on two routers, each with a catalog lease.
 ///
-/// One node: three pass their leaders round in the first seconds, and gates are lost with them.
+/// Uses one node, because three nodes rebalance their leaders in the first seconds, which loses
+/// metadata locks.
 class SchemaChangeIT {
   private static final String SERIALIZATION_FAILURE = "40001";
 
@@ -79,7 +80,7 @@ class SchemaChangeIT {
     }
   }
 
-  /// Asks until both routers have had time to take leases.
+  /// Runs queries until both routers have had time to acquire catalog leases.
   private static void warm(Connection... connections) throws SQLException {
     long end = System.nanoTime() + 2_500_000_000L;
     while (System.nanoTime() < end) {
@@ -208,8 +209,8 @@ class SchemaChangeIT {
     assertThat(greatestGiven).hasValue(300);
   }
 
-  /// Writes rows of its own until it is over, by statements alone or in blocks, none of which may
-  /// fail. Returns how many there were.
+  /// Writes this writer's own rows until `over` is set, in autocommit mode or in explicit
+  /// transactions. No write may fail. Returns the number of writes.
   private static int write(int number, AtomicBoolean over) throws SQLException {
     Random random = new Random(number);
     int written = 0;

@@ -34,15 +34,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Changes of the schema of large tables are jobs: beside writers, for longer than a transaction
-/// lives, and beyond the end of their router (ADR 50).
+/// Tests schema change jobs on large tables. A job runs concurrently with writers, may outlast the
+/// transaction lifetime, and survives the loss of its router (ADR 50).
 ///
-/// One node, because gates are lost when their shard gets another leader.
+/// Uses one node, because metadata locks are lost when their shard's leader changes.
 @Tag("slow")
 class SchemaJobsIT {
   private static final int ROWS = 30_000;
 
-  /// Stops a job in its second part for as long as another session has advisory lock 1.
+  /// An expression that blocks a job in its second chunk while another session holds advisory lock
+  /// 1.
   private static final String HALTING =
       "case when id = 20000 then length(pg_advisory_lock_shared(least(nextval('seen'), 1))::text) else 0 end";
 
@@ -54,7 +55,7 @@ class SchemaJobsIT {
   private Router router;
   private Connection changer;
   private Connection other;
-  // A job that was meant to fail: it is the last one until the next has begun.
+  // The id of a job that was expected to fail. It remains the latest job until the next one starts.
   private String refused = "0";
 
   @BeforeAll
@@ -141,7 +142,7 @@ class SchemaJobsIT {
     });
   }
 
-  /// Begins a change that uses {@link #HALTING}, and returns when that has stopped it.
+  /// Starts DDL that uses {@link #HALTING}, and returns once that expression has blocked the job.
   private Future<?> halted(String sql) throws SQLException {
     run(other, "select pg_advisory_lock(1)");
     Future<?> change = later(sql);
@@ -155,7 +156,7 @@ class SchemaJobsIT {
     run(other, "select pg_advisory_unlock(1)");
   }
 
-  /// Begins a change, and returns when it has gone through the rows and waits for a block.
+  /// Starts DDL, and returns once the job has processed the rows and waits for an open transaction.
   private Future<?> waitingFor(Connection block, String sql) throws SQLException {
     run(block, "begin; delete from t where id = -1");
     Future<?> change = later(sql);
@@ -194,7 +195,8 @@ class SchemaJobsIT {
     Future<?> change = halted("alter table t alter v type bigint using v * 2 + " + HALTING);
     assertThat(lastJob("status")).isEqualTo("running");
     assertThat(Long.parseLong(lastJob("rows_done"))).isBetween(1L, 19_999L);
-    // Rows that are done, under way, and to come; a unique value passes from the first to the last.
+    // Change processed, in-progress and pending rows. A unique value moves from a processed row to
+    // a pending one.
     run(other, "delete from t where id in (1, 10000, 29999)");
     run(other, "update t set v = -id where id in (2, 10001)");
     run(other, "update t set v = 2 where id = 30000");
@@ -210,7 +212,7 @@ class SchemaJobsIT {
 
   @Test
   void anotherRouterCarriesAJobOnFromItsCheckpoint() throws Exception {
-    // Each time that a row is worked on it gets another key, and a higher number.
+    // Each time a row is processed, it gets a new key and a higher serial number.
     Future<?> change =
         halted(
             "alter table t drop constraint t_pkey, add n serial unique, alter v type bigint using v + "
@@ -253,7 +255,7 @@ class SchemaJobsIT {
     run(changer, "set job_rows_per_second = 2");
     Future<?> change = later("create index t_v on t (v)");
     await("exists (select from halcyon_jobs where status = 'running' and rows_done > 0)");
-    // Without a limit the first part alone has more.
+    // Without the rate limit, the first chunk alone has more rows.
     assertThat(Long.parseLong(lastJob("rows_done"))).isLessThan(1_000);
     run(other, "cancel job " + lastJob("job_id"));
     assertFails("57014", change);
@@ -418,7 +420,7 @@ class SchemaJobsIT {
     }
   }
 
-  /// Changes rows of its own, and returns their last values; 0 for those that it has removed.
+  /// Changes this writer's own rows and returns their last values, with 0 for deleted rows.
   private Map<Integer, Integer> write(int number, AtomicBoolean over) throws SQLException {
     Random random = new Random(number);
     Map<Integer, Integer> written = new HashMap<>();

@@ -59,7 +59,7 @@ import org.junit.jupiter.api.Timeout;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.QueryExecutorBase;
 
-/// Sessions at one router, as they are seen and ended at another
+/// Tests listing, cancelling and terminating one router's sessions from another router
 /// (docs/internals/read-write-path.md#router-fan-out).
 @Timeout(300)
 @Tag("slow")
@@ -76,7 +76,7 @@ class SessionsOfAllRoutersIT {
 
   @BeforeAll
   static void start() throws Exception {
-    // Locks are lost with their leader: of several nodes, another may take over at any moment.
+    // Use one node: with several, the leader may change at any time, which loses locks.
     cluster = Halcyon.cluster(1).shards(2).readyWithin(PATIENCE).start();
     far = secondRouter(cluster);
     loops = EventLoops.start(1);
@@ -138,7 +138,7 @@ class SessionsOfAllRoutersIT {
     return farAway("test");
   }
 
-  /// Sessions that have just ended may still have their places.
+  /// Retries the connection, because recently closed sessions may still occupy their slots.
   private Connection farAway(String user) throws Exception {
     await(() -> admitted(user), true);
     return connections.getLast();
@@ -194,7 +194,7 @@ class SessionsOfAllRoutersIT {
     return sleep;
   }
 
-  /// Returns when the router has done what it does about it.
+  /// Sends a CancelRequest and returns once the router has processed it.
   private static void requestCancel(String address, Connection of, int wrongBy)
       throws IOException, SQLException {
     URI where = URI.create("//" + address);
@@ -208,7 +208,8 @@ class SessionsOfAllRoutersIT {
     }
   }
 
-  /// The driver tells it to nobody but the router that it came from.
+  /// Reads the cancel key by reflection, because the driver sends it only to the router that issued
+  /// it.
   private static int secret(Connection of) throws SQLException {
     try {
       Field key = QueryExecutorBase.class.getDeclaredField("cancelKey");
@@ -374,7 +375,7 @@ class SessionsOfAllRoutersIT {
   void transactionsOfOtherRoutersAreListedShownAndAborted() throws Exception {
     run(operator, "create table read (id int primary key)");
     Connection reader = farAway();
-    // It has written nothing, so that no shard knows of it.
+    // The transaction has written nothing, so no shard knows of it.
     run(reader, "begin; table read");
     ManagedChannel channel = Channels.open(cluster.routerAddress(), loops);
     try {
@@ -386,7 +387,7 @@ class SessionsOfAllRoutersIT {
               .getTransactionsList()
               .stream()
               .filter(info -> info.getSession() == pid && info.getState() == TxnInfo.State.IDLE)
-              // Others of the session keep its table's gate.
+              // The session's other transactions hold the table's metadata lock.
               .filter(info -> info.getIsolation() == TxnIsolation.SERIALIZABLE)
               .findAny()
               .orElseThrow();
@@ -452,7 +453,7 @@ class SessionsOfAllRoutersIT {
         .as("only Linux tells its timers so")
         .isTrue();
     var _ = farAway();
-    // Local port, established, and the timer 02: keepalive.
+    // Matches the local port, state 01 (established) and timer 02 (keepalive).
     String probed =
         ".*:%04X \\S+ 01 \\S+ 02:.*".formatted(URI.create("//" + far.postgresAddress()).getPort());
     await(

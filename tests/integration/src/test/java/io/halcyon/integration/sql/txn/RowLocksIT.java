@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Transactions that want the same row wait for each other, as PostgreSQL's do, rather than lose.
+/// Tests that transactions that contend for a row wait for each other, as in PostgreSQL, instead of
+/// failing.
 @Timeout(120)
 class RowLocksIT {
   private static EmbeddedCluster cluster;
@@ -54,7 +55,7 @@ class RowLocksIT {
       first.update("BEGIN");
       first.update("UPDATE counters SET n = n + 1 WHERE id = 1");
       second.update("BEGIN");
-      // It has a snapshot already, and of another row.
+      // The second transaction already has a snapshot, from reading another row.
       second.query("SELECT n FROM counters WHERE id = 2");
       Future<Long> waiting =
           others.submit(() -> second.update("UPDATE counters SET n = n + 10 WHERE id = 1"));
@@ -209,7 +210,7 @@ class RowLocksIT {
     assertThat(sql.query("SELECT * FROM items")).hasSize(2);
   }
 
-  /// Outside a block it meets the lock in its commit, which can still be called off.
+  /// An autocommit statement encounters the lock in its commit, which can still be aborted.
   @Test
   void aSingleStatementThatRunsOutOfTimeWhileItWaitsIsNeverApplied() {
     sql.update("INSERT INTO counters VALUES (100, 0)");
@@ -229,7 +230,8 @@ class RowLocksIT {
         .isZero();
   }
 
-  /// Returns when somebody waits for a row that is locked for sharing: no more may share it then.
+  /// Returns once a transaction waits for a share-locked row. New share locks are refused from then
+  /// on.
   private static void awaitQueueAt(String row) {
     while (true) {
       try {
@@ -294,9 +296,9 @@ class RowLocksIT {
     assertThat(n(5)).isEqualTo(n(6));
   }
 
-  /// Runs the last statement of a block, and commits.
+  /// Runs the last statement of an explicit transaction and commits.
   ///
-  /// @return why that was not to be
+  /// @return the error, if the statement or the commit failed
   private static Optional<SqlException> lost(SqlSession session, String statement) {
     try {
       session.update(statement);
@@ -346,7 +348,8 @@ class RowLocksIT {
     assertThat(n(8)).isEqualTo(100);
   }
 
-  /// The detail names a key, and the other transaction by the first one that it has written.
+  /// The error detail contains the conflicting key, and identifies the other transaction by its
+  /// first written key.
   @Test
   void aLoserUnderPoliciesIsToldNoKeys() {
     sql.update(
@@ -389,7 +392,7 @@ class RowLocksIT {
         assertThat(first.query(take)).extracting(row -> row.getLong(0)).containsExactly(1L);
         assertThat(second.query(take)).extracting(row -> row.getLong(0)).containsExactly(3L);
       }
-      // Waits until their locks are gone.
+      // Wait until the locks of both sessions are released.
       sql.update("UPDATE due SET after = after");
     }
   }

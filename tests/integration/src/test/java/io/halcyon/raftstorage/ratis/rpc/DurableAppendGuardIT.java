@@ -17,8 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A follower confirms only what is on its disk, however often it is sent
-/// (docs/internals/raft-and-ratis.md#disk-faults).
+/// Tests that a follower acknowledges only entries that are on its disk, however often they are
+/// resent (docs/internals/raft-and-ratis.md#disk-faults).
 class DurableAppendGuardIT {
   private final CompletableFuture<Void> diskWorks = new CompletableFuture<>();
   private RaftRpcCluster cluster;
@@ -48,7 +48,7 @@ class DurableAppendGuardIT {
     assertNoMajorityWith(follower);
   }
 
-  /// Ratis's mark of what is synced stays where it was until the old entries are cut off on disk.
+  /// Ratis's flush index keeps its old value until the old entries are truncated on disk.
   @Test
   void norIsOneThatTakesThePlaceOfASyncedOne() throws Exception {
     NodeId deposed = cluster.awaitLeader(group);
@@ -88,7 +88,8 @@ class DurableAppendGuardIT {
         .orElseThrow();
   }
 
-  /// Leaves the leader alone with a follower whose disk hangs, until it has sent in vain thrice.
+  /// Leaves the leader with one follower whose disk hangs, and asserts that no write commits during
+  /// three resends.
   private void assertNoMajorityWith(NodeId stalled) throws Exception {
     NodeId leader = cluster.awaitLeader(group);
     cluster.stop(besides(List.of(leader, stalled)));
@@ -98,7 +99,7 @@ class DurableAppendGuardIT {
     RaftRpcCluster.await(
         "an answer, or resends", () -> reply.isDone() || counters.resets.sum() > enough);
 
-    // A leader that has lost its office on a busy machine answers, too.
+    // A leader that has stepped down on a busy machine also responds, with a failure.
     assertThat(reply.state() == Future.State.SUCCESS && reply.join().isSuccess())
         .as("acknowledged while it is on one disk of three")
         .isFalse();

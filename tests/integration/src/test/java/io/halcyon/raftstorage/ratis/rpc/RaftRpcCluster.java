@@ -45,7 +45,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/// Ratis servers in this process that talk over the peer transport.
+/// In-process Ratis servers that communicate over the peer transport.
 final class RaftRpcCluster implements AutoCloseable {
   private static final PeerTransportConfig TRANSPORT =
       new PeerTransportConfig(
@@ -110,7 +110,7 @@ final class RaftRpcCluster implements AutoCloseable {
     this(directory, nodes, nodes, groupCount, purge, otherwise);
   }
 
-  /// Returns one group of three, of which the third has never run.
+  /// Returns a cluster with one group of three members, the third of which has never started.
   static RaftRpcCluster foundedWithoutTheThird(Path directory) throws Exception {
     return new RaftRpcCluster(directory, 3, 2, 1, false, (_, _) -> {});
   }
@@ -285,7 +285,8 @@ final class RaftRpcCluster implements AutoCloseable {
             .build());
   }
 
-  /// Writes through whoever leads, until it is acknowledged; values must be unique.
+  /// Writes through the current leader and retries until the write is acknowledged. Values must be
+  /// unique.
   void write(RaftGroupId group, String value) throws Exception {
     long end = System.nanoTime() + Duration.ofSeconds(40).toNanos();
     while (System.nanoTime() - end < 0) {
@@ -295,7 +296,7 @@ final class RaftRpcCluster implements AutoCloseable {
           return;
         }
       } catch (TimeoutException | ExecutionException _) {
-        // The leader may have been cut off; the next attempt asks who leads now.
+        // The leader may be partitioned. The next attempt looks up the leader again.
       }
       LockSupport.parkNanos(10_000_000);
     }
