@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /// One attempt of a client's operation, as it arrives at a node.
 ///
-/// @param id the same for all attempts of one operation
-/// @param expected what a compare-and-set compares with
-/// @param reply takes the answer, or null for a refusal: nothing was and will be applied by this
-///   attempt
+/// @param id the request id, which all attempts of an operation share
+/// @param expected the expected value of a compare-and-set
+/// @param reply receives the outcome, or null for a refusal, which means that this attempt never
+///   takes effect
 record ClientRequest(
     long id, Kind kind, String key, long value, long expected, Consumer<@Nullable Outcome> reply) {
-  /// What is asked.
+  /// The type of operation.
   enum Kind {
     GET,
     PUT,
@@ -25,7 +25,7 @@ record ClientRequest(
     reply.accept(null);
   }
 
-  /// Returns what a successful write makes of the version before it.
+  /// Returns the value that a successful write stores, given the previous version.
   long result(Version before) {
     return kind == Kind.INCREMENT ? before.value() + 1 : value;
   }

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/// Breaks things, seeded: crashes and restarts of one or all, pauses, cuts, bad weather on the
-/// network, skewed and jumping clocks, elections for no reason; then heals everything.
+/// Injects seeded faults: crashes and restarts of one or all nodes, pauses, partitions, message
+/// loss and delay, clock skew and jumps, and spurious elections. It heals all faults at the end.
 final class Faults {
   private enum Fault {
     CRASH,
@@ -38,7 +38,7 @@ final class Faults {
     this(cluster, 1);
   }
 
-  /// @param rarity how many times rarer than usual faults come
+  /// @param rarity the factor by which faults are less frequent than usual
   Faults(SimulatedCluster cluster, double rarity) {
     this.rarity = rarity;
     this.cluster = cluster;
@@ -58,7 +58,7 @@ final class Faults {
     after(scheduler.between(200, 600), this::strike);
   }
 
-  /// Ends all faults; machines that are down start again.
+  /// Ends all faults and restarts the machines that are down.
   void heal() {
     process.kill();
     cluster.stopFaults();
@@ -69,7 +69,8 @@ final class Faults {
     }
   }
 
-  /// Starts the new machine. In some runs a leader cannot hear its introduction, and then crashes.
+  /// Starts the new machine. In some runs a leader is partitioned from it during the introductions,
+  /// and then crashes.
   private void join(Machine newcomer) {
     newcomer.start();
     if (cluster.floorMode() == FloorMode.UPGRADE && scheduler.chance(0.5)) {
@@ -126,8 +127,8 @@ final class Faults {
     }
   }
 
-  /// Restarts a node, and lets something happen to it, or to a member that it must be introduced
-  /// to.
+  /// Restarts a node, and injects a fault into that node or into a member to which it must
+  /// introduce itself.
   private void troubleJoin(Machine newcomer, Machine member) {
     long down = scheduler.between(1, 100);
     long joining = down + scheduler.between(1, 60);

@@ -1,6 +1,6 @@
 package io.halcyon.simulation;
 
-/// Which floor a simulated cluster uses.
+/// The floor protocol that a simulated cluster uses.
 enum FloorMode {
   /// The member floor of cluster versions below 12.
   MEMBERS,
@@ -8,7 +8,7 @@ enum FloorMode {
   UPGRADE,
   /// The quorum floor, with grantors that keep changing.
   QUORUM,
-  /// The same, with floors relayed by an aggregator. No seed chooses it.
+  /// The quorum floor, relayed by an aggregator. No seed selects this mode.
   AGGREGATED;
 
   static FloorMode of(long seed) {

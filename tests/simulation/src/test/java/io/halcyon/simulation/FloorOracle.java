@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Checks the steps of the floor's proof. A broken step shows in far more runs than the stale read
-/// that it permits.
+/// Checks the steps of the floor's proof. A broken step is detectable in far more runs than the
+/// stale read that it permits.
 final class FloorOracle {
   private final SimulatedCluster cluster;
   // The greatest timestamp shown under each set of members.
@@ -25,7 +25,8 @@ final class FloorOracle {
     this.cluster = cluster;
   }
 
-  /// A node has computed a quorum floor, and could show anything up to it.
+  /// Checks a quorum floor that a node has computed. The node may now show any version up to that
+  /// floor.
   void computed(long floor) {
     if (floor <= floorMax) {
       return;
@@ -44,7 +45,7 @@ final class FloorOracle {
     }
   }
 
-  /// The system shard has committed a configuration.
+  /// Records a grantor configuration that the system shard has committed.
   void committed(Grantors grantors) {
     if (grantors.epoch() > committed.epoch()) {
       committed = grantors;
@@ -72,13 +73,15 @@ final class FloorOracle {
         node.id());
   }
 
-  /// A version was shown after a member floor with these members had passed it.
+  /// Records that a version was shown after a member floor with these members had passed its
+  /// timestamp.
   void shown(Set<Incarnation> members, long timestamp) {
     shownByMembers.merge(members, timestamp, Math::max);
   }
 
-  /// Checks that the introductions alone have told a newcomer what was shown without it, if a
-  /// member that knew has replied in the last round.
+  /// Checks that the introductions alone have advanced a joining node's clock past the versions
+  /// shown without it. This applies if a member of the floor that showed a version replied in the
+  /// last round.
   void introduced(Incarnation newcomer, Set<Incarnation> lastRound, long repliedMax) {
     shownByMembers.forEach((members, shown) ->
         check(
@@ -89,7 +92,7 @@ final class FloorOracle {
             newcomer));
   }
 
-  /// Checks that a member floor includes a live incarnation of which its node has been told.
+  /// Checks that a member floor includes a live incarnation that its node has learned of.
   void learned(Floor floor, Incarnation member) {
     check(
         floor.has(member) || cluster.oracle().gone(member),

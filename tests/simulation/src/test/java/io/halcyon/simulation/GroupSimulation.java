@@ -40,12 +40,12 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Placement groups are created and removed by the real {@link GroupLifecycle}, while routers of
-/// any staleness read and write. A call may fail before or after its effect, and anything may
-/// happen during one, including the work of another driver. Each shard is one ownership record and
-/// a clock.
+/// Simulates the creation and removal of placement groups by the real {@link GroupLifecycle}, while
+/// arbitrarily stale routers read and write. A call may fail before or after it takes effect. Any
+/// other action may interleave with a call, including the work of another driver. Each shard is
+/// modelled as an ownership record and a clock.
 final class GroupSimulation implements TokenMover.Records {
-  /// A step of the protocol that is left out.
+  /// A mutation that omits one step of the protocol.
   enum Mutant {
     NO_FENCE("a scan missed a shard"),
     NO_BOUND("a write below a scan"),
@@ -83,7 +83,7 @@ final class GroupSimulation implements TokenMover.Records {
   private final List<ClusterState> states = new ArrayList<>();
   private final Map<Integer, ShardMap> maps = new HashMap<>();
 
-  /// Includes deleted shards, whose nodes may not have heard of that.
+  /// Includes deleted shards, whose nodes may not know of the deletion yet.
   private final Map<Integer, Shard> shards = new TreeMap<>();
 
   private @Nullable Intent intent;
@@ -115,7 +115,7 @@ final class GroupSimulation implements TokenMover.Records {
     }
   }
 
-  /// Returns how many shards were deleted.
+  /// Runs the simulation and returns the number of deleted shards.
   int run() {
     while (millis < 1_600) {
       step();

@@ -13,22 +13,22 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What clients asked and were told, held against what was committed.
+/// Records the clients' requests and responses, and checks them against the committed writes.
 ///
-/// Linearizability is local (Herlihy and Wing 1990, theorem 1), so each key is checked alone: its
-/// committed writes in timestamp order explain every answer, and a finished operation never comes
-/// after one that began later.
+/// Linearizability is local (Herlihy and Wing 1990, theorem 1), so each key is checked separately.
+/// Its committed writes in timestamp order must explain every response. An operation must never be
+/// ordered after one that began after it finished.
 final class History {
-  /// When an operation began.
+  /// The start of an operation.
   ///
-  /// @param shown the greatest timestamp shown to anyone by then
+  /// @param shown the greatest timestamp shown to any client by then
   record Began(long nanos, long shown) {}
 
   /// An operation as its client sees it.
   record Invocation(long id, Kind kind, String key, long value, long expected, Began began) {}
 
   private record Completed(Invocation invocation, Outcome outcome, long completedNanos) {
-    /// Where it stands among the versions of its key.
+    /// Returns the operation's position among the versions of its key.
     long slot() {
       boolean write = invocation.kind() != Kind.GET && outcome.success();
       return write ? outcome.position() : outcome.shown();
@@ -43,13 +43,14 @@ final class History {
     invocations.put(invocation.id(), invocation);
   }
 
-  /// A write was committed. T3: at most one effect per id.
+  /// Records a committed write, and checks T3: at most one effect per request id.
   void effect(Effect.Write write) {
     Effect.Write before = effects.putIfAbsent(write.outcome().requestId(), write);
     check(before == null, "two effects of one request", write);
   }
 
-  /// A client was told. T5: timestamps agree with real time, across keys and shards.
+  /// Records a response to a client, and checks T5: timestamps agree with real time across keys and
+  /// shards.
   void completed(Invocation invocation, Outcome outcome, long nowNanos) {
     completions.add(new Completed(invocation, outcome, nowNanos));
     boolean read = invocation.kind() == Kind.GET || !outcome.success();
@@ -65,7 +66,7 @@ final class History {
     return completions.size();
   }
 
-  /// Checks the whole, at the end.
+  /// Checks the complete history at the end of a run.
   void verify() {
     Map<String, NavigableMap<Long, Outcome>> byKey = new HashMap<>();
     for (Effect.Write write : effects.values()) {
@@ -83,7 +84,7 @@ final class History {
     realTimeOrder();
   }
 
-  /// Runs a key's committed writes in timestamp order and returns its versions.
+  /// Replays a key's committed writes in timestamp order and returns its versions.
   private NavigableMap<Long, Long> replay(NavigableMap<Long, Outcome> outcomes) {
     NavigableMap<Long, Long> versions = new TreeMap<>();
     long value = 0;

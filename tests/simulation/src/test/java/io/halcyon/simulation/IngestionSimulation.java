@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/// A model of one shard that ingests files, around the real {@link FileRetention}.
+/// A model of one shard that ingests files, using the real {@link FileRetention}.
 ///
-/// Each step is one random action of one replica: Raft's elections, appends, purges and snapshots,
-/// the steps of a load, crashes, the replacement of a member, and changes of ownership. A message
-/// that is lost or late is an action that is not drawn. A violation throws an `AssertionError`.
+/// Each step is one random action of one replica: a Raft election, append, purge or snapshot, a
+/// step of a load, a crash, a member replacement, or an ownership change. A lost or delayed message
+/// is modelled as an action that is not chosen. A violation throws an `AssertionError`.
 final class IngestionSimulation {
-  /// A rule that is left out.
+  /// A mutation that disables one rule.
   enum Mutant {
     NONE,
     FOLLOWER_APPENDS_WITHOUT_FILE,
@@ -112,7 +112,7 @@ final class IngestionSimulation {
     this.mutant = mutant;
   }
 
-  /// Returns how many loads were committed.
+  /// Runs the simulation and returns the number of committed loads.
   int run() {
     for (int step = 0; step < STEPS; step++) {
       Replica replica = any(replicas);
@@ -210,7 +210,8 @@ final class IngestionSimulation {
     }
   }
 
-  /// Does not wait for a majority: safety must not rest on acknowledgements, which may be stale.
+  /// Proposes a load without waiting for a quorum to stage the file. Safety must not depend on
+  /// acknowledgements, which may be stale.
   private void propose(Replica leader) {
     if (!leader.held.isEmpty()) {
       Load load = leader.held.remove(random.nextInt(leader.held.size()));
@@ -241,7 +242,7 @@ final class IngestionSimulation {
     }
   }
 
-  /// A learner that has caught up takes a follower's vote, and an empty learner joins.
+  /// Replaces a follower with a learner that has caught up, and adds an empty learner.
   private void replaceMember(Replica leader, Replica leaving) {
     Replica learner = replicas.getLast();
     if (leaving != leader
@@ -289,7 +290,8 @@ final class IngestionSimulation {
     follower.log.addAll(leader.log.subList(0, follower.purged));
   }
 
-  /// Logs that have the same term at an index agree up to it.
+  /// Returns the length of the common prefix. Logs with the same term at an index agree up to that
+  /// index.
   private static int common(List<Entry> one, List<Entry> other) {
     int count = Math.min(one.size(), other.size());
     while (count > 0 && one.get(count - 1).term != other.get(count - 1).term) {
@@ -352,7 +354,7 @@ final class IngestionSimulation {
     replica.memtable.clear();
   }
 
-  /// Lets the grace period pass.
+  /// Sweeps files until the grace period has passed.
   private void expire(Replica replica) {
     int first =
         mutant == Mutant.FILE_DELETED_ONCE_APPLIED ? replica.durable.applied : replica.purged;
@@ -375,7 +377,7 @@ final class IngestionSimulation {
     }
   }
 
-  /// Without faults every replica applies everything, and then deletes every file.
+  /// Checks that, without faults, every replica applies all entries and then deletes all files.
   private void converge() {
     List<Replica> byRecency =
         voters.stream().sorted(Comparator.comparingLong(Replica::recency)).toList();

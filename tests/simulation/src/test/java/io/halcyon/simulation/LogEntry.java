@@ -14,20 +14,21 @@ import org.jspecify.annotations.Nullable;
 
 /// An entry of a Raft log.
 ///
-/// @param term the term it was appended in
+/// @param term the term in which the entry was appended
 record LogEntry(long term, Payload payload) {
-  /// What was proposed.
+  /// The proposed content of an entry.
   ///
-  /// @param evaluatedTerm the term it was evaluated in (S2)
-  /// @param bound the B it carries (C1)
+  /// @param evaluatedTerm the term in which the leader evaluated it (S2)
+  /// @param bound the log bound B that it carries (C1)
   record Payload(long evaluatedTerm, long bound, Effect effect) {}
 
-  /// What it does to the shard's state.
+  /// An entry's effect on the shard's state.
   sealed interface Effect {
     /// Renews the bound only.
     record Nothing() implements Effect {}
 
-    /// Remembers the outcome of a request and, if it succeeded, writes its answer as a version.
+    /// Stores the outcome of a request and, if the request succeeded, writes its result as a
+    /// version.
     record Write(String key, Outcome outcome) implements Effect {}
 
     /// Changes that transactions make.
@@ -37,9 +38,9 @@ record LogEntry(long term, Payload payload) {
       }
     }
 
-    /// Changes what a shard owns, or whose keys it takes in.
+    /// Changes the keys that a shard owns, or the move session that it admits.
     ///
-    /// @param locks a page with the locks of the keys that arrive
+    /// @param locks a page with the locks of the incoming keys
     record Ruled(OwnershipFence fence, Set<Key> owned, long forgetBefore, @Nullable Value locks)
         implements Effect {
       public Ruled {
@@ -47,7 +48,7 @@ record LogEntry(long term, Payload payload) {
       }
     }
 
-    /// Splits off the second shard; each owns its part of the ring.
+    /// Splits off the second shard. Each half owns its part of the ring.
     record Split(TxnRing.Version ring) implements Effect {}
 
     /// The parent's state at a split. It is the first entry of the child's log, so that replication
@@ -56,7 +57,7 @@ record LogEntry(long term, Payload payload) {
         TxnRing.Version ring, TxnState.Part part, long mark, Map<Integer, Value> locks)
         implements Effect {}
 
-    /// Ends the purge of some keys, with or without deleting them, and does something else in the
+    /// Marks some keys as purged, with or without deleting them, and applies another effect in the
     /// same entry.
     record Purged(Set<Key> keys, Effect along) implements Effect {}
 
@@ -66,19 +67,19 @@ record LogEntry(long term, Payload payload) {
     /// Stores or removes saved locks.
     record Locks(LockHandover.Write write) implements Effect {}
 
-    /// Sets all that belongs to moving keys, as it is in another shard.
+    /// Replaces all records of the moving keys with a copy from another shard.
     record Taken(TxnState.Part part) implements Effect {}
 
-    /// Replaces the grantors, if their epoch is the one before.
+    /// Replaces the grantors, if the new epoch directly follows the current one.
     record SetGrantors(Grantors grantors) implements Effect {}
 
     /// Registers an incarnation as joining.
     record Register(Incarnation member) implements Effect {}
 
-    /// Activates it.
+    /// Activates a joining incarnation.
     record Activate(Incarnation member) implements Effect {}
 
-    /// Declares it down.
+    /// Declares incarnations down.
     record DeclareDown(List<Incarnation> members) implements Effect {
       public DeclareDown {
         members = List.copyOf(members);
@@ -86,22 +87,24 @@ record LogEntry(long term, Payload payload) {
     }
   }
 
-  /// What a request was answered.
+  /// The outcome of a request.
   ///
-  /// @param shown the timestamp of the version that the answer depends on; 0 for none
-  /// @param position where it takes effect: the read's or the write's timestamp
-  /// @param answer the value read, written or counted, or found by a comparison that failed
+  /// @param shown the timestamp of the version that the response depends on; 0 for none
+  /// @param position the timestamp at which the read or write takes effect
+  /// @param answer the value that was read, written or incremented, or that a failed comparison
+  ///   found
   /// @param success false if a comparison failed
   record Outcome(long requestId, long shown, long position, long answer, boolean success) {}
 
-  /// How a proposal ended at the replica that made it; `applied` false means certainly never.
+  /// The result of a proposal at the proposing replica. If `applied` is false, the proposal never
+  /// takes effect.
   record Proposed(boolean applied, long term) {}
 
-  /// Waits for the end of a proposal.
+  /// The callback for a completed proposal.
   interface CompletionListener {
     void done(Proposed result);
   }
 
-  /// A proposal that waits at an index.
+  /// A pending proposal at a log index.
   record Waiting(LogEntry entry, @Nullable CompletionListener callback) {}
 }

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The shell around a node's side of rule C3: joining, the member table, the lease.
+/// Drives a node's side of rule C3: joining, the member table and the liveness lease.
 final class Membership {
   private final SimulatedCluster cluster;
   private final NodeProcess node;
@@ -56,7 +56,7 @@ final class Membership {
     return floor;
   }
 
-  /// Takes note of another node's clock, which came with a message.
+  /// Records another node's clock reading from a received message.
   void heard(@Nullable Incarnation sender, long hlc) {
     Floor own = floor;
     if (own != null && sender != null) {
@@ -156,7 +156,7 @@ final class Membership {
         member -> member.membership().introduced(introduce, hlc, node.machine()));
   }
 
-  /// The member's side of an introduction.
+  /// Handles an introduction at an existing member.
   private void introduced(Effect.Introduce introduce, long hlc, Machine newcomer) {
     MemberTable members = table;
     Incarnation self = handshake.self();
@@ -244,7 +244,7 @@ final class Membership {
     }
   }
 
-  /// Tells everyone what the own replica of the system shard has applied.
+  /// Broadcasts the state that this node's replica of the system shard has applied.
   void publish() {
     SystemReplica replica = node.system();
     if (replica != null) {
@@ -253,7 +253,7 @@ final class Membership {
       for (Machine other : cluster.machines()) {
         node.send(other, receiver -> receiver.membership().learn(state));
         if (grantors.enabled()) {
-          // The feed of the cluster state carries no clock.
+          // The cluster state feed carries no clock.
           cluster.network().send(node.id(), other, receiver -> receiver.lease().adopt(grantors));
         }
       }
@@ -266,7 +266,7 @@ final class Membership {
         && active()
         && state.stream().anyMatch(member -> member.status() == Status.JOINING)
         && cluster.scheduler().chance(0.9)) {
-      return; // lost, so that joining depends on the introductions
+      return; // dropped, so that joining depends on the introductions
     }
     for (SystemReplica.Member member : state) {
       Incarnation named = member.incarnation();
@@ -333,8 +333,8 @@ final class Membership {
     run(handshake.step(input));
   }
 
-  /// Sends to a node that leads the system shard, or believes so, or to any; a wrong guess is not
-  /// answered.
+  /// Sends a request to a node that believes it leads the system shard, or to a random voter. A
+  /// non-leader does not respond.
   private void toSystem(SystemRequest request) {
     List<NodeId> voters = cluster.voters(ShardId.SYSTEM);
     List<NodeId> leaders =

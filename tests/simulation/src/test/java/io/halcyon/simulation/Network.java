@@ -5,7 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Loses, delays, reorders and duplicates; pairs may be cut, also in one direction.
+/// A simulated network that drops, delays, reorders and duplicates messages. Links can be cut in
+/// one or both directions.
 final class Network {
   private record Link(NodeId from, NodeId to) {}
 
@@ -18,7 +19,8 @@ final class Network {
     this.scheduler = scheduler;
   }
 
-  /// Sets the chances that a message is lost (or, as likely, doubled) and that it is slow.
+  /// Sets the probability that a message is lost (or, equally likely, duplicated), and the
+  /// probability that it is slow.
   void weather(double lossChance, double slowChance) {
     loss = lossChance;
     slow = slowChance;
@@ -35,19 +37,19 @@ final class Network {
     weather(0, 0);
   }
 
-  /// Delivers to whatever process the node runs when the message arrives.
+  /// Sends a message to the process that the node runs when the message arrives.
   void send(NodeId from, Machine to, Consumer<NodeProcess> message) {
     if (cutUntil.getOrDefault(new Link(from, to.id()), 0L) <= scheduler.now()) {
       deliver(to.wire(), () -> to.receive(message));
     }
   }
 
-  /// Delivers from a client.
+  /// Sends a message from a client to a node.
   void send(Machine to, Consumer<NodeProcess> message) {
     deliver(to.wire(), () -> to.receive(message));
   }
 
-  /// Delivers to a client.
+  /// Sends a message to a client.
   void send(SimulatedProcess client, Runnable message) {
     deliver(client, message);
   }

@@ -17,12 +17,12 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A node's process: its hybrid clock, its membership and its replicas. Dies in a crash.
+/// A node's process, with its HLC, membership and replicas. A crash discards it.
 final class NodeProcess {
-  /// How far beyond physical time the clock's durable bound is moved, once it must be.
+  /// How far ahead of physical time the HLC's durable bound is set when it must advance.
   private static final long HLC_BOUND_LEAD_MILLIS = 100;
 
-  /// How long an answer may be held back by the floor.
+  /// The maximum time that a response waits for the floor.
   private static final long HELD_BACK_MAX_NANOS = 3_000 * Scheduler.MILLI;
 
   private final SimulatedCluster cluster;
@@ -80,7 +80,7 @@ final class NodeProcess {
     }
   }
 
-  /// Returns whether operations may begin here now.
+  /// Returns whether this node may start operations now.
   boolean serving() {
     Grantors grantors = lease.grantors();
     if (cluster.hasMutation(ProtocolMutation.SERVE_WITHOUT_TIMESTAMP_LEASE)) {
@@ -94,9 +94,10 @@ final class NodeProcess {
     return membership.active() && liveness.valid(machine.clock().monotonicNanos());
   }
 
-  /// Rule C2 and C3 at an answer: waits for the floor, then checks the lease, then answers.
+  /// Applies rules C2 and C3 to a response: waits for the floor, then checks the lease, then
+  /// responds.
   ///
-  /// @param shown the timestamp of the version that the answer depends on
+  /// @param shown the timestamp of the version that the response depends on
   /// @param session the lease's session when the operation began
   void show(long shown, long session, Runnable answer) {
     long since = cluster.scheduler().now();
@@ -142,7 +143,8 @@ final class NodeProcess {
     }
   }
 
-  /// Tells those that have not been heard of at `timestamp` the own clock, and asks for theirs.
+  /// Exchanges clock readings with the nodes whose clocks are not known to have reached
+  /// `timestamp`.
   void ping(long timestamp) {
     if (!aggregation.delegate(timestamp)) {
       askClocks(lagging(timestamp));
@@ -164,7 +166,7 @@ final class NodeProcess {
     return lagging;
   }
 
-  /// Asks for a node's clock through a third node, as `node.floor.ClockRelay` does.
+  /// Requests a node's clock through a third node, as `node.floor.ClockRelay` does.
   private void askThroughRelay(NodeId member) {
     Machine via =
         cluster.machine(
@@ -197,8 +199,8 @@ final class NodeProcess {
         });
   }
 
-  /// Sends a message that carries the own clock; the receiver merges it before anything else and
-  /// drops the message if it is too far ahead.
+  /// Sends a message that carries this node's HLC. The receiver merges the HLC first, and drops the
+  /// message if it is too far ahead.
   void send(Machine to, Consumer<NodeProcess> message) {
     long sent = hlc.tick();
     SimulatedLeases.Report report = lease.report();
@@ -218,17 +220,17 @@ final class NodeProcess {
             });
   }
 
-  /// Runs the next step of something after a pause, mostly a short one.
+  /// Runs a step after a random, usually short, delay.
   void later(Runnable step) {
     cluster.scheduler().after(cluster.pause(), process, step);
   }
 
-  /// Runs a step that waits for something once more.
+  /// Retries a waiting step after a short delay.
   void soon(Runnable step) {
     cluster.scheduler().after(cluster.scheduler().between(2, 12), process, step);
   }
 
-  /// Runs an action again and again.
+  /// Runs an action periodically, with jitter.
   void every(long millis, Runnable action) {
     cluster
         .scheduler()
@@ -285,10 +287,10 @@ final class NodeProcess {
     return txnReplicas.get(shard);
   }
 
-  /// Keeps the clock's bound on the machine's disk.
+  /// Stores the HLC's upper bound on the machine's disk.
   ///
-  /// The bound runs ahead of *physical* time: ahead of the clock itself it would be ratcheted up by
-  /// every restart.
+  /// The bound runs ahead of *physical* time. If it ran ahead of the HLC itself, every restart
+  /// would ratchet it up.
   private final class DiskBound implements HlcBound {
     @Override
     public long current() {

@@ -14,9 +14,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Sees everything at once and checks the invariants, the global ones after every event.
+/// Observes the whole cluster and checks the invariants. The global invariants are checked after
+/// every event.
 final class Oracle {
-  /// What the oracle knows of a shard's log, in log order.
+  /// The oracle's copy of a shard's log, in log order.
   private static final class ShardLog {
     private final List<LogEntry> applied = new ArrayList<>();
     private final Map<Long, Long> lowWater = new HashMap<>();
@@ -41,12 +42,13 @@ final class Oracle {
     return history;
   }
 
-  /// Returns the greatest timestamp that any answer has shown.
+  /// Returns the greatest timestamp that any response has shown.
   long shownMax() {
     return shownMax;
   }
 
-  /// A replica applies an entry. Checks what concerns the log when the first replica does.
+  /// Called when a replica applies an entry. Checks the log invariants when the first replica
+  /// applies it.
   void applied(ShardId shard, long index, LogEntry entry, boolean effective) {
     ShardLog log = logs.computeIfAbsent(shard, _ -> new ShardLog());
     if (index < log.applied.size()) {
@@ -76,7 +78,7 @@ final class Oracle {
     }
   }
 
-  /// A replica of the system shard has applied an entry.
+  /// Records the member set after a replica of the system shard has applied an entry.
   void membership(Collection<SystemReplica.Member> members, long index) {
     if (index <= membershipIndex) {
       return;
@@ -94,12 +96,12 @@ final class Oracle {
     return member.number() <= gone.getOrDefault(member.node(), 0L);
   }
 
-  /// A leader finds a read covered.
+  /// Checks a leader's claim that its log bound covers a read.
   void covered(NodeProcess node, RaftMember raft, long term, long readAt) {
     check(raft.appliedBound(term) >= readAt, "read above its own term's B", node.id(), readAt);
   }
 
-  /// An answer that depends on a version at `timestamp` is let go.
+  /// Checks a response that is about to be sent and depends on a version at `timestamp`.
   void shown(NodeProcess by, long timestamp) {
     check(
         !by.lease().grantors().needsMemberFloor() || by.member(),
@@ -119,7 +121,7 @@ final class Oracle {
     }
   }
 
-  /// The answer itself.
+  /// Records the content of a response.
   void answered(ClientRequest request, Outcome outcome) {
     boolean read = request.kind() == ClientRequest.Kind.GET || !outcome.success();
     if (read) {
@@ -130,7 +132,7 @@ final class Oracle {
     }
   }
 
-  /// Checks what must hold at any time.
+  /// Checks the invariants that must hold at all times.
   void afterEvent() {
     NodeProcess[] serving = new NodeProcess[cluster.machines().size()];
     int count = 0;

@@ -8,7 +8,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// The simulation notices each clause that is left out, so its silence means something.
+/// Checks that the simulation detects each protocol mutation, so that a run without violations is
+/// meaningful.
 class ProtocolMutationTest {
   private static final int SEEDS_MAX = 600;
 
@@ -23,8 +24,8 @@ class ProtocolMutationTest {
     assertThat(caught).as(mutation + " is caught").isTrue();
   }
 
-  /// Returns a seed that is known to detect the mutation. It saves a search, which still follows if
-  /// a change to the simulation has made the seed miss.
+  /// Returns a seed that is known to detect the mutation. The test searches other seeds only if a
+  /// change to the simulation has made this one miss.
   private static long detectingSeed(ProtocolMutation mutation) {
     return switch (mutation) {
       case LEASE_NOT_RECHECKED,

@@ -3,9 +3,10 @@ package io.halcyon.simulation;
 import java.util.PriorityQueue;
 import java.util.random.RandomGenerator;
 
-/// Virtual time: a queue of events in the order of their time, ties in the order of their creation.
+/// Runs events in virtual time, ordered by time and then by creation.
 ///
-/// All randomness of a run comes from the one generator here, so a seed decides everything.
+/// All randomness of a run comes from this scheduler's generator, so the seed determines the whole
+/// run.
 final class Scheduler {
   static final long MILLI = 1_000_000L;
 
@@ -44,20 +45,20 @@ final class Scheduler {
     return random.nextDouble() < probability;
   }
 
-  /// Returns a duration between the two, in nanoseconds.
+  /// Returns a random duration between the two bounds, in nanoseconds.
   long between(long leastMillis, long mostMillis) {
     return random.nextLong(leastMillis * MILLI, mostMillis * MILLI + 1);
   }
 
-  /// Runs `action` later, unless its process has died by then; a paused process runs it when it
-  /// resumes.
+  /// Schedules `action`. It is dropped if its process has been killed by then, and delayed while
+  /// the process is paused.
   void after(long delayNanos, SimulatedProcess process, Runnable action) {
     queue.add(new Event(nowNanos + delayNanos, created++, process, action));
   }
 
   /// Runs the next event.
   ///
-  /// @return false if nothing happened before `untilNanos`
+  /// @return false if no event is due by `untilNanos`
   boolean step(long untilNanos) {
     while (true) {
       Event next = queue.peek();

@@ -1,13 +1,13 @@
 package io.halcyon.simulation;
 
-/// What a simulated cluster is configured with; small times, so that rare turns come often.
+/// The settings of a simulated cluster. Durations are short, so that rare paths are taken often.
 ///
-/// @param leaseMillis length of the liveness lease
-/// @param marginMillis what the system shard waits beyond it
+/// @param leaseMillis the length of the liveness lease
+/// @param marginMillis how long the system shard waits beyond the lease
 /// @param boundLeadMillis how far B runs ahead of physical time
-/// @param clockOffsetMillis the greatest difference of clocks that messages tolerate
-/// @param faultMillis how long faults go on
-/// @param healMillis how long the healed cluster has to finish what is outstanding
+/// @param clockOffsetMillis the greatest clock offset that a receiver tolerates
+/// @param faultMillis how long faults are injected
+/// @param healMillis how long the healed cluster has to finish pending operations
 record Settings(
     long leaseMillis,
     long marginMillis,

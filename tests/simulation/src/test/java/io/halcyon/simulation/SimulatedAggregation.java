@@ -4,7 +4,7 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.node.floor.FloorAggregator;
 import java.util.Set;
 
-/// The shell around a node's {@link FloorAggregator}, as `node.floor.AggregationService` has it.
+/// Drives a node's {@link FloorAggregator}, as `node.floor.AggregationService` does.
 final class SimulatedAggregation implements FloorAggregator.Host {
   private final SimulatedCluster cluster;
   private final NodeProcess node;
@@ -17,7 +17,8 @@ final class SimulatedAggregation implements FloorAggregator.Host {
     this.aggregator = new FloorAggregator(node.id(), node.lease().floor(), node.hlc(), this, 1);
   }
 
-  /// Returns false if the node must ask for clocks itself. It sometimes does anyway, as a reminder.
+  /// Returns false if the node must request clocks itself. It also returns false at random, to
+  /// model the retry of overdue clock requests.
   boolean delegate(long timestamp) {
     if (!enabled()
         || cluster.scheduler().chance(0.1)

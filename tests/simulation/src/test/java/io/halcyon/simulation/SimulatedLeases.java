@@ -10,13 +10,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The shell around a node's side of rule C4, as `node.floor.TimestampLeases` has it: holder,
-/// grantor and quorum floor.
+/// Drives a node's side of rule C4, as `node.floor.TimestampLeases` does: the holder, the grantor
+/// and the quorum floor.
 final class SimulatedLeases {
   /// The session of an operation that needs no lease check at its end.
   static final long NO_SESSION = -1;
 
-  /// What accompanies the clock of each message.
+  /// The report that accompanies the clock in each message.
   record Report(Grantors grantors, List<NodeId> holders) {}
 
   private record LeaseRequest(long sequence, long epoch, long sentNanos, long leaseNanos) {}
@@ -52,7 +52,7 @@ final class SimulatedLeases {
       return;
     }
     started = true;
-    // Nodes disagree on the length, and some ask for more than grantors allow.
+    // Nodes use different lease lengths, and some request more than grantors allow.
     long usual = cluster.settings().leaseMillis();
     leaseNanos = cluster.scheduler().between(usual / 3, usual * 3 / 2);
     if (!cluster.hasMutation(ProtocolMutation.RESTART_FORGETS_GRANTS)) {
@@ -100,7 +100,7 @@ final class SimulatedLeases {
     return started && adopted ? grantors.epoch() : 0;
   }
 
-  /// Returns whether a report of this node would leave `holder` out.
+  /// Returns whether this node's report would omit `holder`.
   boolean omits(NodeId holder) {
     return started && !holders.contains(holder);
   }
@@ -115,7 +115,7 @@ final class SimulatedLeases {
         : null;
   }
 
-  /// Takes in the clock and the report of a message.
+  /// Processes the clock and the report of a received message.
   void heard(NodeId from, long hlc, @Nullable Report report) {
     floor.recordClock(from, hlc);
     if (report == null || from.equals(node.id())) {
@@ -159,7 +159,8 @@ final class SimulatedLeases {
     boolean leads =
         cluster.believesToLead(node.id(), SimulatedCluster.FIRST)
             || cluster.believesToLead(node.id(), SimulatedCluster.SECOND);
-    // Safety must not depend on who asks, so now and then a node does the opposite.
+    // Safety must not depend on which nodes request leases, so a node occasionally does the
+    // opposite.
     if (leads != cluster.scheduler().chance(0.04)) {
       requested = true;
       var request = new LeaseRequest(node.hlc().now(), grantors.epoch(), now(), leaseNanos);
@@ -205,7 +206,7 @@ final class SimulatedLeases {
     publish();
     Grantors known = grantors;
     long hlc = cluster.hasMutation(ProtocolMutation.GRANT_WITHOUT_CLOCK) ? 0 : node.hlc().tick();
-    // Without a report, which would hide what the grant itself must carry.
+    // Send no report, because it would mask a mutation of what the grant itself must carry.
     cluster
         .network()
         .send(

@@ -22,7 +22,7 @@ final class SimulationSeeds {
     return Integer.getInteger("halcyon.simulation.seeds", Tier.configured().scale(inFull));
   }
 
-  /// Returns whether all seeds run, which an assertion that rare events occurred needs.
+  /// Returns whether the full set of seeds runs. Assertions that rare events occurred require it.
   static boolean areComplete() {
     return Tier.configured() == Tier.ALL && Seeds.configured().replay().isEmpty();
   }

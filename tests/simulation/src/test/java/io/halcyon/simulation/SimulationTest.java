@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.EnumSet;
 import org.junit.jupiter.api.Test;
 
-/// `-Dhalcyon.simulation.seeds=N` runs N generated seeds besides the listed ones;
-/// `-Dhalcyon.seed=S` runs seed S alone and prints its trace if it fails.
+/// Runs the single-key simulation. `-Dhalcyon.simulation.seeds=N` runs N generated seeds besides
+/// the listed ones. `-Dhalcyon.seed=S` runs only seed S and prints its trace if it fails.
 class SimulationTest {
   private static final int FIXED = 100;
   private static final int GENERATED = 50;
 
-  /// Seeds that once found something: a lost answer to a registration, a declaration that was
-  /// proposed in a later term than the one in which it was decided.
+  /// Regression seeds. They cover a lost response to a registration, and a down declaration that
+  /// was proposed in a later term than the one in which it was decided.
   private static final long[] REGRESSIONS = {7, 17, 104, 113, 229, 683, 1382, 2296};
 
   @Test

@@ -17,12 +17,12 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
-/// Takes each change of the cluster state through the stored records to a node and a router, and
-/// counts the bytes.
+/// Passes each cluster state change through the stored records to a node and a router, and counts
+/// the bytes.
 final class StatePipeline implements Placer.Records, TokenMover.Records {
   /// Bytes per change.
   ///
-  /// @param sent to one process that follows every change
+  /// @param sent the bytes sent to one process that follows every change
   record Costs(LongSummaryStatistics proposed, LongSummaryStatistics sent) {
     Costs() {
       this(new LongSummaryStatistics(), new LongSummaryStatistics());
@@ -36,7 +36,7 @@ final class StatePipeline implements Placer.Records, TokenMover.Records {
   private final RandomGenerator random;
   private final Map<ByteString, ByteString> store = new HashMap<>();
   private StateRecords records = StateRecords.NONE;
-  // A node that hears of changes only when it renews its lease.
+  // The state of a node that receives changes only when it renews its lease.
   private ClusterState lagging = ClusterState.getDefaultInstance();
   private Costs costs = new Costs();
 
@@ -101,7 +101,7 @@ final class StatePipeline implements Placer.Records, TokenMover.Records {
     return values.values().stream().mapToInt(ByteString::size).sum();
   }
 
-  /// Does not print the states, which take megabytes.
+  /// Compares two states without printing them, because they take megabytes.
   private static void requireSame(String where, ClusterState actual, ClusterState expected) {
     assertThat(actual.equals(expected))
         .as("%s has version %d", where, expected.getVersion())

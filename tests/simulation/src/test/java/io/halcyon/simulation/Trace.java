@@ -1,6 +1,6 @@
 package io.halcyon.simulation;
 
-/// What happened, line by line; empty unless it is asked for, since text is slow to make.
+/// A line-by-line event trace. It stays empty unless enabled, because formatting text is slow.
 final class Trace {
   private static final int CHARS_MAX = 8_000_000;
 

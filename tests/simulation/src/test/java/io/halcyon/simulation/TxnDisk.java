@@ -35,7 +35,7 @@ final class TxnDisk implements ShardState {
   private final double missRate;
   private boolean inTurn = true;
 
-  // They are `state`, except for a mutant.
+  // Both refer to `state`, except under a mutation.
   private TxnState versions;
   private TxnState intents;
   private @Nullable TxnState previous;
@@ -56,9 +56,9 @@ final class TxnDisk implements ShardState {
             : PageLimits.DEFAULT;
   }
 
-  /// Runs a read after a pause, and reports it after another.
+  /// Runs a read after a delay, and reports its completion after another delay.
   ///
-  /// @param slow whether it takes long enough for other transactions to come in between
+  /// @param slow whether the read takes long enough for other transactions to interleave
   void run(AsyncRead read, boolean slow, Runnable done) {
     boolean torn = context.hasMutation(TxnMutation.READ_WITHOUT_SNAPSHOT);
     boolean staleVersions = context.hasMutation(TxnMutation.STALE_PREFETCH);
@@ -96,8 +96,8 @@ final class TxnDisk implements ShardState {
     return copy;
   }
 
-  /// Returns the input by which a mutant ends a step's reservation at once, or null. Reservations
-  /// are numbered like proposals, and an unknown number is ignored.
+  /// Returns the input with which a mutation releases a step's reservation immediately, or null.
+  /// Reservations are numbered like proposals, and an unknown number is ignored.
   @Nullable Input reservationLost(List<Effect> effects) {
     boolean reads = false;
     for (Effect effect : effects) {

@@ -9,9 +9,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Erases again and again, as far as that concerns transactions: the fence, and then the removal of
-/// commit records (docs/internals/erasure.md). The grace period is so short that running
-/// transactions are hit.
+/// Repeatedly runs the parts of an erasure that affect transactions: the fence, and then the
+/// removal of commit records (docs/internals/erasure.md). The grace period is short enough to
+/// affect running transactions.
 final class TxnErasure {
   private static final List<ShardId> SHARDS =
       List.of(SimulatedCluster.FIRST, SimulatedCluster.SECOND);
@@ -20,7 +20,7 @@ final class TxnErasure {
   private final TxnSimulationContext context;
   private final SimulatedProcess process;
 
-  /// One erasure. Late answers go to the run that has asked.
+  /// One erasure. Late responses go to the run that sent the request.
   private static final class Run {
     private final long horizonMillis;
     private final long epoch;

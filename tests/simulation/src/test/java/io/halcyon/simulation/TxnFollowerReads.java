@@ -9,9 +9,9 @@ import io.halcyon.txn.record.Span;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Closes timestamps while a replica leads, and reads at them whether it leads or not, with the
-/// {@link ClosedReader} that production runs. The oracle refuses a read that misses a commit, and
-/// any later commit below it.
+/// Closes timestamps while a replica leads, and reads at closed timestamps on leaders and followers
+/// with the production {@link ClosedReader}. The oracle rejects a read that misses a commit, and
+/// any later commit below a read.
 final class TxnFollowerReads {
   private static final long INTERVAL_MILLIS = 40;
 

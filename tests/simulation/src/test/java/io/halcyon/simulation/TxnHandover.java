@@ -15,10 +15,11 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// One replica's shell around the {@link LockHandover} that production runs. From time to time its
-/// leader saves the locks and asks a replica to campaign, which may fail, or be won by another.
+/// Drives the production {@link LockHandover} for one replica. The leader occasionally saves its
+/// locks and makes a replica stand for election. That election may fail, or another replica may win
+/// it.
 final class TxnHandover {
-  /// One lock to a page, so that leaders die between pages.
+  /// One lock per page, so that leaders can crash between pages.
   private static final int PAGE_BYTES = 2;
 
   private final SimulatedCluster cluster;
@@ -89,7 +90,7 @@ final class TxnHandover {
     suspendedUntil = 0;
   }
 
-  /// The term is open and has no participant.
+  /// Starts restoring the locks in an open term that has no participant yet.
   void restore(long open) {
     term = open;
     if (running == null) {
@@ -98,7 +99,7 @@ final class TxnHandover {
     }
   }
 
-  /// The participant has stopped serving.
+  /// Records that the participant has stopped serving.
   void stopped() {
     if (service != null) {
       service.ended();

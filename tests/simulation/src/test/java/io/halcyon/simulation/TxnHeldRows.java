@@ -20,9 +20,9 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/// The programs and mutants of runs in which transactions keep and prefetch rows.
+/// The programs and mutations for runs in which transactions cache and prefetch rows.
 final class TxnHeldRows {
-  /// Answers with the value that a patch has made.
+  /// A patcher whose response is the patched value.
   static final Patcher PATCHER =
       new Patcher() {
         @Override
@@ -38,7 +38,7 @@ final class TxnHeldRows {
 
   private TxnHeldRows() {}
 
-  /// Returns one that prefetches, reads and locks a few keys again and again, and may write them.
+  /// Returns a program that repeatedly prefetches, reads and locks a few keys, and may write them.
   static TxnProgram program(RequestId request, RandomGenerator random) {
     List<Key> keys = Stream.generate(() -> TxnProgram.any(random)).distinct().limit(3).toList();
     List<Step> steps = new ArrayList<>();
@@ -82,7 +82,7 @@ final class TxnHeldRows {
     return new TxnCommand.Prefetch(keys.subList(0, reads), locks);
   }
 
-  /// Returns a request as a mutant sends it.
+  /// Returns a request with the enabled mutations applied.
   static Request rewritten(TxnSimulationContext context, TxnDriver driver, Request request) {
     if (!(request instanceof Request.Refresh refresh)
         || driver.isolation() != Isolation.SERIALIZABLE) {
@@ -102,7 +102,8 @@ final class TxnHeldRows {
     return new Request.Refresh(refresh.txn(), checks, refresh.upTo(), refresh.known());
   }
 
-  /// Returns from when a mutant validates a read or a write.
+  /// Returns the timestamp from which a read or write is validated, with the enabled mutations
+  /// applied.
   static long since(TxnSimulationContext context, TxnDriver driver, long from) {
     boolean raised =
         context.hasMutation(TxnMutation.SKIPPED_ROWS_REFRESHED)
@@ -113,7 +114,7 @@ final class TxnHeldRows {
         : from;
   }
 
-  /// Returns changes without the answer of their patch.
+  /// Returns the changes with the patch's result removed from the stored request outcome.
   static List<Change> withoutPatchAnswer(List<Change> changes) {
     return Lists.map(
         changes,

@@ -83,12 +83,12 @@ final class TxnIndexReads {
     return new TxnProgram(request, own, Isolation.SERIALIZABLE, steps);
   }
 
-  /// Returns a response as a mutant takes it.
+  /// Returns a response with the enabled mutations applied.
   ///
-  /// @param keepsNewer the weakening by which its receiver keeps what is newer than the snapshot
+  /// @param keepsNewer the mutation that makes the receiver keep a result newer than the snapshot
   static Response rewritten(
       TxnSimulationContext context, Response response, TxnMutation keepsNewer) {
-    // Only a provisional answer says since when it is unchanged.
+    // Only the response to a provisional read has an `unchangedSince` timestamp.
     if (!(response instanceof Response.Rows rows) || rows.unchangedSince() == 0) {
       return response;
     }

@@ -12,15 +12,17 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// Checks the locks with which each participant begins against the one that served the key last.
+/// Checks the initial locks of each participant against those of the participant that last served
+/// the key.
 ///
-/// - L3: every lock was held there when it stopped serving, in that mode and by those grants.
-/// - L4: if it had reported its locks as saved and the pages were still stored, none is missing.
-/// - L5: it has no lock of a key that another shard may serve.
+/// - L3: the predecessor held every lock when it stopped serving, with the same mode and grants.
+/// - L4: no lock is missing if the predecessor reported its locks as saved and the pages were still
+///   stored.
+/// - L5: the participant has no lock on a key that another shard may serve.
 final class TxnLockChain {
   private record Held(TxnRef txn, LockMode mode, GrantHistory grants) {}
 
-  /// One participant's time of service.
+  /// The period during which one participant serves.
   static final class Service {
     private final long epoch;
     private final long term;
@@ -33,7 +35,7 @@ final class TxnLockChain {
       this.locks = locks;
     }
 
-    /// Its table goes on to a handover.
+    /// Copies the lock table, because the handover continues to use the original.
     void ended() {
       locks = copy(locks);
     }
@@ -63,7 +65,7 @@ final class TxnLockChain {
     return copy;
   }
 
-  /// @param loaded whether its handover has found stored pages
+  /// @param loaded whether the participant's handover found stored pages
   void begins(Service next, Set<Key> owned, boolean loaded) {
     for (Key key : TxnSimulationContext.KEYS) {
       if (owned.contains(key)) {

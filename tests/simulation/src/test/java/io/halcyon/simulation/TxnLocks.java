@@ -18,13 +18,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Checks the locks of the transactions that have committed, as their sessions saw them.
+/// Checks the locks of committed transactions, as their sessions saw them.
 ///
-/// - L1: no two of them have held a key in conflicting modes at the same time. So one whose lock
-///   was lost, and given to another, has not committed.
-/// - L2: under a `KEY_SHARED` lock no key of the row has changed up to the commit timestamp.
+/// - L1: no two committed transactions held a key in conflicting modes at the same time. A
+///   transaction whose lock was lost and granted to another therefore cannot commit.
+/// - L2: under a `KEY_SHARED` lock, no key column of the row changed up to the commit timestamp.
 final class TxnLocks {
-  /// PostgreSQL's table, on its own: for each mode those that it conflicts with.
+  /// An independent copy of PostgreSQL's conflict table: for each mode, the modes that conflict
+  /// with it.
   private static final Map<LockMode, Set<LockMode>> CONFLICTS =
       Map.of(
           LockMode.KEY_SHARED, Set.of(LockMode.EXCLUSIVE),
@@ -33,13 +34,13 @@ final class TxnLocks {
               Set.of(LockMode.SHARED, LockMode.NO_KEY_EXCLUSIVE, LockMode.EXCLUSIVE),
           LockMode.EXCLUSIVE, Set.of(LockMode.values()));
 
-  /// A lock that a session was told it has.
+  /// A lock that was reported to a session as granted.
   ///
-  /// @param row as the lock showed it
+  /// @param row the row that the lock request returned
   record Granted(Row row, LockMode mode, long sinceNanos) {}
 
-  /// @param untilNanos when the session asked to commit
-  /// @param at the commit timestamp; 0 if it wrote nothing
+  /// @param untilNanos when the session requested the commit
+  /// @param at the commit timestamp; 0 if the transaction wrote nothing
   private record Held(TxnId txn, Granted lock, long untilNanos, long at) {
     OnKey id() {
       return new OnKey(txn, lock.row.key());
@@ -107,8 +108,8 @@ final class TxnLocks {
     }
   }
 
-  /// A deposed leader answers reads until its bound has passed, and so confirms locks. Their
-  /// holders then commit below all that its successor writes.
+  /// A deposed leader serves reads until its bound has passed, and can therefore verify locks.
+  /// Their holders then commit below all writes of its successor.
   private boolean underTwoLeaders(Held one, Held other) {
     return (verifiedByRead.contains(one.id()) || verifiedByRead.contains(other.id()))
         && !grantors.getOrDefault(one.id(), Set.of()).equals(grantors.get(other.id()));

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The weakened variants of a coordinator, made between it and the network.
+/// Applies the coordinator's mutations by intercepting its messages.
 final class TxnMutants {
   private final TxnSimulationContext context;
   private final TxnDriver driver;
@@ -109,7 +109,7 @@ final class TxnMutants {
     };
   }
 
-  /// Returns what was ever learned, taken to be so for every timestamp.
+  /// Returns all push results so far, as if each held for every timestamp.
   private List<PushResult> believed() {
     List<PushResult> believed = new ArrayList<>();
     for (PushResult pushResult : driver.learned()) {
@@ -159,7 +159,7 @@ final class TxnMutants {
         : write;
   }
 
-  /// Returns an answer that is made up instead of asking; null to ask.
+  /// Returns the response that a mutation fabricates, or null if the request is to be sent.
   @Nullable Response answeredWithoutAsking(Request request) {
     return switch (request) {
       case Request.Refresh _ when context.hasMutation(TxnMutation.SKIP_REFRESH) || trustsLocks() ->
@@ -194,7 +194,7 @@ final class TxnMutants {
     };
   }
 
-  /// Returns what is sent too early.
+  /// Returns the requests that a mutation sends prematurely, before the given one.
   Map<ShardId, Request> sentBefore(Request request) {
     if (request instanceof Request.Prepare prepare) {
       driver.prepared(prepare.writes().stream().map(Write::key).toList());

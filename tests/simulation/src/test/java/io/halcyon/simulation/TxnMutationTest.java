@@ -35,8 +35,8 @@ class TxnMutationTest {
     assertThat(caught).as(mutation + " is caught").isTrue();
   }
 
-  /// Returns a seed that is known to detect the mutation. It saves a search, which still follows if
-  /// a change to the simulation has made the seed miss.
+  /// Returns a seed that is known to detect the mutation. The test searches other seeds only if a
+  /// change to the simulation has made this one miss.
   private static long detectingSeed(TxnMutation mutation) {
     return switch (mutation) {
       case EVALUATE_OLD_REQUESTS, SPLIT_BEFORE_LOCKS_SAVED -> 4;

@@ -27,14 +27,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Sees every change and every answer of transactions and checks T1 to T5 at once.
+/// Observes every transactional change and response, and checks T1 to T5 immediately.
 ///
-/// The idea: a transaction takes effect at its decision. From then on every answer must agree with
-/// it, and it must not contradict any answer that was given before.
+/// A transaction takes effect at its decision. Every later response must agree with the decision,
+/// and the decision must not contradict any earlier response.
 final class TxnOracle {
   private record OnKey(TxnId txn, Key key) {}
 
-  /// What the oracle knows of a shard's log.
+  /// The oracle's view of a shard's log.
   private static final class ShardLog {
     private long applied;
     private long bound;
@@ -70,7 +70,7 @@ final class TxnOracle {
     return history;
   }
 
-  /// A replica applies an entry; checked when the first one does.
+  /// Called when a replica applies an entry. Checks the entry when the first replica applies it.
   void applied(ShardId shard, long index, LogEntry entry, boolean effective) {
     cluster.oracle().applied(shard, index, entry, effective);
     ShardLog log = logs.computeIfAbsent(shard, _ -> new ShardLog());
@@ -98,7 +98,7 @@ final class TxnOracle {
 
   private void applied(List<Change> changes, long lowWater) {
     boolean record = changes.stream().anyMatch(Change.PutRecord.class::isInstance);
-    // What is written in the same entry needed no intent.
+    // Versions in the same entry as the request's outcome need no intent.
     RequestOutcome ended = null;
     for (Change change : changes) {
       if (change instanceof Change.RememberRequest remember) {
@@ -175,7 +175,8 @@ final class TxnOracle {
     }
   }
 
-  /// T1: strictly above every read served, by others, on what it writes; and above other versions.
+  /// Checks T1: a version is strictly above all other transactions' reads of its key, and above the
+  /// key's other versions.
   private void commits(Key key, long at, TxnReferenceModel.Written written) {
     long read = model.readAt(key, written.writer().owner());
     check(at > read, "version of " + key + " under a read served at " + read, written);
@@ -211,8 +212,7 @@ final class TxnOracle {
     if (remember.outcome() instanceof TxnOutcome.Committed) {
       check(remember.outcome().equals(known), "resolved before the decision", remember);
     } else if (known instanceof TxnOutcome.Committed) {
-      // Its record is gone, so all its intents were resolved; this was a key that it had only
-      // locked.
+      // The record is gone, so all intents were resolved. The transaction had only locked this key.
       boolean forgotten =
           remember.outcome() instanceof TxnOutcome.Aborted(TxnOutcome.Cause cause)
               && cause == TxnOutcome.Cause.FORGOTTEN;
@@ -223,7 +223,7 @@ final class TxnOracle {
     }
   }
 
-  /// An answer leaves a node: the floor and the lease have been seen to.
+  /// Checks a response that leaves a node, after the floor and lease checks.
   ///
   /// @param owned the keys that the shard served when it evaluated the request
   void answered(NodeProcess by, Set<Key> owned, Request request, Response response, long shown) {
@@ -235,7 +235,8 @@ final class TxnOracle {
     locks.answered(by.id(), request, response);
   }
 
-  /// A validation must begin where a shard has last vouched for the key, or before.
+  /// Checks that a validation starts at or before the timestamp at which a shard last confirmed the
+  /// key.
   void validates(TxnDriver driver, Request.Refresh refresh) {
     if (driver.committing() && driver.isolation() == Isolation.SERIALIZABLE) {
       check(
@@ -254,30 +255,31 @@ final class TxnOracle {
     }
   }
 
-  /// Returns whether no leader was asked for these values before.
+  /// Returns whether no leader has received this sequence request before.
   boolean isNew(Request.NextValues next) {
     return sequenceRequests.add(next.txn().id());
   }
 
-  /// A replica answers at a closed timestamp.
+  /// Checks a replica's read at a closed timestamp.
   void readClosed(Set<Key> owned, Request.Read read, Response.Rows rows) {
     responseChecker.check(owned, read, rows);
   }
 
-  /// A query without a coordinator returns rows.
+  /// Checks the rows of a query without a coordinator.
   void queried(List<Row> rows, long readAt) {
     rows.forEach(row -> responseChecker.row(row, readAt, null));
   }
 
-  /// Returns whether a shard is asked about a request whose client has been answered.
+  /// Returns whether this is a status request about a request that was already acknowledged to its
+  /// client.
   boolean hasAcknowledged(Request request) {
     return request instanceof Request.Status status
         && acknowledged.contains(status.txn().id().request());
   }
 
-  /// An answer says how a request ended, or that it has not.
+  /// Checks that a status response does not report an acknowledged request as undecided.
   ///
-  /// @param known whether its client had been answered when this was asked
+  /// @param known whether the request had been acknowledged when the status request arrived
   void denied(Request request, Response response, boolean known) {
     check(
         !known || !(response instanceof Response.NotDecided),
@@ -285,7 +287,8 @@ final class TxnOracle {
         request);
   }
 
-  /// A coordinator goes on because its attempt is not decided.
+  /// Checks that an attempt has not committed, when its coordinator continues because it was
+  /// reported as undecided.
   void undecided(TxnId attempt) {
     check(
         !(decided.get(attempt) instanceof TxnOutcome.Committed),
@@ -293,7 +296,7 @@ final class TxnOracle {
         attempt);
   }
 
-  /// A coordinator tells its client how it ended.
+  /// Checks the final result that a coordinator reports to its client.
   void concluded(TxnDriver driver, TxnResult result) {
     if (result instanceof TxnResult.RolledBack || result instanceof TxnResult.Failed) {
       TxnId attempt = driver.coordinator().id();
@@ -322,7 +325,7 @@ final class TxnOracle {
     }
   }
 
-  /// A client hears that its request has taken effect. T4, T5.
+  /// Checks T4 and T5 when a client receives the acknowledgement of its request.
   void acknowledged(TxnProgram program, TxnResult.Committed answer, long shownAtBegin) {
     RequestOutcome outcome = requests.get(program.request());
     check(
@@ -350,7 +353,7 @@ final class TxnOracle {
     return intents.values().stream().anyMatch(intent -> intent.txn().id().equals(txn));
   }
 
-  /// Returns what is left unresolved.
+  /// Returns the unresolved intents, or null if there are none.
   @Nullable Object leftovers() {
     return intents.isEmpty() ? null : intents.values();
   }

@@ -16,31 +16,33 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What a client wants done at once: a list of steps, some of which depend on what was read before.
+/// A client's transaction: a list of steps, some of which depend on earlier reads.
 ///
-/// @param anchor the same for all who try it
+/// @param anchor the anchor key, which all attempts share
 record TxnProgram(RequestId request, Key anchor, Isolation isolation, List<Step> steps) {
-  /// A step.
+  /// One step of a program.
   sealed interface Step {
-    /// Says a statement as it is.
+    /// Issues a command unchanged.
     record Say(TxnCommand command) implements Step {}
 
     /// Writes a value that no other attempt writes.
     record Write(Key key) implements Step {}
 
-    /// The same by a write that keeps the row's keys.
+    /// Like `Write`, but leaves the row's key columns unchanged.
     record Update(Key key) implements Step {}
 
-    /// Presumes keys vacant, in the first attempt only: they may never be.
+    /// Assumes that keys are absent. Only the first attempt does so, because they may never be
+    /// absent.
     record Presume(List<Key> keys) implements Step {}
 
     /// Patches a key with a value that no other attempt writes; in the first attempt only.
     record Patch(Key key) implements Step {}
 
-    /// A single operation, alone in its program: writes the key unless its value has an odd length.
+    /// A single operation, and the only step of its program. It writes the key unless its value has
+    /// an odd length.
     record Apply(Key key) implements Step {}
 
-    /// Goes on only if the number of rows read so far that exist is even: a condition.
+    /// Continues only if an even number of the rows read so far exist.
     record OnlyIfEven() implements Step {}
   }
 
@@ -59,18 +61,20 @@ record TxnProgram(RequestId request, Key anchor, Isolation isolation, List<Step>
     return new Value(text.getBytes(StandardCharsets.UTF_8), 0);
   }
 
-  /// The same for a write that keeps the row's keys.
+  /// Returns the value for a write that leaves the row's key columns unchanged.
   Value keyKeepingValue(TxnId attempt, int step) {
     return new Value((attempt + ":" + step + "~").getBytes(StandardCharsets.UTF_8), 0);
   }
 
-  /// Returns whether a value is of a write that has kept the row's keys, as patches do.
+  /// Returns whether a value comes from a write that left the row's key columns unchanged, as
+  /// patches do.
   static boolean keptKey(Value value) {
     String text = new String(value.bytes(), StandardCharsets.UTF_8);
     return text.endsWith("~") || text.lastIndexOf('/') > text.lastIndexOf(':');
   }
 
-  /// Returns what a patch makes of a value: another one for each of both, and no longer.
+  /// Returns the result of a patch. It depends on both inputs, and does not grow with the stored
+  /// value.
   static Value patched(Value stored, Value patch) {
     String text = new String(patch.bytes(), StandardCharsets.UTF_8) + "/" + stored.hashCode();
     return new Value(text.getBytes(StandardCharsets.UTF_8), 0);
@@ -90,13 +94,13 @@ record TxnProgram(RequestId request, Key anchor, Isolation isolation, List<Step>
         dice < 0.65
             ? Isolation.SERIALIZABLE
             : dice < 0.8 ? Isolation.SNAPSHOT : Isolation.READ_COMMITTED;
-    // Without locks a transaction of this kind promises next to nothing.
+    // Without locks, a read-committed transaction guarantees almost nothing.
     boolean locks = isolation == Isolation.READ_COMMITTED && random.nextBoolean();
     List<Step> steps = locks ? locking(keys, random) : steps(keys, random);
     return new TxnProgram(request, keys.getFirst(), isolation, steps);
   }
 
-  /// Returns one that inserts, patches or deletes its keys, perhaps after it has read.
+  /// Returns a program that inserts, patches or deletes its keys, possibly after a read.
   static TxnProgram inserting(RequestId request, RandomGenerator random) {
     TxnProgram like = random(request, random);
     if (random.nextInt(4) == 0) {
@@ -122,7 +126,8 @@ record TxnProgram(RequestId request, Key anchor, Isolation isolation, List<Step>
     return new TxnProgram(request, like.anchor(), like.isolation(), steps);
   }
 
-  /// Returns one that locks keys in any modes, upgrades, goes back to a savepoint, and may write.
+  /// Returns a program that locks keys in random modes, upgrades locks, rolls back to a savepoint,
+  /// and may write.
   static TxnProgram withLockModes(RequestId request, RandomGenerator random) {
     List<Step> steps = new ArrayList<>();
     Key own = any(random);
@@ -211,7 +216,8 @@ record TxnProgram(RequestId request, Key anchor, Isolation isolation, List<Step>
   private static Step scan(RandomGenerator random) {
     int limit = random.nextBoolean() ? 100 : random.nextInt(1, 4);
     boolean reverse = random.nextBoolean();
-    // Not drawn, so that a seed means what it has meant before there were several ranges.
+    // Derived instead of drawn, because another random draw would change what existing seeds
+    // replay.
     boolean several = reverse == (limit == 100);
     return new Step.Say(
         several
@@ -219,7 +225,7 @@ record TxnProgram(RequestId request, Key anchor, Isolation isolation, List<Step>
             : new TxnCommand.Scan(TxnSimulationContext.ALL, limit, reverse));
   }
 
-  /// Returns the ranges of the keys before one and from there on.
+  /// Returns the two ranges that result from splitting all keys at the given key.
   private static List<Span> both(int key, boolean reverse) {
     Key middle = TxnSimulationContext.KEYS.get(key);
     List<Span> both =

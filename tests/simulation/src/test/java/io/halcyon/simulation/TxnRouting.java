@@ -8,8 +8,8 @@ import io.halcyon.txn.record.Span;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// Where one transaction's router believes keys to be; the same rules as those of the router's own
-/// class: what is read in a statement is read by one version of the ring.
+/// One transaction's view of key ownership. It follows the same rule as the production router: all
+/// reads of a statement use one version of the ring.
 final class TxnRouting implements Routing {
   private final TxnSimulationContext context;
   private final Supplier<TxnRing.Version> view;
@@ -17,7 +17,8 @@ final class TxnRouting implements Routing {
   private TxnRing.Version ofStatement;
   private TxnRing.Version ofStep;
 
-  /// @param writesWithDecision whether all nodes are of a release that takes them
+  /// @param writesWithDecision whether all nodes run a release that accepts writes with the
+  ///   decision
   TxnRouting(
       TxnSimulationContext context, Supplier<TxnRing.Version> view, boolean writesWithDecision) {
     this.context = context;
@@ -36,7 +37,8 @@ final class TxnRouting implements Routing {
     ofStep = ofStatement;
   }
 
-  /// A shard does not own what it was asked for, or did not answer.
+  /// Refreshes the view after a shard has refused a request for keys that it does not own, or has
+  /// not responded.
   void refused(Request request) {
     if (ranges(request) || request instanceof Request.CommitOnePhase) {
       ofStatement = view.get();
@@ -47,7 +49,7 @@ final class TxnRouting implements Routing {
     return request instanceof Request.Read || request instanceof Request.Refresh;
   }
 
-  /// Returns the epoch with which the shard's part is taken to have changed last.
+  /// Returns the epoch of the shard's last ownership change, according to this view.
   long epoch(Request request, ShardId shard) {
     return (ranges(request) || request instanceof Request.CommitOnePhase ? ofStatement : ofStep)
         .ownedEpoch(shard);

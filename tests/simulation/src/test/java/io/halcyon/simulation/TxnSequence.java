@@ -20,11 +20,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Clients of one sequence, and their oracle: no value is returned twice, and each is greater than
-/// all that were returned before it was asked for. Some clients lock and write the key instead, as
-/// `setval` and routers of an earlier level do. At times all pause, so that the leader writes back.
+/// The clients of one sequence, and their oracle. No value may be returned twice, and each must
+/// exceed all values returned before it was requested. Some clients lock and write the key instead,
+/// as `setval` and routers at an earlier cluster version do. All clients occasionally pause, so
+/// that the leader writes its position back.
 final class TxnSequence {
-  /// Stands for the writer of a position that is written back.
+  /// The placeholder writer of a position that the leader writes back.
   static final TxnId LEADER = new TxnId(new RequestId(-1, 1, 1), 0, 0);
 
   private static final Key KEY = TxnSimulationContext.KEYS.getFirst();
@@ -126,14 +127,15 @@ final class TxnSequence {
     greatest = Math.max(greatest, run.after().last());
   }
 
-  /// Every other version comes with a request's outcome or an intent's removal.
+  /// Returns whether the changes are a write-back. Every other version comes with a request's
+  /// outcome or an intent's removal.
   static boolean isWriteBack(List<Change> changes) {
     return changes.size() == 1
         && changes.getFirst() instanceof Change.PutVersion put
         && put.key().equals(KEY);
   }
 
-  /// Returns what a mutant logs instead of some changes.
+  /// Returns the changes to log, with the enabled mutations applied.
   static List<Change> recorded(TxnSimulationContext context, List<Change> changes) {
     if (!(changes.getFirst() instanceof Change.PutVersion put)) {
       return changes;

@@ -9,21 +9,28 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// `-Dhalcyon.simulation.seeds=N` runs N generated seeds besides the listed ones;
-/// `-Dhalcyon.seed=S` runs seed S alone and prints its trace if it fails.
+/// Runs the transaction simulation. `-Dhalcyon.simulation.seeds=N` runs N generated seeds besides
+/// the listed ones. `-Dhalcyon.seed=S` runs only seed S and prints its trace if it fails.
 class TxnSimulationTest {
   private static final int FIXED = 200;
   private static final int GENERATED = 50;
   private static final int MOVING = 60;
   private static final int IMPATIENT = 30;
 
-  /// Seeds that once found something: a heartbeat answered by a shard that is not the anchor, one
-  /// that overtook a decision in flight, routers that shared locks, victims that kept theirs, keys
-  /// that were skipped first and locked then without being noted, queues that gave what a victim
-  /// let go of to the next young one, a commit whose answer was lost, which met its own write on
-  /// the shard that had taken the key over, or laid an intent on it, and a cycle of waiting through
-  /// attempts that had ended. Then a range that was read in parts under two rings. The last two:
-  /// the simulation's own shell forgot entries that had landed while a change of rules was refused.
+  /// Regression seeds. They cover these bugs:
+  ///
+  /// - A shard other than the anchor responded to a heartbeat.
+  /// - A heartbeat overtook a decision in flight.
+  /// - Routers shared locks.
+  /// - Deadlock victims kept their locks.
+  /// - Keys were first skipped and then locked without being recorded.
+  /// - Lock queues granted a victim's released locks to the next young transaction.
+  /// - A commit whose response was lost met its own write on the key's new shard, or wrote an
+  ///   intent over it.
+  /// - A wait cycle ran through attempts that had ended.
+  /// - A range was read in parts under two rings.
+  /// - The simulation's own harness lost entries that were applied while an ownership change was
+  ///   refused (the last two seeds).
   private static final long[] REGRESSIONS = {
     19,
     47,

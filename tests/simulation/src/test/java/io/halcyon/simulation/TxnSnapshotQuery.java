@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An autocommit query without a coordinator: a shell around the {@link SnapshotReader} that
-/// production runs. It ends where production would hand over to a coordinator.
+/// An autocommit query without a coordinator, which drives the production {@link SnapshotReader}.
+/// It stops where production would fall back to a coordinator.
 final class TxnSnapshotQuery {
   private final TxnRouter router;
   private final TxnSimulationContext context;
@@ -22,7 +22,7 @@ final class TxnSnapshotQuery {
   private final SnapshotReader reader;
   private final long shownAtBegin;
 
-  /// @param shownAtBegin the greatest timestamp that any answer has shown so far
+  /// @param shownAtBegin the greatest timestamp that any response has shown so far
   TxnSnapshotQuery(TxnRouter router, long shownAtBegin) {
     this.router = router;
     this.context = router.context();
@@ -63,7 +63,7 @@ final class TxnSnapshotQuery {
     finishIfAnswered.run();
   }
 
-  /// T5, and T2 for all keys that the answer covers.
+  /// Checks T5, and T2 for all keys that the result covers.
   private void check(TxnCommand read, TxnResult.Rows answer) {
     TxnOracle.check(
         answer.readAt() >= shownAtBegin,

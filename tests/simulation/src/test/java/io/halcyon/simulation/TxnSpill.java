@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The temporary files of a simulated router, and the mutants of a commit in batches.
+/// The spill files of a simulated router, and the mutations of a batched commit.
 final class TxnSpill implements SpillStore {
-  /// Each write is a block, and a batch, of its own.
+  /// Each write gets its own block and its own batch.
   static final SpillConfig CONFIG = new SpillConfig(1, 2, 1, 1);
 
   @Override
@@ -41,7 +41,7 @@ final class TxnSpill implements SpillStore {
     };
   }
 
-  /// Returns an answer that a mutant makes up instead of asking; null to ask.
+  /// Returns the response that a mutation fabricates, or null if the request is to be sent.
   static @Nullable Response answeredWithoutAsking(
       TxnSimulationContext context, TxnDriver driver, Request request) {
     if (context.hasMutation(TxnMutation.DECIDE_AFTER_FIRST_BATCH)

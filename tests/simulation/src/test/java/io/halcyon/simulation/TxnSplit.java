@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Splits the first shard: the driver, whose requests are lost, late and doubled, and what each
-/// node does between the split entry and its replica of the child.
+/// Splits the first shard. It models the driver, whose requests can be lost, delayed or duplicated,
+/// and each node's steps from applying the split entry to opening its replica of the child.
 final class TxnSplit {
   private final SimulatedCluster cluster;
   private final TxnSimulationContext context;
@@ -20,7 +20,7 @@ final class TxnSplit {
   private @Nullable LogEntry first;
   private boolean finished;
 
-  /// @param ring after the split
+  /// @param ring the ring after the split
   TxnSplit(SimulatedCluster cluster, TxnSimulationContext context, TxnRing.Version ring) {
     this.cluster = cluster;
     this.context = context;
@@ -37,7 +37,7 @@ final class TxnSplit {
     return finished;
   }
 
-  /// Keeps nothing between rounds, so each may be another driver's.
+  /// Keeps no state between rounds, so each round could be run by a different driver.
   private void round() {
     if (finished) {
       return;
@@ -81,7 +81,8 @@ final class TxnSplit {
     }
   }
 
-  /// A replica of the parent has applied the split entry, perhaps again after a restart.
+  /// Called when a replica of the parent has applied the split entry, possibly again after a
+  /// restart.
   void applied(NodeProcess node, TxnReplica parent) {
     Machine machine = node.machine();
     if (machine.rafts().containsKey(SimulatedCluster.SECOND)) {
@@ -93,7 +94,7 @@ final class TxnSplit {
       cluster.scheduler().after(cluster.scheduler().between(1, 200), driver, machine::start);
       return;
     }
-    // Only a replica that has written its checkpoint can have a later snapshot to give.
+    // A snapshot is available only after some replica has written its checkpoint.
     boolean bySnapshot = first != null && cluster.scheduler().chance(snapshots);
     if (bySnapshot || (again && context.hasMutation(TxnMutation.SPLIT_NOT_REDONE))) {
       open(node, null);

@@ -35,12 +35,12 @@ final class TxnState implements ShardState {
   private final NavigableMap<Key, Intent> intents = new TreeMap<>();
   private final Map<TxnId, TxnOutcome> records = new HashMap<>();
   private final Map<RequestId, RequestOutcome> outcomes = new HashMap<>();
-  // With which key a record, and the outcome of a request, moves.
+  // The anchor keys with which transaction records and request outcomes move.
   private final Map<TxnId, Key> anchors = new HashMap<>();
   private final Map<RequestId, Key> requests = new HashMap<>();
   private final Map<OnKey, TxnOutcome> resolved = new HashMap<>();
   private long forgottenBefore;
-  // What the shard serves, of all that is here.
+  // The keys that the shard serves, which may be fewer than it stores.
   private Set<Key> owned;
 
   TxnState(TxnSimulationContext context, Set<Key> owned) {
@@ -48,7 +48,7 @@ final class TxnState implements ShardState {
     this.owned = owned;
   }
 
-  /// Returns the mark before which requests are forgotten.
+  /// Returns the deduplication horizon.
   long mark() {
     return forgottenBefore;
   }
@@ -92,7 +92,7 @@ final class TxnState implements ShardState {
         .map(anchor -> new TxnRef(anchor.getKey(), anchor.getValue()));
   }
 
-  /// All that belongs to some keys.
+  /// All records that belong to a set of keys.
   record Part(
       Set<Key> keys,
       Map<Key, Map<Long, Optional<Value>>> versions,
@@ -139,7 +139,7 @@ final class TxnState implements ShardState {
         over);
   }
 
-  /// Sets all that belongs to the part's keys.
+  /// Replaces all records of the part's keys.
   void take(Part part) {
     versions.keySet().removeAll(part.keys);
     intents.keySet().removeAll(part.keys);

@@ -1,9 +1,11 @@
-/// A deterministic simulation of rules C1 to C3 and of single-key operations under them.
+/// Deterministic simulations of the clock rules C1 to C4, and of single-key operations and
+/// transactions under them.
 ///
-/// Owns the virtual clocks, the seeded scheduler and network, an abstract Raft, and a shell around
-/// the very classes of `txn` that production runs; after every event the {@link
-/// io.halcyon.simulation.Oracle} checks the invariants. Knows nothing of `node`, `router` or
-/// `client`. Start with {@link io.halcyon.simulation.Simulation}.
+/// The package owns the virtual clocks, the seeded scheduler and network, a model of Raft, and a
+/// harness that drives the production classes of `txn`. The {@link io.halcyon.simulation.Oracle}
+/// checks the invariants after every event. That harness does not use `node`, `router` or `client`;
+/// the simulations of placement groups and large clusters drive classes of `node` and `router`
+/// directly. Start with {@link io.halcyon.simulation.Simulation}.
 @NullMarked
 package io.halcyon.simulation;
 
