@@ -124,7 +124,7 @@ final class ShardFrames implements FrameHandler {
 
   @Override
   public void frameEnd() {
-    touched.forEach(Replica::flush);
+    touched.forEach(Replica::startEvaluation);
     touched.clear();
     frameReads = false;
   }

@@ -234,7 +234,7 @@ public final class TestShard implements AutoCloseable {
   public Answer submit(int number, OpRequest request) {
     Answer answer = new Answer();
     replica(number).write(request, answer);
-    replica(number).flush();
+    replica(number).startEvaluation();
     return answer;
   }
 
@@ -295,7 +295,7 @@ public final class TestShard implements AutoCloseable {
     TxnAnswer answer = new TxnAnswer();
     replica(number)
         .transact(Requests.request(OpKind.TXN_CALL, TxnCodec.encode(request)), answer.reply());
-    replica(number).flush();
+    replica(number).startEvaluation();
     return answer;
   }
 

@@ -27,7 +27,7 @@ final class HostThreads implements AutoCloseable {
   private final ScheduledExecutorService watch;
 
   HostThreads(String node) {
-    events = Executors.newSingleThreadExecutor(named(node + "-raft-news"));
+    events = Executors.newSingleThreadExecutor(named(node + "-raft-events"));
     disk =
         Executors.newFixedThreadPool(
             Machine.current().onePer(4, 1, 4), named(node + "-raft-flush"));

@@ -106,7 +106,7 @@ final class StoredShard implements AutoCloseable {
         }
         case Effect.Reply reply -> {
           answers.put(reply.call(), reply.response());
-          shown.put(reply.call(), reply.shown());
+          shown.put(reply.call(), reply.requiredFloor());
         }
         case Effect.Read(var read) -> {
           db.state().run(read);

@@ -135,7 +135,7 @@ final class RouterRelayConnection implements AutoCloseable {
     @Override
     public void onMessage(RelayedQuestion question) {
       Thread.ofVirtual()
-          .name("halcyon-sibling")
+          .name("halcyon-peer-router")
           .start(() -> {
             RelayedAnswer answer = serve(question);
             runOnLoop(() -> send(answer));

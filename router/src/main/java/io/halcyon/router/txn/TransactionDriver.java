@@ -91,7 +91,7 @@ public final class TransactionDriver {
   // Why the owner will submit no more commands.
   private @Nullable Failure abandonReason;
   private boolean finished;
-  private volatile boolean nameless;
+  private volatile boolean requestIdInternal;
   private @Nullable TrafficMeter meter;
   private @Nullable FanOut fanOut;
   private @Nullable MessageReservation reservation;
@@ -186,7 +186,7 @@ public final class TransactionDriver {
       latchHolder.acquireThen(() -> perform(command));
       return;
     }
-    if (nameless && coordinator.becomesWriterWith(command) && !coordinator.hasEnded()) {
+    if (requestIdInternal && coordinator.becomesWriterWith(command) && !coordinator.hasEnded()) {
       transactions.renameIfOld(this);
     }
     Input.Preempted conflicting =
@@ -218,12 +218,12 @@ public final class TransactionDriver {
   /// Declares that no client knows the request id, so that the id can be replaced and the lifetime
   /// can start later. Callable from any thread, before the first command.
   public void markRequestIdInternal() {
-    nameless = true;
+    requestIdInternal = true;
   }
 
-  /// See {@link RingRouting#ofSql}.
-  public void ofSql() {
-    routing.ofSql();
+  /// See {@link RingRouting#markKeysAsSql}.
+  public void markKeysAsSql() {
+    routing.markKeysAsSql();
   }
 
   /// Sets the session's counter of shard requests. Callable from any thread, before the first
@@ -359,7 +359,7 @@ public final class TransactionDriver {
         // A transaction whose request id is internal gets a new one when it first locks, commits or
         // writes much.
         if (coordinator.isWriter()
-            || !(nameless || coordinator.isPastLifetime() || metadata.readOnly())) {
+            || !(requestIdInternal || coordinator.isPastLifetime() || metadata.readOnly())) {
           transactions.protect(this);
         }
       }

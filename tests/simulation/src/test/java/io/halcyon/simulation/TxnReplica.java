@@ -436,14 +436,15 @@ final class TxnReplica implements RaftMember.Listener {
         context.hasMutation(TxnMutation.FORGET_FLOOR)
             || (context.hasMutation(TxnMutation.SEQUENCE_WITHOUT_FLOOR)
                 && waiting.request instanceof Request.NextValues);
-    long shown = early ? 0 : reply.shown();
+    long shown = early ? 0 : reply.requiredFloor();
     node.show(
         shown,
         waiting.session,
         () -> {
           context
               .oracle()
-              .answered(node, waiting.owned, waiting.request, reply.response(), reply.shown());
+              .answered(
+                  node, waiting.owned, waiting.request, reply.response(), reply.requiredFloor());
           context.oracle().denied(waiting.request, reply.response(), waiting.known);
           waiting.reply.accept(reply.response());
         });

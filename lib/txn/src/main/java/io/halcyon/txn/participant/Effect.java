@@ -16,12 +16,13 @@ public sealed interface Effect {
     }
   }
 
-  /// Respond to a call. First wait until the floor has passed `shown` (C2; 0 means no wait). If the
-  /// liveness lease guards responses, then check it in the session in which the call arrived (C3).
-  /// Then send.
+  /// Respond to a call. First wait until the floor has passed `requiredFloor` (C2; 0 means no
+  /// wait). If the liveness lease guards responses, then check it in the session in which the call
+  /// arrived (C3). Then send.
   ///
   /// @param lockWaitMillis how long the call has waited for other transactions; for statistics only
-  record Reply(long call, Response response, long shown, long lockWaitMillis) implements Effect {}
+  record Reply(long call, Response response, long requiredFloor, long lockWaitMillis)
+      implements Effect {}
 
   /// Fail a call that had no effect, because the term is ending or the HLC rejected its timestamp.
   /// The sender may retry.

@@ -256,11 +256,11 @@ public final class Participant {
       case Request.Refresh refresh -> reader.refresh(step, call, refresh);
       case Request.Lock lock -> writer.lock(step, call, lock);
       case Request.Prepare prepare -> writer.prepare(step, call, prepare);
-      case Request.CommitOnePhase commit -> writer.commit(step, call, commit);
+      case Request.CommitOnePhase commit -> writer.commitOnePhase(step, call, commit);
       case Request.Apply apply -> writer.apply(step, call, apply);
       case Request.NextValues next -> sequences.next(step, call, next);
       case Request.Push push -> txnRecords.push(step, call, push);
-      case Request.Commit commit -> writer.decide(step, call, commit);
+      case Request.Commit commit -> writer.commitTwoPhase(step, call, commit);
       case Request.Abort abort -> txnRecords.abort(step, call, abort.txn(), abort.cause());
       case Request.Heartbeat heartbeat -> txnRecords.heartbeat(step, call, heartbeat);
       case Request.Forget forget -> txnRecords.forget(step, call, forget);

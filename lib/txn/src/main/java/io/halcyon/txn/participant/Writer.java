@@ -407,7 +407,7 @@ final class Writer {
     return null;
   }
 
-  WaitReason commit(ParticipantStep step, Call call, Request.CommitOnePhase commit) {
+  WaitReason commitOnePhase(ParticipantStep step, Call call, Request.CommitOnePhase commit) {
     TxnRef txn = commit.txn();
     WaitReason known = respondIfDecided(step, call, txn);
     if (known != null) {
@@ -544,7 +544,7 @@ final class Writer {
   }
 
   /// Commits the transaction, together with the writes in the commit request.
-  WaitReason decide(ParticipantStep step, Call call, Request.Commit commit) {
+  WaitReason commitTwoPhase(ParticipantStep step, Call call, Request.Commit commit) {
     if (commit.writes().isEmpty()) {
       return txnRecords.commit(step, call, commit);
     }

@@ -178,7 +178,7 @@ public final class FakeShard {
         }
         case Effect.Reply reply -> {
           answers.put(reply.call(), reply.response());
-          shown.put(reply.call(), reply.shown());
+          shown.put(reply.call(), reply.requiredFloor());
           lockWaits.put(reply.call(), reply.lockWaitMillis());
           unread.add(reply.call());
         }

@@ -120,7 +120,7 @@ public final class Replica implements ReplicaMetrics.Source {
   private final LeaderModes modes;
   private final LockHandoverDriver handovers;
   private final TokenOwnership tokenOwnership;
-  private final Proposer proposer;
+  private final EvaluationLoop evaluationLoop;
 
   // Reads.
   private final ResolvedTimestamps resolvedTimestamps;
@@ -165,14 +165,16 @@ public final class Replica implements ReplicaMetrics.Source {
 
     writeQueue = new WriteQueue(role, clock, metrics, executor, backlog);
     callQueue =
-        new ParticipantCallQueue(role, data, clock, lease, clusterVersion, writeQueue::flush);
+        new ParticipantCallQueue(
+            role, data, clock, lease, clusterVersion, writeQueue::startEvaluation);
     internalWrites = new InternalWrites(clock, executor, writeQueue);
     preconditions =
         new WritePreconditions(role, data, clock, this::checkRecords, config.retryWindow());
     replicationSpans = new ReplicationSpans(physical::monotonicNanos);
     writeResponder = new WriteResponder(role, floor, lease);
     pacer =
-        new GroupCommitPacer(config, physical, executors.scheduler(), backlog, writeQueue::flush);
+        new GroupCommitPacer(
+            config, physical, executors.scheduler(), backlog, writeQueue::startEvaluation);
     var outcomes = new EntryOutcomes(role, replicationSpans, executor, writeQueue, writeResponder);
     entries =
         new EntryProposer(role, logHandle, bound, clock, floor, lease, metrics, pacer, outcomes);
@@ -193,8 +195,9 @@ public final class Replica implements ReplicaMetrics.Source {
             executors,
             newOwnershipChanges());
     tokenOwnership = new TokenOwnership(role, data, clock, ownershipChanges, handovers, purge);
-    proposer =
-        new Proposer(role, executor, writeQueue, callQueue, modes, ownershipChanges, handovers);
+    evaluationLoop =
+        new EvaluationLoop(
+            role, executor, writeQueue, callQueue, modes, ownershipChanges, handovers);
 
     resolvedTimestamps = new ResolvedTimestamps(role, bound, clock, floor, internalWrites, modes);
     reads = newReadDispatcher(purge);
@@ -220,7 +223,7 @@ public final class Replica implements ReplicaMetrics.Source {
   }
 
   private LeaderModes newLeaderModes() {
-    var prefetches = new WritePrefetches(data, executors.reads(), writeQueue::flush);
+    var prefetches = new WritePrefetches(data, executors.reads(), writeQueue::startEvaluation);
     var plain =
         new PlainMode(
             role,
@@ -234,7 +237,7 @@ public final class Replica implements ReplicaMetrics.Source {
             entries,
             prefetches,
             this::newPlainModeBatch);
-    var ticks = new TickTimer(clock.physical(), executors.scheduler(), writeQueue::flush);
+    var ticks = new TickTimer(clock.physical(), executors.scheduler(), writeQueue::startEvaluation);
     return new LeaderModes(
         role,
         data,
@@ -313,7 +316,7 @@ public final class Replica implements ReplicaMetrics.Source {
   // The executor and the write checks are created before the parts that these two methods call.
 
   private boolean step() {
-    return proposer.step();
+    return evaluationLoop.step();
   }
 
   private @Nullable Failure checkRecords(Command.Records records) {
@@ -327,7 +330,7 @@ public final class Replica implements ReplicaMetrics.Source {
           .reads()
           .execute(() -> {
             read.run();
-            writeQueue.flush();
+            writeQueue.startEvaluation();
           });
     }
 
@@ -365,7 +368,7 @@ public final class Replica implements ReplicaMetrics.Source {
     started.complete(null);
   }
 
-  /// Queues a write. The caller must call {@link #flush} to start its evaluation.
+  /// Queues a write. The caller must call {@link #startEvaluation} to start its evaluation.
   ///
   /// @param request a PUT, DELETE, WRITE_CALL or BOUND_WRITE
   public void write(OpRequest request, Reply reply) {
@@ -385,21 +388,21 @@ public final class Replica implements ReplicaMetrics.Source {
             deadline(request.deadlineMillis())));
   }
 
-  /// Queues a TXN_CALL from a transaction's coordinator. The caller must call {@link #flush} to
-  /// start its evaluation.
+  /// Queues a TXN_CALL from a transaction's coordinator. The caller must call {@link
+  /// #startEvaluation} to start its evaluation.
   public void transact(OpRequest request, Reply reply) {
     callQueue.transact(request, reply);
   }
 
-  /// Serves a FOLLOWER_READ. The caller must call {@link #flush} afterwards.
+  /// Serves a FOLLOWER_READ. The caller must call {@link #startEvaluation} afterwards.
   public void followerRead(OpRequest request, Reply reply) {
     followerReads.serve(request, reply);
   }
 
   /// Starts evaluating the queued requests. Called at the end of each frame, by a thread that holds
   /// no lock.
-  public void flush() {
-    writeQueue.flush();
+  public void startEvaluation() {
+    writeQueue.startEvaluation();
   }
 
   /// Serves a GET or READ_CALL. Range reads block on the store, so a READ_CALL must run on a pool.

@@ -58,7 +58,7 @@ public final class ParticipantResponder {
       @Nullable InFlightEntry entry,
       Consumer<ParticipantCall.Write> retry) {
     Response response = reply.response();
-    long shown = reply.shown();
+    long shown = reply.requiredFloor();
     long lockWaitMillis = reply.lockWaitMillis();
     TraceSpan span = call.span();
     span.set("halcyon.lock_wait_millis", lockWaitMillis);

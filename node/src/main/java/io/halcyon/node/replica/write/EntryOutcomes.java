@@ -63,7 +63,7 @@ public final class EntryOutcomes {
     }
     if (applied) {
       // The apply thread holds none of the log's locks; a thread that reports a failure may.
-      writeQueue.flush();
+      writeQueue.startEvaluation();
     } else {
       executor.schedule();
     }

@@ -42,8 +42,8 @@ public final class WriteQueue {
     this.backlog = backlog;
   }
 
-  /// Queues a write. The caller then schedules a run, or calls {@link #flush}. Callable from any
-  /// thread.
+  /// Queues a write. The caller then schedules a run, or calls {@link #startEvaluation}. Callable
+  /// from any thread.
   public void submit(PendingWrite write) {
     if (role.problem() != null) {
       write.fail(role.notLeader());
@@ -74,7 +74,7 @@ public final class WriteQueue {
 
   /// Starts a run, on the calling thread if few writes are queued. Callable from any thread that
   /// holds no lock.
-  public void flush() {
+  public void startEvaluation() {
     if (backlog.ops() <= INLINE_OPS_MAX) {
       executor.runInline();
     } else {

@@ -138,7 +138,7 @@ class SplitEntryTest {
     shard.replica(1).transact(stale, fenced);
     shard.cluster(state -> state.setLevel(ClusterVersions.SPLITS - 1));
     shard.replica(1).transact(stale, taken);
-    shard.replica(1).flush();
+    shard.replica(1).startEvaluation();
     shard.elapse(20);
 
     assertThat(fenced.failure()).isInstanceOf(Failure.NotOwner.class);

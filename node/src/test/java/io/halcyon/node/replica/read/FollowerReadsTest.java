@@ -33,7 +33,7 @@ class FollowerReadsTest {
         .followerRead(
             Requests.request(OpKind.FOLLOWER_READ, OpBodyCodec.followerRead(AGE_MILLIS, call)),
             answer);
-    shard.replica(node).flush();
+    shard.replica(node).startEvaluation();
     shard.settle();
     return answer;
   }

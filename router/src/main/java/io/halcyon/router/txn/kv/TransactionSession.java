@@ -45,7 +45,7 @@ public final class TransactionSession {
   private final Strand strand = new Strand();
   private final Deque<Received> queue = new ArrayDeque<>();
   private @Nullable Received current;
-  private @Nullable SessionTransaction transaction;
+  private @Nullable KvSessionTransaction transaction;
   // The attempt's first failure of a request that the client may have pipelined without awaiting
   // it.
   private @Nullable TxnFailed failedWrite;
@@ -120,7 +120,7 @@ public final class TransactionSession {
   /// Applies a rollback ahead of the queue. The command in progress is abandoned, and queued
   /// requests find the transaction ended.
   private void overtake() {
-    SessionTransaction txn = transaction;
+    KvSessionTransaction txn = transaction;
     boolean another = queue.stream().anyMatch(queued -> queued.request.hasBegin());
     if (txn != null && current != null && !another) {
       txn.abort();
@@ -148,7 +148,7 @@ public final class TransactionSession {
     if (over || current != null || !queue.isEmpty()) {
       return;
     }
-    SessionTransaction txn = transaction;
+    KvSessionTransaction txn = transaction;
     if (halfClosed) {
       close();
       sink.complete();
@@ -189,7 +189,7 @@ public final class TransactionSession {
   }
 
   private void run(TxnRequest request) {
-    SessionTransaction txn = transaction;
+    KvSessionTransaction txn = transaction;
     boolean open = hasOpenTransaction();
     try {
       if (request.hasBegin()) {
@@ -240,7 +240,7 @@ public final class TransactionSession {
   private void beginRouted(TxnRequest request) {
     TxnResponse.Builder response;
     try {
-      SessionTransaction begun = sessions.begin(strand, request.getBegin(), client, guard.role());
+      KvSessionTransaction begun = sessions.begin(strand, request.getBegin(), client, guard.role());
       transaction = begun;
       response = begun.begun();
     } catch (HalcyonException refused) {
@@ -293,7 +293,7 @@ public final class TransactionSession {
   }
 
   private void abortTransaction() {
-    SessionTransaction txn = transaction;
+    KvSessionTransaction txn = transaction;
     if (txn != null) {
       txn.abort();
     }

@@ -93,13 +93,13 @@ public final class TransactionSessions {
   ///
   /// @param role the role that its request id is bound to
   /// @throws HalcyonException if the request is invalid or not admitted
-  SessionTransaction begin(Strand strand, TxnBegin begin, String client, long role) {
+  KvSessionTransaction begin(Strand strand, TxnBegin begin, String client, long role) {
     BeginParameters parameters = BeginParameters.of(begin, transactions, client);
     TransactionDriver driver =
         transactions.begin(
             strand, parameters.settings(), parameters.start(), parameters.metadata());
     driver.setOwnedSpan(tracing.request("kv transaction", begin.getTraceparent()));
-    return new SessionTransaction(driver, dispatcher.pool(), role);
+    return new KvSessionTransaction(driver, dispatcher.pool(), role);
   }
 
   /// Makes the router reject new transactions of every API, and ends each session with its current

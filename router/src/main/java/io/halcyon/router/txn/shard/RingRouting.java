@@ -31,7 +31,7 @@ public final class RingRouting implements Routing {
   private final NavigableMap<Key, Colocated> colocated = new TreeMap<>();
   private ShardMap commandMap;
   private ShardMap stepMap;
-  private volatile boolean ofSql;
+  private volatile boolean markKeysAsSql;
 
   /// The keys up to `end` have `token`.
   private record Colocated(@Nullable Key end, long token) {}
@@ -103,13 +103,13 @@ public final class RingRouting implements Routing {
 
   /// Declares that the keys belong to SQL, whose rows do not expire. Callable from any thread,
   /// before the first command.
-  public void ofSql() {
-    ofSql = true;
+  public void markKeysAsSql() {
+    markKeysAsSql = true;
   }
 
   @Override
   public boolean readsInOneRound() {
-    return ofSql && ClusterVersions.of(commandMap.state()) >= ClusterVersions.SPLITS;
+    return markKeysAsSql && ClusterVersions.of(commandMap.state()) >= ClusterVersions.SPLITS;
   }
 
   @Override

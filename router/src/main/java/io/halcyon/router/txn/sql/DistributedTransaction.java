@@ -98,7 +98,7 @@ final class DistributedTransaction implements StorageTransaction {
     this.txnClient = new BlockingTxnClient(driver, reservations);
     this.coordinator = driver.coordinator();
     driver.markRequestIdInternal();
-    driver.ofSql();
+    driver.markKeysAsSql();
     driver.setFanOut(fanOut);
   }
 

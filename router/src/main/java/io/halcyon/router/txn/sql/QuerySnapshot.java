@@ -77,7 +77,7 @@ final class QuerySnapshot implements ReadOnlySnapshot, UncoordinatedQuery {
     this.shards = shards;
     this.bulk = bulk;
     this.routing = shards.newRouting();
-    this.routing.ofSql();
+    this.routing.markKeysAsSql();
     this.reader = new SnapshotReader(routing, transactions.staleTimestamp(staleMillis));
     this.startMillis = transactions.millis();
   }

@@ -128,7 +128,7 @@ public class LeaderBenchmark {
     }
     if (hosted) {
       leader.transact(lock(), new Counted());
-      leader.flush();
+      leader.startEvaluation();
     }
     for (int i = 0; i < KEYS / ENTRY_WRITES; i++) {
       puts();
@@ -190,7 +190,7 @@ public class LeaderBenchmark {
     for (int i = 0; i < ENTRY_WRITES; i++) {
       leader.write(request.get(), new Counted());
     }
-    leader.flush();
+    leader.startEvaluation();
     if (answered != before + ENTRY_WRITES) {
       throw new IllegalStateException("not every write was answered");
     }

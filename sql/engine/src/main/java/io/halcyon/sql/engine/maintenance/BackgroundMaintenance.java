@@ -71,7 +71,7 @@ public final class BackgroundMaintenance {
   /// Starts maintenance in the background if it is due. Called whenever SQL is used. Never blocks.
   public void startIfDue() {
     if (clock.monotonicNanos() - dueNanos >= 0 && inProgress.compareAndSet(false, true)) {
-      Thread.ofVirtual().name("halcyon-sql-upkeep").start(this::run);
+      Thread.ofVirtual().name("halcyon-sql-maintenance").start(this::run);
     }
   }
 

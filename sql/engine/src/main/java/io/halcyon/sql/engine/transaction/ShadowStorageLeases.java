@@ -55,7 +55,7 @@ public final class ShadowStorageLeases implements AutoCloseable {
     boolean first = storageIds.isEmpty();
     storageIds.add(storageId);
     if (first) {
-      Thread.ofVirtual().name("halcyon-sql-drafts").start(this::renewLoop);
+      Thread.ofVirtual().name("halcyon-sql-shadow-leases").start(this::renewLoop);
     }
   }
 

@@ -26,7 +26,7 @@ public final class BlindWrites {
   private boolean defersNextCheck;
   private boolean patched;
 
-  private List<KeyClaim> vacant = List.of();
+  private List<KeyClaim> assumedAbsent = List.of();
 
   BlindWrites(StorageTransaction transaction, IntSupplier rowVersion) {
     this.rowVersion = rowVersion;
@@ -50,7 +50,7 @@ public final class BlindWrites {
     boolean accepted = defersNextCheck && transaction.assumeAbsent(Lists.map(keys, KeyClaim::key));
     // Later keys could collide with the transaction's own writes.
     defersNextCheck = false;
-    vacant = accepted ? keys : vacant;
+    assumedAbsent = accepted ? keys : assumedAbsent;
     return accepted;
   }
 
@@ -112,7 +112,7 @@ public final class BlindWrites {
 
   /// Returns whether any keys are assumed to be absent and have not been checked since.
   public boolean assumesKeysAbsent() {
-    return !vacant.isEmpty();
+    return !assumedAbsent.isEmpty();
   }
 
   /// Reads the keys that were assumed to be absent, and clears them.
@@ -120,8 +120,8 @@ public final class BlindWrites {
   /// @param snapshot another transaction to read in
   /// @return the unique violation for the first key that exists; null if none exists
   public @Nullable SqlError checkAbsentKeys(StorageTransaction snapshot) {
-    List<KeyClaim> keys = vacant;
-    vacant = List.of();
+    List<KeyClaim> keys = assumedAbsent;
+    assumedAbsent = List.of();
     return firstDuplicate(keys, snapshot::get);
   }
 

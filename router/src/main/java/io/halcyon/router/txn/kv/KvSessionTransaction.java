@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The transaction of a key-value session. It converts requests into coordinator commands, and
 /// their results into responses. Owned by the session's strand.
-final class SessionTransaction {
+final class KvSessionTransaction {
   private static final int SAVEPOINTS_MAX = 10_000;
   private static final Failure ROLLED_BACK = TxnFailures.rolledBack();
 
@@ -58,7 +58,7 @@ final class SessionTransaction {
 
   /// @param pool provides the memory for the rows that it reads
   /// @param role the role that its request id is bound to
-  SessionTransaction(TransactionDriver driver, MessageMemoryPool pool, long role) {
+  KvSessionTransaction(TransactionDriver driver, MessageMemoryPool pool, long role) {
     this.driver = driver;
     this.coordinator = driver.coordinator();
     this.pool = pool;

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 /// On a replica that does not lead, it fails the queued requests.
 ///
 /// Owned by the shard's executor.
-final class Proposer {
-  private static final Logger log = LoggerFactory.getLogger(Proposer.class);
+final class EvaluationLoop {
+  private static final Logger log = LoggerFactory.getLogger(EvaluationLoop.class);
 
   private final ReplicaRole role;
   private final ShardExecutor executor;
@@ -36,7 +36,7 @@ final class Proposer {
   private final OwnershipChanges ownershipChanges;
   private final LockHandoverDriver handovers;
 
-  Proposer(
+  EvaluationLoop(
       ReplicaRole role,
       ShardExecutor executor,
       WriteQueue writeQueue,

@@ -24,7 +24,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class ProposerTest {
+class EvaluationLoopTest {
   private static final ReplicaConfig SMALL =
       new ReplicaConfig(
           2, Duration.ZERO, 10, 10_000, 5, 10_000, Duration.ofMinutes(10), Duration.ofMinutes(10));
