@@ -10,10 +10,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// An expression whose names and types are decided.
+/// An expression whose names and types are resolved.
 ///
-/// Each has a type and a type modifier (-1 if there is none), and says where in the text it came
-/// from.
+/// Each has a type, a type modifier (-1 if there is none) and its position in the statement text.
 public sealed interface BoundExpression {
   Position at();
 
@@ -21,10 +20,10 @@ public sealed interface BoundExpression {
 
   int modifier();
 
-  /// A leaf.
+  /// An expression without operands.
   sealed interface Leaf extends BoundExpression {}
 
-  /// What is true, false or unknown.
+  /// A predicate: true, false or unknown.
   sealed interface Condition extends BoundExpression {
     @Override
     default SqlType type() {
@@ -37,15 +36,16 @@ public sealed interface BoundExpression {
     }
   }
 
-  /// What evaluates some operand only if it must.
+  /// An expression that evaluates some operands only when needed.
   sealed interface Conditional extends BoundExpression {}
 
-  /// What makes one value of others.
+  /// An expression that computes a value from other values.
   sealed interface Composite extends BoundExpression {}
 
-  /// A value. Of type `unknown` it is the text of a literal.
+  /// A constant. With type `unknown`, the value is the text of a literal.
   record Constant(Position at, SqlType type, int modifier, @Nullable Object value) implements Leaf {
-    /// Equal values may not stand for each other: a month is not 30 days when it is added.
+    /// Requires identical values, because equal ones are not interchangeable: adding a month
+    /// differs from adding 30 days.
     @Override
     public boolean equals(@Nullable Object other) {
       return other instanceof Constant that
@@ -63,11 +63,11 @@ public sealed interface BoundExpression {
     }
   }
 
-  /// A column of the input.
+  /// A reference to an input column.
   ///
-  /// @param levelsUp 0 for the query's own input, 1 for that of the query around it
+  /// @param levelsUp 0 for the query's own input, 1 for that of the enclosing query
   /// @param index among the columns of that input
-  /// @param table the name by which its table is known; empty if it has none
+  /// @param table the name or alias of its table; empty if it has none
   record Column(
       Position at, SqlType type, int modifier, int levelsUp, int index, String table, String name)
       implements Leaf {}
@@ -82,13 +82,14 @@ public sealed interface BoundExpression {
   record RuntimeValue(Position at, SqlType type, int modifier, int slot, int expectedValues)
       implements Leaf {}
 
-  /// The value that an enclosing `Case` or `ElementConversion` provides: `slot` names which.
+  /// The value that an enclosing `Case` or `ElementConversion` provides, identified by `slot`.
   record Placeholder(Position at, SqlType type, int modifier, int slot) implements Leaf {}
 
-  /// An aggregate that is called in a subquery, of values of the rows around it alone: it is over
-  /// these, and the same for all rows of the subquery. Gone once the query `levelsUp` is bound.
+  /// An aggregate in a subquery whose arguments are all outer references. It aggregates the outer
+  /// query's rows and is constant within the subquery. It is replaced once the query `levelsUp` is
+  /// bound.
   ///
-  /// @param aggregate an {@link Aggregate} or a {@link GroupingCall}, as that query sees it
+  /// @param aggregate an {@link Aggregate} or a {@link GroupingCall}, relative to that outer query
   record OuterAggregate(Position at, int levelsUp, BoundExpression aggregate) implements Leaf {
     @Override
     public SqlType type() {
@@ -104,7 +105,7 @@ public sealed interface BoundExpression {
   /// `current_date` and the like.
   record ContextValue(Position at, SqlType type, int modifier, ContextKind kind, int precision)
       implements Leaf {
-    /// Which value.
+    /// The session value to return.
     public enum ContextKind {
       DATE,
       TIME,
@@ -117,10 +118,10 @@ public sealed interface BoundExpression {
     }
   }
 
-  /// A call of a function, perhaps as an operator or a cast.
+  /// A function call, possibly written as an operator or a cast.
   ///
-  /// @param modifier given if the call makes its argument fit a modifier
-  /// @param variadicArray whether the last argument is the array of the variadic ones
+  /// @param modifier set if the call coerces its argument to a type modifier
+  /// @param variadicArray whether the last argument is the array of the variadic arguments
   record Call(
       Position at,
       Function function,
@@ -130,19 +131,19 @@ public sealed interface BoundExpression {
       boolean variadicArray)
       implements Composite {}
 
-  /// All of two or more.
+  /// A conjunction of two or more operands.
   record And(Position at, List<BoundExpression> operands) implements Condition {}
 
-  /// Any of two or more.
+  /// A disjunction of two or more operands.
   record Or(Position at, List<BoundExpression> operands) implements Condition {}
 
-  /// The opposite.
+  /// Logical negation.
   record Not(Position at, BoundExpression operand) implements Condition {}
 
-  /// `IS [NOT] NULL`; of a row, whether all fields are.
+  /// `IS [NOT] NULL`. For a row, the test applies to all fields.
   record IsNull(Position at, BoundExpression operand, boolean negated) implements Condition {}
 
-  /// `IS [NOT] TRUE`, `FALSE` (`expected` is that) or `UNKNOWN` (it is null).
+  /// `IS [NOT] TRUE`, `FALSE` or `UNKNOWN`. `expected` is null for `UNKNOWN`.
   record IsTruth(Position at, BoundExpression operand, @Nullable Boolean expected, boolean negated)
       implements Condition {}
 
@@ -155,9 +156,10 @@ public sealed interface BoundExpression {
   record QuantifiedArray(
       Position at, Function function, boolean all, BoundExpression left, BoundExpression array)
       implements Condition {
-    /// Returns the condition that something equals one of some values.
+    /// Returns the predicate that `left` equals one of `values`.
     ///
-    /// @param element their type, of which there are arrays unless there is but one value
+    /// @param element the type of the values; must have an array type unless there is only one
+    ///   value
     public static BoundExpression among(
         BoundExpression left, Function equality, SqlType element, @Nullable Object[] values) {
       Position at = left.at();
@@ -171,9 +173,9 @@ public sealed interface BoundExpression {
     }
   }
 
-  /// A comparison of rows, field by field: the first that is unequal decides.
+  /// A row comparison. The first unequal field decides.
   ///
-  /// @param equalities for each field but the last
+  /// @param equalities for each field except the last
   /// @param comparisons for each field
   record RowComparison(
       Position at,
@@ -185,7 +187,8 @@ public sealed interface BoundExpression {
 
   /// `CASE`.
   ///
-  /// @param operand what the conditions compare with through `Placeholder`s; null if there is none
+  /// @param operand the value that the conditions refer to through `Placeholder`s; null for a
+  ///   searched `CASE`
   record Case(
       Position at,
       SqlType type,
@@ -199,11 +202,11 @@ public sealed interface BoundExpression {
   /// One branch of a `Case`.
   record When(BoundExpression condition, BoundExpression result) {}
 
-  /// The first that is not NULL.
+  /// `COALESCE`: the first non-NULL operand.
   record Coalesce(Position at, SqlType type, int modifier, List<BoundExpression> operands)
       implements Conditional {}
 
-  /// NULL if both are equal, else the left.
+  /// `NULLIF`: NULL if the operands are equal, otherwise the left one.
   record NullIf(
       Position at,
       SqlType type,
@@ -213,7 +216,7 @@ public sealed interface BoundExpression {
       BoundExpression right)
       implements Composite {}
 
-  /// The greatest or least of those that are not NULL.
+  /// `GREATEST` or `LEAST` of the non-NULL operands.
   record Extreme(
       Position at, SqlType type, int modifier, boolean greatest, List<BoundExpression> operands)
       implements Composite {}
@@ -225,7 +228,7 @@ public sealed interface BoundExpression {
       Position at, SqlType type, int modifier, List<BoundExpression> elements, boolean nested)
       implements Composite {}
 
-  /// `base[…]`: an element, or a part if any bound is a slice.
+  /// `base[…]`: an element, or a slice if any subscript is a range.
   record Subscript(
       Position at,
       SqlType type,
@@ -237,8 +240,8 @@ public sealed interface BoundExpression {
 
   /// One dimension of a `Subscript`.
   ///
-  /// @param lower null if left out, or if this is no slice
-  /// @param upper null if left out
+  /// @param lower null if omitted, or if this is not a slice
+  /// @param upper null if omitted
   record Bounds(@Nullable BoundExpression lower, @Nullable BoundExpression upper) {}
 
   /// `ROW(…)`.
@@ -251,7 +254,7 @@ public sealed interface BoundExpression {
   /// The same value, read as another type or with another collation.
   record Relabel(Position at, SqlType type, int modifier, BoundExpression operand)
       implements Composite {
-    /// Returns an expression that is ordered by the collation of a type.
+    /// Returns `value` with the collation of `type`.
     public static BoundExpression collatingLike(SqlType type, BoundExpression value) {
       return value.type().collatesLike(type)
           ? value
@@ -259,12 +262,12 @@ public sealed interface BoundExpression {
               value.at(), value.type().collated(type.collation()), value.modifier(), value);
     }
 
-    /// Returns whether it is ordered otherwise than its operand.
+    /// Returns whether its collation differs from its operand's.
     public boolean changesCollation() {
       return !type.collatesLike(operand.type());
     }
 
-    /// Types are equal whatever their collations.
+    /// Also compares collations, which type equality ignores.
     @Override
     public boolean equals(@Nullable Object other) {
       return other instanceof Relabel that
@@ -280,13 +283,13 @@ public sealed interface BoundExpression {
     }
   }
 
-  /// Through text to another type.
+  /// A cast through the value's text representation.
   record TextConversion(Position at, SqlType type, int modifier, BoundExpression operand)
       implements Composite {}
 
-  /// The same value, once it is found to be one of its type, which is a domain.
+  /// A coercion to a domain: returns the operand after checking the domain's constraints.
   ///
-  /// @param conditions of the domain, over rows that are nothing but the value
+  /// @param conditions the domain's constraints, over a row whose only column is the value
   record DomainValue(
       Position at,
       SqlType type,
@@ -295,9 +298,10 @@ public sealed interface BoundExpression {
       List<BoundExpression> conditions)
       implements Composite {}
 
-  /// Each element of an array to another type.
+  /// A cast of each array element to another type.
   ///
-  /// @param element what is made of an element, which is the `Placeholder` of `slot`
+  /// @param element the conversion of one element, which it refers to as the `Placeholder` of
+  ///   `slot`
   record ElementConversion(
       Position at,
       SqlType type,
@@ -307,12 +311,12 @@ public sealed interface BoundExpression {
       BoundExpression element)
       implements Composite {}
 
-  /// A call of an aggregate; only where rows are grouped.
+  /// An aggregate call. It occurs only where rows are grouped.
   ///
-  /// @param direct arguments of an ordered-set aggregate that are not aggregated over
+  /// @param direct the direct (non-aggregated) arguments of an ordered-set aggregate
   /// @param arguments evaluated for each row
-  /// @param order of the rows; for an ordered-set aggregate that of `WITHIN GROUP`
-  /// @param filter which rows count; null for all
+  /// @param order the input order; for an ordered-set aggregate, that of `WITHIN GROUP`
+  /// @param filter the `FILTER` predicate; null if there is none
   record Aggregate(
       Position at,
       Function function,
@@ -325,9 +329,9 @@ public sealed interface BoundExpression {
       @Nullable BoundExpression filter)
       implements Composite {}
 
-  /// A call with `OVER`; only in a select list, and what follows from it.
+  /// A call with `OVER`. It occurs only in a select list and in clauses derived from it.
   ///
-  /// @param filter which rows count, for aggregates; null for all
+  /// @param filter an aggregate's `FILTER` predicate; null if there is none
   record WindowCall(
       Position at,
       Function function,
@@ -338,7 +342,7 @@ public sealed interface BoundExpression {
       BoundWindow window)
       implements Composite {}
 
-  /// `GROUPING(…)`: which of some keys a row of groups is not grouped by, as bits.
+  /// `GROUPING(…)`: a bit mask of the keys that are not in the current grouping set.
   record GroupingCall(Position at, List<BoundExpression> keys) implements Composite {
     @Override
     public SqlType type() {
@@ -351,10 +355,10 @@ public sealed interface BoundExpression {
     }
   }
 
-  /// A query as a value, a condition or an array.
+  /// A scalar, `EXISTS` or `ARRAY` subquery.
   record Subquery(Position at, SqlType type, int modifier, SubqueryKind kind, BoundQuery query)
       implements Composite {
-    /// What is made of the rows.
+    /// How the subquery's rows become a value.
     public enum SubqueryKind {
       SCALAR,
       EXISTS,

@@ -15,12 +15,12 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Walks over bound expressions.
+/// Traverses and rewrites bound expressions.
 public final class BoundTrees {
   private BoundTrees() {}
 
-  /// Returns where the text of an expression begins, which for operators is where their left
-  /// operand does .
+  /// Returns the position where an expression's text starts. For an operator, that is the start of
+  /// its left operand.
   public static Position start(BoundExpression expression) {
     Position start = expression.at();
     if (ownsStart(expression)) {
@@ -46,7 +46,7 @@ public final class BoundTrees {
         || expression instanceof BoundExpression.WindowCall;
   }
 
-  /// Returns whether a column of the query's own input occurs.
+  /// Returns whether the expression references a column of the query's own input.
   public static boolean hasColumns(BoundExpression expression) {
     if (expression instanceof BoundExpression.Column column) {
       return column.levelsUp() == 0;
@@ -54,7 +54,8 @@ public final class BoundTrees {
     return anyChild(expression, BoundTrees::hasColumns);
   }
 
-  /// Returns whether an aggregate occurs, or what else there is only where rows are grouped.
+  /// Returns whether the expression contains an aggregate or another construct that requires
+  /// grouping.
   public static boolean hasAggregates(BoundExpression expression) {
     return expression instanceof BoundExpression.Aggregate
         || expression instanceof BoundExpression.GroupingCall
@@ -63,7 +64,7 @@ public final class BoundTrees {
         || anyChild(expression, BoundTrees::hasAggregates);
   }
 
-  /// Returns the first expression of a kind that occurs in another; null if there is none.
+  /// Returns the first matching subexpression of a class; null if there is none.
   public static <E extends BoundExpression> @Nullable E find(
       BoundExpression expression, Class<E> kind, Predicate<E> wanted) {
     if (kind.isInstance(expression)) {
@@ -81,14 +82,14 @@ public final class BoundTrees {
     return null;
   }
 
-  /// Returns a window function's call that occurs in an expression; null if there is none.
+  /// Returns a window function call in an expression; null if there is none.
   public static BoundExpression.@Nullable WindowCall windowCall(BoundExpression expression) {
     return find(expression, BoundExpression.WindowCall.class, _ -> true);
   }
 
   /// Returns the operands of an expression.
   public static List<BoundExpression> children(BoundExpression expression) {
-    // Most are one of these, and every execution of a statement walks them many times.
+    // Fast path: most nodes are leaves or calls, and every execution traverses them many times.
     if (expression instanceof BoundExpression.Leaf) {
       return List.of();
     }
@@ -106,7 +107,7 @@ public final class BoundTrees {
     return children;
   }
 
-  /// Returns the expression with something else in the place of each operand.
+  /// Returns the expression with `change` applied to each operand.
   public static BoundExpression replaceChildren(
       BoundExpression expression, UnaryOperator<BoundExpression> change) {
     return switch (expression) {
@@ -304,13 +305,12 @@ public final class BoundTrees {
         filter == null ? null : change.apply(filter));
   }
 
-  /// Returns an expression over rows that have `offset` columns more in front; less, if that is
-  /// negative.
+  /// Returns the expression with `offset`, which may be negative, added to its column indexes.
   public static BoundExpression shift(BoundExpression expression, int offset) {
     return offset == 0 ? expression : remap(expression, index -> index + offset);
   }
 
-  /// Returns an expression over rows whose columns are in other places.
+  /// Returns the expression with its column indexes mapped by `place`.
   public static BoundExpression remap(BoundExpression expression, IntUnaryOperator place) {
     if (expression instanceof BoundExpression.Column column) {
       return column.levelsUp() == 0
@@ -359,7 +359,7 @@ public final class BoundTrees {
         column.name());
   }
 
-  /// Returns an expression as seen from a query `levels` further in; further out, if that is
+  /// Returns the expression as seen from a query nested `levels` deeper; shallower if `levels` is
   /// negative.
   public static BoundExpression raise(BoundExpression expression, int levels) {
     if (levels == 0) {
@@ -386,12 +386,12 @@ public final class BoundTrees {
     return replaceChildren(expression, child -> raise(child, levels));
   }
 
-  /// Returns a query that does not look at the row right around it as one without that row.
+  /// Removes the nearest outer level from a query that does not reference it.
   public static BoundQuery withoutRowAround(BoundQuery query) {
     return raise(query, -1);
   }
 
-  /// Returns a query with so many more rows between it and those that it refers to.
+  /// Returns the query with `levels` added to its outer references.
   public static BoundQuery raise(BoundQuery query, int levels) {
     return CorrelationRewriter.rewrite(
         query, (inner, depth) -> looksUp(inner, depth) ? raise(inner, levels) : null);
@@ -405,7 +405,8 @@ public final class BoundTrees {
     };
   }
 
-  /// Returns a column at another place of the text.
+  /// Returns a column reference with another text position. Other expressions are returned
+  /// unchanged.
   public static BoundExpression placed(BoundExpression expression, Position at) {
     if (expression instanceof BoundExpression.Column column) {
       return new BoundExpression.Column(
@@ -420,17 +421,18 @@ public final class BoundTrees {
     return expression;
   }
 
-  /// Returns whether one of the operands is of some kind.
+  /// Returns whether any operand satisfies a predicate.
   public static boolean anyChild(BoundExpression expression, Predicate<BoundExpression> kind) {
     return Lists.any(children(expression), kind);
   }
 
-  /// Returns whether all operands are of some kind.
+  /// Returns whether all operands satisfy a predicate.
   public static boolean allChildren(BoundExpression expression, Predicate<BoundExpression> kind) {
     return !anyChild(expression, kind.negate());
   }
 
-  /// Returns whether a node of some kind occurs, outside of the queries within.
+  /// Returns whether the expression contains a node of a class, ignoring the contents of
+  /// subqueries.
   public static boolean has(BoundExpression expression, Class<? extends BoundExpression> kind) {
     return kind.isInstance(expression) || anyChild(expression, child -> has(child, kind));
   }
@@ -448,7 +450,7 @@ public final class BoundTrees {
     };
   }
 
-  /// Returns an expression that finds the columns of the nearest outer row in its own row instead.
+  /// Rewrites references to the nearest outer row as references to the expression's own row.
   public static BoundExpression inlineOuterRow(BoundExpression expression, IntUnaryOperator place) {
     CorrelationRewriter.Replacer replacer =
         (inner, levels) ->
@@ -458,9 +460,9 @@ public final class BoundTrees {
     return CorrelationRewriter.rewriteExpression(expression, replacer);
   }
 
-  /// Returns a query for a nearest outer row whose columns are in other places.
+  /// Returns the query with its references to the nearest outer row mapped by `place`.
   ///
-  /// @param beyond how many more rows there are between the query and the outer rows further out
+  /// @param beyond the number of levels to add to references to more distant outer rows
   public static BoundQuery remapOuterRow(BoundQuery query, IntUnaryOperator place, int beyond) {
     return CorrelationRewriter.rewrite(query, remapping(place, beyond));
   }
@@ -484,15 +486,15 @@ public final class BoundTrees {
     };
   }
 
-  /// Returns the type that a value has as a field. A literal is text, unless the row is converted
-  /// before it is made.
+  /// Returns the type of a value as a row field. An untyped literal is `text`, unless the row is
+  /// cast before it is constructed.
   public static SqlType typeOfField(BoundExpression value) {
     return value.type().equals(Types.UNKNOWN)
         ? Types.TEXT.collated(value.type().collation())
         : value.type();
   }
 
-  /// Adds the columns that an expression looks at.
+  /// Adds the indexes of the columns that an expression references to `found`.
   public static void addColumns(BoundExpression expression, Set<Integer> found) {
     if (expression instanceof BoundExpression.Column column && column.levelsUp() == 0) {
       found.add(column.index());

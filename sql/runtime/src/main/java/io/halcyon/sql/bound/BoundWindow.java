@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// A window: which rows belong together, in which order, and which of them a row looks at.
+/// A window definition: partitioning, ordering and frame.
 public record BoundWindow(List<BoundExpression> partition, List<SortKey> order, Frame frame) {
-  /// The rows that a row looks at.
+  /// The window frame: the rows that a function reads for the current row.
   public record Frame(FrameUnit unit, End start, End end, Exclusion exclusion) {
     /// All rows from the first of the partition to the last peer of the current one.
     public static final Frame DEFAULT =
@@ -22,11 +22,11 @@ public record BoundWindow(List<BoundExpression> partition, List<SortKey> order, 
             Exclusion.NONE);
   }
 
-  /// One end of a frame.
+  /// One bound of a frame.
   ///
   /// @param offset the same for all rows; null unless the kind is an offset
-  /// @param inRange `in_range` for the column of the order and the offset; null unless the unit is
-  ///   `RANGE`
+  /// @param inRange the `in_range` function for the sort column and the offset; null unless the
+  ///   unit is `RANGE`
   public record End(BoundKind kind, @Nullable BoundExpression offset, @Nullable Function inRange) {
     End map(UnaryOperator<BoundExpression> change) {
       BoundExpression given = offset;
@@ -34,7 +34,7 @@ public record BoundWindow(List<BoundExpression> partition, List<SortKey> order, 
     }
   }
 
-  /// Returns all expressions in it.
+  /// Returns all expressions of the window.
   List<BoundExpression> expressions() {
     List<BoundExpression> all = new ArrayList<>(partition);
     order.forEach(key -> all.add(key.expression()));
@@ -47,7 +47,7 @@ public record BoundWindow(List<BoundExpression> partition, List<SortKey> order, 
     return all;
   }
 
-  /// Returns it with something else in the place of each expression.
+  /// Returns a copy with `change` applied to each expression.
   BoundWindow map(UnaryOperator<BoundExpression> change) {
     return new BoundWindow(
         partition.stream().map(change).toList(),

@@ -17,66 +17,68 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What names mean: the port through which the binder sees tables, types, functions and operators.
+/// The port through which the binder resolves the names of tables, types, functions and operators.
 ///
-/// A name is one to three parts; an unqualified one is looked up along the session's search path.
-/// An implementation answers from one version of the catalog for the whole of a statement.
+/// A name has one to three parts. An unqualified name is resolved along the session's search path.
+/// An implementation uses one catalog version for a whole statement.
 public interface Catalog {
   /// Returns a table or view, or null if there is none of that name.
   @Nullable RelationDescriptor relation(List<String> name);
 
-  /// Returns what a name in the query of a view stands for: what it did when the view was made.
+  /// Resolves a name in a view's query to the relation that it denoted when the view was created.
   default @Nullable RelationDescriptor relationOfView(long view, List<String> name) {
     return relation(name);
   }
 
-  /// Returns a relation that is named to be changed, which is not to read it.
+  /// Resolves the target relation of DML. This does not count as a read.
   ///
-  /// @param view whose query names it; 0 if the statement does
+  /// @param view the view whose query names the relation; 0 if the statement does
   default @Nullable RelationDescriptor changed(long view, List<String> name) {
     return view == 0 ? relation(name) : relationOfView(view, name);
   }
 
-  /// Is told of a relation whose rows a query locks.
+  /// Called for a relation whose rows a query locks.
   ///
-  /// @param view whose query names it; 0 if the statement does
+  /// @param view the view whose query names the relation; 0 if the statement does
   default void locked(RelationDescriptor relation, long view) {}
 
-  /// Returns what is told the columns of a relation that are read, inserted or updated.
+  /// Returns the callback for the columns of a relation that are read, inserted or updated.
   ///
-  /// @param view whose query names it; 0 if the statement does
+  /// @param view the view whose query names the relation; 0 if the statement does
   default ColumnUse columnUse(RelationDescriptor relation, long view, Command command) {
     return ColumnUse.UNCHECKED;
   }
 
-  /// Binds a query of a `WITH`, which needs privileges only if it is read.
+  /// Binds the query of a CTE, which needs privileges only if it is read.
   ///
-  /// @param table stands for it, by identity
+  /// @param table identifies the CTE, by reference
   default <T> T inCommonTable(Object table, Supplier<T> binding) {
     return binding.get();
   }
 
-  /// Is told that what is being bound reads a query of a `WITH`.
+  /// Called when the query being bound reads a CTE.
   default void readsCommonTable(Object table) {}
 
-  /// Returns what a view demands of rows that are written through it.
+  /// Returns a view's `CHECK OPTION`.
   default CheckOption checkOption(long view) {
     return CheckOption.NONE;
   }
 
-  /// Returns whether a view keeps its readers' conditions from the rows that it leaves out.
+  /// Returns whether a view is a security barrier, which hides filtered-out rows from its readers'
+  /// predicates.
   default boolean isBarrier(long view) {
     return false;
   }
 
-  /// Returns whether a view has triggers that are called in place of a change.
+  /// Returns whether a view has `INSTEAD OF` triggers for a command.
   default boolean isTriggered(long view, Command command) {
     return false;
   }
 
-  /// Returns the policies that decide which rows of a table there are; null if there are all.
+  /// Returns the row-level security policies that apply to a table; null if all rows are
+  /// accessible.
   ///
-  /// @param view whose query names the table; 0 if the statement does
+  /// @param view the view whose query names the table; 0 if the statement does
   default @Nullable Policies policies(RelationDescriptor table, long view) {
     return null;
   }
@@ -101,39 +103,40 @@ public interface Catalog {
   /// Returns a type, or null.
   @Nullable SqlType type(List<String> name);
 
-  /// Returns all functions that a name in a statement's own text may mean, built-in ones and users'
-  /// alike, in the order of the search path.
+  /// Returns the built-in and user-defined candidates for a function name in a statement's own
+  /// text, in search path order.
   default List<Function> overloads(List<String> name) {
     return functions(name);
   }
 
-  /// Returns all functions that a name in a stored text may mean: those of users are named with
-  /// their schema there, so a built-in one's name means that alone.
+  /// Returns the candidates for a function name in stored SQL. Stored SQL qualifies user-defined
+  /// functions with their schema, so a built-in name denotes only the built-in function.
   List<Function> functions(List<String> name);
 
-  /// Returns those for a name in the query of a view, whose reader needs no rights on schemas.
+  /// Returns the candidates for a function name in a view's query. The view's reader needs no
+  /// schema privileges.
   default List<Function> functionsOfView(List<String> name) {
     return functions(name);
   }
 
-  /// Returns what is the same for those functions of a name that are in one schema.
+  /// Returns a value that is equal for overloads in the same schema.
   default int schemaOf(Function function) {
     return 0;
   }
 
-  /// Is told which of the users' functions the name at a place of the statement's own text means.
+  /// Called with the user-defined function that a name in the statement's own text resolved to.
   default void chosen(Function function, Position at) {}
 
-  /// Is told of each call of a user-defined aggregate, in views too.
+  /// Called for each call of a user-defined aggregate, including those in views.
   default void aggregated(Function aggregate) {}
 
-  /// Returns all operators that a symbol may mean.
+  /// Returns the candidate operators for a symbol.
   List<Operator> operators(List<String> schema, String symbol, boolean prefix);
 
-  /// Returns whether there is a schema.
+  /// Returns whether a schema exists.
   boolean hasSchema(String name);
 
-  /// The catalog of what is built in, without any table.
+  /// A catalog with only the built-in objects, and no tables.
   Catalog BUILT_IN =
       new Catalog() {
         @Override
@@ -161,7 +164,7 @@ public interface Catalog {
         public List<Operator> operators(List<String> schema, String symbol, boolean prefix) {
           boolean builtIn = schema.isEmpty() || schema.equals(List.of("pg_catalog"));
           List<Operator> all = Operators.named(symbol, prefix);
-          // Dumps name the schema of an extension, whichever that is.
+          // Dumps qualify an extension's operators with its schema, which can have any name.
           return builtIn ? all : all.stream().filter(Extension::has).toList();
         }
 

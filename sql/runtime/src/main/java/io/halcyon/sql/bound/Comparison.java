@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A condition that an index may serve: something of the row, compared with what is fixed while the
-/// table is read.
+/// An indexable predicate: an expression over the row, compared with a value that is constant
+/// during the scan.
 ///
 /// @param subject a column or expression of the row
-/// @param value what it is compared with; the array for `IN`; null for `IS_NULL` and `NOT_NULL`
+/// @param value the comparand; the array for `IN`; null for `IS_NULL` and `NOT_NULL`
 /// @param valueType the type of one value
 public record Comparison(
     BoundExpression subject, Kind kind, @Nullable BoundExpression value, SqlType valueType) {
-  /// How they compare.
+  /// The comparison operator.
   public enum Kind {
     EQUAL,
     LESS,
@@ -30,7 +30,7 @@ public record Comparison(
     IS_NULL,
     NOT_NULL;
 
-    /// Returns whether it bounds values from below.
+    /// Returns whether the comparison is a lower bound.
     public boolean fromBelow() {
       return this == GREATER || this == GREATER_OR_EQUAL;
     }
@@ -62,8 +62,8 @@ public record Comparison(
     }
   }
 
-  /// Returns the comparisons among conditions; what is none is left out, for it is checked on each
-  /// row anyway.
+  /// Returns the comparisons among some predicates. The others are omitted, since they are checked
+  /// on each row anyway.
   public static List<Comparison> among(List<BoundExpression> conditions) {
     List<Comparison> found = new ArrayList<>();
     for (BoundExpression condition : conditions) {
@@ -75,7 +75,7 @@ public record Comparison(
     return found;
   }
 
-  /// Returns the comparison that a condition is; null if it is none.
+  /// Returns a predicate as a comparison; null if it is not one.
   public static @Nullable Comparison of(BoundExpression condition) {
     return switch (condition) {
       case BoundExpression.Call(_, Function function, _, _, var arguments, _)
@@ -103,7 +103,7 @@ public record Comparison(
     };
   }
 
-  /// Returns the comparison that an operator makes of two operands; null if it is none.
+  /// Returns an operator call as a comparison; null if it is not one.
   public static @Nullable Comparison compared(
       Function function, BoundExpression left, BoundExpression right) {
     Kind kind = BY_FUNCTION.get(function.id());
@@ -119,7 +119,8 @@ public record Comparison(
     return null;
   }
 
-  /// Returns whether a value is the same for all rows of the table, however often it is asked for.
+  /// Returns whether an expression has the same value for all rows of the table, however often it
+  /// is evaluated.
   public static boolean isFixed(BoundExpression expression) {
     return switch (expression) {
       case BoundExpression.Column column -> column.levelsUp() > 0;
@@ -132,8 +133,7 @@ public record Comparison(
     };
   }
 
-  /// Returns an expression as indexes know it: without names, and without conversions that change
-  /// nothing.
+  /// Normalizes an expression for matching with indexes, by removing names and no-op casts.
   public static BoundExpression subject(BoundExpression expression) {
     return expression instanceof BoundExpression.Relabel relabel
             && relabel.type().physicalType() == relabel.operand().type().physicalType()
@@ -141,8 +141,8 @@ public record Comparison(
         : normalized(expression);
   }
 
-  /// Returns whether keys of a type are ordered, or for an equality told apart, by the collation
-  /// that this compares by.
+  /// Returns whether keys of a type use this comparison's collation: for ordering, or for equality
+  /// if it is an equality test.
   public boolean agreesWith(SqlType key) {
     return switch (kind) {
       case IS_NULL, NOT_NULL -> true;
@@ -152,7 +152,7 @@ public record Comparison(
     };
   }
 
-  /// Within an expression a change of collation stays, since it may change the value.
+  /// A nested change of collation is preserved, since it may change the value.
   private static BoundExpression normalized(BoundExpression expression) {
     return switch (expression) {
       case BoundExpression.Relabel(_, _, _, var operand)
@@ -172,8 +172,8 @@ public record Comparison(
     };
   }
 
-  /// Returns what is equal for conditions that say the same: to a comparison 1.0 is as good as
-  /// 1.00.
+  /// Returns a key that is equal for equivalent predicates. In a comparison, 1.0 and 1.00 are
+  /// equivalent.
   public static Object meaning(BoundExpression condition) {
     BoundExpression plain = subject(condition);
     return plain instanceof BoundExpression.Call call

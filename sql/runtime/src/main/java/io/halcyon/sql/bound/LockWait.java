@@ -1,6 +1,6 @@
 package io.halcyon.sql.bound;
 
-/// What to do about a lock that another one has.
+/// The wait policy for a lock that another transaction holds.
 public enum LockWait {
   WAIT,
   NOWAIT,

@@ -6,16 +6,16 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// Tells whether queries and expressions look at the rows around them. Stateless.
+/// Finds the outer (correlated) references of queries and expressions. Stateless.
 public final class OuterReferences {
   private OuterReferences() {}
 
-  /// Returns whether a query gives other rows for other rows around it.
+  /// Returns whether a query is correlated.
   public static boolean in(BoundQuery query) {
     return in(query, 0);
   }
 
-  /// Returns whether an expression refers to the rows around its query.
+  /// Returns whether an expression references a row outside its query.
   public static boolean in(BoundExpression expression) {
     return in(expression, 0);
   }
@@ -29,7 +29,7 @@ public final class OuterReferences {
     };
   }
 
-  /// Returns whether a query looks at rows that are more than `level` levels up.
+  /// Returns whether a query references rows more than `level` levels up.
   public static boolean in(BoundQuery query, int level) {
     for (BoundExpression expression : QueryParts.expressions(query)) {
       if (in(expression, level)) {
@@ -44,21 +44,21 @@ public final class OuterReferences {
     return false;
   }
 
-  /// Returns whether a query looks at the row that is just `level` levels up.
+  /// Returns whether a query references the row exactly `level` levels up.
   public static boolean at(BoundQuery query, int level) {
     BitSet found = new BitSet();
     collect(query, level, column -> found.set(column.index()));
     return !found.isEmpty();
   }
 
-  /// Returns the columns that a query looks at of the row right around it.
+  /// Returns the columns of the nearest outer row that a query references.
   public static BitSet columns(BoundQuery query) {
     BitSet found = new BitSet();
     collect(query, 1, column -> found.set(column.index()));
     return found;
   }
 
-  /// Returns the columns that an expression of a query looks at of the row right around the query.
+  /// Returns the columns of the nearest outer row that an expression references.
   public static BitSet columns(BoundExpression expression) {
     BitSet found = new BitSet();
     collect(expression, 1, column -> found.set(column.index()));
@@ -91,8 +91,8 @@ public final class OuterReferences {
     }
   }
 
-  /// Returns whether a query reads the last round of a recursion around it.
-  @SuppressWarnings("ReferenceEquality") // recursions may look alike
+  /// Returns whether a query reads the work table of an enclosing recursive CTE.
+  @SuppressWarnings("ReferenceEquality") // different recursions may be equal
   public static boolean toRecursion(BoundQuery query, BoundQuery.WorkTable working) {
     return query == working
         || Lists.any(QueryParts.expressions(query), each -> toRecursion(each, working))

@@ -4,12 +4,13 @@ import io.halcyon.sql.ast.Expression;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The policies of a table that are for one role; if there are none, it has no rows.
+/// The row-level security policies of a table that apply to one role. If there are none, no row is
+/// visible.
 ///
-/// @param table with all its columns, of which a view may know fewer
-/// @param rules in the order of their names
+/// @param table with all its columns, although a view may know fewer
+/// @param rules sorted by name
 public record Policies(RelationDescriptor table, List<Rule> rules) {
-  /// What a policy is about.
+  /// The command that a policy applies to.
   public enum Command {
     ALL,
     SELECT,
@@ -18,16 +19,16 @@ public record Policies(RelationDescriptor table, List<Rule> rules) {
     DELETE
   }
 
-  /// A condition that is yet to be bound.
+  /// An unbound predicate.
   ///
-  /// @param names what those in it mean
-  /// @param reads whether it names any relation
+  /// @param names resolves the names in the predicate
+  /// @param reads whether the predicate names any relation
   public record Written(Expression condition, Catalog names, boolean reads) {}
 
   /// One policy.
   ///
-  /// @param using of stored rows; null if it says nothing of them
-  /// @param check of new ones; null if it says nothing of them
+  /// @param using the predicate for existing rows; null if there is none
+  /// @param check the predicate for new rows; null if there is none
   public record Rule(
       String name,
       Command command,

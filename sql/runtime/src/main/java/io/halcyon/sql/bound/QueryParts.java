@@ -3,14 +3,14 @@ package io.halcyon.sql.bound;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What queries consist of: their own expressions, and the queries that they read. Stateless.
+/// Lists the parts of a query: its own expressions and its input queries. Stateless.
 public final class QueryParts {
   private QueryParts() {}
 
-  /// A query that another one reads.
+  /// An input of a query.
   ///
-  /// @param levels how many rows more it has around it: 1 if it is run for each row of its
-  ///   neighbour, else 0
+  /// @param levels the number of additional outer rows: 1 for the right side of a lateral join,
+  ///   otherwise 0
   public record Input(BoundQuery query, int levels) {}
 
   public static List<Input> inputs(BoundQuery query) {

@@ -3,22 +3,22 @@ package io.halcyon.sql.bound;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// What the policies of a table demand of the rows that a statement changes.
+/// The row-level security checks on the rows that a DML statement changes.
 ///
-/// @param inserted of new rows, as triggers have left them
-/// @param updated of changed rows, likewise
-/// @param updating of stored rows that are about to be changed, where a statement does not just
-///   pass over the others: in `MERGE` and `ON CONFLICT`
-/// @param deleting the same of those that are about to be removed
+/// @param inserted checks of new rows, after triggers have modified them
+/// @param updated checks of updated rows, likewise
+/// @param updating checks of existing rows about to be updated, in statements that fail instead of
+///   skipping a row: `MERGE` and `ON CONFLICT`
+/// @param deleting the same for rows about to be deleted
 public record RowChecks(
     List<Check> inserted, List<Check> updated, List<Check> updating, List<Check> deleting) {
   public static final RowChecks NONE = new RowChecks(List.of(), List.of(), List.of(), List.of());
 
-  /// @param condition over the table's columns; it has to be true
-  /// @param violation the error's message
+  /// @param condition a predicate over the table's columns that must be true
+  /// @param violation the error message
   public record Check(BoundExpression condition, String violation) {}
 
-  /// Returns the conditions of all.
+  /// Returns the predicates of all checks.
   public List<BoundExpression> conditions() {
     return Stream.of(inserted, updated, updating, deleting)
         .flatMap(List::stream)

@@ -1,4 +1,4 @@
 package io.halcyon.sql.bound;
 
-/// One key of an order.
+/// One sort key.
 public record SortKey(BoundExpression expression, boolean descending, boolean nullsFirst) {}

@@ -6,14 +6,14 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// What is wanted of one table.
+/// A request to read one table.
 ///
-/// @param columns which of the relation's columns to return, by index, in this order
-/// @param conditions all of which a returned row meets. A `Column` of level 0 is an index among all
-///   of the relation's columns; one of a higher level is in the rows around ({@code
-///   EvaluationContext.outerRows}), as are parameters in the context: both are fixed while the
-///   table is read. No aggregates, no set-returning calls
-/// @param rowsMax how many rows will be taken at most, as far as known; `Long.MAX_VALUE` for all
+/// @param columns the indexes of the relation's columns to return, in output order
+/// @param conditions the predicates that every returned row satisfies. A `Column` of level 0 is an
+///   index among all of the relation's columns. One of a higher level refers to an outer row
+///   ({@code EvaluationContext.outerRows}). Outer rows and parameters are constant during the scan.
+///   No aggregates or set-returning calls are allowed
+/// @param rowsMax the most rows that the caller will consume, if known; `Long.MAX_VALUE` for all
 /// @param lock how returned rows are locked; null if they are not
 public record TableAccess(
     RelationDescriptor relation,
@@ -26,30 +26,30 @@ public record TableAccess(
     conditions = List.copyOf(conditions);
   }
 
-  /// Returns the access to all columns, without locks.
+  /// Returns an access to all columns, without locks.
   public static TableAccess whole(
       RelationDescriptor relation, List<BoundExpression> conditions, long rowsMax) {
     List<Integer> all = IntStream.range(0, relation.columns().size()).boxed().toList();
     return new TableAccess(relation, all, conditions, rowsMax, null);
   }
 
-  /// Returns the same with another lock.
+  /// Returns a copy with another lock.
   public TableAccess locking(@Nullable RowLock other) {
     return new TableAccess(relation, columns, conditions, rowsMax, other);
   }
 
-  /// `FOR UPDATE`, `FOR SHARE`, and what a statement locks that changes rows.
+  /// A row lock of `FOR UPDATE`, `FOR SHARE` or DML.
   ///
-  /// @param namedOnly whether it is of rows that are to be changed. Commits check those, so the
-  ///   transaction decides which are worth locking before
-  /// @param deferred whether the rows are only candidates, of which a `RowLocker` locks those that
-  ///   the query returns
+  /// @param namedOnly whether the lock is for rows that DML will change. The commit validates those
+  ///   rows, so the transaction decides which are worth locking earlier
+  /// @param deferred whether the rows are only candidates, and a `RowLocker` locks those that the
+  ///   query returns
   public record RowLock(
       LockStrength strength, LockWait policy, boolean namedOnly, boolean deferred) {
-    /// Of rows that are to be deleted.
+    /// The lock for rows to be deleted.
     public static final RowLock REMOVAL = new RowLock(LockStrength.UPDATE, LockWait.WAIT, true);
 
-    /// Of rows that are to be updated; upgraded if a key column turns out to change.
+    /// The lock for rows to be updated. It is upgraded if a key column turns out to change.
     public static final RowLock CHANGE =
         new RowLock(LockStrength.NO_KEY_UPDATE, LockWait.WAIT, true);
 

@@ -7,18 +7,18 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the calls of functions that users have made. Stateless.
+/// Finds calls of user-defined functions. Stateless.
 public final class UserCalls {
   private UserCalls() {}
 
-  /// Returns the ids of those that a query calls.
+  /// Returns the ids of the user-defined functions that a query calls.
   public static Set<Integer> in(BoundQuery query) {
     Set<Integer> ids = new HashSet<>();
     visit(query, each -> note(each, ids));
     return ids;
   }
 
-  /// Returns the ids of those that expressions call; nulls are passed over.
+  /// Returns the ids of the user-defined functions that some expressions call. Nulls are skipped.
   public static Set<Integer> in(List<? extends @Nullable BoundExpression> expressions) {
     Set<Integer> ids = new HashSet<>();
     expressions.forEach(whole -> visit(whole, each -> note(each, ids)));
@@ -38,13 +38,13 @@ public final class UserCalls {
     }
   }
 
-  /// Hands out all expressions of a query, and all that these are made of.
+  /// Visits all expressions of a query, recursively.
   public static void visit(BoundQuery query, Consumer<BoundExpression> visitor) {
     QueryParts.expressions(query).forEach(each -> visit(each, visitor));
     QueryParts.inputs(query).forEach(input -> visit(input.query(), visitor));
   }
 
-  /// Hands out an expression, if there is one, and all that it is made of.
+  /// Visits an expression and its subexpressions. Does nothing for null.
   public static void visit(
       @Nullable BoundExpression expression, Consumer<BoundExpression> visitor) {
     if (expression == null) {

@@ -10,11 +10,11 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// What the name of a `FROM` item is as a value, where its rows have a named type.
+/// A whole-row reference to a `FROM` item whose rows have a named type.
 ///
-/// @param names of all fields
-/// @param places of these among the item's columns. These may have other names by an alias, and
-///   none for a view that was made before they were added.
+/// @param names the names of all fields
+/// @param places the fields' indexes among the item's columns. An alias may rename those columns,
+///   and a view has no names for columns added after its creation.
 public record WholeRow(SqlType type, List<String> names, List<Integer> places) {
   public WholeRow {
     names = List.copyOf(names);
@@ -25,21 +25,21 @@ public record WholeRow(SqlType type, List<String> names, List<Integer> places) {
     this(type, Lists.map(type.fields(), TypeDetails.Field::name), places);
   }
 
-  /// Returns it as a view has it that knows the first so many fields. The value has all, but `.*`
-  /// gives no more columns than it did.
+  /// Returns the row as seen by a view that knows only the first `count` fields. The value has all
+  /// fields, but `.*` expands to the original columns only.
   WholeRow showing(int count) {
     return new WholeRow(
         type.withFields(type.fields().stream().limit(count).toList()), names, places);
   }
 
-  /// Returns that of a function's result; null unless it is of a composite type.
+  /// Returns the whole row of a function's result; null unless its type is composite.
   public static @Nullable WholeRow of(SqlType type) {
     return type.isComposite()
         ? new WholeRow(type, IntStream.range(0, type.fields().size()).boxed().toList())
         : null;
   }
 
-  /// Returns that of a table or view; null if its rows have no type.
+  /// Returns the whole row of a table or view; null if it has no row type.
   static @Nullable WholeRow of(
       long id, String schema, String name, List<RelationDescriptor.Column> columns) {
     List<Integer> places =
@@ -55,7 +55,7 @@ public record WholeRow(SqlType type, List<String> names, List<Integer> places) {
 
   /// Returns the row as an expression.
   ///
-  /// @param column refers to the item's column at a place
+  /// @param column returns a reference to the item's column at an index
   public BoundExpression value(IntFunction<BoundExpression> column, Position at) {
     return new BoundExpression.RowConstructor(
         at, type, -1, Lists.map(places, column::apply), names);

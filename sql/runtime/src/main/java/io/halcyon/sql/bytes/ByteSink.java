@@ -6,7 +6,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// Bytes that grow. Not thread-safe; reusable after {@link #reset}.
+/// A growable byte buffer. Not thread-safe; reusable after {@link #reset}.
 public final class ByteSink {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -41,7 +41,7 @@ public final class ByteSink {
     buffer[length++] = (byte) rest;
   }
 
-  /// Writes a number in zigzag, so that small negative ones are short.
+  /// Writes a zigzag varint, so that small negative numbers are short.
   public void signed(long value) {
     unsigned((value << 1) ^ (value >> 63));
   }

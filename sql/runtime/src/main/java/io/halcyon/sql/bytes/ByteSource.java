@@ -6,7 +6,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// Reads what a {@link ByteSink} wrote. Every read is checked against the end. Not thread-safe.
+/// Reads the output of a {@link ByteSink}. Every read is bounds-checked. Not thread-safe.
 public final class ByteSource {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -68,21 +68,21 @@ public final class ByteSource {
     return value;
   }
 
-  /// Returns what is left as text.
+  /// Reads the remaining bytes as text.
   public String utf8() {
     String text = new String(buffer, position, end - position, StandardCharsets.UTF_8);
     position = end;
     return text;
   }
 
-  /// Returns a copy of what is left.
+  /// Reads the remaining bytes into a new array.
   public byte[] rest() {
     byte[] bytes = Arrays.copyOfRange(buffer, position, end);
     position = end;
     return bytes;
   }
 
-  /// Returns the next bytes apart, and goes on behind them.
+  /// Returns a reader over the next `length` bytes, and advances past them.
   public ByteSource slice(int length) {
     need(length);
     ByteSource slice = new ByteSource(buffer, position, position + length);
@@ -90,7 +90,7 @@ public final class ByteSource {
     return slice;
   }
 
-  /// Returns another reader at the same place.
+  /// Returns another reader at the same position.
   public ByteSource copy() {
     return new ByteSource(buffer, position, end);
   }

@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Batches as bytes, column by column: `rows`, then of each column `1 if any is NULL | bitmap of
-/// those (8 each 64 rows) | values`. Numbers have a fixed size, objects are as {@link ValueCodec}
-/// writes them, behind their length. Both sides know the types. Stateless.
+/// Serializes batches column by column: `rows`, then for each column `1 if any is NULL | null
+/// bitmap (8 B per 64 rows) | values`. Numbers have a fixed size. Objects are length-prefixed and
+/// encoded by {@link ValueCodec}. Both sides must know the types. Stateless.
 public final class RowsCodec {
   private static final int ROWS_MAX = 1 << 20;
 
@@ -74,7 +74,7 @@ public final class RowsCodec {
     }
   }
 
-  /// @throws io.halcyon.sql.error.SqlError if the bytes are none of {@link #write}
+  /// @throws io.halcyon.sql.error.SqlError if the bytes are not the output of {@link #write}
   public static Batch read(List<SqlType> types, ByteSource in) {
     long rows = in.unsigned();
     if (rows < 0 || rows > ROWS_MAX || (!types.isEmpty() && rows > in.remaining())) {

@@ -20,7 +20,7 @@ public final class SearchBytes {
   private static final int OPERATOR = 2;
   private static final int NOT = 1;
 
-  /// By their numbers, from 2.
+  /// Ordered by operator code, starting at 2.
   private static final List<Joint> JOINTS = List.of(Joint.AND, Joint.OR, Joint.PHRASE);
 
   private SearchBytes() {}
@@ -36,7 +36,7 @@ public final class SearchBytes {
     return out.toBytes();
   }
 
-  /// @throws java.nio.BufferUnderflowException if it ends too soon
+  /// @throws java.nio.BufferUnderflowException if the input is truncated
   public static TsVector readVector(ByteBuffer in) {
     TsVector.Builder vector = new TsVector.Builder();
     for (int left = in.getInt(); left > 0; left--) {
@@ -95,7 +95,7 @@ public final class SearchBytes {
       this.distance = distance;
     }
 
-    /// Takes the next operand; returns the query if that was the last.
+    /// Accepts the next operand. Returns the complete query after the last operand, otherwise null.
     @Nullable TsQuery take(TsQuery operand) {
       if (joint == null) {
         return operand.not();
@@ -108,7 +108,7 @@ public final class SearchBytes {
     }
   }
 
-  /// @throws java.nio.BufferUnderflowException if it ends too soon
+  /// @throws java.nio.BufferUnderflowException if the input is truncated
   public static TsQuery readQuery(ByteBuffer in) {
     if (in.getInt() == 0) {
       return new TsQuery.Empty();

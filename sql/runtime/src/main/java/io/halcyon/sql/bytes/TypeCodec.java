@@ -61,7 +61,7 @@ public final class TypeCodec {
             false));
   }
 
-  /// @throws SqlError 55000 if the sender might compare texts otherwise than this process
+  /// @throws SqlError 55000 if the sender might collate text differently from this process
   public static SqlType readEvaluated(ByteSource in) {
     SqlType type = read(in);
     if (type.hasOutdatedKeys()) {

@@ -1,6 +1,5 @@
-/// Values as bytes, for stores and wires: what is written with a {@link
-/// io.halcyon.sql.bytes.ByteSink} is read with a {@link io.halcyon.sql.bytes.ByteSource}, which
-/// trusts nothing.
+/// Binary encodings of values, for storage and the network. A {@link io.halcyon.sql.bytes.ByteSink}
+/// writes them, and a {@link io.halcyon.sql.bytes.ByteSource} reads them as untrusted input.
 @NullMarked
 package io.halcyon.sql.bytes;
 

@@ -52,7 +52,7 @@ public final class BuiltInTriggers {
     return ALL.get(id - TSVECTOR_UPDATE);
   }
 
-  /// Returns the one of a name; null if there is none.
+  /// Returns the trigger function with a name; null if there is none.
   public static @Nullable FunctionDescriptor named(List<String> name) {
     return ALL.stream()
         .filter(each ->

@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The objects of all databases, with their resolved types and their {@link Lookup} indexes.
-/// Versions share all that they have in common.
+/// Versions share their unchanged structure.
 ///
 /// Only {@link #with} mutates an instance, before it returns it. Thread-safe after that.
 final class CatalogObjects {
@@ -32,7 +32,7 @@ final class CatalogObjects {
 
   record Placed(Descriptor object, int database) {}
 
-  /// @param definition id of the {@link UserDefinedType} that it is, or is an array of
+  /// @param definition id of the {@link UserDefinedType} that defines the type or its element type
   record ResolvedType(SqlType type, int definition) {}
 
   private IdMap<Placed> byId;
@@ -65,7 +65,7 @@ final class CatalogObjects {
     return types.find(oid);
   }
 
-  /// Returns the objects under a key, by id.
+  /// Returns the objects under a key, sorted by id.
   List<Descriptor> lookUp(Lookup lookup, int key) {
     LongTrie<Descriptor> found = index(lookup).subtree(indexKey(key, 0), Integer.SIZE);
     List<Descriptor> objects = new ArrayList<>(found.size());
@@ -111,7 +111,7 @@ final class CatalogObjects {
         : DatabaseDescriptor.FIRST_ID;
   }
 
-  /// Returns a version with some objects removed and then some put in.
+  /// Returns a new version, after first removing `removed` and then adding `written`.
   CatalogObjects with(Collection<Descriptor> written, Collection<Integer> removed) {
     CatalogObjects next = new CatalogObjects(byId, types, visited);
     next.indexes.putAll(indexes);
@@ -138,14 +138,14 @@ final class CatalogObjects {
     if (old instanceof UserDefinedType type) {
       return type.oids().stream().flatMap(oid -> lookUp(Lookup.REFERENCE, oid).stream()).toList();
     }
-    // A resolved domain has the name of its schema.
+    // A resolved domain contains the name of its schema.
     return old instanceof SchemaDescriptor && now != null && !old.name().equals(now.name())
         ? Lists.filter(lookUp(Lookup.REFERENCE, old.id()), DomainDescriptor.class::isInstance)
         : List.of();
   }
 
   private void addAll(Collection<Descriptor> objects) {
-    // Schemas decide the database of the others, and tables need their types.
+    // Order matters: schemas determine the database of other objects, and tables need their types.
     Predicate<Descriptor> inSchema =
         each ->
             each instanceof Relation

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param id its OID
 /// @param condition as SQL
-/// @param validated whether the rows that were there before it are known to meet it
-/// @param columns ids of the columns that it looks at; null if an older version has made it
+/// @param validated whether the rows that predate it are known to satisfy it
+/// @param columns ids of the columns that it references; null if an older release created it
 public record CheckDescriptor(
     int id, String name, String condition, boolean validated, @Nullable List<Integer> columns) {
   public CheckDescriptor named(String newName) {

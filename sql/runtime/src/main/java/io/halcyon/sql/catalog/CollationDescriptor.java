@@ -8,11 +8,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A collation that a user has created. Objects that use it contain a copy of its definition.
+/// A user-defined collation. Objects that use it contain a copy of its definition.
 public record CollationDescriptor(
     int id, int schema, String name, Collation definition, @Nullable String comment)
     implements Descriptor {
-  /// A string or a quoted name, which are skipped, or a clause as the printer writes it.
+  /// Matches a `COLLATE` clause as the printer writes it. Strings and quoted names match too, so
+  /// that they are skipped.
   private static final Pattern CLAUSE =
       Pattern.compile("'[^']*+'|\"[^\"]*+\"| COLLATE ((?:\"[^\"]*+\"|[\\w$.]++)++)");
 
@@ -37,7 +38,8 @@ public record CollationDescriptor(
     };
   }
 
-  /// Returns the names in the `COLLATE` clauses of stored texts. Those of users have their schema.
+  /// Returns the names in the `COLLATE` clauses of stored SQL. User-defined collations are
+  /// schema-qualified.
   public static List<List<String>> namesIn(List<String> texts) {
     return texts.stream()
         .filter(text -> text.contains(" COLLATE "))

@@ -12,16 +12,15 @@ import org.jspecify.annotations.Nullable;
 
 /// A column of a table.
 ///
-/// @param id never used again in its table; PostgreSQL's `attnum`
+/// @param id never reused in its table; PostgreSQL's `attnum`
 /// @param type OID
 /// @param defaultText expression as SQL; null for none
-/// @param generated what kind of value the system makes
-/// @param hidden the key of a table without a primary key
-/// @param missing text of the value of rows that were stored before the column was added; null for
-///   NULL
-/// @param domain OID of the domain over the type that the column is of; 0 for none
-/// @param ownType the type itself if it is not built in; the catalog fills it in
-/// @param collation with the version of ICU that its keys are made by; null for code points
+/// @param generated whether it is a generated or identity column
+/// @param hidden true for the key of a table without a primary key
+/// @param missing the value, as text, for rows stored before the column was added; null for NULL
+/// @param domain OID of the column's domain; 0 for none
+/// @param ownType the resolved type if it is not built in; set by the catalog
+/// @param collation includes the ICU version that produced its keys; null for code point order
 public record ColumnDescriptor(
     int id,
     String name,
@@ -43,7 +42,7 @@ public record ColumnDescriptor(
     }
   }
 
-  /// Whether the system makes the value.
+  /// Whether and how the system generates the value.
   public enum Generated {
     NO,
     /// `GENERATED ALWAYS AS (…) STORED`; the expression is the default.
@@ -85,24 +84,24 @@ public record ColumnDescriptor(
     return ownType == null ? Types.byOid(type) : ownType;
   }
 
-  /// Returns the value of rows that are given none, as SQL; null for NULL.
+  /// Returns the column's default, or else its domain's, as SQL; null for NULL.
   public @Nullable String defaultOrDomains() {
     Domain declared = sqlType().domain();
     return defaultText == null && declared != null ? declared.defaultText() : defaultText;
   }
 
-  /// Returns the OID of what the column is declared to be of: a domain, or else its type.
+  /// Returns the OID of the declared type: the domain if there is one, otherwise the base type.
   public int declaredType() {
     return domain == 0 ? type : domain;
   }
 
-  /// Returns whether the type itself comes from the catalog.
+  /// Returns whether the type is user-defined, and so must be resolved in the catalog.
   boolean hasOwnType() {
     return type >= CatalogSnapshot.FIRST_USER_ID || domain != 0;
   }
 
-  /// Returns it with its type itself, where that is not built in. Who knows no domains takes what
-  /// they are over.
+  /// Returns the column with its user-defined type resolved. If `types` does not know the domain,
+  /// the base type is used.
   ColumnDescriptor resolved(IntFunction<@Nullable SqlType> types) {
     SqlType known = domain == 0 ? null : types.apply(domain);
     if (known == null && type < CatalogSnapshot.FIRST_USER_ID) {
@@ -123,7 +122,7 @@ public record ColumnDescriptor(
         comment);
   }
 
-  /// Returns whether a sequence makes its values.
+  /// Returns whether this is an identity column.
   public boolean identity() {
     return generated == Generated.IDENTITY_ALWAYS || generated == Generated.IDENTITY_BY_DEFAULT;
   }
@@ -142,7 +141,7 @@ public record ColumnDescriptor(
         comment);
   }
 
-  /// Returns it as one that nothing can name.
+  /// Returns a hidden copy, which SQL cannot reference.
   public ColumnDescriptor hiding() {
     return new ColumnDescriptor(
         id, name, sqlType(), modifier, notNull, defaultText, generated, true, missing, comment);
@@ -175,7 +174,7 @@ public record ColumnDescriptor(
         id, name, sqlType(), modifier, notNull, text, kind, hidden, missing, comment);
   }
 
-  /// Returns it with another value for the rows that were there before it.
+  /// Returns a copy with another value for the rows that predate the column.
   public ColumnDescriptor withMissing(@Nullable String text) {
     return new ColumnDescriptor(
         id,
@@ -198,12 +197,12 @@ public record ColumnDescriptor(
         id, name, sqlType(), modifier, notNull, defaultText, generated, hidden, missing, text);
   }
 
-  /// Returns whether a `COPY` that names no columns has it.
+  /// Returns whether a `COPY` without a column list includes this column.
   public boolean copied() {
     return !hidden() && generated() != Generated.STORED;
   }
 
-  /// Returns it as a new column of a partition. An identity is not inherited.
+  /// Returns a copy for a partition. An identity is not inherited.
   public ColumnDescriptor inherited(int newId) {
     return new ColumnDescriptor(
         newId,

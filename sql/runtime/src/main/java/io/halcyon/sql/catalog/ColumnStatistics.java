@@ -7,15 +7,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// How the values of a column are spread, as PostgreSQL's `pg_statistic` has it.
+/// The value distribution of a column, as in PostgreSQL's `pg_statistic`.
 ///
-/// @param nullFraction share of the rows that are NULL
-/// @param distinct about how many values there are in the table; 0 if that is not known, because
-///   the type has no equality
-/// @param mostCommon the values that stand out, the most frequent first
-/// @param frequencies of these, as shares of all rows
-/// @param histogram bounds of ranges with about equally many of the other values; empty if there
-///   are too few
+/// @param nullFraction the fraction of rows that are NULL
+/// @param distinct the estimated number of distinct values; 0 if unknown, because the type has no
+///   equality
+/// @param mostCommon the most common values, most frequent first
+/// @param frequencies their frequencies, as fractions of all rows
+/// @param histogram the bounds of an equi-depth histogram of the other values; empty if there are
+///   too few
 public record ColumnStatistics(
     SqlType type,
     double nullFraction,
@@ -32,12 +32,12 @@ public record ColumnStatistics(
     }
   }
 
-  /// Returns the share of rows that equal some value that is not known.
+  /// Returns the selectivity of equality with an unknown value.
   public double equalToAny() {
     return distinct < 1 ? 0 : (1 - nullFraction) / distinct;
   }
 
-  /// Returns the share of rows that equal a value.
+  /// Returns the selectivity of equality with a value.
   public double equalTo(Object value) {
     Comparator<Object> order = Order.of(type.collated(null));
     for (int i = 0; i < mostCommon.size(); i++) {
@@ -48,7 +48,7 @@ public record ColumnStatistics(
     return Math.max(0, others()) / Math.max(1, distinct - mostCommon.size());
   }
 
-  /// Returns the share of rows that are less than a value.
+  /// Returns the fraction of rows that are less than a value.
   public double lessThan(Object value) {
     Comparator<Object> order = Order.of(type.collated(null));
     double share = 0;
@@ -70,7 +70,7 @@ public record ColumnStatistics(
     return common + Math.max(0, others()) * matches / Math.max(1, histogram.size());
   }
 
-  /// Returns the share of rows that are neither NULL nor a common value.
+  /// Returns the fraction of rows that are neither NULL nor a most common value.
   private double others() {
     double others = 1 - nullFraction;
     for (double frequency : frequencies) {
@@ -94,8 +94,7 @@ public record ColumnStatistics(
     return (below - 1 + within) / (histogram.size() - 1);
   }
 
-  /// Returns where a value is between two others, from 0 to 1: in the middle, if they are no
-  /// numbers.
+  /// Interpolates a value between two bounds, from 0 to 1. Returns 0.5 for non-numeric values.
   private static double position(Object low, Object high, Object value) {
     if (low instanceof Numeric from && high instanceof Numeric to && value instanceof Numeric at) {
       return position(from.doubleValue(), to.doubleValue(), at.doubleValue());

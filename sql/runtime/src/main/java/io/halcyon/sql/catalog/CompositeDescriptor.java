@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// A type whose values are rows: for parameters, results and variables, and not to be stored
-/// (docs/internals/catalog-and-ddl.md#types). It takes {@link #IDS} ids: its own, that of its
-/// arrays, and that of the relation that PostgreSQL would have for it.
+/// A composite type. It is for parameters, results and variables, and cannot be stored
+/// (docs/internals/catalog-and-ddl.md#types). It takes {@link #IDS} ids: its own, its array type's,
+/// and that of the relation that PostgreSQL would have for it.
 public record CompositeDescriptor(
     int id, int schema, String name, List<Attribute> attributes, @Nullable String comment)
     implements UserDefinedType {
   public static final int IDS = 3;
 
   /// @param type OID
-  /// @param nested whether that is a domain or a composite type, or an array of one
+  /// @param nested whether the type is a domain or a composite type, or an array of one
   public record Attribute(
       String name,
       int type,
@@ -37,14 +37,14 @@ public record CompositeDescriptor(
     return id + 2;
   }
 
-  /// Returns the one whose relation has an id; null if there is none.
+  /// Returns the composite type with a given relation id; null if there is none.
   public static @Nullable CompositeDescriptor ofRelation(int relation, CatalogSnapshot catalog) {
     return catalog.find(relation - 2) instanceof CompositeDescriptor type ? type : null;
   }
 
-  /// Returns the type itself.
+  /// Returns the resolved type.
   ///
-  /// @param types by their OIDs
+  /// @param types resolves the OIDs of field types
   SqlType type(IntFunction<SqlType> types) {
     return Types.compositeOf(
         id,
@@ -55,7 +55,7 @@ public record CompositeDescriptor(
             each -> new TypeDetails.Field(each.name(), types.apply(each.type()), each.modifier())));
   }
 
-  /// Returns whether it has a field of a type, or of arrays of it.
+  /// Returns whether a field has a given type or its array type.
   public boolean has(UserDefinedType type) {
     return Lists.any(attributes, each -> type.is(each.type()));
   }

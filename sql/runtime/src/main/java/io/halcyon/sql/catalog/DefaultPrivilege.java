@@ -6,11 +6,11 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A privilege that a role gets on objects when they are made: `ALTER DEFAULT PRIVILEGES`.
+/// A privilege that a role gets on newly created objects: `ALTER DEFAULT PRIVILEGES`.
 ///
-/// @param owner id of the role that makes them
-/// @param schema id of the one that they are made in; {@link #anywhereIn} a database for any of its
-/// @param revoked whether the role does not get it, though it would without any default privileges
+/// @param owner id of the role that creates the objects
+/// @param schema id of the objects' schema, or {@link #anywhereIn} a database for all its schemas
+/// @param revoked whether this entry withholds a privilege that the role would otherwise get
 public record DefaultPrivilege(
     int owner,
     int schema,
@@ -22,32 +22,32 @@ public record DefaultPrivilege(
     return new DefaultPrivilege(owner, schema, kind, privilege, isGrantable, isRevoked);
   }
 
-  /// Returns whether a role gets it unless it is {@link #revoked}.
+  /// Returns whether a role gets the privilege unless it is {@link #revoked}.
   public boolean isBuiltInFor(int role, CatalogSnapshot catalog) {
     return schema == anywhereIn(catalog)
         && (role == owner || (kind == Kind.FUNCTIONS && role == RoleDescriptor.PUBLIC.id()));
   }
 
-  /// Returns what stands for all schemas of the database that a catalog is seen in.
+  /// Returns the `schema` value that denotes all schemas of the catalog's current database.
   public static int anywhereIn(CatalogSnapshot catalog) {
     int database = catalog.database().id();
     return database == DatabaseDescriptor.FIRST_ID ? 0 : database;
   }
 
-  /// What it is on.
+  /// The kind of object that a privilege applies to.
   public enum Kind {
-    /// Views of both kinds, too.
+    /// Includes views and materialized views.
     TABLES,
     SEQUENCES,
     SCHEMAS,
-    /// There are no default privileges on these.
+    /// Databases have no default privileges.
     DATABASES,
-    /// Nor on these.
+    /// Tablespaces have no default privileges.
     TABLESPACES,
-    /// Procedures, too.
+    /// Includes procedures.
     FUNCTIONS;
 
-    /// Returns all privileges that there are on it.
+    /// Returns all privileges that exist for this kind.
     public Set<Privilege> privileges() {
       return switch (this) {
         case TABLES -> EnumSet.range(Privilege.INSERT, Privilege.TRIGGER);
@@ -59,7 +59,7 @@ public record DefaultPrivilege(
       };
     }
 
-    /// Returns the kind of an object; null if there are no privileges on it.
+    /// Returns the kind of an object; null if that kind has no privileges.
     public static @Nullable Kind of(Descriptor object) {
       return switch (object) {
         case SequenceDescriptor _ -> SEQUENCES;
@@ -73,7 +73,7 @@ public record DefaultPrivilege(
     }
   }
 
-  /// Returns whether it is on an object that a role has just made.
+  /// Returns whether this entry applies to an object that a role has just created.
   public boolean isOn(Descriptor object, int madeBy, CatalogSnapshot catalog) {
     return owner == madeBy
         && kind == Kind.of(object)
@@ -82,12 +82,13 @@ public record DefaultPrivilege(
             || (object instanceof FunctionDescriptor function && function.schema() == schema));
   }
 
-  /// Returns whether it means anything in a database: not when its schema has been dropped.
+  /// Returns whether this entry is in effect in a database. It is not once its schema has been
+  /// dropped.
   public boolean holdsIn(CatalogSnapshot catalog) {
     return schema == anywhereIn(catalog) || catalog.find(schema) instanceof SchemaDescriptor;
   }
 
-  /// Returns whether it means anything in any database.
+  /// Returns whether this entry is in effect in any database.
   public boolean holdsSomewhere(CatalogSnapshot catalog) {
     return schema == 0 || catalog.whole().find(schema) != null;
   }

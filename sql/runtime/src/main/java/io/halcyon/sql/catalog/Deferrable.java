@@ -1,19 +1,19 @@
 package io.halcyon.sql.catalog;
 
-/// A constraint whose check may wait for the commit, if it was declared so
+/// A constraint that can be declared `DEFERRABLE`, so that its check runs at commit
 /// (docs/internals/sql-execution.md#constraints).
 public interface Deferrable {
-  /// Returns what `SET CONSTRAINTS` knows it by.
+  /// Returns the id that `SET CONSTRAINTS` uses.
   int id();
 
   String name();
 
   boolean deferrable();
 
-  /// Returns whether it waits unless a transaction says otherwise.
+  /// Returns whether the check is deferred by default.
   boolean initiallyDeferred();
 
-  /// Returns how that is declared, behind a space; nothing for what cannot wait.
+  /// Returns the deferral clause with a leading space; empty if the constraint is not deferrable.
   default String deferral() {
     return (deferrable() ? " DEFERRABLE" : "") + (initiallyDeferred() ? " INITIALLY DEFERRED" : "");
   }

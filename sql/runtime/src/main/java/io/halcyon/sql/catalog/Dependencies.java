@@ -19,15 +19,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What objects of a catalog rest on. Expressions and queries are kept as text, so where one only
-/// seems to name something, that counts. Immutable.
+/// Finds the dependencies of catalog objects. Expressions and queries are stored as text, so an
+/// apparent reference counts as a dependency. Immutable.
 public final class Dependencies {
-  /// What follows the id of a sequence where a text names one.
+  /// The cast that follows a sequence's id in stored SQL.
   public static final String AS_SEQUENCE = "::pg_catalog.regclass";
 
-  /// A relation id in either form: `16384::regclass`, as expressions store it, or as a {@link
-  /// #mention}. String literals and quoted names match too, without an id, so that nothing inside
-  /// them does.
+  /// Matches a relation id in either form: `16384::regclass`, as expressions store it, or a {@link
+  /// #mention}. String literals and quoted names match too, without an id, so that their contents
+  /// are skipped.
   private static final Pattern REGCLASS =
       Pattern.compile(
           "'[^']*+'|\"[^\"]*+\""
@@ -43,7 +43,7 @@ public final class Dependencies {
     this.catalog = catalog;
   }
 
-  /// Returns how the query of a view has a relation as a value, whatever that is called by now.
+  /// Returns the SQL for a `regclass` value in a view's query. It survives renaming the relation.
   public static String mention(int relation) {
     return "CAST(" + relation + " AS pg_catalog.regclass)";
   }
@@ -104,7 +104,8 @@ public final class Dependencies {
             found -> found.group(form) == null ? "$0" : replacement.apply(id(found), found));
   }
 
-  /// Returns the ids of the relations that an expression has as values, such as its sequences.
+  /// Returns the ids of the relations that an expression uses as `regclass` values, such as its
+  /// sequences.
   public static List<Integer> relationsIn(String expression) {
     if (!expression.contains("regclass")) {
       return List.of();
@@ -127,12 +128,12 @@ public final class Dependencies {
     return Stream.concat(view.uses().stream(), mentioned).distinct().toList();
   }
 
-  /// Returns whether an expression or the query of an object seems to name a type.
+  /// Returns whether an object's stored SQL appears to name a type.
   public static boolean names(Descriptor object, UserDefinedType type) {
     return texts(object).stream().anyMatch(text -> names(text, type));
   }
 
-  /// Returns whether a text seems to name a type.
+  /// Returns whether a text appears to name a type.
   public static boolean names(String text, UserDefinedType type) {
     String name = type.name().replace("\"", "\"\"");
     return text.contains(name)
@@ -141,14 +142,14 @@ public final class Dependencies {
             .find();
   }
 
-  /// Returns whether an expression or the query of an object seems to call a function of a name.
-  /// Those of users are kept with their schema.
+  /// Returns whether an object's stored SQL appears to call a function, judged by name.
+  /// User-defined functions are stored schema-qualified.
   public static boolean calls(
       Descriptor object, FunctionDescriptor function, CatalogSnapshot catalog) {
     return texts(object).stream().anyMatch(text -> calls(text, function, catalog));
   }
 
-  /// Returns whether a text seems to.
+  /// Returns whether a text appears to call a function.
   public static boolean calls(String text, FunctionDescriptor function, CatalogSnapshot catalog) {
     String name = function.name().replace("\"", "\"\"");
     if (!text.contains(name)) {
@@ -156,22 +157,23 @@ public final class Dependencies {
     }
     String schema = catalog.schemaName(function.schema()).replace("\"", "\"\"");
     String call = "(?<![\\w$'\"])%s\\.%s\\(".formatted(written(schema), written(name));
-    // Nothing is called inside of quotes.
+    // Quoted text contains no calls.
     return Pattern.compile("(" + call + ")|'[^']*'|\"[^\"]*\"")
         .matcher(text)
         .results()
         .anyMatch(found -> found.group(1) != null);
   }
 
-  /// Returns the pattern of a name. Without quotes one like `t WHERE ` would match what is no call.
+  /// Returns the pattern for a name. A name such as `t WHERE ` must be quoted, or it would match
+  /// text that is not a call.
   private static String written(String name) {
     String bare = Pattern.quote(name);
     String quoted = '"' + bare + '"';
     return name.matches("[\\w$\\P{ASCII}]+") ? "(?:%s|%s)".formatted(quoted, bare) : quoted;
   }
 
-  /// Returns ids with those of all that they rest on, directly or not, and of the tables that their
-  /// own foreign keys refer to.
+  /// Returns `ids`, their transitive dependencies, and the tables that their own foreign keys
+  /// reference.
   public Set<Integer> of(Collection<Integer> ids) {
     Set<Integer> reached = new HashSet<>(ids);
     Deque<Integer> left = new ArrayDeque<>(ids);
@@ -189,7 +191,7 @@ public final class Dependencies {
     return reached;
   }
 
-  /// The inverse of {@link #of}: returns the objects for which that would contain an id.
+  /// The inverse of {@link #of}: returns the objects whose result would contain `target`.
   public Set<Integer> on(int target) {
     Set<Integer> reached = new HashSet<>(Set.of(target));
     Deque<Integer> left = new ArrayDeque<>(reached);
@@ -204,7 +206,8 @@ public final class Dependencies {
     return reached;
   }
 
-  /// Returns what an object is in or refers to by id, apart from types and foreign keys.
+  /// Returns the ids of an object's container and of the objects that it references by id, except
+  /// types and foreign keys.
   static List<Integer> byId(Descriptor object) {
     List<Integer> ids = new ArrayList<>();
     if (object instanceof Relation relation) {
@@ -271,8 +274,7 @@ public final class Dependencies {
     return ids;
   }
 
-  /// Returns the OIDs of the types of an object's columns, fields or parameters that are not built
-  /// in.
+  /// Returns the OIDs of the user-defined types of an object's columns, fields or parameters.
   static List<Integer> userTypes(Descriptor object) {
     return types(object).filter(oid -> oid >= CatalogSnapshot.FIRST_USER_ID).toList();
   }

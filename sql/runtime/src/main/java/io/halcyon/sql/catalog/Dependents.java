@@ -14,10 +14,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /// Finds the objects that may depend on others without scanning the catalog. Results are supersets,
-/// by id: callers apply their own exact test. Not thread-safe.
+/// sorted by id: callers apply their own exact test. Not thread-safe.
 public final class Dependents {
   private final CatalogSnapshot catalog;
-  // Of the objects that have too many words for the index, by id.
+  // Caches the words of objects that have too many for the index, by object id.
   private final Map<Integer, Set<String>> words = new HashMap<>();
 
   public Dependents(CatalogSnapshot catalog) {
@@ -39,10 +39,11 @@ public final class Dependents {
     return List.copyOf(distinct.values());
   }
 
-  /// Returns the objects whose texts may bind differently when some relations, types or functions
-  /// change, directly or through others.
+  /// Returns the objects whose stored SQL may bind differently when some relations, types or
+  /// functions change, directly or transitively.
   ///
-  /// @param changed may be of another version; those that this one has are part of the result
+  /// @param changed may be from another catalog version; those that exist in this version are part
+  ///   of the result
   public List<Descriptor> transitive(Collection<? extends Descriptor> changed) {
     Set<Integer> reached = new TreeSet<>();
     changed.forEach(each -> reached.add(each.id()));

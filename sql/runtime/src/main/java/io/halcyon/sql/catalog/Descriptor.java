@@ -31,11 +31,11 @@ public sealed interface Descriptor
         CollationDescriptor,
         FunctionDescriptor,
         RoleDescriptor {
-  /// Returns its identity, which is its OID as well, and the number of its keys.
+  /// Returns the object's id, which is also its OID and the number in its keys.
   int id();
 
   String name();
 
-  /// Returns what `COMMENT` says of it; null if nothing.
+  /// Returns the text set by `COMMENT`; null if there is none.
   @Nullable String comment();
 }

@@ -19,23 +19,22 @@ public final class DescriptorCodec {
           .configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, false)
           .build();
 
-  /// Stands before the JSON of an object that an earlier release must not read: it would pass over
-  /// the fields that it does not know, and so take an inverted index for an ordered one when it
-  /// restores a backup.
+  /// The prefix of an object that an earlier release must not read. That release would ignore
+  /// unknown fields and so, for example, restore an inverted index from a backup as an ordered one.
   public static final String NEEDS_LEVEL = "needs_level_";
 
   private static final Pattern MARK = Pattern.compile(NEEDS_LEVEL + "([0-9]{1,4}) ");
 
   private DescriptorCodec() {}
 
-  /// Has the JSON library look at the classes of tables now, which takes a fifth of a second.
+  /// Makes Jackson introspect the table descriptor classes now, because the first use is slow.
   public static void warmUp() {
     var _ = JSON.writerFor(TableDescriptor.class);
     var _ = JSON.readerFor(TableDescriptor.class);
     var _ = parse(format(SchemaDescriptor.TEMPORARY));
   }
 
-  /// Returns an object as it is stored.
+  /// Returns the stored form of an object.
   public static byte[] format(Descriptor descriptor) {
     try {
       ObjectWriter writer = JSON.writerFor(Descriptor.class);
@@ -51,7 +50,7 @@ public final class DescriptorCodec {
 
   /// Reads an object that {@link #format} wrote.
   ///
-  /// @throws SqlError XX001 if it is damaged, 55000 if a later release has written it
+  /// @throws SqlError XX001 if it is corrupt, 55000 if a later release wrote it
   public static Descriptor parse(byte[] stored) {
     Matcher mark =
         MARK.matcher(new String(stored, 0, Math.min(stored.length, 32), StandardCharsets.US_ASCII));

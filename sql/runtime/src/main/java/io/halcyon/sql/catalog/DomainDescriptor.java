@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /// A domain.
 ///
-/// @param type that it is over, by OID
-/// @param modifier of that type
-/// @param defaultText of columns that have none, as SQL; null for NULL
-/// @param checks conditions on `VALUE`
+/// @param type OID of the base type
+/// @param modifier of the base type
+/// @param defaultText the default for columns without their own, as SQL; null for NULL
+/// @param checks constraints on `VALUE`
 public record DomainDescriptor(
     int id,
     int schema,
@@ -27,14 +27,15 @@ public record DomainDescriptor(
     @Nullable String comment,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Collation collation)
     implements UserDefinedType {
-  /// What is added to a domain's id for the OID of its arrays. Nothing of these is stored.
+  /// The offset from a domain's id to the OID of its array type. Array types have no stored
+  /// descriptor.
   private static final int ARRAYS_FROM = 1 << 28;
 
   public DomainDescriptor {
     checks = List.copyOf(checks);
   }
 
-  /// Returns the OID of the type of arrays of a domain.
+  /// Returns the OID of a domain's array type.
   public static int arrayOf(int id) {
     return ARRAYS_FROM + id;
   }
@@ -43,13 +44,13 @@ public record DomainDescriptor(
     return oid / ARRAYS_FROM == 1;
   }
 
-  /// Returns the id of the domain that an OID means, or arrays of which it means.
+  /// Returns the domain id for the OID of a domain or of its array type.
   public static int idOf(int oid) {
     return isArray(oid) ? oid - ARRAYS_FROM : oid;
   }
 
-  /// Returns the type of arrays of a domain: those of what it is over, with each element checked.
-  /// Null if it is over an array itself.
+  /// Returns a domain's array type: an array of the base type, with each element checked. Returns
+  /// null if the base type is itself an array.
   public static @Nullable SqlType arrayOf(SqlType declared) {
     Domain domain = Objects.requireNonNull(declared.domain());
     SqlType array = declared.isArray() ? null : Types.arrayOf(declared.declaredAs(null));
@@ -67,10 +68,10 @@ public record DomainDescriptor(
                 domain));
   }
 
-  /// Returns the type itself.
+  /// Returns the resolved type.
   ///
-  /// @param over the type that it is over
-  /// @param schemaName of its schema
+  /// @param over the base type
+  /// @param schemaName the name of the domain's schema
   public SqlType type(SqlType over, String schemaName) {
     List<Domain.Check> conditions =
         checks.stream().map(check -> new Domain.Check(check.name(), check.condition())).toList();

@@ -8,10 +8,10 @@ import io.halcyon.sql.type.Types;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A type whose values are listed.
+/// An enum type.
 ///
-/// @param arrayId id of the type of arrays of it
-/// @param labels its values, in their order
+/// @param arrayId id of its array type
+/// @param labels its values, in sort order
 public record EnumDescriptor(
     int id, int schema, String name, int arrayId, List<Label> labels, @Nullable String comment)
     implements UserDefinedType {
@@ -19,7 +19,7 @@ public record EnumDescriptor(
     labels = List.copyOf(labels);
   }
 
-  /// Returns the type itself.
+  /// Returns the resolved type.
   @JsonIgnore
   public SqlType type() {
     return Types.enumOf(id, name, arrayId, new Labels(labels));
@@ -30,7 +30,7 @@ public record EnumDescriptor(
     return oid == id || oid == arrayId;
   }
 
-  /// Returns it with other values.
+  /// Returns a copy with other labels.
   public EnumDescriptor with(List<Label> newLabels) {
     return new EnumDescriptor(id, schema, name, arrayId, newLabels, comment);
   }

@@ -3,14 +3,13 @@ package io.halcyon.sql.catalog;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// How the values of one part of an exclusion constraint are compared. Two rows may not both be
-/// there if that is true for all parts (docs/internals/sql-execution.md#constraints).
+/// The operator of one element of an exclusion constraint. Two rows conflict if the operators of
+/// all elements return true (docs/internals/sql-execution.md#constraints).
 ///
-/// @param place among the parts as they were written, from 0; in the index those with `=` come
-///   first
+/// @param place the element's declared position, from 0; in the index, elements with `=` come first
 public record Exclusion(Operator operator, int place) {
 
-  /// The operators that there are for it; each is the same either way round.
+  /// The supported operators. All are commutative.
   public enum Operator {
     EQUAL("="),
     OVERLAPS("&&"),

@@ -5,17 +5,18 @@ import io.halcyon.sql.ast.Constraint.ActionKind;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
 
-/// A foreign key, held by the table that refers.
+/// A foreign key, stored with the referencing table.
 ///
 /// @param id its OID
-/// @param columns ids of the columns that refer
-/// @param table the table that is referred to
-/// @param referenced ids of its columns, in the order of `columns`
-/// @param index number of its unique index on them
+/// @param columns ids of the referencing columns
+/// @param table the referenced table
+/// @param referenced ids of the referenced columns, in the order of `columns`
+/// @param index number of the unique index on the referenced columns
 /// @param matchFull whether `MATCH FULL`
 /// @param setColumns ids of the columns of `ON DELETE SET NULL (…)`; empty for all
-/// @param childDisabled whether rows that refer are written unchecked, after `DISABLE TRIGGER ALL`
-/// @param parentDisabled whether rows that are referred to change and go without consequences
+/// @param childDisabled whether referencing rows are written unchecked, after `DISABLE TRIGGER ALL`
+/// @param parentDisabled whether referenced rows are updated and deleted without checks or
+///   referential actions
 public record ForeignKeyDescriptor(
     int id,
     String name,
@@ -47,12 +48,12 @@ public record ForeignKeyDescriptor(
     return with(name, index, true);
   }
 
-  /// Returns it as it finds the same columns by another index.
+  /// Returns a copy that uses another index on the same columns.
   public ForeignKeyDescriptor onIndex(int number) {
     return with(name, number, validated);
   }
 
-  /// Returns it as it may wait for the commit, and does so unless it is told not to.
+  /// Returns a copy with other `DEFERRABLE` and `INITIALLY DEFERRED` flags.
   public ForeignKeyDescriptor deferring(boolean mayWait, boolean waits) {
     return new ForeignKeyDescriptor(
         id,
@@ -72,7 +73,7 @@ public record ForeignKeyDescriptor(
         parentDisabled);
   }
 
-  /// Returns it as it is not enforced on one side, on both, or on neither.
+  /// Returns a copy with enforcement disabled or enabled on each side.
   public ForeignKeyDescriptor disabled(boolean ofChild, boolean ofParent) {
     return with(name, index, validated, ofChild, ofParent);
   }
@@ -101,7 +102,7 @@ public record ForeignKeyDescriptor(
         ofParent);
   }
 
-  /// Returns a key like it for another referring table.
+  /// Returns a copy for another referencing table.
   ///
   /// @param ids maps column ids to that table's
   public ForeignKeyDescriptor copy(int newId, IntUnaryOperator ids) {

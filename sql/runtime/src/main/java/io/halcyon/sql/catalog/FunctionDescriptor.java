@@ -9,21 +9,20 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A function or procedure that a user has made (docs/adr/0072,
-/// docs/internals/sql-execution.md#functions). Its body is text, whose names are looked up whenever
-/// it runs.
+/// A user-defined function or procedure (docs/adr/0072, docs/internals/sql-execution.md#functions).
+/// Its body is stored as text, and names in it are resolved when it runs.
 ///
-/// @param result OID of the type that it returns; that of `record` for several columns
-/// @param rowsOf id of the relation whose columns these are; 0 if they are its parameters
-/// @param settings that hold while it runs
-/// @param reach of the body by itself
-/// @param calls all names that stand before a parenthesis in the body
-/// @param procedure whether it is run by `CALL`, and by nothing else
-/// @param definer whether it runs with the rights of its owner, and not of its caller
-/// @param restricted whether only its owner may call it, and who has been granted that
-/// @param overloads whether it counts beside the built-in functions of its name in the bodies of
-///   others; not so for one from before that was possible, as indexes may hold their results
-/// @param aggregate null unless it is one; it has no body then
+/// @param result OID of the return type; `record` for several columns
+/// @param rowsOf id of the relation whose columns it returns; 0 if its parameters define them
+/// @param settings the settings in effect while it runs
+/// @param reach the table access of the body itself, excluding its callees
+/// @param calls all names that precede a parenthesis in the body
+/// @param procedure whether it can be run only by `CALL`
+/// @param definer whether it runs with its owner's privileges instead of its caller's
+/// @param restricted whether only its owner and grantees may call it
+/// @param overloads whether it overloads built-in functions of the same name in other functions'
+///   bodies; false if it predates that feature, since indexes may store those functions' results
+/// @param aggregate null unless it is an aggregate, which has no body
 public record FunctionDescriptor(
     int id,
     int schema,
@@ -46,13 +45,13 @@ public record FunctionDescriptor(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean overloads,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable AggregateDefinition aggregate)
     implements Descriptor {
-  /// What a body is written in.
+  /// The language of a body.
   public enum Language {
     SQL,
     PLPGSQL
   }
 
-  /// What a call may do with tables, at most; in ascending order.
+  /// The most table access that a call may perform, in ascending order.
   public enum Reach {
     NONE,
     READS,
@@ -71,7 +70,7 @@ public record FunctionDescriptor(
     }
   }
 
-  /// In which direction a parameter goes.
+  /// A parameter mode.
   public enum Mode {
     IN,
     OUT,
@@ -99,12 +98,12 @@ public record FunctionDescriptor(
     calls = Set.copyOf(calls);
   }
 
-  /// Returns what messages call it.
+  /// Returns the word for this kind of routine in messages.
   public String kind() {
     return procedure ? "procedure" : aggregate == null ? "function" : "aggregate";
   }
 
-  /// Returns the ids of the user-defined functions that an aggregate is made of.
+  /// Returns the ids of an aggregate's user-defined transition and final functions.
   public List<Integer> supportFunctions() {
     return aggregate == null
         ? List.of()
@@ -113,17 +112,17 @@ public record FunctionDescriptor(
             each -> each >= CatalogSnapshot.FIRST_USER_ID);
   }
 
-  /// Returns the OID of an aggregate's state; of a function, that of its result.
+  /// Returns the OID of an aggregate's state type, or of a function's return type.
   int stateType() {
     return aggregate == null ? result : aggregate.stateType();
   }
 
-  /// Returns the types by which it differs from others of its name.
+  /// Returns the input types, which distinguish overloads.
   public List<Integer> argumentTypes() {
     return parameters.stream().filter(each -> each.mode().takes()).map(Parameter::type).toList();
   }
 
-  /// Returns whether it returns what its parameters have in the end.
+  /// Returns whether it has output parameters.
   public boolean givesParameters() {
     return parameters.stream().anyMatch(each -> each.mode().gives());
   }

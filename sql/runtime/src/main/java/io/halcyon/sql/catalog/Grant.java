@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import java.util.Set;
 
-/// What one role has of one object; see {@link RoleDescriptor}.
+/// One role's ownership of, and privileges on, one object; see {@link RoleDescriptor}.
 public record Grant(
     int role,
     int object,
@@ -22,7 +22,7 @@ public record Grant(
     return new Grant(role, object, false, Set.of(), Set.of(), Set.of());
   }
 
-  /// Returns whether it allows all that another does.
+  /// Returns whether this grant allows everything that another allows.
   public boolean includes(Grant other) {
     return (owns || !other.owns)
         && privileges.containsAll(other.privileges)

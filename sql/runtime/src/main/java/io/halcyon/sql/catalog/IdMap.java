@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A persistent map by object id, in id order. Updates and comparisons between versions cost only
-/// what differs. Immutable.
+/// A persistent map keyed by object id, in id order. The cost of an update or a comparison of
+/// versions depends only on the differences. Immutable.
 public final class IdMap<V> extends AbstractMap<Integer, V> {
   private final LongTrie<V> trie;
 
@@ -25,7 +25,7 @@ public final class IdMap<V> extends AbstractMap<Integer, V> {
     return new IdMap<>(LongTrie.<V>empty());
   }
 
-  /// Returns the map itself if it is one of these.
+  /// Returns `map` itself if it already is an `IdMap`.
   static <V> IdMap<V> copyOf(Map<Integer, V> map) {
     if (map instanceof IdMap<V> same) {
       return same;

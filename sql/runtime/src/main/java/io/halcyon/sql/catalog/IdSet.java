@@ -17,7 +17,7 @@ public final class IdSet extends AbstractSet<Integer> {
     this.members = members;
   }
 
-  /// Returns the set itself if it is one of these.
+  /// Returns `ids` itself if it already is an `IdSet`.
   static IdSet copyOf(Set<Integer> ids) {
     return ids instanceof IdSet same ? same : EMPTY.with(ids, true);
   }
@@ -31,7 +31,7 @@ public final class IdSet extends AbstractSet<Integer> {
     return new IdSet(changed);
   }
 
-  /// Returns the ids that only one of two sets has.
+  /// Returns the symmetric difference of two sets.
   List<Integer> diff(IdSet other) {
     return members.diff(other.members);
   }

@@ -8,11 +8,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Its shape depends only on its keys, and an update copies one path. {@link #diff} therefore skips
 /// the subtrees that two versions share, which library maps do not offer. Immutable.
-@SuppressWarnings("ReferenceEquality") // identity is what shows sharing
+@SuppressWarnings("ReferenceEquality") // identity detects shared subtrees
 final class LongTrie<V> {
   private static final LongTrie<?> EMPTY = new LongTrie<>(0, 0, null, null, null, 0);
 
-  // All keys below this node equal `prefix` but for their lowest `freeBits` bits; 0 in a leaf.
+  // All keys below this node equal `prefix` except in their lowest `freeBits` bits. `freeBits` is 0
+  // in a leaf.
   private final long prefix;
   private final int freeBits;
   private final @Nullable LongTrie<V> low;
@@ -52,7 +53,7 @@ final class LongTrie<V> {
     return subtree(key, 0).value;
   }
 
-  /// Returns the entries whose keys equal `key` but for their lowest `bits` bits.
+  /// Returns the entries whose keys equal `key` except in their lowest `bits` bits.
   LongTrie<V> subtree(long key, int bits) {
     LongTrie<V> node = this;
     while (node.freeBits > bits) {

@@ -4,17 +4,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// What a materialized view has more than a table: the query that its rows come from.
+/// The part of a table descriptor that is specific to a materialized view.
 ///
-/// @param query as text
-/// @param uses which relations it names, by id
-/// @param names the same by what the text calls them
-/// @param populated whether there are rows of it, if only none; until then it cannot be read
+/// @param query the defining query, as text
+/// @param uses ids of the relations that the query names
+/// @param names the same relations, by their names in the query
+/// @param populated whether the view has been filled, even with zero rows; until then it cannot be
+///   read
 public record Materialized(
     String query, List<Integer> uses, Map<String, Relation.Found> names, boolean populated) {
   public Materialized {
     uses = List.copyOf(uses);
-    // Absent in what earlier versions have stored.
+    // Absent in descriptors that earlier releases stored.
     names = Map.copyOf(Objects.requireNonNullElse(names, Map.of()));
   }
 
@@ -22,7 +23,7 @@ public record Materialized(
     return new Materialized(query, uses, others, populated);
   }
 
-  /// Returns it with or without rows.
+  /// Returns a copy with another `populated` flag.
   public Materialized holding(boolean now) {
     return new Materialized(query, uses, names, now);
   }

@@ -6,10 +6,10 @@ import io.halcyon.sql.value.VectorDistance;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// What an inverted index takes of the values of a column, and so which conditions it serves
-/// (docs/adr/0073). The names are stored.
+/// An operator class: the terms that an inverted index extracts from a column's values, and so the
+/// predicates that it serves (docs/adr/0073). The names are stored.
 public enum OperatorClass {
-  /// Scalars of `jsonb` or `hstore` with their paths, and the keys at its top: `@>`, `?`, `?|`,
+  /// Scalars of `jsonb` or `hstore` with their paths, and the top-level keys: `@>`, `?`, `?|`,
   /// `?&`.
   JSONB_OPS,
   /// Scalars of `jsonb` with their paths: `@>`.
@@ -18,7 +18,7 @@ public enum OperatorClass {
   ARRAY_OPS,
   /// Trigrams of a text: `LIKE`, `ILIKE`, `=`, `%`.
   GIN_TRGM_OPS,
-  /// Lexemes, and how they begin: `@@`.
+  /// Lexemes and their prefixes: `@@`.
   TSVECTOR_OPS,
   /// The value itself, as with PostgreSQL's `btree_gin`: `=`.
   SCALAR,
@@ -42,7 +42,7 @@ public enum OperatorClass {
     };
   }
 
-  /// Returns the one for a type where none is named.
+  /// Returns the default operator class of a type.
   public static OperatorClass usual(SqlType type) {
     if (type.equals(Types.TSVECTOR)) {
       return TSVECTOR_OPS;
@@ -52,7 +52,7 @@ public enum OperatorClass {
         : type.equals(Types.JSONB) || type.equals(Types.HSTORE) ? JSONB_OPS : SCALAR;
   }
 
-  /// Returns the one of a name; null if there is none.
+  /// Returns the operator class with a name; null if there is none.
   public static @Nullable OperatorClass named(String name, SqlType type) {
     return switch (name) {
       case "jsonb_ops" -> type.equals(Types.HSTORE) ? null : JSONB_OPS;
@@ -75,7 +75,7 @@ public enum OperatorClass {
     };
   }
 
-  /// Returns whether it is meant where none is named.
+  /// Returns whether this is a default operator class.
   public boolean isUsual() {
     return this != JSONB_PATH_OPS && this != GIN_TRGM_OPS && distance() == null;
   }

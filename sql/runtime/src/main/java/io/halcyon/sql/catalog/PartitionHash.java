@@ -96,7 +96,7 @@ public final class PartitionHash {
     return hash(buffer(Integer.BYTES).putInt((int) (number ^ (number >> 32) ^ (number >> 63))));
   }
 
-  /// Hashes the significant digits in base 10,000, and the exponent of the first.
+  /// Hashes the significant digits in base 10,000, and the exponent of the first digit.
   private static long ofDecimal(BigDecimal number) {
     if (number.signum() == 0) {
       return SEED - 1;

@@ -61,7 +61,7 @@ public record PartitionKey(Strategy strategy, List<IndexDescriptor.Part> parts) 
                     : part.withExpression(respelled.apply(part.expression()), part.type())));
   }
 
-  /// Returns it with other ids for its types and collations.
+  /// Returns a copy with other ids for its types and collations.
   public PartitionKey renumbered(IntUnaryOperator ids) {
     return new PartitionKey(strategy, Lists.map(parts, part -> renumbered(part, ids)));
   }

@@ -17,11 +17,11 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The bounds of one table's direct partitions, searched in logarithmic time. Partitions are known
-/// by their positions: ranges in ascending order, and the default partition last. A key holds
+/// The bounds of one table's direct partitions, searched in logarithmic time. Partitions are
+/// identified by position: ranges in ascending order, and the default partition last. A key holds
 /// {@link Special#NULL} for a null. Immutable.
 public final class PartitionScheme {
-  /// The position of no partition.
+  /// The position that means "no partition".
   public static final int NONE = -1;
 
   private final PartitionKey.Strategy strategy;
@@ -36,7 +36,7 @@ public final class PartitionScheme {
 
   private record Span(List<Object> from, List<Object> to, TableDescriptor partition) {}
 
-  /// The place just before or after all keys that begin with some values.
+  /// The boundary just before or after all keys with a prefix.
   public record Cut(List<Object> prefix, boolean after) {}
 
   PartitionScheme(TableDescriptor table, List<TableDescriptor> children) {
@@ -194,8 +194,8 @@ public final class PartitionScheme {
     return all;
   }
 
-  /// Returns the positions of the partitions that may have keys between two cuts. A column that a
-  /// cut gives a value is taken not to be null.
+  /// Returns the positions of the partitions that may have keys between two cuts. A column for
+  /// which a cut has a value is assumed to be non-null.
   public BitSet between(Cut low, Cut high) {
     return switch (strategy) {
       case HASH -> all();

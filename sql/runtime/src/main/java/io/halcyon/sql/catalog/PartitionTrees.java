@@ -89,7 +89,7 @@ public final class PartitionTrees {
         table.id(), _ -> Lists.filter(subtree(table), each -> !each.triggers().isEmpty()));
   }
 
-  /// Returns whether a foreign key may lead from one of a table's rows to another.
+  /// Returns whether a foreign key may make a table's rows reference each other.
   public boolean refersToItself(TableDescriptor table) {
     Predicate<ForeignKeyDescriptor> inward =
         key -> isWithin(table, key.table()) || isWithin(catalog.table(key.table()), table.id());
@@ -107,8 +107,8 @@ public final class PartitionTrees {
     return descendant.indexes().stream().filter(each -> each.id() == id).findAny().orElse(null);
   }
 
-  /// Returns the id of what a descendant inherits from a table's index, constraint or trigger, or
-  /// 0.
+  /// Returns the id of the copy that a descendant inherits of a table's index, constraint or
+  /// trigger; 0 if there is none.
   public int counterpart(TableDescriptor descendant, int table, int object) {
     return descendant.id() == table
         ? object

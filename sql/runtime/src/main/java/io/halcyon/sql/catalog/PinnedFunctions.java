@@ -12,18 +12,18 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The users' functions whose results a table has stored, in indexes or generated columns, and all
-/// that these may call. They must stay as they are for as long as that is so
+/// Finds the user-defined functions whose results a table stores, in indexes or generated columns,
+/// and their transitive callees. These functions must not change while their results are stored
 /// (docs/internals/catalog-and-ddl.md#stored-expressions).
 ///
-/// Texts are not bound for this: any function of a name that is called counts.
+/// The SQL is not bound for this, so every overload of a called name counts.
 ///
 /// @param catalog of one database
 public record PinnedFunctions(CatalogSnapshot catalog) {
-  /// An index or a generated column.
+  /// An index, a partition key or a generated column.
   ///
-  /// @param id of the index; of a column its negative
-  /// @param what it is, in words
+  /// @param id the id of the index or partitioned table, or the negated id of the column
+  /// @param what a description for messages
   private record Stored(int id, String what, List<String> texts) {}
 
   private static List<Stored> stored(TableDescriptor table) {
@@ -51,7 +51,7 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
     return Lists.filter(all, each -> !each.texts().isEmpty());
   }
 
-  /// Returns those of a table.
+  /// Returns the functions that a table pins.
   public List<FunctionDescriptor> of(TableDescriptor table) {
     return calledBy(stored(table).stream().flatMap(each -> each.texts().stream()).toList());
   }
@@ -68,8 +68,8 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
     return List.copyOf(found);
   }
 
-  /// Returns all that decides what those of a table return; equal in any catalog where they are the
-  /// same.
+  /// Returns a fingerprint of everything that determines the results of a table's pinned functions.
+  /// It is equal in all catalogs where they are the same.
   public Set<String> meaning(TableDescriptor table) {
     return meaning(of(table));
   }
@@ -93,7 +93,7 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
     return meaning;
   }
 
-  /// Returns the ids of those of some functions whose bodies may mean one by a built-in name.
+  /// Returns the ids of the callers in whose bodies `function` may overload a built-in name.
   private List<Integer> overloadsFor(
       FunctionDescriptor function, List<FunctionDescriptor> callers) {
     return callers.stream()
@@ -103,7 +103,7 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
         .toList();
   }
 
-  /// Returns the fields of the composite types that a function has, or seems to name.
+  /// Returns the fields of the composite types that a function takes, returns or appears to name.
   private Set<String> fields(FunctionDescriptor function) {
     Set<String> fields = new TreeSet<>();
     for (CompositeDescriptor type : catalog.ofKind(CompositeDescriptor.class)) {
@@ -116,11 +116,11 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
     return fields;
   }
 
-  /// Returns the functions whose meaning a difference may change by itself.
+  /// Returns the functions whose behavior a catalog difference may change directly.
   private Stream<? extends Descriptor> functionsChangedBy(DescriptorDiff change) {
     Descriptor old = change.oldDescriptor();
     Descriptor now = change.newDescriptor();
-    // Their owners decide where overloads count.
+    // A function's owner determines where overloads apply.
     if (now instanceof RoleDescriptor is) {
       RoleDescriptor was = change.oldRole();
       return was.is(RoleDescriptor.Attribute.SUPERUSER) != is.is(RoleDescriptor.Attribute.SUPERUSER)
@@ -138,8 +138,8 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
         : change.versions().filter(FunctionDescriptor.class::isInstance);
   }
 
-  /// Returns in words what is stored here, and in another catalog too, where it would be computed
-  /// otherwise; null if there is nothing such.
+  /// Describes a stored expression that exists in both catalogs but would be computed differently
+  /// in `other`; null if there is none.
   public @Nullable String outdatedIn(CatalogSnapshot other) {
     List<Descriptor> functions =
         DescriptorDiff.between(catalog, other).stream()

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// Where the shards of a tablespace are.
+/// The placement constraints of a tablespace's shards.
 ///
-/// @param labels that every node with a replica must have
+/// @param labels the labels that every node with a replica must have
 /// @param leaderZone the preferred zone of leaders; empty for none
 public record PlacementOptions(Map<String, String> labels, String leaderZone) {
   public static final PlacementOptions NONE = new PlacementOptions(Map.of(), "");
@@ -18,7 +18,7 @@ public record PlacementOptions(Map<String, String> labels, String leaderZone) {
     labels = Collections.unmodifiableMap(new TreeMap<>(labels));
   }
 
-  /// Returns whether every node that these options allow is allowed by others too.
+  /// Returns whether `others` allows every node that these options allow.
   public boolean satisfy(PlacementOptions others) {
     return labels.entrySet().containsAll(others.labels.entrySet());
   }

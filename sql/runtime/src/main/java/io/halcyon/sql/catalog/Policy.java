@@ -11,13 +11,13 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A policy of a table's row-level security (docs/internals/catalog-and-ddl.md#row-level-security).
+/// A row-level security policy (docs/internals/catalog-and-ddl.md#row-level-security).
 ///
-/// @param permissive whether it lets rows pass by itself, rather than has to agree with one that
-///   does
-/// @param roles ids of those whom it is for; that of `public` for all
-/// @param using which stored rows there are for them; null if it says nothing of that
-/// @param check which rows they may write; null for the same as `using`
+/// @param permissive whether it admits rows on its own; a restrictive policy only narrows the
+///   permissive ones
+/// @param roles ids of the roles that it applies to; that of `public` for all
+/// @param using the predicate for existing rows; null if there is none
+/// @param check the predicate for written rows; null for the same as `using`
 public record Policy(
     int id,
     String name,
@@ -27,12 +27,13 @@ public record Policy(
     @Nullable Condition using,
     @Nullable Condition check,
     @Nullable String comment) {
-  /// A relation as a condition has found it.
+  /// A relation as it was resolved when the predicate was created.
   ///
-  /// @param nextColumn of a table, at that time: the condition does not see columns that came later
+  /// @param nextColumn a table's next column id at that time; the predicate does not see columns
+  ///   added later
   public record Used(int id, int nextColumn) {}
 
-  /// A condition over the table's columns, which may have subqueries.
+  /// A predicate over the table's columns, which may have subqueries.
   ///
   /// @param names the relations that it reads, as {@linkplain Relation#written written}
   public record Condition(String text, Map<String, Used> names) {
@@ -40,8 +41,8 @@ public record Policy(
       names = Map.copyOf(names);
     }
 
-    /// Returns a view that selects it from its table, so that it can be bound, compared and shown
-    /// as one. No catalog has that.
+    /// Returns a view that filters the table by this predicate, so that the predicate can be bound,
+    /// compared and printed like a view. The view is not in any catalog.
     public ViewDescriptor asView(TableDescriptor table, CatalogSnapshot catalog) {
       List<String> own = List.of(catalog.schemaName(table.schema()), table.name());
       Map<String, Relation.Found> found = new HashMap<>();
@@ -72,7 +73,7 @@ public record Policy(
           : used.nextColumn();
     }
 
-    /// Returns whether it names a relation.
+    /// Returns whether the predicate reads a relation.
     public boolean reads(int relation) {
       return Lists.any(names.values(), used -> used.id() == relation);
     }
@@ -82,12 +83,12 @@ public record Policy(
     roles = List.copyOf(roles);
   }
 
-  /// Returns those that it has.
+  /// Returns the `USING` and `WITH CHECK` predicates that are present.
   public List<Condition> conditions() {
     return Stream.of(using, check).flatMap(Stream::ofNullable).toList();
   }
 
-  /// Returns what messages call it.
+  /// Returns a description for messages.
   public String described(TableDescriptor table) {
     return "policy %s on table %s".formatted(name, table.name());
   }
@@ -108,7 +109,7 @@ public record Policy(
         check == null ? null : change.apply(check));
   }
 
-  /// Returns it with other ids for itself, its roles and the relations that it reads.
+  /// Returns a copy with other ids for the policy, its roles and the relations that it reads.
   public Policy renumbered(IntUnaryOperator ids) {
     List<Integer> others = Lists.map(roles, ids::applyAsInt);
     return new Policy(ids.applyAsInt(id), name, command, permissive, others, using, check, comment)

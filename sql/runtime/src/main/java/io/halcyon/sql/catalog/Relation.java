@@ -13,7 +13,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// What shares one space of names in a schema: tables, views, sequences.
+/// A table, view or sequence. These share one namespace in a schema.
 public sealed interface Relation permits TableDescriptor, ViewDescriptor, SequenceDescriptor {
   int id();
 
@@ -22,12 +22,12 @@ public sealed interface Relation permits TableDescriptor, ViewDescriptor, Sequen
 
   String name();
 
-  /// Returns the query that its rows come from, as text; null if it has rows of its own.
+  /// Returns the defining query of a view or materialized view, as text; null for other relations.
   default @Nullable String query() {
     return null;
   }
 
-  /// Returns its triggers, by their names.
+  /// Returns its triggers, sorted by name.
   default List<TriggerDescriptor> triggers() {
     return List.of();
   }
@@ -37,9 +37,9 @@ public sealed interface Relation permits TableDescriptor, ViewDescriptor, Sequen
     return triggers().stream().filter(each -> each.name().equals(wanted)).findAny().orElse(null);
   }
 
-  /// A relation as a query has found it.
+  /// A relation as it was resolved when the query was created.
   ///
-  /// @param columns how many it had: the query does not see those that came later
+  /// @param columns its column count at that time; the query does not see columns added later
   record Found(int id, int columns) {}
 
   /// Returns {@link #uses} by their names in its query, as {@link #written}.
@@ -47,7 +47,7 @@ public sealed interface Relation permits TableDescriptor, ViewDescriptor, Sequen
     return Map.of();
   }
 
-  /// Returns it as it has found other relations, or more or fewer of their columns.
+  /// Returns a copy with `change` applied to each resolved relation of its query.
   default Relation finding(UnaryOperator<Found> change) {
     Map<String, Found> others = new HashMap<>(names());
     others.replaceAll((_, found) -> change.apply(found));
@@ -61,7 +61,7 @@ public sealed interface Relation permits TableDescriptor, ViewDescriptor, Sequen
     };
   }
 
-  /// Returns it with another text for its query.
+  /// Returns a copy with another query text.
   default Relation saying(String text) {
     return switch (this) {
       case ViewDescriptor view -> view.spelled(view.columns(), text);
@@ -76,14 +76,14 @@ public sealed interface Relation permits TableDescriptor, ViewDescriptor, Sequen
     };
   }
 
-  /// Returns a name with its schema, if it has one.
+  /// Returns a possibly qualified name with each part quoted.
   static String written(List<String> name) {
     return name.stream()
         .map(part -> part.replace("\"", "\"\""))
         .collect(Collectors.joining("\".\"", "\"", "\""));
   }
 
-  /// Returns which relations its query names, by id.
+  /// Returns the ids of the relations that its query names.
   default List<Integer> uses() {
     return List.of();
   }
@@ -114,7 +114,7 @@ public sealed interface Relation permits TableDescriptor, ViewDescriptor, Sequen
         "column \"%s\" of relation \"%s\" does not exist".formatted(column, name()));
   }
 
-  /// Returns what statements call it.
+  /// Returns its object kind, as statements name it.
   default ObjectKind statedAs() {
     return switch (this) {
       case TableDescriptor table ->
@@ -124,7 +124,7 @@ public sealed interface Relation permits TableDescriptor, ViewDescriptor, Sequen
     };
   }
 
-  /// Returns what messages call it: `table people`.
+  /// Returns a description for messages: `table people`.
   default String described() {
     return statedAs().words().toLowerCase(Locale.ROOT) + " " + name();
   }

@@ -11,14 +11,14 @@ import io.halcyon.sql.type.Types;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A user's function, as it is in one version of the catalog.
+/// A user-defined function, resolved in one catalog version.
 ///
 /// @param signature as the binder sees it
-/// @param parameters all of them, with their names and types
-/// @param results its one column or several; those of parameters, if any go out
-/// @param returnsRow whether these are the fields of its result, however few they are
-/// @param reach with that of all that it may call
-/// @param definer the role whose rights it runs with; null for its caller's
+/// @param parameters all parameters, with their names and types
+/// @param results the result columns; the output parameters, if there are any
+/// @param returnsRow whether `results` are the fields of a row, even if there is only one
+/// @param reach its table access, including that of its transitive callees
+/// @param definer the role whose privileges it runs with; null for the caller's
 public record Routine(
     FunctionDescriptor descriptor,
     Function signature,
@@ -27,14 +27,14 @@ public record Routine(
     boolean returnsRow,
     Reach reach,
     @Nullable String definer) {
-  /// Returns whether it is one that triggers call.
+  /// Returns whether it is a trigger function.
   public boolean isForTriggers() {
     return descriptor.result() == Types.TRIGGER.oid();
   }
 
-  /// Returns it with the types that its polymorphic ones stand for in a call.
+  /// Returns a copy with its polymorphic types resolved for a call.
   ///
-  /// @param given the types of the arguments, as the binder has converted them
+  /// @param given the argument types, after the binder's coercions
 
   public Routine taking(List<SqlType> given) {
     if (!Lists.any(signature.arguments(), Polymorphism::isPolymorphic)

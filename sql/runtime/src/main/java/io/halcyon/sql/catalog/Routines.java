@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The users' functions in one version of the catalog. Thread-safe.
+/// The user-defined functions of one catalog version. Thread-safe.
 public final class Routines {
   private final CatalogSnapshot catalog;
   private final Map<String, List<FunctionDescriptor>> byName = new ConcurrentHashMap<>();
@@ -43,24 +43,24 @@ public final class Routines {
     return !catalog.hasFunctions();
   }
 
-  /// Returns all of them, by id.
+  /// Returns all functions, sorted by id.
   public List<FunctionDescriptor> all() {
     return catalog.ofKind(FunctionDescriptor.class);
   }
 
-  /// Returns those of a name in a schema.
+  /// Returns the functions with a name in a schema.
   public List<FunctionDescriptor> named(int schema, String name) {
     return CatalogSnapshot.only(
         FunctionDescriptor.class, catalog.holders(new ObjectName(-schema, name)));
   }
 
-  /// Returns those of a name in any schema.
+  /// Returns the functions with a name in any schema.
   public List<FunctionDescriptor> named(String name) {
     return byName.computeIfAbsent(
         name, _ -> Lists.filter(namedIn(List.of(name)), each -> each.name().equals(name)));
   }
 
-  /// Returns those that stored texts seem to call.
+  /// Returns the functions that stored SQL appears to call.
   public List<FunctionDescriptor> calledIn(List<String> texts) {
     return Lists.filter(
         namedIn(texts), each -> Lists.any(texts, text -> Dependencies.calls(text, each, catalog)));
@@ -74,7 +74,7 @@ public final class Routines {
             .toList());
   }
 
-  /// Returns the one of a name that takes arguments of some types; null if there is none.
+  /// Returns the function with a name and argument types; null if there is none.
   public @Nullable FunctionDescriptor find(int schema, String name, List<Integer> types) {
     return named(schema, name).stream()
         .filter(each -> each.argumentTypes().equals(types))
@@ -82,7 +82,7 @@ public final class Routines {
         .orElse(null);
   }
 
-  /// Returns the one of an id.
+  /// Returns the function with an id.
   ///
   /// @throws SqlError 42883 if there is none
   public Routine of(int id) {
@@ -94,14 +94,15 @@ public final class Routines {
     return resolved.computeIfAbsent(id, _ -> resolve(function));
   }
 
-  /// Returns whether a call of one of some may change tables.
+  /// Returns whether any of the functions may write to tables.
   public boolean mayWrite(Collection<Integer> ids) {
     return ids.stream().anyMatch(id -> of(id).reach() == Reach.WRITES);
   }
 
-  /// Returns whether a user's function counts where the body of another has the bare name of a
-  /// built-in one. It must be of the same owner or of a superuser: the body may run for a policy or
-  /// with its owner's rights, along a search path that its caller has chosen.
+  /// Returns whether `overload` is a candidate where the body of `caller` uses an unqualified
+  /// built-in name. It must have the same owner or belong to a superuser. The reason is that the
+  /// body may run for a policy or with its owner's privileges, under a search path that the
+  /// invoking user chose.
   boolean mayOverload(FunctionDescriptor overload, FunctionDescriptor caller) {
     RoleDescriptor owner = catalog.owner(overload.id());
     return overload.overloads()
@@ -109,12 +110,12 @@ public final class Routines {
             || owner.id() == catalog.owner(caller.id()).id());
   }
 
-  /// Returns whether one may call `currval` or the like, directly or not.
+  /// Returns whether a function may call `currval` or the like, directly or transitively.
   public boolean readsSequences(int id) {
     return callsAny(id, VolatileCalls.SEQUENCE_READERS);
   }
 
-  /// Returns whether one may do so, or call `nextval`.
+  /// Returns whether a function may read a sequence or call `nextval`.
   public boolean usesSequences(int id) {
     return readsSequences(id) || callsAny(id, Set.of("nextval"));
   }
@@ -125,8 +126,8 @@ public final class Routines {
         .anyMatch(each -> each.calls().stream().anyMatch(names::contains));
   }
 
-  /// Returns the ids of those that a table's triggers may call between the changes of its rows:
-  /// before each row, or in a `WHEN`.
+  /// Returns the ids of the functions that a table's triggers may call between row writes: in
+  /// `BEFORE` row triggers and in `WHEN` conditions.
   public List<Integer> betweenRows(TableDescriptor table) {
     return table.partitioned()
         ? inPartitions.computeIfAbsent(
@@ -155,7 +156,7 @@ public final class Routines {
     return ids;
   }
 
-  /// Returns how messages name one: `add(integer,integer)`.
+  /// Returns a function's name for messages: `add(integer,integer)`.
   public String described(FunctionDescriptor function) {
     return function.argumentTypes().stream()
         .map(type ->
@@ -165,7 +166,7 @@ public final class Routines {
         .collect(Collectors.joining(",", QuotedName.of(function.name()) + "(", ")"));
   }
 
-  /// Returns the type that one is declared to return.
+  /// Returns a function's declared return type.
   public SqlType resultOf(FunctionDescriptor function) {
     SqlType rows = RowTypes.of(catalog.find(function.rowsOf()), catalog);
     return rows == null ? catalog.type(function.result()) : rows;
@@ -180,7 +181,7 @@ public final class Routines {
     for (FunctionDescriptor.Parameter each : function.parameters()) {
       OutputColumn column = column(each.name(), each.type());
       parameters.add(column);
-      // A CALL has something in the place of each.
+      // CALL passes an argument for every parameter, including OUT parameters.
       if (each.mode().takes() || function.procedure()) {
         inputs.add(column);
       }
@@ -263,8 +264,8 @@ public final class Routines {
             .toList();
   }
 
-  /// Returns what each of the arguments is that a `VARIADIC` parameter gathers; null if it cannot
-  /// be one.
+  /// Returns the type of each argument that a `VARIADIC` parameter collects; null if the type
+  /// cannot be variadic.
   public static @Nullable SqlType elementOf(SqlType parameter) {
     if (parameter.equals(Types.ANYARRAY)) {
       return Types.ANYELEMENT;
@@ -281,12 +282,12 @@ public final class Routines {
     return new OutputColumn(name, type, domain == null ? -1 : domain.modifier());
   }
 
-  /// What is of a domain is checked when it is called.
+  /// Strips the domain, whose constraints are checked when the function is called.
   private static SqlType plain(OutputColumn column) {
     return column.type().declaredAs(null);
   }
 
-  /// Returns all that a body may call, directly or not: any of a name that it has may be meant.
+  /// Returns the possible transitive callees of a function. Every overload of a called name counts.
   List<FunctionDescriptor> calledBy(FunctionDescriptor function) {
     List<FunctionDescriptor> found = new ArrayList<>();
     Set<String> seen = new HashSet<>(namesCalledBy(function));

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The row-level security of a table (docs/internals/catalog-and-ddl.md#row-level-security).
 ///
-/// @param enabled whether there are no rows but those that policies allow
-/// @param forced whether that holds for the table's owner, too
-/// @param policies in the order of their names
+/// @param enabled whether only the rows that policies allow are accessible
+/// @param forced whether that also applies to the table's owner
+/// @param policies sorted by name
 public record RowSecurity(boolean enabled, boolean forced, List<Policy> policies) {
   public static final RowSecurity NONE = new RowSecurity(false, false, List.of());
 
@@ -24,7 +24,7 @@ public record RowSecurity(boolean enabled, boolean forced, List<Policy> policies
     return policies.stream().filter(each -> each.name().equals(name)).findAny().orElse(null);
   }
 
-  /// Returns it with a policy in the place of another; either may be null.
+  /// Returns a copy with `old` replaced by `now`; either may be null.
   public RowSecurity replacing(@Nullable Policy old, @Nullable Policy now) {
     Stream<Policy> others = policies.stream().filter(each -> !each.equals(old));
     return new RowSecurity(enabled, forced, Stream.concat(others, Stream.ofNullable(now)).toList());

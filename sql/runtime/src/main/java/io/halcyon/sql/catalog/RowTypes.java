@@ -12,18 +12,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The types of the rows of tables and views, and of arrays of these. Nothing of them is stored:
-/// their OIDs follow from the relation's, their fields from its columns. Stateless.
+/// The row types of tables and views, and their array types. They are not stored: their OIDs derive
+/// from the relation's id, and their fields from its columns. Stateless.
 public final class RowTypes {
   private RowTypes() {}
 
-  /// Returns the id of the relation that a type is of, or whose rows it is an array of; else 0.
+  /// Returns the relation id for the OID of a row type or of its array type; otherwise 0.
   public static int relation(int oid) {
     int range = oid - oid % RANGE;
     return range == ROWS_FROM || range == ARRAYS_FROM ? oid % RANGE : 0;
   }
 
-  /// Returns the OID of the type of an object's rows; 0 unless it is a lasting table or view.
+  /// Returns the OID of an object's row type; 0 unless it is a permanent table or view.
   public static int oid(@Nullable Descriptor object) {
     return (object instanceof TableDescriptor || object instanceof ViewDescriptor)
             && !SchemaDescriptor.isTemporary(object)
@@ -32,7 +32,7 @@ public final class RowTypes {
         : 0;
   }
 
-  /// Returns that type; null if there is none.
+  /// Returns an object's row type; null if it has none.
   public static @Nullable SqlType of(@Nullable Descriptor object, CatalogSnapshot catalog) {
     if (object == null || oid(object) == 0) {
       return null;
@@ -54,7 +54,8 @@ public final class RowTypes {
     return withoutFields(object).withFields(fields);
   }
 
-  /// Returns that type for who knows the fields himself; `record` if there is none.
+  /// Returns an object's row type without fields, for callers that supply them; `record` if it has
+  /// none.
   public static SqlType withoutFields(@Nullable Descriptor object) {
     return object == null || oid(object) == 0
         ? Types.RECORD

@@ -3,18 +3,18 @@ package io.halcyon.sql.catalog;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 
-/// The errors of transactions that lose to a concurrent schema change. Stateless.
+/// Creates the serialization failures for conflicts with concurrent DDL. Stateless.
 public final class SchemaConflicts {
   private SchemaConflicts() {}
 
-  /// Returns what a transaction fails with under which the schema was changed.
+  /// Returns the error for a transaction during which the schema changed.
   public static SqlError changedMeanwhile() {
     return new SqlError(
         SqlState.SERIALIZATION_FAILURE,
         "could not serialize access due to a concurrent schema change");
   }
 
-  /// As {@link #changedMeanwhile()}, of one table.
+  /// As {@link #changedMeanwhile()}, naming the changed table.
   public static SqlError changedMeanwhile(TableDescriptor table) {
     return changedMeanwhile(
         "Table \"%s\" was changed after this transaction had begun.".formatted(table.name()));

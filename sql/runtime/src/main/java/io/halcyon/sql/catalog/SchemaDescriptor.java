@@ -9,9 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /// A schema.
 ///
-/// @param database id of the one that it is in
-/// @param extensions names of those that `CREATE EXTENSION` has put into it
-/// @param access to each relation of the temporary schema; empty in any other
+/// @param database id of its database
+/// @param extensions names of the extensions that `CREATE EXTENSION` installed in it
+/// @param access the owner and grants of each relation in the temporary schema; empty in other
+///   schemas
 public record SchemaDescriptor(
     int id,
     int database,
@@ -20,18 +21,18 @@ public record SchemaDescriptor(
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> extensions,
     @JsonIgnore IdMap<TemporaryAccess> access)
     implements Descriptor {
-  /// The schema that a database begins with.
+  /// The name of a new database's initial schema.
   public static final String PUBLIC_NAME = "public";
 
-  /// That of the first database, with PostgreSQL's OID.
+  /// The `public` schema of the first database, with PostgreSQL's OID.
   public static final SchemaDescriptor PUBLIC = publicOf(DatabaseDescriptor.FIRST_ID, 2200);
 
-  /// The schema of a session's temporary tables, which only that session has.
+  /// The schema of a session's temporary tables, private to that session.
   public static final SchemaDescriptor TEMPORARY =
       new SchemaDescriptor(2201, DatabaseDescriptor.FIRST_ID, RowTypeOids.TEMPORARY_SCHEMA, null);
 
   public SchemaDescriptor {
-    // Schemas that were stored before there were databases name none.
+    // Schemas stored by releases without multiple databases have no database id.
     database = database == 0 ? DatabaseDescriptor.FIRST_ID : database;
     extensions = List.copyOf(Objects.requireNonNullElse(extensions, List.of()));
     access = Objects.requireNonNullElse(access, IdMap.empty());
@@ -54,7 +55,7 @@ public record SchemaDescriptor(
     return access.getOrDefault(relation, TemporaryAccess.NONE);
   }
 
-  /// @param other null to forget a relation
+  /// @param other null removes the relation's entry
   public SchemaDescriptor withAccess(int relation, @Nullable TemporaryAccess other) {
     return new SchemaDescriptor(
         id, database, name, comment, extensions, access.with(relation, other));
@@ -64,17 +65,17 @@ public record SchemaDescriptor(
     return withAccess(relation, new TemporaryAccess(accessTo(relation).shared(), grants));
   }
 
-  /// Returns the schema that a database begins with.
+  /// Returns a new database's initial schema.
   public static SchemaDescriptor publicOf(int database, int id) {
     return new SchemaDescriptor(id, database, PUBLIC_NAME, "standard public schema");
   }
 
-  /// Returns the same in another database.
+  /// Returns a copy in another database.
   public SchemaDescriptor in(int other) {
     return new SchemaDescriptor(id, other, name, comment, extensions);
   }
 
-  /// Returns whether an object is of one session alone.
+  /// Returns whether an object is temporary, and so private to one session.
   public static boolean isTemporary(@Nullable Descriptor object) {
     return switch (object) {
       case SchemaDescriptor schema -> schema.id() == TEMPORARY.id();

@@ -4,10 +4,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What `ANALYZE` has found of a table.
+/// The statistics that `ANALYZE` collected for a table.
 ///
-/// @param rows how many there were
-/// @param columns by the columns' ids; those that were not looked at are absent
+/// @param rows the row count at that time
+/// @param columns by column id; columns that were not analyzed are absent
 public record TableStatistics(long rows, Map<Integer, ColumnStatistics> columns) {
   public TableStatistics {
     columns = Map.copyOf(columns);

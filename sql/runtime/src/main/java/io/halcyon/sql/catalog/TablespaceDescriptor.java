@@ -5,9 +5,9 @@ import io.halcyon.sql.error.SqlState;
 import org.jspecify.annotations.Nullable;
 
 /// A tablespace: SQL's name for a placement group (docs/internals/tablespaces.md). Tables do not
-/// name it, because their storage numbers contain the group.
+/// reference it, because their storage ids contain the group.
 ///
-/// @param reservation the draft number under which the group was created
+/// @param reservation the reserved storage id under which the group was created
 public record TablespaceDescriptor(
     int id,
     String name,
@@ -19,10 +19,10 @@ public record TablespaceDescriptor(
   /// The tablespace of group 0, which has no descriptor.
   public static final String DEFAULT_NAME = "pg_default";
 
-  /// PostgreSQL's OID of it.
+  /// PostgreSQL's OID of `pg_default`.
   public static final int DEFAULT_ID = 1663;
 
-  /// Returns the error for a name that none has.
+  /// Returns the error for an unknown tablespace name.
   public static SqlError missing(String name) {
     return new SqlError(
         SqlState.UNDEFINED_OBJECT, "tablespace \"%s\" does not exist".formatted(name));

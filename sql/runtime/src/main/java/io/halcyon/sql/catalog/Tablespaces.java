@@ -62,8 +62,8 @@ public record Tablespaces(CatalogSnapshot catalog) {
         table -> table.group() == group && !table.temporary());
   }
 
-  /// Returns the groups of the pinned tables among some relations, behind their views or among
-  /// their partitions.
+  /// Returns the non-default placement groups of some relations, including their partitions and the
+  /// base tables of views.
   public Set<Integer> groupsBehind(Collection<Integer> relations) {
     Set<Integer> groups = new TreeSet<>();
     Set<Integer> seen = new HashSet<>(relations);

@@ -3,8 +3,8 @@ package io.halcyon.sql.catalog;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import java.util.List;
 
-/// Who owns and may use a temporary relation. Roles do not list this, since they are stored and all
-/// sessions see them.
+/// The owner of a temporary relation and the privileges on it. Role descriptors do not list these,
+/// because roles are stored and visible to all sessions.
 ///
 /// @param shared whether every role of the session may use its rows and values
 public record TemporaryAccess(boolean shared, List<Grant> grants) {
@@ -14,7 +14,8 @@ public record TemporaryAccess(boolean shared, List<Grant> grants) {
     grants = List.copyOf(grants);
   }
 
-  /// Returns whether a privilege needs no grant. Those that attach code to a table always do.
+  /// Returns whether a privilege needs no grant. Privileges that attach code to a table always need
+  /// one.
   public boolean allowsEverybody(Privilege privilege) {
     return shared && privilege != Privilege.REFERENCES && privilege != Privilege.TRIGGER;
   }

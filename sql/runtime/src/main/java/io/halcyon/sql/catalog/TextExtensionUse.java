@@ -7,13 +7,13 @@ import io.halcyon.sql.type.Types;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// Finds what an object uses of the extensions that came with cluster version 14: `hstore`,
-/// `unaccent`, `fuzzystrmatch`, and the passwords and encryption of `pgcrypto`. Stateless.
+/// Detects whether an object uses the extensions that need cluster version 14: `hstore`,
+/// `unaccent`, `fuzzystrmatch`, and the password and encryption functions of `pgcrypto`. Stateless.
 final class TextExtensionUse {
   private static final Set<String> NAMES = Set.of("hstore", "unaccent", "fuzzystrmatch");
 
-  /// A string, which is skipped, a cast, or a call without a schema, which is not a user's
-  /// function.
+  /// Matches a string (to skip it), a cast to `hstore`, or an unqualified call, which cannot be of
+  /// a user-defined function.
   private static final Pattern USE =
       Pattern.compile(
           "'[^']*+'|( AS (?:\\w++\\.)?hstore(?:\\[])*+\\))|(?<!AS )(?<![\\w.\"])\"?(\\w++)\"?\\(");

@@ -10,15 +10,14 @@ import org.jspecify.annotations.Nullable;
 
 /// A trigger of a table or view.
 ///
-/// @param function id of the one that it calls
-/// @param before whether it is called before the change, not after it; false for a view's
-/// @param eachRow whether for each row, not once for a statement
-/// @param columns ids of those of which an `UPDATE` must name one; empty for any
+/// @param function id of the trigger function
+/// @param before whether it is a `BEFORE` trigger; false for a view's
+/// @param eachRow whether it fires for each row instead of once per statement
+/// @param columns ids of the `UPDATE OF` columns; empty for any
 /// @param condition `WHEN`, over `old` and `new`; null for always
-/// @param constraint whether it counts among the table's constraints; only such a one can wait
-/// @param oldTable by what name its function reads all rows of the statement as they were; null for
-///   none
-/// @param newTable likewise, as they are now
+/// @param constraint whether it is a constraint trigger; only those can be deferred
+/// @param oldTable the name of the transition table of old rows; null for none
+/// @param newTable the name of the transition table of new rows; null for none
 public record TriggerDescriptor(
     int id,
     String name,
@@ -37,7 +36,7 @@ public record TriggerDescriptor(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String oldTable,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String newTable)
     implements Deferrable {
-  /// What is done to rows, in the order in which PostgreSQL lists it.
+  /// The triggering events, in the order in which PostgreSQL lists them.
   public enum Event {
     INSERT,
     DELETE,
@@ -81,7 +80,7 @@ public record TriggerDescriptor(
         newTable);
   }
 
-  /// Returns it with other ids for itself and its function.
+  /// Returns a copy with other ids for the trigger and its function.
   public TriggerDescriptor renumbered(IntUnaryOperator ids) {
     return with(ids.applyAsInt(id), name, ids.applyAsInt(function), condition, enabled, comment);
   }
@@ -96,17 +95,17 @@ public record TriggerDescriptor(
         comment);
   }
 
-  /// Returns whether its function may read all rows that a statement has changed.
+  /// Returns whether the trigger has transition tables.
   public boolean readsTransitions() {
     return oldTable != null || newTable != null;
   }
 
-  /// Returns when it is called, as statements say it.
+  /// Returns the timing as SQL keywords.
   public String timing(Relation of) {
     return of instanceof ViewDescriptor ? "INSTEAD OF" : before ? "BEFORE" : "AFTER";
   }
 
-  /// Returns a trigger like it for another table.
+  /// Returns a copy for another table.
   ///
   /// @param ids maps column ids to that table's
   public TriggerDescriptor copy(int newId, IntUnaryOperator ids) {

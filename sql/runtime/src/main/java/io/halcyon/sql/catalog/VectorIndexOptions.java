@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// How a vector index was declared. Both methods are stored alike
+/// The declared options of a vector index. Both methods are stored alike
 /// (docs/internals/vector-indexes.md).
 ///
-/// @param parameters those that were given in `WITH`
-/// @param columns ids of the columns that the vector is computed from; entries hold them
+/// @param parameters the parameters given in `WITH`
+/// @param columns ids of the columns that the vector is computed from; index entries contain them
 public record VectorIndexOptions(
     Method method, Map<String, Integer> parameters, List<Integer> columns) {
   /// pgvector's access methods. The names are stored.
@@ -42,7 +42,7 @@ public record VectorIndexOptions(
   public static final List<Parameter> PARAMETERS = List.of(LISTS, M, EF_CONSTRUCTION);
 
   public VectorIndexOptions {
-    // In the written order, which dumps repeat.
+    // Preserves the declared order, which dumps reproduce.
     parameters = Collections.unmodifiableMap(new LinkedHashMap<>(parameters));
     columns = List.copyOf(columns);
   }

@@ -4,8 +4,8 @@ import io.halcyon.core.runtime.Lists;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What a temporary view needs of the catalog. Other sessions cannot see the view, so their DDL is
-/// not refused for its sake: the view is dropped once any of this is gone. Immutable.
+/// The catalog dependencies of a temporary view. Other sessions cannot see the view, so it does not
+/// block their DDL. Instead, the view is dropped once a dependency is gone. Immutable.
 public final class ViewDependencies {
   private record Column(int relation, String name, int type, int modifier) {}
 
@@ -13,7 +13,7 @@ public final class ViewDependencies {
   private final List<Integer> objects;
   private final List<Column> columns;
 
-  /// @param catalog in which the view is valid
+  /// @param catalog a version in which the view is valid
   public ViewDependencies(ViewDescriptor view, CatalogSnapshot catalog) {
     this.view = view;
     this.objects =

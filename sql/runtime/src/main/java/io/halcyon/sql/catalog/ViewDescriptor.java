@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
 /// @param types their types, by OID
 /// @param modifiers of their types
 /// @param query its definition, as text
-/// @param uses which relations it reads, by id
-/// @param names the same by what the text calls them, whatever they are called by now
-/// @param options {@link #BARRIER} and {@link #INVOKER}, as far as anything was said of them
+/// @param uses ids of the relations that it reads
+/// @param names the same relations by their names in the query, even if they were renamed since
+/// @param options {@link #BARRIER} and {@link #INVOKER}, if specified
 /// @param check its `CHECK OPTION`; null for none
-/// @param triggers by their names; each is called for each row `INSTEAD OF` a change
+/// @param triggers its row-level `INSTEAD OF` triggers, sorted by name
 /// @param collations of the columns that have one, by position
 public record ViewDescriptor(
     int id,
@@ -46,17 +46,18 @@ public record ViewDescriptor(
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TriggerDescriptor> triggers,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, Collation> collations)
     implements Descriptor, Relation {
-  /// No condition of its reader's gets to see the rows that it leaves out.
+  /// The option that hides the view's filtered-out rows from its reader's predicates.
   public static final String BARRIER = "security_barrier";
 
-  /// It reads with the rights and policies of its reader, not of its owner.
+  /// The option that makes the view use its reader's privileges and policies instead of its
+  /// owner's.
   public static final String INVOKER = "security_invoker";
 
   /// The option's name for {@link #check}.
   public static final String CHECK = "check_option";
 
   public ViewDescriptor {
-    // Absent in what earlier versions have stored.
+    // Absent in descriptors that earlier releases stored.
     names = Map.copyOf(Objects.requireNonNullElse(names, Map.of()));
     options = Map.copyOf(Objects.requireNonNullElse(options, Map.of()));
     collations = Map.copyOf(Objects.requireNonNullElse(collations, Map.of()));
@@ -66,7 +67,7 @@ public record ViewDescriptor(
             : triggers.stream().sorted(Comparator.comparing(TriggerDescriptor::name)).toList();
   }
 
-  /// Returns all its options, as they are written.
+  /// Returns all options as text, by name.
   public Map<String, String> written() {
     Map<String, String> all = new HashMap<>();
     options.forEach((option, value) -> all.put(option, value.toString()));
@@ -98,7 +99,7 @@ public record ViewDescriptor(
         collations);
   }
 
-  /// Returns it with other names for its columns, or another text that means the same.
+  /// Returns a copy with other column names or an equivalent query text.
   public ViewDescriptor spelled(List<String> others, String text) {
     return new ViewDescriptor(
         id,
@@ -117,7 +118,7 @@ public record ViewDescriptor(
         collations);
   }
 
-  /// Returns it under another name.
+  /// Returns a copy with another schema and name.
   public ViewDescriptor named(int place, String newName) {
     return new ViewDescriptor(
         id,
@@ -154,7 +155,7 @@ public record ViewDescriptor(
         collations);
   }
 
-  /// Returns it with a trigger in the place of another; either may be null.
+  /// Returns a copy with trigger `old` replaced by `now`; either may be null.
   public ViewDescriptor replacing(
       @Nullable TriggerDescriptor old, @Nullable TriggerDescriptor now) {
     List<TriggerDescriptor> others =
@@ -177,7 +178,7 @@ public record ViewDescriptor(
         collations);
   }
 
-  /// Returns the triggers that are called in place of a change.
+  /// Returns the `INSTEAD OF` triggers for an event.
   public List<TriggerDescriptor> insteadOf(TriggerDescriptor.Event event) {
     return Lists.filter(triggers, each -> each.events().contains(event));
   }
@@ -200,7 +201,7 @@ public record ViewDescriptor(
         collations);
   }
 
-  /// Returns it as the binder sees it.
+  /// Returns the view as the binder sees it.
   RelationDescriptor relation(CatalogSnapshot catalog) {
     List<RelationDescriptor.Column> shown = new ArrayList<>();
     for (int i = 0; i < columns.size(); i++) {

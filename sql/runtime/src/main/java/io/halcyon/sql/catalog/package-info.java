@@ -1,5 +1,5 @@
-/// The catalog as immutable values: descriptors of tables, indexes, views, types and roles, in
-/// versions. Knows no transactions; `catalog.store` reads and writes it. Start with
+/// The catalog as immutable, versioned values: descriptors of tables, indexes, views, types and
+/// roles. It is independent of transactions; `catalog.store` reads and writes it. Start with
 /// `CatalogSnapshot`.
 @NullMarked
 package io.halcyon.sql.catalog;

@@ -1,8 +1,8 @@
 package io.halcyon.sql.context;
 
-/// An advisory lock, as functions name it.
+/// An advisory lock, as the SQL functions specify it.
 ///
-/// @param space 0 for one number of 64 bits, 1 for two of 32
-/// @param shared whether others may share it
+/// @param space 0 for one 64-bit key, 1 for two 32-bit keys
+/// @param shared whether the mode is shared instead of exclusive
 /// @param ofTransaction whether it is released when the transaction ends
 public record AdvisoryLock(int space, long number, boolean shared, boolean ofTransaction) {}

@@ -8,7 +8,7 @@ import java.util.List;
 /// @param sessions with their table locks, and the advisory locks that they wait for
 /// @param omitted how many held row locks are left out
 public record ClusterLocks(Sessions.Listing sessions, List<RowLock> rows, long omitted) {
-  /// PostgreSQL's lock modes, as far as they occur.
+  /// The PostgreSQL lock modes that Halcyon reports.
   public enum Mode {
     ACCESS_SHARE("AccessShareLock"),
     ROW_SHARE("RowShareLock"),
@@ -33,8 +33,8 @@ public record ClusterLocks(Sessions.Listing sessions, List<RowLock> rows, long o
   /// A row lock that is held or awaited.
   ///
   /// @param key as stored
-  /// @param transaction as `txn abort` takes it
-  /// @param processId 0 if the transaction has no session, or its router has not answered
+  /// @param transaction the id in the form that `txn abort` accepts
+  /// @param processId 0 if the transaction has no session, or its router has not responded
   /// @param waitMillis when the wait began, since 1970; 0 if the lock is held
   public record RowLock(Bytes key, Mode mode, String transaction, int processId, long waitMillis) {
     public boolean granted() {
@@ -44,6 +44,6 @@ public record ClusterLocks(Sessions.Listing sessions, List<RowLock> rows, long o
 
   /// A wait for an advisory lock in the session's database.
   ///
-  /// @param holders the process ids of the sessions in its way
+  /// @param holders the process ids of the blocking sessions
   public record AdvisoryWait(int space, long number, boolean shared, List<Integer> holders) {}
 }

@@ -6,13 +6,13 @@ import io.halcyon.sql.value.Row;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
-/// Fits values to the fields of composite types.
+/// Coerces values to the field types of composite types.
 ///
-/// Reading a row from text needs the binder, since a field's domain has its checks as SQL, and the
-/// binder reads literals, also where there is no session to ask. So the engine provides this
-/// interface through {@link ServiceLoader}. Implementations are stateless.
+/// Parsing a row from text needs the binder, because a field's domain stores its checks as SQL. The
+/// binder in turn parses literals, even where there is no session. The engine therefore provides
+/// this interface through {@link ServiceLoader}. Implementations are stateless.
 public interface FieldCoercion {
-  /// Returns the engine's, or one for stored rows if there is only the runtime.
+  /// Returns the engine's implementation, or one for stored rows in a process without the engine.
   static FieldCoercion get() {
     return StoredFieldCoercion.UNLESS_PROVIDED;
   }
@@ -23,6 +23,7 @@ public interface FieldCoercion {
   /// Applies the length or precision of a field, and checks its domain.
   @Nullable Object toField(TypeDetails.Field field, @Nullable Object value, SessionContext session);
 
-  /// Converts the fields of a row to those of a type; it stays as it is if they cannot be.
+  /// Converts the fields of a row to those of a type. Returns the row unchanged if they cannot be
+  /// converted.
   Row toRowType(Row row, SqlType type, SessionContext session);
 }

@@ -2,9 +2,9 @@ package io.halcyon.sql.context;
 
 import org.jspecify.annotations.Nullable;
 
-/// A user's function as SQL that means the same along a reader's search path.
+/// Prints a user-defined function as SQL that resolves correctly under the reader's search path.
 public interface RoutineText {
-  /// Returns whether its bare name finds it.
+  /// Returns whether the unqualified name resolves to this function.
   boolean isVisible();
 
   /// Returns its name, with the schema if that is needed.
@@ -13,12 +13,12 @@ public interface RoutineText {
   /// Returns it as a `regprocedure`.
   String signature();
 
-  /// Returns what stands between its parentheses.
+  /// Returns the parameter list, without parentheses.
   String arguments(boolean withDefaults);
 
-  /// Returns what follows its `RETURNS`; null for a procedure.
+  /// Returns the text after `RETURNS`; null for a procedure.
   @Nullable String result();
 
-  /// Returns the statement that would make it, as `pg_get_functiondef` does.
+  /// Returns the `CREATE` statement, as `pg_get_functiondef` does.
   String definition();
 }

@@ -6,17 +6,17 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// What a session contributes to the meaning of its statements. Immutable but for `random`, which
-/// the session's thread alone may use.
+/// The session state that affects the results of statements. Immutable except for `random`, which
+/// only the session's thread may use.
 ///
 /// @param zone the setting `TimeZone`
 /// @param transactionMicros when the transaction began: `now()`, in microseconds since 2000-01-01
 ///   UTC
-/// @param statementMicros when the statement came in, likewise
-/// @param dateOrder how dates with numbers alone are read
-/// @param extraFloatDigits the setting: above 0, floats are written as short as they can be
-/// @param random what `random()` takes its numbers from
-/// @param services what functions ask of the session
+/// @param statementMicros when the statement was received, likewise
+/// @param dateOrder the field order for parsing all-numeric dates
+/// @param extraFloatDigits the setting: above 0, floats are printed in their shortest exact form
+/// @param random the generator of `random()`
+/// @param services the session operations that functions call
 public record SessionContext(
     ZoneId zone,
     long transactionMicros,
@@ -35,7 +35,7 @@ public record SessionContext(
     MDY
   }
 
-  /// For texts that no session asks for.
+  /// The context for text conversions outside any session.
   public static final SessionContext FOR_TEXTS = forTexts();
 
   /// Returns a context like {@link #FOR_TEXTS} with a random generator of its own.
@@ -80,7 +80,7 @@ public record SessionContext(
         SessionServices.NONE);
   }
 
-  /// Returns the same with other services.
+  /// Returns a copy with other services.
   public SessionContext with(SessionServices others) {
     return new SessionContext(
         zone,

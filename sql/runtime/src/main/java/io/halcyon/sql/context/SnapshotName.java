@@ -5,8 +5,8 @@ import io.halcyon.sql.error.SqlState;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 
-/// What `pg_export_snapshot()` calls a snapshot: its timestamp, so that every router knows it.
-/// Stateless.
+/// The snapshot identifier of `pg_export_snapshot()`. It is the snapshot's timestamp, so every
+/// router can import it. Stateless.
 public final class SnapshotName {
   private static final Pattern FORM = Pattern.compile("(?!0+$)[0-7][0-9A-F]{15}");
 
@@ -19,7 +19,7 @@ public final class SnapshotName {
 
   /// Returns the packed timestamp.
   ///
-  /// @throws SqlError 22023 if it is no such name
+  /// @throws SqlError 22023 if the identifier is invalid
   public static long parse(String name) {
     if (!FORM.matcher(name).matches()) {
       throw new SqlError(

@@ -7,8 +7,8 @@ import io.halcyon.sql.value.Row;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
-/// Serves a process without the engine. Fragments have no expressions of composite types, so the
-/// only rows that it reads are stored ones, which fit already.
+/// The implementation for a process without the engine. Fragments have no expressions of composite
+/// types, so such a process reads only stored rows, which are already coerced.
 final class StoredFieldCoercion implements FieldCoercion {
   static final FieldCoercion UNLESS_PROVIDED =
       ServiceLoader.load(FieldCoercion.class, FieldCoercion.class.getClassLoader())

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /// pgvector's settings (docs/develop/vector-search.md). Stateless.
 public final class VectorSettings {
-  /// A setting of a whole number from 1 on.
+  /// A positive integer setting.
   public record Count(String name, int usual, int max) {
     public int in(SessionContext session) {
       String text = session.services().setting(name);
@@ -34,7 +34,7 @@ public final class VectorSettings {
 
   private VectorSettings() {}
 
-  /// Returns false if the session asks for exact searches.
+  /// Returns false if the session requests exact searches.
   public static boolean usesIndexes(SessionContext session) {
     return !"off".equals(session.services().setting("enable_indexscan"));
   }
@@ -54,7 +54,7 @@ public final class VectorSettings {
     return defaults;
   }
 
-  /// @throws SqlError 22023 if the setting is a {@link Count} that cannot have the value
+  /// @throws SqlError 22023 if the setting is a {@link Count} and the value is invalid for it
   public static void requireValid(String name, String text) {
     for (Count count : COUNTS) {
       if (count.name().equals(name) && !count.allows(text)) {

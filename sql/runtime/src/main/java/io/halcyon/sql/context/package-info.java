@@ -1,5 +1,5 @@
-/// What an answer may depend on besides the statement: settings, the time, and the interfaces
-/// through which functions call their session. Start with `SessionContext`.
+/// The inputs of a result besides the statement: settings, the time, and the interfaces through
+/// which functions call their session. Start with `SessionContext`.
 @NullMarked
 package io.halcyon.sql.context;
 

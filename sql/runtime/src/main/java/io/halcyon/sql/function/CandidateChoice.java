@@ -7,18 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses among functions or operators of one name by the types of their arguments.
+/// Resolves overloaded functions and operators by their argument types.
 ///
 /// The steps are those of sections 10.2 and 10.3 of PostgreSQL's manual.
 public final class CandidateChoice {
   private CandidateChoice() {}
 
-  /// One that may be meant.
+  /// A candidate overload.
   ///
-  /// @param arguments as many as there are arguments in the call
+  /// @param arguments one type for each argument of the call
   public record Candidate<T>(T target, List<SqlType> arguments) {}
 
-  /// Returns those whose arguments the given types can be converted to implicitly.
+  /// Returns the candidates to whose argument types the actual types can be cast implicitly.
   public static <T> List<Candidate<T>> matching(
       List<SqlType> actual, List<Candidate<T>> candidates) {
     return candidates.stream()
@@ -26,7 +26,7 @@ public final class CandidateChoice {
         .toList();
   }
 
-  /// Returns the best of several, or null if none is better than all others.
+  /// Returns the best candidate, or null if the call is ambiguous.
   public static <T> @Nullable Candidate<T> best(
       List<SqlType> actual, List<Candidate<T>> candidates) {
     List<Candidate<T>> left = mostPoints(candidates, c -> exactMatches(actual, c));
@@ -47,7 +47,7 @@ public final class CandidateChoice {
     return assumingUnknownsAreLikeTheRest(actual, left);
   }
 
-  /// Counts points of a candidate.
+  /// Scores a candidate.
   private interface Points<T> {
     int of(Candidate<T> candidate);
   }
@@ -94,8 +94,8 @@ public final class CandidateChoice {
     return matches;
   }
 
-  /// Keeps the candidates that take the likeliest kind of type at every unknown argument; all of
-  /// them if none does.
+  /// Keeps the candidates that accept the likeliest type category at every `unknown` argument; all
+  /// of them if none does.
   private static <T> List<Candidate<T>> byUnknownCategories(
       List<SqlType> actual, List<Candidate<T>> candidates) {
     List<Candidate<T>> kept = candidates;
@@ -110,8 +110,9 @@ public final class CandidateChoice {
     return kept.isEmpty() ? candidates : kept;
   }
 
-  /// Returns which of some types a literal is taken for: the strings, or all if they share a
-  /// category; among these the preferred ones, if there are any. Empty if nothing decides.
+  /// Returns the likeliest types for a literal: the string types, or all types if they share a
+  /// category. Among these, preferred types win. Returns an empty list if the category is
+  /// ambiguous.
   private static List<SqlType> likeliest(List<SqlType> offered) {
     List<SqlType> strings = Lists.filter(offered, type -> type.category() == 'S');
     List<SqlType> chosen = strings.isEmpty() ? offered : strings;

@@ -1,20 +1,20 @@
 package io.halcyon.sql.function;
 
-/// A conversion between two types.
+/// A cast between two types.
 ///
-/// @param source OID of the type converted
-/// @param target OID of the type wanted
-/// @param function OID; 0 where none is needed, or text input and output do it
-/// @param context where it is done without being asked for
-/// @param method how
+/// @param source OID of the source type
+/// @param target OID of the target type
+/// @param function OID; 0 for a binary or text I/O cast
+/// @param context the most implicit context in which the cast applies
+/// @param method how the value is converted
 public record Cast(int source, int target, int function, Context context, Method method) {
-  /// Where a conversion is wanted, each including those before it.
+  /// The context of a cast. Each context also allows the casts of those before it.
   public enum Context {
     /// Anywhere.
     IMPLICIT,
     /// Where a value is stored in a column.
     ASSIGNMENT,
-    /// Where `CAST` or `::` asks for it.
+    /// In `CAST` or `::`.
     EXPLICIT
   }
 

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The built-in casts, and the way from one type to another.
+/// The built-in casts, and the search for a coercion path between two types.
 ///
-/// As PostgreSQL's manual has it under `CREATE CAST`: a declared cast counts first, arrays are
-/// converted by element, and anything goes to and from strings by way of its text.
+/// It follows `CREATE CAST` in PostgreSQL's manual. A declared cast has priority, arrays are cast
+/// element by element, and any type converts to and from string types through text I/O.
 public final class Casts {
   private static final Map<Long, Cast> BY_TYPES = new HashMap<>();
 
@@ -39,9 +39,9 @@ public final class Casts {
 
   private Casts() {}
 
-  /// How to get from one type to another.
+  /// A coercion path from one type to another.
   public sealed interface Pathway {
-    /// The value is the same in both.
+    /// The types are binary coercible.
     record Relabel() implements Pathway {}
 
     /// A function converts it.
@@ -50,7 +50,7 @@ public final class Casts {
     /// Through text.
     record InputOutput() implements Pathway {}
 
-    /// Each element of an array in its own way.
+    /// Each array element is converted by another path.
     record Elements(Pathway element) implements Pathway {}
   }
 
@@ -58,7 +58,7 @@ public final class Casts {
     return ((long) source << 32) | target;
   }
 
-  /// Returns all, by the types that they are from and to.
+  /// Returns all casts, sorted by source and target type.
   public static List<Cast> all() {
     return BY_TYPES.values().stream()
         .sorted(Comparator.comparingInt(Cast::source).thenComparingInt(Cast::target))
@@ -70,7 +70,7 @@ public final class Casts {
     return BY_TYPES.get(key(source.oid(), target.oid()));
   }
 
-  /// Returns how to get from one type to another, or null if there is no way in that context.
+  /// Returns the coercion path between two types, or null if the context allows none.
   public static @Nullable Pathway pathway(SqlType source, SqlType target, Cast.Context context) {
     if (source.equals(target)) {
       return new Pathway.Relabel();
@@ -109,7 +109,8 @@ public final class Casts {
     };
   }
 
-  /// Returns whether values of `source` are values of `target` without conversion, anywhere.
+  /// Returns whether `source` is implicitly binary coercible to `target`, which may be a
+  /// pseudo-type.
   public static boolean binaryCoercible(SqlType source, SqlType target) {
     if (source.equals(target) || target.equals(Types.ANY) || target.equals(Types.ANYELEMENT)) {
       return true;

@@ -5,11 +5,11 @@ import io.halcyon.sql.type.Types;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// Whether types can be converted.
+/// Tests whether types can be coerced to other types.
 public final class Coercibility {
   private Coercibility() {}
 
-  /// Returns whether all types can be converted implicitly to those wanted.
+  /// Returns whether all actual types can be coerced implicitly to the wanted types.
   public static boolean implicit(List<SqlType> actual, List<SqlType> wanted) {
     return all(actual, wanted, Cast.Context.IMPLICIT);
   }
@@ -25,7 +25,7 @@ public final class Coercibility {
         && (actual.equals(wanted) || Polymorphism.consistent(actual, wanted));
   }
 
-  /// A polymorphic type takes anything by itself: its arguments are judged together.
+  /// A polymorphic type accepts any single argument; the arguments are checked together afterwards.
   private static boolean fits(SqlType from, SqlType to, Cast.Context context) {
     return from.equals(Types.UNKNOWN)
         || to.equals(Types.ANY)

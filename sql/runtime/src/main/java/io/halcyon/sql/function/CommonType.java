@@ -6,16 +6,16 @@ import io.halcyon.sql.type.Types;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The type that several values are brought to, in `CASE`, `UNION`, `VALUES` and the like: the
-/// steps of section 10.5 of PostgreSQL's manual.
+/// Resolves the common type of the values in `CASE`, `UNION`, `VALUES` and the like, by the steps
+/// of section 10.5 of PostgreSQL's manual.
 public final class CommonType {
   private CommonType() {}
 
-  /// The outcome for a list of types.
+  /// The result for a list of types.
   ///
   /// @param type null if the types are of different categories
-  /// @param conflicting the index of the first that does not fit; -1 if all may
-  /// @param before what the type was before it; meaningful if there is a conflict
+  /// @param conflicting the index of the first conflicting type; -1 if there is none
+  /// @param before the candidate type before the conflict; meaningful only if there is one
   public record Choice(@Nullable SqlType type, int conflicting, SqlType before) {}
 
   /// Returns the common type to which all can be converted implicitly, or null.
@@ -32,11 +32,11 @@ public final class CommonType {
     return common;
   }
 
-  /// Chooses the type; whether all can be converted to it is not asked yet.
+  /// Chooses the type, without checking that all inputs can be coerced to it.
   public static Choice choose(List<SqlType> given) {
     boolean declaredAlike =
         given.stream().mapToInt(SqlType::declaredOid).distinct().limit(2).count() == 1;
-    // Of a domain are only values that all are of it.
+    // The result is a domain only if all inputs are of that domain.
     List<SqlType> types =
         declaredAlike ? given : given.stream().map(type -> type.declaredAs(null)).toList();
     SqlType chosen = types.getFirst();
@@ -67,7 +67,8 @@ public final class CommonType {
     return new Choice(type, -1, type);
   }
 
-  /// Returns `record` or `record[]` without what is known of its fields, unless all agree on that.
+  /// Returns `record` or `record[]` without field information, unless all inputs agree on the
+  /// fields.
   private static SqlType withSharedFields(SqlType chosen, List<SqlType> types) {
     SqlType row = chosen.isArray() ? Types.elementOf(chosen) : chosen;
     boolean disputed =

@@ -15,9 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The extensions of PostgreSQL that are built in: always there, in whichever schema they are
-/// looked for (docs/internals/catalog-and-ddl.md#types). What they add to the catalogs is in
-/// `extension-….tsv`.
+/// The PostgreSQL extensions that are built in. They are always available, in any schema
+/// (docs/internals/catalog-and-ddl.md#types). Their catalog entries are in `extension-….tsv`.
 public enum Extension {
   AMCHECK("amcheck", "1.3", "functions for verifying relation integrity"),
   PGCRYPTO("pgcrypto", "1.3", "cryptographic functions"),
@@ -36,25 +35,26 @@ public enum Extension {
       "1.10",
       "track planning and execution statistics of all SQL statements executed");
 
-  /// The OIDs of their types, functions and operators lie between those of PostgreSQL's own objects
-  /// and those of users'.
+  /// The OIDs of extension types, functions and operators lie between those of PostgreSQL's own
+  /// objects and those of user-defined objects.
   private static final int OIDS_FROM = 15_000;
 
-  /// Their own OIDs are high ones: `pg_dump` leaves out what has one of the system's.
+  /// The extensions themselves have high OIDs, because `pg_dump` skips objects with system OIDs.
   private static final int OWN_OIDS_FROM = 2_000_000_000;
 
-  // PostgreSQL has gen_random_uuid both by itself and in pgcrypto.
+  // PostgreSQL has gen_random_uuid both in core and in pgcrypto.
   private static final Set<String> FUNCTIONS =
       Stream.concat(
               CatalogResource.rows("extension-functions").stream()
-                  // Those of citext and vector have the names of PostgreSQL's own, or of users'.
+                  // The functions of citext and vector share names with core or user-defined
+                  // functions.
                   .filter(row -> !row[8].contains(Integer.toString(Types.CITEXT.oid())))
                   .filter(row -> !row[8].contains(Integer.toString(Types.VECTOR_OID)))
                   .map(row -> row[1]),
               Stream.of("gen_random_uuid"))
           .collect(Collectors.toUnmodifiableSet());
 
-  /// Each has a run of the OIDs in `extension-functions.tsv`.
+  /// Each extension has contiguous ranges of OIDs in `extension-functions.tsv`.
   private static final NavigableMap<Integer, Extension> BY_FIRST_FUNCTION =
       new TreeMap<>(
           Map.ofEntries(
@@ -84,51 +84,52 @@ public enum Extension {
     return Arrays.stream(values()).filter(each -> each.sqlName.equals(sqlName)).findFirst();
   }
 
-  /// Returns whether one of them has a function of a name.
+  /// Returns whether any extension has a function with this name.
   public static boolean hasFunction(String name) {
     return FUNCTIONS.contains(name);
   }
 
-  /// Returns whether one of them has a view of a name.
+  /// Returns whether any extension has a view with this name.
   public static boolean hasView(String name) {
     return name.equals("pg_stat_statements") || name.equals("pg_stat_statements_info");
   }
 
-  /// Returns the one that has a function; null for PostgreSQL's own, and for users'.
+  /// Returns the extension of a function; null for core and user-defined functions.
   public static @Nullable Extension of(Function function) {
     Map.Entry<Integer, Extension> first = BY_FIRST_FUNCTION.floorEntry(function.id());
     return first == null || function.isOfUsers() ? null : first.getValue();
   }
 
-  /// Returns the one that has all built-in functions of a name; null if there is none.
+  /// Returns the extension that provides all built-in functions with a name; null if there is none.
   public static @Nullable Extension ofFunctions(String name) {
     List<Function> all = Functions.named(name);
     return all.isEmpty() || Lists.any(all, each -> of(each) == null) ? null : of(all.getFirst());
   }
 
-  /// Returns whether processes know a function only from cluster version 14 on.
+  /// Returns whether a function requires cluster version 14.
   public static boolean needsVersion14(Function function) {
     return function.id() >= 15_100 && function.id() < 15_400;
   }
 
-  /// Returns those of their functions that have a name.
+  /// Returns the extension functions with a name.
   public static List<Function> overloads(String name) {
     return Lists.filter(Functions.named(name), each -> of(each) != null);
   }
 
-  /// Returns whether an operator is of one of them.
+  /// Returns whether an operator belongs to an extension.
   public static boolean has(Operator operator) {
     return operator.id() >= OIDS_FROM;
   }
 
-  /// Returns whether a built-in type is of one of them.
+  /// Returns whether a built-in type belongs to an extension.
   public static boolean has(SqlType type) {
     return type.oid() >= OIDS_FROM
         && Types.find(type.oid()) != null
         && named(elementName(type)).isPresent();
   }
 
-  /// Returns the one that {@linkplain #has(SqlType) has} a type. Each is named after its type.
+  /// Returns the extension that {@linkplain #has(SqlType) has} a type. Such an extension is named
+  /// after its type.
   public static Extension of(SqlType type) {
     return named(elementName(type)).orElseThrow();
   }
@@ -137,7 +138,7 @@ public enum Extension {
     return (type.isArray() ? Types.elementOf(type) : type).name();
   }
 
-  @SuppressWarnings("EnumOrdinal") // nothing that is stored names it
+  @SuppressWarnings("EnumOrdinal") // the OID is never stored
   public int oid() {
     return (this == PLPGSQL ? OIDS_FROM : OWN_OIDS_FROM) + ordinal();
   }

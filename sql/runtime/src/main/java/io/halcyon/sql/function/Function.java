@@ -5,20 +5,20 @@ import io.halcyon.sql.type.Types;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A function, aggregate or window function: its signature.
+/// The signature of a function, aggregate or window function.
 ///
 /// @param id PostgreSQL's OID
-/// @param implementation the name under which kernels know it: PostgreSQL's internal name, which
-///   functions that differ only in types of one representation share
-/// @param variadicElement type of each further argument; null if there are none
+/// @param implementation the key of its kernel: PostgreSQL's internal name, shared by functions
+///   whose types have the same representation
+/// @param variadicElement the type of each variadic argument; null if it is not variadic
 /// @param strict whether the result is NULL if any argument is
-/// @param returnsSet whether it returns rows
+/// @param returnsSet whether it is set-returning
 /// @param arguments types of the arguments
-/// @param outputs names and types of what it returns, where that is a record
+/// @param outputs the names and types of the result's fields, if it is a record
 /// @param argumentNames for `name => value`; may be empty
-/// @param defaults what stands for the last arguments where they are left out, as SQL
-/// @param directArguments of an ordered-set aggregate: how many precede `WITHIN GROUP`
-/// @param steps of a user-defined aggregate; else null
+/// @param defaults the defaults of the trailing arguments, as SQL
+/// @param directArguments for an ordered-set aggregate, how many arguments precede `WITHIN GROUP`
+/// @param steps the support functions of a user-defined aggregate; otherwise null
 public record Function(
     int id,
     String name,
@@ -38,16 +38,16 @@ public record Function(
   /// The functions that a user-defined aggregate calls.
   ///
   /// @param state may be polymorphic
-  /// @param initial the first state, as text; null for NULL
+  /// @param initial the initial state, as text; null for NULL
   public record Steps(
       Function transition, @Nullable Function finish, SqlType state, @Nullable String initial) {}
 
-  /// The implementation of all that users have made: their session runs them.
+  /// The `implementation` of all user-defined functions, which the session executes.
   public static final String OF_USERS = "user";
 
-  /// Returns a function that SQL cannot name, for what the binder makes of other forms.
+  /// Returns a function that SQL cannot name. The binder lowers other syntax to such functions.
   ///
-  /// @param strict whether it is NULL where an argument is
+  /// @param strict whether the result is NULL if any argument is
   public static Function internal(
       String name,
       String implementation,
@@ -72,7 +72,7 @@ public record Function(
         null);
   }
 
-  /// What can be called how.
+  /// The kind of routine, which determines how it is called.
   public enum Kind {
     FUNCTION,
     PROCEDURE,
@@ -82,7 +82,7 @@ public record Function(
     WINDOW
   }
 
-  /// How long the same arguments give the same result.
+  /// PostgreSQL's volatility categories: for how long the same arguments give the same result.
   public enum Volatility {
     IMMUTABLE,
     STABLE,
@@ -108,8 +108,8 @@ public record Function(
     return implementation.equals(OF_USERS);
   }
 
-  /// Returns the name by which rules know a built-in function; empty for a user's, which may share
-  /// it.
+  /// Returns the name by which rules match a built-in function. It is empty for a user-defined
+  /// function, which may have the same name.
   public String builtInName() {
     return isOfUsers() ? "" : name;
   }
@@ -127,7 +127,7 @@ public record Function(
     };
   }
 
-  /// Returns how it is named in messages: `sum(integer)`.
+  /// Returns the signature for messages: `sum(integer)`.
   public String signature() {
     return name + Signatures.list(arguments);
   }

@@ -32,7 +32,7 @@ public final class Functions {
     return BY_NAME.getOrDefault(name, List.of());
   }
 
-  /// Returns all, by OID.
+  /// Returns all functions, sorted by OID.
   public static List<Function> all() {
     return BY_ID.values().stream().sorted(Comparator.comparingInt(Function::id)).toList();
   }
@@ -52,7 +52,7 @@ public final class Functions {
     return null;
   }
 
-  /// Returns null if a type of the signature is not among ours.
+  /// Returns null if the signature uses an unsupported type.
   private static @Nullable Function parse(String[] row) {
     @Nullable List<SqlType> arguments = types(row[8]);
     @Nullable SqlType result = Types.find(Integer.parseInt(row[7]));

@@ -52,7 +52,7 @@ public final class Operators {
         .toList();
   }
 
-  /// Returns all, by OID.
+  /// Returns all operators, sorted by OID.
   public static List<Operator> all() {
     return BY_ID.values().stream().sorted(Comparator.comparingInt(Operator::id)).toList();
   }
@@ -62,7 +62,7 @@ public final class Operators {
     return BY_ID.get(id);
   }
 
-  /// Returns whether a function is what `=` calls for some types.
+  /// Returns whether a function implements an `=` operator.
   public static boolean isEquality(int function) {
     Operator operator = BY_FUNCTION.get(function);
     return operator != null && operator.symbol().equals("=");
@@ -83,7 +83,7 @@ public final class Operators {
     return null;
   }
 
-  /// Returns whether a function is what one of the six comparisons calls for two scalars.
+  /// Returns whether a function implements one of the six comparison operators for scalars.
   public static boolean compares(Function function) {
     Operator operator = BY_FUNCTION.get(function.id());
     return operator != null

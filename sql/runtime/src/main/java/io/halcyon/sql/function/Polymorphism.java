@@ -14,10 +14,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Polymorphic types, by the rules of section 38.2.5 of PostgreSQL's manual.
+/// Resolves polymorphic types, by the rules of section 38.2.5 of PostgreSQL's manual.
 ///
-/// Each stands for its family's element type in some shape. Every argument implies an element type;
-/// those of a family are unified, and the result is put back in each parameter's shape.
+/// Each polymorphic type denotes its family's element type in some shape, such as an array. Every
+/// argument implies an element type. The element types of a family are unified, and the result is
+/// substituted into each parameter's shape.
 public final class Polymorphism {
   private enum Family {
     /// All arguments imply the same element type.
@@ -73,26 +74,26 @@ public final class Polymorphism {
 
   private Polymorphism() {}
 
-  /// The types that stand for the polymorphic ones in a call.
+  /// The concrete types of a call.
   ///
-  /// @param arguments types to convert the arguments to
+  /// @param arguments the types to coerce the arguments to
   public record Solution(List<SqlType> arguments, SqlType result) {}
 
-  /// Why a call has no solution.
+  /// The reason why a call has no solution.
   ///
-  /// @param indeterminate whether the arguments fit, but do not say enough
+  /// @param indeterminate whether the arguments are consistent but do not determine the types
   public record Failure(String sqlState, String message, boolean indeterminate) {
     public SqlError error() {
       return new SqlError(sqlState, message);
     }
   }
 
-  /// Returns whether a type stands for others.
+  /// Returns whether a type is polymorphic.
   public static boolean isPolymorphic(SqlType type) {
     return PSEUDO.containsKey(type);
   }
 
-  /// Returns whether an argument declared as one type tells what another stands for.
+  /// Returns whether an argument of one declared type determines a polymorphic result type.
   public static boolean determines(SqlType argument, SqlType result) {
     return isRange(result)
         ? isRange(argument)
@@ -109,20 +110,20 @@ public final class Polymorphism {
     return type.equals(Types.ANYRANGE) || type.equals(Types.ANYMULTIRANGE);
   }
 
-  /// Returns whether a type stands for others, and functions here can have it.
+  /// Returns whether a type is polymorphic and supported in functions.
   public static boolean isSupported(SqlType type) {
     return isPolymorphic(type)
         && !type.equals(Types.ANYCOMPATIBLERANGE)
         && !type.equals(Types.ANYCOMPATIBLEMULTIRANGE);
   }
 
-  /// Returns whether the given types fit the polymorphic ones among those wanted.
+  /// Returns whether the actual types are consistent with the polymorphic types in `wanted`.
   static boolean consistent(List<SqlType> actual, List<SqlType> wanted) {
     return !(solve(actual, wanted, Types.VOID) instanceof Failure failure)
         || failure.indeterminate();
   }
 
-  /// Returns what stands for the polymorphic types: a `Solution` or a `Failure`.
+  /// Resolves the polymorphic types of a call. Returns a `Solution` or a `Failure`.
   public static Record solve(List<SqlType> actual, List<SqlType> wanted, SqlType result) {
     if (!isPolymorphic(result) && !Lists.any(wanted, Polymorphism::isPolymorphic)) {
       return new Solution(wanted, result);
@@ -157,7 +158,7 @@ public final class Polymorphism {
     return new Failure(SqlState.DATATYPE_MISMATCH, message.formatted(first, second), false);
   }
 
-  /// Returns the element type of a family; null if its arguments disagree or say nothing.
+  /// Returns the element type of a family; null if its arguments conflict or do not determine it.
   private static @Nullable SqlType unified(Family family, List<SqlType> implied) {
     if (implied.isEmpty()) {
       return family == Family.COMPATIBLE ? Types.TEXT : null;
@@ -213,8 +214,8 @@ public final class Polymorphism {
         true);
   }
 
-  /// Returns the type of a shape over an element type; null if there is none, or no argument says
-  /// which.
+  /// Returns the type of a shape over an element type; null if there is none, or no argument
+  /// determines it.
   private static @Nullable SqlType shaped(
       Pseudo pseudo, SqlType element, List<SqlType> actual, List<SqlType> wanted) {
     Stream<SqlType> containers =
@@ -224,7 +225,7 @@ public final class Polymorphism {
             .filter(given -> !given.equals(element));
     return switch (pseudo.shape()) {
       case ELEMENT, NON_ARRAY, ENUM -> element;
-      // The vectors of the catalogs stay what they are.
+      // The system catalogs' vector types keep their type.
       case ARRAY ->
           containers
               .filter(given -> pseudo.family() == Family.EXACT && Types.isVector(given))

@@ -4,7 +4,7 @@ import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Types of arguments as messages show them.
+/// Formats argument types for messages.
 public final class Signatures {
   private Signatures() {}
 

@@ -1,8 +1,8 @@
-/// Which functions, operators and casts exist, and which one a call means: PostgreSQL's catalogs
-/// and its rules of type conversion (chapter 10 of its manual). Knows signatures, not what they do
-/// (`kernel`), and no syntax trees (`bind`).
+/// The built-in functions, operators and casts, and overload resolution: PostgreSQL's catalogs and
+/// its type conversion rules (chapter 10 of its manual). It knows signatures, but neither
+/// implementations (`kernel`) nor syntax trees (`bind`).
 ///
-/// Identities are PostgreSQL's OIDs, which never change: they are what is sent to shard leaders.
+/// Objects are identified by PostgreSQL's OIDs, which never change and are sent to shard leaders.
 /// Start with `Functions` and `CandidateChoice`.
 @NullMarked
 package io.halcyon.sql.function;

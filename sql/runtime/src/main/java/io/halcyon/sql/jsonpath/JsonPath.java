@@ -1,6 +1,6 @@
 package io.halcyon.sql.jsonpath;
 
-/// A path into JSON: the value of type `jsonpath`. Immutable.
+/// A value of type `jsonpath`. Immutable.
 public final class JsonPath {
   private final PathNode.Items root;
   private final boolean strict;
@@ -12,9 +12,9 @@ public final class JsonPath {
     this.strict = strict;
   }
 
-  /// Reads a path.
+  /// Parses a path.
   ///
-  /// @throws io.halcyon.sql.error.SqlError if it is none (42601)
+  /// @throws io.halcyon.sql.error.SqlError 42601 if it is malformed
   public static JsonPath parse(String text) {
     PathParser parser = new PathParser(text);
     boolean strict = parser.mode();

@@ -12,28 +12,28 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Evaluates a path over a document. In lax mode arrays are opened and closed as needed, and what
-/// is not there is left out; in strict mode it is an error.
+/// Evaluates a path over a document. Lax mode wraps and unwraps arrays as needed and skips missing
+/// items. Strict mode raises structural errors instead.
 ///
-/// Each item passes through the whole path before the next one is looked at. So the items before an
-/// error are delivered, and a test for existence can stop at the first.
+/// Each item passes through the whole path before the next one is read. The items before an error
+/// are therefore delivered, and an existence test can stop at the first item.
 public final class PathEvaluation {
   private final JsonPath path;
   private final ObjectIds ids = new ObjectIds();
   private final Json root;
   private final @Nullable Json variables;
 
-  /// Whether it is an error if an item lacks what is asked of it. Behind `.**` it never is, since
-  /// that gives items of all kinds.
+  /// Whether an accessor that does not apply to an item is an error. It never is after `.**`, which
+  /// yields items of all kinds.
   private boolean structuralErrors;
 
-  /// Whether errors of values are suppressed, by the caller or by a predicate.
+  /// Whether data errors are suppressed, by the caller or by a predicate.
   private boolean silent;
 
-  /// The length of the innermost array that is being subscripted: what `last` counts from.
+  /// The length of the innermost array being subscripted, which defines `last`.
   private int arrayLength;
 
-  /// Takes an item; returns whether more are wanted.
+  /// Receives an item, and returns whether to continue.
   private interface Sink {
     boolean take(Json item);
   }
@@ -47,18 +47,18 @@ public final class PathEvaluation {
     this.structuralErrors = path.isStrict();
   }
 
-  /// Adds the items that a path leads to.
+  /// Adds the items that a path selects to `found`.
   ///
-  /// @param variables null for `@?` and `@@`, to which every variable is a JSON null
-  /// @param silent whether the caller will suppress errors of values
-  /// @throws SqlError if it leads to an error; the items before that have been added
+  /// @param variables null for `@?` and `@@`, where every variable is a JSON null
+  /// @param silent whether the caller will suppress data errors
+  /// @throws SqlError if evaluation fails; the items before the error have been added
   public static void collect(
       JsonPath path, Json document, @Nullable Json variables, boolean silent, List<Json> found) {
     PathEvaluation evaluation = new PathEvaluation(path, document, variables, silent);
     var _ = evaluation.each(path.root(), evaluation.root, adding(found));
   }
 
-  /// Returns whether a path leads to an item.
+  /// Returns whether a path selects any item.
   public static boolean exists(
       JsonPath path, Json document, @Nullable Json variables, boolean silent) {
     PathEvaluation evaluation = new PathEvaluation(path, document, variables, silent);
@@ -90,7 +90,7 @@ public final class PathEvaluation {
     return found;
   }
 
-  /// Passes the items of a node to a sink; returns false if that has wanted no more.
+  /// Passes the items of a node to a sink. Returns false if the sink stopped the evaluation.
   private boolean each(PathNode.Items node, Json current, Sink sink) {
     return switch (node) {
       case PathNode.Root _ -> sink.take(root);
@@ -190,7 +190,7 @@ public final class PathEvaluation {
         : item -> item instanceof Json.Array(var elements) ? all(elements, sink) : sink.take(item);
   }
 
-  /// Goes on without an item that lacks what is asked of it, unless that is an error.
+  /// Skips an item that an accessor does not apply to, or throws if structural errors are enabled.
   private boolean skip(String sqlState, String message) {
     if (structuralErrors) {
       throw new SqlError(sqlState, message);
@@ -309,7 +309,7 @@ public final class PathEvaluation {
     return index.intValue();
   }
 
-  /// Returns null where it is unknown, which is also where an operand fails.
+  /// Evaluates a predicate. Returns null for unknown, which includes a failing operand.
   private @Nullable Boolean holds(PathNode.Predicate predicate, Json current) {
     return switch (predicate) {
       case PathNode.And(var left, var right) -> {
@@ -368,7 +368,7 @@ public final class PathEvaluation {
       return operand.get();
     } catch (SqlError failed) {
       if (failed.isOfValue()) {
-        // Within a predicate that is unknown.
+        // Within a predicate, a data error yields unknown.
         return null;
       }
       throw failed;

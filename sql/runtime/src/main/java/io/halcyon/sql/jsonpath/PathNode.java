@@ -5,12 +5,12 @@ import io.halcyon.sql.value.Json;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A part of a path.
+/// A node of a path's syntax tree.
 sealed interface PathNode {
-  /// What gives items.
+  /// An expression that yields a sequence of items.
   sealed interface Items extends PathNode {}
 
-  /// What is true, false or unknown.
+  /// A predicate: true, false or unknown.
   sealed interface Predicate extends PathNode {}
 
   /// `$`.
@@ -58,7 +58,7 @@ sealed interface PathNode {
   /// `left operator right`.
   record Arithmetic(char operator, Items left, Items right) implements Items {}
 
-  /// A condition as the whole path, whose value is its item.
+  /// A predicate used as the whole path. Its truth value is the only item.
   record Condition(Predicate predicate) implements Items {}
 
   /// `left operator right`.

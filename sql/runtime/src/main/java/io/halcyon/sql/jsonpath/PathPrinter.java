@@ -3,7 +3,7 @@ package io.halcyon.sql.jsonpath;
 import io.halcyon.sql.text.scalar.JsonText;
 import io.halcyon.sql.value.Json;
 
-/// Writes paths.
+/// Prints paths as text.
 final class PathPrinter {
   private final StringBuilder text = new StringBuilder();
 
@@ -79,7 +79,7 @@ final class PathPrinter {
     }
   }
 
-  /// An operation with something behind it is in parentheses.
+  /// An operator expression that is followed by an accessor needs parentheses.
   private void base(PathNode.Items base) {
     node(base, true);
   }

@@ -39,7 +39,7 @@ public final class MemoryBudget implements ExpressionMemory, AutoCloseable {
   private volatile boolean revoked;
   private boolean closed;
 
-  // The batch that expressions were last evaluated for, and the size of their results.
+  // The last batch that expressions were evaluated for, and the size of their results.
   private @Nullable Batch evaluated;
   private long computedBytes;
   private long overdrawnBytes;
@@ -57,7 +57,7 @@ public final class MemoryBudget implements ExpressionMemory, AutoCloseable {
     return new ProcessMemory(bytesMax, bytesMax, NO_DISK).statement(() -> false);
   }
 
-  /// Returns how many bytes of rows the statement may keep if it runs alone.
+  /// Returns how many bytes of rows the statement may hold if it runs alone.
   public long bytesMax() {
     return Math.min(process.statementBytesMax(), process.rows().bytesMax());
   }
@@ -121,7 +121,7 @@ public final class MemoryBudget implements ExpressionMemory, AutoCloseable {
     }
   }
 
-  /// Reserves memory for rows that are kept until the statement ends.
+  /// Reserves memory for rows that are held until the statement ends.
   ///
   /// @return the reserved bytes
   /// @throws SqlError 53200 if the memory is not available

@@ -49,9 +49,9 @@ public final class OperatorMemory implements AutoCloseable {
     return budget.hasDisk() && types.stream().allMatch(ValueCodec::writes);
   }
 
-  /// Reserves memory for rows, and returns whether it did.
+  /// Tries to reserve memory for rows, and returns whether it succeeded.
   ///
-  /// @param more bytes that are kept for each row besides its values
+  /// @param more the overhead per row, in bytes
   public boolean offer(Batch rows, int more) {
     long bytes = SizeEstimator.of(rows) + (long) more * rows.size();
     boolean reserved = budget.offer(bytes, held);
@@ -59,9 +59,9 @@ public final class OperatorMemory implements AutoCloseable {
     return reserved;
   }
 
-  /// Reserves memory for one row or group, and returns whether it did.
+  /// Tries to reserve memory for one row or group, and returns whether it succeeded.
   ///
-  /// @param more its size without the values
+  /// @param more its size in bytes, without the values
   public boolean offer(@Nullable Object[] values, int more) {
     return offer(SizeEstimator.of(values) + more);
   }

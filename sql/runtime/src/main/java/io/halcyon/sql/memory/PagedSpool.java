@@ -14,14 +14,15 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Rows that are written once and then found by their numbers: in memory as long as there is room,
-/// else in a file, of which the pages that were used last are kept. Owned by the statement's
-/// thread.
+/// A write-once row buffer with random access by row number. Rows stay in memory while a
+/// reservation succeeds. After that they spill to a file, whose pages go through an LRU cache.
+/// Owned by the statement's thread.
 public final class PagedSpool implements Pages, AutoCloseable {
-  /// What is kept of a file, as a sort keeps a page of each run: without a reservation.
+  /// The size of the page cache. Like a sort's page for each run, it is not reserved.
   private static final long CACHE_BYTES = 2 << 20;
 
-  /// So many pages whatever their size: of a row, of both ends of its frame, and one on the way.
+  /// The pages cached regardless of size: the current row's, those of both ends of its frame, and
+  /// one more.
   private static final int CACHE_PAGES_MIN = 4;
 
   private static final int FEW = 4;
@@ -30,28 +31,28 @@ public final class PagedSpool implements Pages, AutoCloseable {
   private final OperatorMemory memory;
   private final Map<Integer, Page> loaded = new LinkedHashMap<>(FEW, 0.75f, true);
   private long loadedBytes;
-  // For each page: its first row, and where it ends in the file.
+  // For each page: its first row number, and its end offset in the file.
   private int[] firsts = new int[FEW];
   private long[] ends = new long[FEW];
   private int pages;
   private int size;
   private @Nullable SpillFile file;
 
-  /// @param memory for this alone; closed with it
+  /// @param memory used only by this spool, and closed with it
   public PagedSpool(List<SqlType> types, OperatorMemory memory) {
     this.types = types;
     this.memory = memory;
   }
 
-  /// Returns how many rows there are.
+  /// Returns the row count.
   public int size() {
     return size;
   }
 
-  /// Adds at least one row. Those before it may be in other pages afterwards.
+  /// Adds a non-empty batch. Earlier rows may move to other pages.
   ///
-  /// @throws SqlError 53100 if the disk has no room, 53200 if the rows have none in memory and
-  ///   cannot go to disk, 54000 if they are more than an `int` counts
+  /// @throws SqlError 53100 if the disk is full, 53200 if the rows neither fit in memory nor can
+  ///   spill, 54000 if the row count would overflow an `int`
   public void add(Batch rows) {
     if (size > Integer.MAX_VALUE - Batch.ROWS - rows.size()) {
       throw new SqlError(SqlState.PROGRAM_LIMIT_EXCEEDED, "too many rows to be kept together");
@@ -95,7 +96,7 @@ public final class PagedSpool implements Pages, AutoCloseable {
     return page(found >= 0 ? found : -found - 2);
   }
 
-  /// Returns the rows as a list, which reads them as they are asked for.
+  /// Returns a list view that reads the rows on demand.
   public List<@Nullable Object[]> rows() {
     return new AbstractList<@Nullable Object[]>() {
       @Override
@@ -128,7 +129,7 @@ public final class PagedSpool implements Pages, AutoCloseable {
     return page;
   }
 
-  /// Drops the rows; others may be added then.
+  /// Discards the rows. The spool can be reused afterwards.
   @Override
   public void close() {
     loaded.clear();

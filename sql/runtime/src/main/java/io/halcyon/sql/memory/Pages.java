@@ -2,17 +2,17 @@ package io.halcyon.sql.memory;
 
 import io.halcyon.sql.value.Batch;
 
-/// Rows that are found by their numbers, from 0. Owned by one thread.
+/// Random access to rows by number, from 0. Owned by one thread.
 @FunctionalInterface
 public interface Pages {
   /// Returns the page that a row is in.
   Page at(int row);
 
-  /// Rows that follow each other.
+  /// Consecutive rows.
   ///
-  /// @param first the number of the first
+  /// @param first the number of the first row
   record Page(int first, Batch rows) {
-    /// Returns the number of the first row behind it.
+    /// Returns the number of the first row after this page.
     public int end() {
       return first + rows.size();
     }

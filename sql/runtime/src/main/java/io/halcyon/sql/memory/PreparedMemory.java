@@ -5,8 +5,8 @@ import io.halcyon.core.memory.MemoryReservation;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 
-/// The memory for what the sessions of a process keep between requests: prepared statements,
-/// portals, settings and savepoints. Thread-safe.
+/// The memory pool for the state that a process's sessions retain between requests: prepared
+/// statements, portals, settings and savepoints. Thread-safe.
 public final class PreparedMemory {
   /// A reservation gets this much even if the pool is full.
   private static final long GUARANTEED_BYTES = 64 << 10;
@@ -21,7 +21,7 @@ public final class PreparedMemory {
 
   private final MemoryPool pool;
 
-  /// What a reservation is for, as its error message names it.
+  /// The purpose of a reservation, for its error message.
   public enum Use {
     STATEMENTS(
         "prepared statements and cursors", "DEALLOCATE or CLOSE some, let the driver cache fewer"),

@@ -7,25 +7,26 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Rows that are written once and then read as often as one likes, in their order: in memory as
-/// long as there is room, else all of them in a file. Owned by the statement's thread.
+/// A write-once row buffer that can be read repeatedly, in insertion order. Rows stay in memory
+/// while a reservation succeeds; after that all of them spill to a file. Owned by the statement's
+/// thread.
 public final class Spool implements AutoCloseable {
   private final List<SqlType> types;
   private final OperatorMemory memory;
   private List<Batch> kept = new ArrayList<>();
   private @Nullable SpillFile file;
 
-  /// @param memory for this alone; closed with it
+  /// @param memory used only by this spool, and closed with it
   public Spool(List<SqlType> types, OperatorMemory memory) {
     this.types = types;
     this.memory = memory;
   }
 
-  /// Takes all that a source gives, and closes it.
+  /// Adds all rows of a source, and closes the source.
   ///
   /// @return this
-  /// @throws io.halcyon.sql.error.SqlError 53100 if the disk has no room, 53200 if the rows have
-  ///   none in memory and cannot go to disk
+  /// @throws io.halcyon.sql.error.SqlError 53100 if the disk is full, 53200 if the rows neither fit
+  ///   in memory nor can spill
   public Spool fill(BatchSource input) {
     try (input) {
       for (Batch rows = input.next(); rows != null; rows = input.next()) {
@@ -35,7 +36,7 @@ public final class Spool implements AutoCloseable {
     return this;
   }
 
-  /// Adds at least one row; fails as {@link #fill}.
+  /// Adds a non-empty batch. Fails like {@link #fill}.
   public void add(Batch rows) {
     if (file == null && !memory.offer(rows, 0) && !spill()) {
       memory.keep(rows);
@@ -47,7 +48,7 @@ public final class Spool implements AutoCloseable {
     }
   }
 
-  /// Keeps the rows in a file from now on; returns false if they cannot go there.
+  /// Moves the current and all future rows to a file. Returns false if they cannot spill.
   public boolean spill() {
     if (file == null && memory.canSpill(types)) {
       file = memory.file(types);
@@ -62,13 +63,13 @@ public final class Spool implements AutoCloseable {
     return file == null && kept.isEmpty();
   }
 
-  /// Returns all rows; no more are added.
+  /// Returns all rows. No more may be added afterwards.
   public BatchSource read() {
     List<Batch> all = kept;
     return file == null ? BatchSource.ofAll(() -> all) : file.read();
   }
 
-  /// Drops the rows; others may be added then.
+  /// Discards the rows. The spool can be reused afterwards.
   @Override
   public void close() {
     kept = new ArrayList<>();

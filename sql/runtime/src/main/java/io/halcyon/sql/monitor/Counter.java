@@ -1,13 +1,14 @@
 package io.halcyon.sql.monitor;
 
-/// What is counted. Routers exchange values in this order, so new constants go to the end.
+/// The cumulative statistics counters. Routers exchange values in this order, so new constants must
+/// be appended.
 public enum Counter {
-  /// Scans of an index; of a table, the sequential ones.
+  /// Scans of an index, or sequential scans of a table.
   SCANS,
   ROWS_READ,
   /// Table rows read through an index.
   ROWS_FETCHED,
-  /// Rows that a statement has returned or changed, or that have met a predicate.
+  /// Rows that a statement returned or changed, or that matched a predicate.
   ROWS,
   INSERTED,
   UPDATED,
@@ -35,7 +36,7 @@ public enum Counter {
   IDLE_MICROS,
   IDLE_IN_TRANSACTION_MICROS;
 
-  /// @param known 0 if nothing was counted yet
+  /// @param known the current value; 0 if nothing was counted yet
   long combine(long known, long value) {
     return switch (this) {
       case ZEROED_MILLIS, ANALYZED_MILLIS, AUTO_ANALYZED_MILLIS, NANOS_MAX ->

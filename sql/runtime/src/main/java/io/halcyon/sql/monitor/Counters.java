@@ -15,7 +15,7 @@ public final class Counters {
     return values.get(counter.ordinal());
   }
 
-  /// Adds a value to a sum, or offers it to a minimum or maximum.
+  /// Adds a value to a sum, or updates a minimum or maximum.
   public void add(Counter counter, long value) {
     if (value == 0) {
       return;

@@ -35,8 +35,8 @@ public final class DatabaseCounters {
     own.add(counter, rows);
   }
 
-  /// Counts a sequential scan that an index on some columns could have spared. When there are too
-  /// many predicates, the one that has read least is forgotten.
+  /// Counts a sequential scan that an index on some columns could have avoided. When there are too
+  /// many predicates, the one with the fewest rows read is evicted.
   public synchronized void addSelectiveScan(
       int table, List<Integer> columns, long read, long matched) {
     ObjectKey key = new ObjectKey(database, table, columns);

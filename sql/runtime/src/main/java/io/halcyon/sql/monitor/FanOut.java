@@ -7,7 +7,7 @@ public final class FanOut {
   private final BitSet shards = new BitSet();
   private long requests;
 
-  /// @param shards how many different ones were asked
+  /// @param shards the number of distinct shards that received requests
   public record Sent(int shards, long requests) {}
 
   public synchronized void sent(int shard) {
@@ -15,7 +15,7 @@ public final class FanOut {
     requests++;
   }
 
-  /// Returns what was sent since the last call.
+  /// Returns the counts since the last call, and resets them.
   public synchronized Sent take() {
     Sent sent = new Sent(shards.cardinality(), requests);
     shards.clear();

@@ -83,14 +83,15 @@ public final class LocalStatistics implements StatisticsSource {
     return List.of();
   }
 
-  /// Forgets dropped objects, if the number of counters has doubled since the last time.
+  /// Removes the counters of dropped objects, if the number of counters has doubled since the last
+  /// pruning.
   ///
   /// @param catalog reads which ids exist now
   public void prune(Supplier<IntPredicate> catalog) {
     if (size() <= Math.max(UNPRUNED_MAX, 2 * sizeAfterPruning)) {
       return;
     }
-    // Listed first: objects that are newer than the catalog must stay.
+    // List the keys before reading the catalog, so that newer objects are not removed.
     Set<ObjectKey> keys = report(Scope.OBJECTS, 0).objects().keySet();
     IntPredicate exists = catalog.get();
     for (ObjectKey key : keys) {

@@ -1,6 +1,6 @@
 package io.halcyon.sql.monitor;
 
-/// Names a row of `pg_stat_statements`.
+/// Identifies a row of `pg_stat_statements`.
 public record StatementKey(String user, int database, long fingerprint) {
   /// Returns whether this key, as a pattern, matches another. An empty user and zeros match all.
   boolean matches(StatementKey other) {

@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The counters of statements at one router, bounded in number and text. Thread-safe; only a
+/// The counters of statements at one router, bounded in entries and text size. Thread-safe; only a
 /// statement's first execution takes the lock and is normalized.
 ///
-/// When it is full, the tenth that has recently taken the least time is evicted.
+/// When the table is full, the tenth of the entries with the least recent execution time is
+/// evicted.
 final class StatementTable {
   static final int ENTRIES_MAX = 5_000;
 
@@ -18,7 +19,7 @@ final class StatementTable {
 
   private static final double KEPT_SHARE = 0.9;
 
-  /// Of an entry's weight, what remains after each eviction.
+  /// The factor by which an entry's weight decays at each eviction.
   private static final double DECAY = 0.95;
 
   private final Map<StatementKey, Entry> entries = new ConcurrentHashMap<>();

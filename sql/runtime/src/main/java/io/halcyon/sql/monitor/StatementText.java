@@ -5,7 +5,7 @@ import io.halcyon.sql.lexer.Normalizer;
 import io.halcyon.sql.lexer.TokenList;
 import io.halcyon.sql.parser.Script;
 
-/// Where a statement stands in a client's text, and its fingerprint.
+/// A statement's position in the client's query text, and its fingerprint.
 public record StatementText(String source, int start, int end, long fingerprint) {
   public static StatementText of(String source, Script.Part part) {
     return new StatementText(source, part.start(), part.end(), part.fingerprint());

@@ -37,12 +37,12 @@ public final class StatisticsReport {
     evictions += count;
   }
 
-  /// Notes that counts from before a time may have been lost.
+  /// Records that counts from before a time may have been lost.
   public void incompleteBefore(long millis) {
     completeSinceMillis = Math.max(completeSinceMillis, millis);
   }
 
-  /// Notes a server whose counts are absent.
+  /// Records a server whose counts are missing.
   public void lacks(String server) {
     missing.add(server);
     incompleteBefore(takenMillis);
@@ -72,7 +72,8 @@ public final class StatisticsReport {
     return takenMillis;
   }
 
-  /// Returns since when no count was lost with a router. The sums may include earlier ones.
+  /// Returns the time since which no router's counts were lost. The sums may include earlier
+  /// counts.
   public long completeSinceMillis() {
     return completeSinceMillis;
   }

@@ -50,7 +50,7 @@ public final class DecimalMath {
     }
     int digits = Math.max(0, (int) (estimate * LOG10_E)) + scale + GUARD_DIGITS + 8;
     MathContext context = new MathContext(digits, RoundingMode.HALF_EVEN);
-    // halved until the series converges fast, then squared as often
+    // Halve the argument until the series converges quickly, then square the result as many times.
     int halvings = 0;
     BigDecimal reduced = value;
     while (reduced.abs().compareTo(new BigDecimal("0.01")) > 0) {
@@ -89,8 +89,8 @@ public final class DecimalMath {
     }
   }
 
-  /// Returns the natural logarithm, rounded to a scale: square roots until the number is near 1,
-  /// then the series of the inverse hyperbolic tangent.
+  /// Returns the natural logarithm, rounded to a scale. It takes square roots until the number is
+  /// near 1, then sums the series of the inverse hyperbolic tangent.
   private static BigDecimal ln(BigDecimal value, int scale) {
     if (value.compareTo(BigDecimal.ONE) == 0) {
       return BigDecimal.ZERO.setScale(scale);
@@ -171,7 +171,7 @@ public final class DecimalMath {
     return negative ? result.negate() : result;
   }
 
-  /// Raises by repeated squaring.
+  /// Computes the power by repeated squaring.
   private static BigDecimal integerPower(BigDecimal base, int exponent) {
     double weight = 0;
     if (base.signum() != 0) {

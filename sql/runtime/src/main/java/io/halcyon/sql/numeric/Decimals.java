@@ -5,8 +5,8 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
 
-/// The scales of results of `numeric`: at least 16 significant digits, estimated in digits of base
-/// 10000 so that results have as many digits as PostgreSQL's.
+/// Chooses the scales of `numeric` results: at least 16 significant digits. They are estimated in
+/// base 10000, so that results have as many digits as PostgreSQL's.
 public final class Decimals {
   static final int SIGNIFICANT_DIGITS_MIN = 16;
   static final int DISPLAY_SCALE_MAX = 1000;
@@ -69,7 +69,7 @@ public final class Decimals {
     return (int) Math.log10(Math.abs(logarithm));
   }
 
-  /// Requires that a result is not larger than numerics can be.
+  /// Returns a result after checking that it does not overflow `numeric`.
   public static BigDecimal checked(BigDecimal value) {
     if (value.signum() != 0
         && (long) value.precision() - value.scale() > NumericText.WHOLE_DIGITS_MAX) {

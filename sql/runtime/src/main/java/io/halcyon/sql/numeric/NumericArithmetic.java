@@ -5,7 +5,7 @@ import io.halcyon.sql.value.Numeric;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 
-/// The four operations on `numeric`, infinities and `NaN` included.
+/// Basic arithmetic on `numeric`, including infinities and `NaN`.
 public final class NumericArithmetic {
   private NumericArithmetic() {}
 
@@ -29,7 +29,7 @@ public final class NumericArithmetic {
     return a.isFinite() ? Numeric.of(a.decimal().pow(2)) : multiplyLarge(a, a);
   }
 
-  /// Requires that a result is within the limits of the type.
+  /// Returns a result after checking that it is within the limits of the type.
   public static Numeric checked(Numeric value) {
     if (value.isFinite()) {
       var _ = Decimals.checked(value.decimal());

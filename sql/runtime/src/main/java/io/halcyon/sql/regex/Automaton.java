@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A nondeterministic automaton (Thompson 1968). For a back reference it accepts whatever the group
-/// could match anywhere. Built once, then immutable.
+/// A nondeterministic finite automaton (Thompson 1968). For a back reference it accepts any text
+/// that the group could match. Built once, then immutable.
 final class Automaton {
   private static final int STATES_MAX = 100_000;
 
@@ -21,7 +21,7 @@ final class Automaton {
 
   private int referenceDepth;
 
-  /// A state: either it takes a character on, or it goes on without one.
+  /// A state. Its transitions either consume a character or are epsilon transitions.
   static final class State {
     @Nullable CharacterSet set;
     @Nullable Node condition;
@@ -66,7 +66,7 @@ final class Automaton {
     states.get(from).free.add(to);
   }
 
-  /// Builds a node behind state `from`, and returns the state behind it.
+  /// Builds the states of a node after state `from`, and returns the final one.
   private int build(Node node, int from) {
     return switch (node) {
       case Node.Empty _ -> after(from);

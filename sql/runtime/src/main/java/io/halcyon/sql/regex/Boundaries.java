@@ -1,6 +1,6 @@
 package io.halcyon.sql.regex;
 
-/// What holds between two characters.
+/// Evaluates zero-width assertions: anchors and word boundaries.
 final class Boundaries {
   private Boundaries() {}
 

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads bracket expressions.
+/// Parses bracket expressions.
 final class BracketParser {
   private final RegexParser parser;
 
@@ -16,7 +16,7 @@ final class BracketParser {
     return RegexParser.invalid("brackets [] not balanced");
   }
 
-  /// Reads what follows the opening bracket.
+  /// Parses the text after the opening bracket.
   Node bracket() {
     if (parser.startsWith("[:<:]]")) {
       parser.skip(6);
@@ -35,7 +35,7 @@ final class BracketParser {
       if (parser.peek() < 0) {
         throw unbalanced();
       }
-      // A hyphen stands for itself only at either end, or as the end of a range.
+      // A hyphen is literal only at either end, or as the end of a range.
       requireRange(items.isEmpty() || !atRangeHyphen());
       items.add(item());
     }

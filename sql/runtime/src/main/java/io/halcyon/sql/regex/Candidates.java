@@ -2,9 +2,9 @@ package io.halcyon.sql.regex;
 
 import java.util.BitSet;
 
-/// The positions at which a part may end, in the order that it prefers. Not thread-safe.
+/// The positions at which a part may end, in order of preference. Not thread-safe.
 final class Candidates {
-  /// Which part of a concatenation, or which iteration of a loop, this is.
+  /// The index of the part in a concatenation, or of the iteration in a loop.
   final int index;
 
   final int from;

@@ -5,14 +5,14 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/// An expression as the parts among which a match is divided. Only groups and back references need
-/// their own bounds; what lies between them is matched as a whole.
+/// The tree of parts among which a match is divided. Only groups and back references need their own
+/// bounds; the text between them is matched as a whole.
 ///
-/// @param node what the part matches
-/// @param greediness which length it prefers
+/// @param node the part's subexpression
+/// @param greediness whether it prefers the longest or the shortest match
 /// @param greeds all preferences that occur in it
-/// @param firstGroup the lowest number of a group in it; above `lastGroup` if there is none
-/// @param references whether it has back references, so that its automaton accepts too much
+/// @param firstGroup its lowest group number; above `lastGroup` if it has no group
+/// @param references whether it has back references, so that its automaton accepts a superset
 record CapturePlan(
     Node node,
     Shape shape,
@@ -25,7 +25,7 @@ record CapturePlan(
   /// How a part's text is divided further.
   sealed interface Shape {}
 
-  /// Not at all.
+  /// A part that is not divided.
   record Whole() implements Shape {}
 
   record Group(int number, CapturePlan body) implements Shape {}
@@ -37,7 +37,7 @@ record CapturePlan(
   /// @param max -1 for no bound
   record Loop(CapturePlan body, int min, int max) implements Shape {}
 
-  /// Some copies of a group's text.
+  /// A possibly repeated back reference.
   ///
   /// @param max -1 for no bound
   record Copies(int number, int min, int max) implements Shape {}
@@ -107,8 +107,8 @@ record CapturePlan(
     return over(repeat, new Concatenation(parts), repeat.greediness(), parts);
   }
 
-  /// Joins neighbours without groups whose preferences agree. The part that ends such a run stands
-  /// alone.
+  /// Merges adjacent parts that have no groups and whose preferences agree. The part that ends such
+  /// a run is not merged.
   private static List<CapturePlan> merged(List<CapturePlan> parts) {
     List<CapturePlan> merged = new ArrayList<>();
     List<CapturePlan> run = new ArrayList<>();

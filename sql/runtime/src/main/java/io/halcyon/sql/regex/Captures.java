@@ -134,7 +134,7 @@ final class Captures {
           && !failed.contains(new Attempt(done, end))
           && (!body.references() || assign(body, current.from, end))) {
         if (loop.max() < 0 && !body.references()) {
-          // Nothing can make this choice wrong.
+          // This choice cannot fail, so no backtracking is needed.
           path.clear();
         }
         path.push(candidates(body, done, end, to, rest));
@@ -173,7 +173,7 @@ final class Captures {
     return ignoreCase ? Character.toLowerCase(c) : c;
   }
 
-  /// @param rest the lengths that what follows the part can have
+  /// @param rest the possible lengths of the text after the part
   private Candidates candidates(CapturePlan part, int index, int from, int to, BitSet rest) {
     BitSet lengths = simulation(automata.forward(part)).lengths(from, to);
     for (int length = lengths.nextSetBit(0); length >= 0; length = lengths.nextSetBit(length + 1)) {

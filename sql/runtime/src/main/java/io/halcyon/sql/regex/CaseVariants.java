@@ -3,9 +3,9 @@ package io.halcyon.sql.regex;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
-/// What a character or a range of a case-insensitive expression matches. As in PostgreSQL, the case
-/// of the expression is mapped and never that of the text: `I` is the upper case of the dotless
-/// `ı`, but `ı` is no case of `I`. Stateless.
+/// The characters that a character or range matches in a case-insensitive expression. As in
+/// PostgreSQL, only the expression is case-mapped, never the text: `I` is the upper case of the
+/// dotless `ı`, but `ı` is not a case variant of `I`. Stateless.
 final class CaseVariants {
   private CaseVariants() {}
 

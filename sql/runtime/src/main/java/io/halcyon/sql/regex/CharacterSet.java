@@ -35,7 +35,7 @@ interface CharacterSet {
     return c -> c != excluded && contains(c);
   }
 
-  /// Only those that numbers are read from.
+  /// Only the ASCII digits, from which numbers are parsed.
   CharacterSet DIGIT = range('0', '9');
 
   /// As in `C.UTF-8`: with the vowel signs that words of many scripts need, and their digits.

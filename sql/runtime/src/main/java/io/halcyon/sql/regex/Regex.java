@@ -5,8 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A compiled regular expression: the entrance of the package. Immutable and safe for use by many
-/// threads.
+/// A compiled regular expression, and the entry point of the package. Immutable and thread-safe.
 public final class Regex {
   private static final int CACHE_MAX = 64;
 
@@ -25,7 +24,7 @@ public final class Regex {
   private final Automaton automaton;
   private final PartAutomata parts = new PartAutomata();
 
-  /// What a compiled expression is kept by.
+  /// The cache key of a compiled expression.
   private record Key(String expression, RegexFlags flags) {}
 
   private Regex(String expression, RegexFlags flags) {
@@ -38,9 +37,9 @@ public final class Regex {
     plan = CapturePlan.of(root);
   }
 
-  /// Returns the compiled form of an expression, one compiled before if it can be had.
+  /// Compiles an expression, or returns it from the thread's cache.
   ///
-  /// @throws io.halcyon.sql.error.SqlError if it is none (2201B)
+  /// @throws io.halcyon.sql.error.SqlError 2201B if it is invalid
   public static Regex of(String expression, RegexFlags flags) {
     return CACHE
         .get()
@@ -48,9 +47,9 @@ public final class Regex {
             new Key(expression, flags), key -> new Regex(key.expression(), key.flags()));
   }
 
-  /// Where a match is, in characters.
+  /// The position of a match, in characters.
   ///
-  /// @param starts of the match (0) and its captures; -1 where one took no part
+  /// @param starts of the match (0) and its captures; -1 for a group that did not participate
   public record Match(int[] starts, int[] ends) {
     public int start() {
       return starts[0];
@@ -60,7 +59,7 @@ public final class Regex {
       return ends[0];
     }
 
-    /// Returns the text of a capture, or null if it took no part.
+    /// Returns the text of a capture, or null if the group did not participate.
     public @Nullable String group(int[] text, int number) {
       return starts[number] < 0
           ? null
@@ -80,7 +79,7 @@ public final class Regex {
         : new Simulation(automaton, characters, new StepBudget()).findsAny(0);
   }
 
-  /// Returns the first match from a character on, or null.
+  /// Returns the first match at or after `from`, or null.
   public @Nullable Match find(int[] text, int from) {
     StepBudget budget = new StepBudget();
     Simulation simulation = new Simulation(automaton, text, budget);

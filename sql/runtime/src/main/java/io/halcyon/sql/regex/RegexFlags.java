@@ -1,11 +1,11 @@
 package io.halcyon.sql.regex;
 
-/// How an expression is read and matched.
+/// The options for parsing and matching an expression.
 ///
-/// @param newlineStops whether `.` and negated brackets leave out line ends
-/// @param newlineAnchors whether `^` and `$` match at line ends
-/// @param expanded whether spaces and remarks in the expression say nothing
-/// @param literal whether every character stands for itself
+/// @param newlineStops whether `.` and negated brackets exclude newlines
+/// @param newlineAnchors whether `^` and `$` match at newlines
+/// @param expanded whether whitespace and comments in the expression are ignored
+/// @param literal whether the expression is a literal string
 public record RegexFlags(
     boolean ignoreCase,
     boolean newlineStops,
@@ -14,7 +14,7 @@ public record RegexFlags(
     boolean literal) {
   public static final RegexFlags NONE = new RegexFlags(false, false, false, false, false);
 
-  /// Returns the flags with another one, or null if there is none of that letter.
+  /// Returns the flags with an option letter applied, or null if the letter is unknown.
   public @org.jspecify.annotations.Nullable RegexFlags with(char letter) {
     return switch (letter) {
       case 'i' -> new RegexFlags(true, newlineStops, newlineAnchors, expanded, literal);

@@ -21,7 +21,7 @@ final class RegexParser {
   private int depth;
   private int lookDepth;
 
-  /// The bodies of the groups that are closed, which back references may name.
+  /// The bodies of the groups parsed so far, which back references may name.
   private final Map<Integer, Node> groups = new HashMap<>();
 
   RegexParser(String expression, RegexFlags flags) {

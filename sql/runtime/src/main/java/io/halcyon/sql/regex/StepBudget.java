@@ -3,7 +3,7 @@ package io.halcyon.sql.regex;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 
-/// How much work a match may still be. Not thread-safe.
+/// Limits the number of steps of one match. Not thread-safe.
 final class StepBudget {
   private static final long STEPS_MAX = 200_000_000L;
 

@@ -38,11 +38,12 @@ import org.tartarus.snowball.ext.RussianStemmer;
 import org.tartarus.snowball.ext.SpanishStemmer;
 import org.tartarus.snowball.ext.SwedishStemmer;
 
-/// How the words of a language become lexemes: its stop words are left out, and the others stemmed
-/// by Snowball (Porter, "Snowball: a language for stemming algorithms", 2001). **Indexes hold the
-/// lexemes, and columns the OIDs: neither must change.** Thread-safe.
+/// A text search configuration, which turns the words of a language into lexemes. It drops stop
+/// words and stems the others with Snowball (Porter, "Snowball: a language for stemming
+/// algorithms", 2001). **Indexes store the lexemes, and columns the OIDs: neither may change.**
+/// Thread-safe.
 public enum Configuration {
-  /// Only makes small letters.
+  /// Only converts to lower case.
   SIMPLE(3_748, null),
   DANISH(13001, DanishStemmer::new),
   DUTCH(13002, DutchStemmer::new),
@@ -58,10 +59,10 @@ public enum Configuration {
   SPANISH(13012, SpanishStemmer::new),
   SWEDISH(13013, SwedishStemmer::new);
 
-  /// Names the one that is meant where none is given.
+  /// The setting that names the default configuration.
   public static final String SETTING = "default_text_search_config";
 
-  /// A longer word is no word of any language.
+  /// Longer words belong to no language and are not stemmed.
   private static final int STEMMED_MAX = 1_000;
 
   private static final Map<Configuration, Set<String>> STOP_WORDS = new ConcurrentHashMap<>();
@@ -115,12 +116,12 @@ public enum Configuration {
     return vector(List.of(text));
   }
 
-  /// Returns that of several texts, between which no phrase is found.
+  /// Returns the vector of several texts. No phrase matches across two of them.
   public TsVector vector(List<String> texts) {
     return vector(texts, 1);
   }
 
-  /// @param gap how many positions are left out between two texts
+  /// @param gap the number of positions skipped between two texts
   public TsVector vector(List<String> texts, int gap) {
     TsVector.Builder vector = new TsVector.Builder();
     int passed = 0;
@@ -136,7 +137,7 @@ public enum Configuration {
     return vector.build();
   }
 
-  /// Hands out the lexemes of a text with their positions, and returns how many words it has.
+  /// Passes the lexemes of a text and their positions to `taker`, and returns the word count.
   int lexemes(String text, ObjIntConsumer<String> taker) {
     int[] position = {0};
     Tokenizer.forEach(
@@ -153,7 +154,7 @@ public enum Configuration {
     return position[0];
   }
 
-  /// Returns whether a token takes a position.
+  /// Returns whether a token occupies a position.
   static boolean counts(Token token) {
     return token.kind().isIndexed()
         && (token.text().length() <= TsVector.LEXEME_BYTES_MAX / 4
@@ -161,7 +162,7 @@ public enum Configuration {
                 <= TsVector.LEXEME_BYTES_MAX);
   }
 
-  /// Returns what a token that {@link #counts} is indexed as; null for a stop word.
+  /// Returns the lexeme of a token that {@link #counts}; null for a stop word.
   @Nullable String lexeme(Token token) {
     String word = LetterCase.lower(token.text());
     boolean ofLanguage = token.kind() == Kind.WORD || token.kind() == Kind.COMPOUND;
@@ -180,7 +181,7 @@ public enum Configuration {
     return stemmer.getCurrent().isEmpty() ? word : stemmer.getCurrent();
   }
 
-  /// Snowball's lists have a word or several on each line, and comments behind a bar.
+  /// Snowball's lists have one or more words on each line, and comments after a `|`.
   private Set<String> stopWords() {
     String path = "/org/apache/lucene/analysis/snowball/" + sqlName() + "_stop.txt";
     Set<String> words = new HashSet<>();
@@ -199,8 +200,8 @@ public enum Configuration {
     return words;
   }
 
-  /// Returns the words that only one of PostgreSQL's list and Snowball's has. Dumps bring vectors
-  /// that were made with the former.
+  /// Returns the stop words in which PostgreSQL's list and Snowball's differ. Dumps contain vectors
+  /// that were built with PostgreSQL's list.
   private String departures() {
     return switch (this) {
       case ENGLISH -> "can cannot could don just now ought s t will would";

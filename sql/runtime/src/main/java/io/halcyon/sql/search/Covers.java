@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /// The shortest passages of a document that match a query (Clarke, Cormack and Tudhope, "Relevance
-/// ranking for one to three term queries", 2000). Serves one call.
+/// ranking for one to three term queries", 2000). Used for one call.
 final class Covers {
   private static final Comparator<Occurrence> DOCUMENT_ORDER =
       Comparator.<Occurrence>comparingInt(each -> each.place().position())
@@ -26,13 +26,13 @@ final class Covers {
 
   private record Occurrence(Place place, String lexeme) {}
 
-  /// @param places of the query's terms in the passage
+  /// @param places the occurrences of the query's terms in the passage
   private record Cover(List<Place> places) {
     double center() {
       return (places.getFirst().position() + places.getLast().position()) / 2.0;
     }
 
-    /// Returns the harmonic mean of the weights, divided by one more than the other words.
+    /// Returns the harmonic mean of the weights, divided by one plus the number of other words.
     double density(RankWeights weights) {
       double inverses = places.stream().mapToDouble(place -> 1.0 / weights.of(place)).sum();
       return places.size() / inverses / (1 + otherWords());
@@ -87,8 +87,8 @@ final class Covers {
     return covers.stream().mapToDouble(cover -> cover.density(weights)).reduce(0, Double::sum);
   }
 
-  /// Returns the number of covers divided by the sum of the inverse distances of neighbours; 1 if
-  /// none are apart.
+  /// Returns the number of covers divided by the sum of the inverse distances between neighbours; 1
+  /// if all distances are zero.
   double harmonicDistance() {
     double inverses = 0;
     for (int i = 1; i < covers.size(); i++) {

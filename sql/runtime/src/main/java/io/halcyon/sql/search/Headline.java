@@ -14,10 +14,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
-/// An excerpt of a document in which the words of a query are marked, chosen as PostgreSQL 15's
-/// `ts_headline` does (its manual, section 12.3.4). Serves one call.
+/// Builds an excerpt of a document with the query's words highlighted, as PostgreSQL 15's
+/// `ts_headline` does (its manual, section 12.3.4). Used for one call.
 public final class Headline {
-  /// Tokens from one to another, both included.
+  /// An inclusive range of tokens.
   private record TokenRange(int first, int last) {
     boolean has(TokenRange other) {
       return first <= other.first && last >= other.last;
@@ -32,7 +32,7 @@ public final class Headline {
   private final List<Token> tokens = new ArrayList<>();
   private final Hits hits;
   private final Matching work = new Matching();
-  // Of the tokens: which are hits, which are words, and which are in the excerpt.
+  // Sets of token indexes: the hits, the words, and the tokens in the excerpt.
   private final BitSet marked = new BitSet();
   private final BitSet words = new BitSet();
   private final BitSet shown = new BitSet();
@@ -98,7 +98,7 @@ public final class Headline {
     return last < first ? 0 : among.get(first, last + 1).cardinality();
   }
 
-  /// Returns the token at which there are so many words from one on; `last` at most.
+  /// Returns the index of the token that completes `count` words from `first`, at most `last`.
   private int forward(int first, int last, int count) {
     int at = first - 1;
     for (int seen = 0; at < last && seen < count; seen += words.get(at) ? 1 : 0) {
@@ -108,8 +108,8 @@ public final class Headline {
     return at;
   }
 
-  /// Returns, for each hit from which the query can be matched soon, the shortest stretch that
-  /// does.
+  /// Returns the shortest matching range that starts at each hit, if there is one within a maximum
+  /// distance.
   private List<TokenRange> covers() {
     int[] at = marked.stream().toArray();
     long reach = Math.max(options.maxWords() * 10L, 100) * Math.max(1, options.maxFragments());
@@ -125,7 +125,8 @@ public final class Headline {
     return covers;
   }
 
-  /// The best has all of its cover, then the most hits, then a good end.
+  /// Shows the best excerpt. The criteria, in order: it contains its whole cover, it has the most
+  /// hits, and it ends on a good word.
   private void showBest() {
     TokenRange best = null;
     long bestScore = -1;
@@ -145,7 +146,7 @@ public final class Headline {
     }
   }
 
-  /// Cuts a cover that is too long; lets another grow behind, and if need be before it.
+  /// Truncates a cover that is too long. Extends a shorter one forward and, if needed, backward.
   private TokenRange around(TokenRange cover) {
     int first = cover.first();
     int last = forward(first, cover.last(), options.maxWords());
@@ -175,7 +176,7 @@ public final class Headline {
     return length >= options.maxWords() || (length >= options.minWords() && !isBadEnd(at));
   }
 
-  /// Takes the pieces of covers that have the most hits, and of those the shortest.
+  /// Shows the pieces of covers that have the most hits, preferring the shortest.
   private void showFragments() {
     List<TokenRange> pieces = new ArrayList<>();
     for (TokenRange cover : covers()) {
@@ -198,8 +199,7 @@ public final class Headline {
     }
   }
 
-  /// Gives half of the words that are left to what stands before a piece, and the rest to what
-  /// follows.
+  /// Extends a piece backward by half of the spare words, and forward by the rest.
   private TokenRange stretched(TokenRange piece) {
     int spare = options.maxWords() - count(words, piece.first(), piece.last());
     int first = piece.first();

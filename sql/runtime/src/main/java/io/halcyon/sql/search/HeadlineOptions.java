@@ -12,9 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// What `ts_headline` is told.
+/// The options of `ts_headline`.
 ///
-/// @param shortWord a word of up to so many bytes does not end an excerpt
+/// @param shortWord a word of at most this many bytes does not end an excerpt
 /// @param maxFragments 0 for one excerpt around the best match
 /// @param all whether the whole document is shown
 public record HeadlineOptions(
@@ -33,7 +33,7 @@ public record HeadlineOptions(
   private static final Set<String> TRUE = Set.of("1", "on", "true", "t", "y", "yes");
 
   /// @param text as in `MaxWords=10, StartSel="<em>"`
-  /// @throws SqlError 22023 or 42601 if it is wrong
+  /// @throws SqlError 22023 or 42601 if it is invalid
   public static HeadlineOptions of(String text) {
     Map<String, String> said = new HashMap<>();
     Matcher option = OPTION.matcher(text);

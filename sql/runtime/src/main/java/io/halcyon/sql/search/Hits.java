@@ -10,27 +10,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/// The places of a document at which a query's terms stand, in order: a stretch of them is a
-/// document, too. Serves one call of a function.
+/// The occurrences of a query's terms in a document, in order. Any range of them can be matched
+/// like a document. Used for one function call.
 final class Hits {
   private final TsQuery query;
   private final Matching matching = new Matching();
   private final List<Integer> positions = new ArrayList<>();
-  // For each term, which of the places have it.
+  // For each term, the indexes of its occurrences.
   private final Map<Term, BitSet> places = new HashMap<>();
 
   Hits(TsQuery query) {
     this.query = query;
   }
 
-  /// Adds the next place.
+  /// Adds the next occurrence.
   void add(int position, Collection<Term> terms) {
     matching.spend(terms.size());
     terms.forEach(term -> places.computeIfAbsent(term, _ -> new BitSet()).set(positions.size()));
     positions.add(position);
   }
 
-  /// Returns the first place up to which those from `first` on match the query; -1 if none.
+  /// Returns the lowest index at which a matching range that starts at `first` ends; -1 if there is
+  /// none.
   int earliestEnd(int first) {
     for (int last = first; last < positions.size(); last++) {
       if (cover(first, last)) {
@@ -40,7 +41,8 @@ final class Hits {
     return -1;
   }
 
-  /// Returns the last place from which those up to an {@link #earliestEnd} match the query.
+  /// Returns the highest index at which a matching range that ends at an {@link #earliestEnd}
+  /// starts.
   int latestStart(int last) {
     int first = last;
     while (!cover(first, last)) {
@@ -49,7 +51,7 @@ final class Hits {
     return first;
   }
 
-  /// Returns whether the query matches the places from one to another, both included.
+  /// Returns whether the query matches an inclusive range of occurrences.
   boolean cover(int first, int last) {
     return matching.holds(
         query,

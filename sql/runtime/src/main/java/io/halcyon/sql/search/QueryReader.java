@@ -9,8 +9,8 @@ import io.halcyon.sql.value.TsQuery.Term;
 import io.halcyon.sql.value.TsVector;
 import org.jspecify.annotations.Nullable;
 
-/// Makes queries of texts, in the four ways of section 12.3.2 of PostgreSQL's manual, and as they
-/// are written down. Serves one text.
+/// Parses text into a `tsquery`: the type's input syntax, and the four forms of section 12.3.2 of
+/// PostgreSQL's manual. Used for one text.
 public final class QueryReader {
   private static final String OPERATORS = "!&|()<";
   private static final int DEPTH_MAX = 200;
@@ -24,10 +24,10 @@ public final class QueryReader {
     this.configuration = configuration;
   }
 
-  /// Reads one with operators.
+  /// Parses a query with operators.
   ///
-  /// @param configuration makes lexemes of its words; null if they are such
-  /// @throws SqlError 42601 if it is none
+  /// @param configuration normalizes the words to lexemes; null if they already are lexemes
+  /// @throws SqlError 42601 if the query is malformed
   public static TsQuery read(String text, @Nullable Configuration configuration) {
     QueryReader reader = new QueryReader(text, configuration);
     if (!reader.in.hasMore()) {
@@ -40,7 +40,7 @@ public final class QueryReader {
     return query.query();
   }
 
-  /// Returns the query for all words of a text, or for these as a phrase.
+  /// Returns the query that matches all words of a text, in any order or as a phrase.
   public static TsQuery words(String text, Configuration configuration, Joint joint) {
     return words(new Term(text, false, 0), configuration, joint).query();
   }
@@ -131,8 +131,8 @@ public final class QueryReader {
     return QueryWithGaps.of(term);
   }
 
-  /// Reads what people type into a search field: words, "phrases", `or`, and `-` for not. No text
-  /// is malformed.
+  /// Parses web search syntax: words, "phrases", `or`, and `-` for negation. It raises no syntax
+  /// errors.
   public static TsQuery web(String text, Configuration configuration) {
     SearchScanner in = new SearchScanner(text, "tsquery");
     TsQuery any = new TsQuery.Empty();
@@ -173,7 +173,7 @@ public final class QueryReader {
     return operand;
   }
 
-  /// It is a word like others unless something follows.
+  /// `or` is an ordinary word unless more text follows.
   private static boolean isOr(SearchScanner in) {
     char next = in.peek(2);
     if (Character.toLowerCase(in.peek()) != 'o'

@@ -5,7 +5,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.value.TsVector;
 import java.util.List;
 
-/// What an occurrence counts in a rank, by its label from D to A. Immutable.
+/// The weight of an occurrence in a rank, by its label from D to A. Immutable.
 final class RankWeights {
   private final float[] byLabel = {0.1f, 0.2f, 0.4f, 1f};
 

@@ -12,17 +12,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// How well a document matches a query: `ts_rank` and `ts_rank_cd` (PostgreSQL manual, 12.3.3).
+/// Ranks a document for a query: `ts_rank` and `ts_rank_cd` (PostgreSQL manual, 12.3.3).
 ///
 /// A rank is a score divided by measures of the document. Ranks may be stored, so their rounding
-/// must not change. Serves one call.
+/// must not change. Used for one call.
 public final class Relevance {
   private final RankWeights weights;
   private final TsVector vector;
   private final TsQuery query;
   private final int normalization;
 
-  /// What a score may be divided by, in the order of the bits of `normalization`.
+  /// The possible divisors of a score, in the order of the bits of `normalization`.
   private enum Divisor {
     LOG_LENGTH,
     LENGTH,
@@ -32,8 +32,8 @@ public final class Relevance {
     ITSELF_PLUS_ONE
   }
 
-  /// @param given the weights of D to A; a negative one, or none at all, for the default
-  /// @throws io.halcyon.sql.error.SqlError 22023 if one is above 1
+  /// @param given the weights of D to A; negative or missing ones take the default
+  /// @throws io.halcyon.sql.error.SqlError 22023 if a weight is above 1
   public Relevance(List<Double> given, TsVector vector, TsQuery query, int normalization) {
     this.weights = new RankWeights(given);
     this.vector = vector;
@@ -41,7 +41,7 @@ public final class Relevance {
     this.normalization = normalization;
   }
 
-  /// Returns the rank by how often terms occur or, if all are required, how near each other.
+  /// Returns the rank by term frequency or, if all terms are required, by their proximity.
   public float byFrequency() {
     if (vector.lexemes().isEmpty() || query.nodes() == 0) {
       return 0;
@@ -76,7 +76,7 @@ public final class Relevance {
     return divisor.ordinal();
   }
 
-  /// @param logUnit the natural logarithm of the base to which that of the length is taken
+  /// @param logUnit the natural logarithm of the base used for the logarithm of the length
   private float normalized(double score, double logUnit) {
     double rank = score;
     for (Divisor divisor : Divisor.values()) {
@@ -85,7 +85,7 @@ public final class Relevance {
             switch (divisor) {
               case LOG_LENGTH -> Math.log(vector.words() + 1.0) / logUnit;
               case LENGTH -> vector.words();
-              case COVER_DISTANCE -> 1; // part of the score of covers
+              case COVER_DISTANCE -> 1; // already included in the cover density score
               case UNIQUE_WORDS -> vector.lexemes().size();
               case LOG_UNIQUE_WORDS -> Math.log(vector.lexemes().size() + 1.0) / Math.log(2);
               case ITSELF_PLUS_ONE -> rank + 1;

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// The two scores of `ts_rank`, over the lexemes that each term of a query matches. Their constants
-/// and their single precision give PostgreSQL's figures. Serves one call.
+/// The two scores of `ts_rank`, over the lexemes that each term of a query matches. The constants
+/// and the single precision reproduce PostgreSQL's results. Used for one call.
 final class TermScores {
   /// The sum of 1/n², which scales a lexeme's score to at most about 1.
   private static final double SERIES_LIMIT = 1.64493406685;
@@ -43,7 +43,7 @@ final class TermScores {
     this.weights = weights;
   }
 
-  /// Returns the mean over the terms of what their occurrences count.
+  /// Returns the mean over the terms of the score of their occurrences.
   float frequency(List<List<Lexeme>> matches) {
     float total = 0;
     for (List<Lexeme> ofTerm : matches) {
@@ -81,7 +81,7 @@ final class TermScores {
   /// probability that any holds.
   float proximity(List<List<Lexeme>> matches) {
     Evidence evidence = new Evidence();
-    // Towards later terms, a prefix is represented by the last lexeme that it matches.
+    // In pairs with later terms, a prefix term is represented by the last lexeme that it matches.
     List<Lexeme> representatives = new ArrayList<>();
     for (List<Lexeme> ofTerm : matches) {
       for (Lexeme lexeme : ofTerm) {

@@ -4,24 +4,23 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Cuts a text into words, numbers, addresses and what lies between them, as section 12.5 of
-/// PostgreSQL's manual describes its parser. **Indexes hold what comes of that: it must not
-/// change.** Serves one text.
+/// Splits a text into words, numbers, addresses and separators, like the parser in section 12.5 of
+/// PostgreSQL's manual. **Indexes store its output, so it must not change.** Used for one text.
 final class Tokenizer {
-  /// What a token is.
+  /// The type of a token.
   enum Kind {
     /// Letters.
     WORD,
     /// Letters and digits, an address, a path.
     NAME,
     NUMBER,
-    /// Words with hyphens, whose parts follow as tokens of their own.
+    /// A hyphenated word, whose parts follow as separate tokens.
     COMPOUND,
-    /// The same with digits, or a URL before its host and its path.
+    /// A hyphenated word with digits, or a URL, whose host and path follow as separate tokens.
     COMPOUND_NAME,
-    /// Of HTML.
+    /// An HTML tag.
     TAG,
-    /// An entity of HTML, or the protocol of a URL.
+    /// An HTML entity, or the protocol of a URL.
     MARK,
     BLANK;
 
@@ -32,7 +31,7 @@ final class Tokenizer {
 
   record Token(Kind kind, String text) {}
 
-  /// No address or path is looked for beyond so many characters, which bounds the time.
+  /// The maximum lookahead for an address or path, in characters. It bounds the running time.
   private static final int REACH = 256;
 
   private static final int TAG_REACH = 4_096;
@@ -68,7 +67,7 @@ final class Tokenizer {
   private final String text;
   private final Consumer<Token> taker;
   private int at;
-  // Within a script or a style.
+  // Whether the position is inside a `script` or `style` element.
   private boolean unseen;
 
   private Tokenizer(String text, Consumer<Token> taker) {
@@ -76,7 +75,7 @@ final class Tokenizer {
     this.taker = taker;
   }
 
-  /// Hands out all tokens of a text. Without the compounds they are the text.
+  /// Passes all tokens of a text to `taker`. The non-compound tokens concatenate to the text.
   static void forEach(String text, Consumer<Token> taker) {
     Tokenizer tokens = new Tokenizer(text, taker);
     while (tokens.at < text.length()) {
@@ -140,7 +139,7 @@ final class Tokenizer {
     }
   }
 
-  /// Takes what is more than the word that it begins with, if there is such a thing.
+  /// Emits a token that extends beyond its first word, such as an address, if there is one.
   private boolean address(int wordEnd) {
     if (take(Kind.NAME, EMAIL)
         || host()
@@ -175,7 +174,7 @@ final class Tokenizer {
     taker.accept(new Token(digits ? Kind.COMPOUND_NAME : Kind.COMPOUND, text.substring(at, end)));
     while (at < end) {
       var _ = take(kindOf(at, wordEnd(at)), wordEnd(at));
-      // Nor is the hyphen behind it a sign.
+      // A hyphen after a part is a separator, not a sign.
       var _ = isBeforePart(at) && take(Kind.BLANK, at + 1);
     }
     return true;
@@ -210,7 +209,7 @@ final class Tokenizer {
     return digits == 0 ? Kind.WORD : digits == end - from ? Kind.NUMBER : Kind.NAME;
   }
 
-  /// Returns where a pattern ends that begins at a place; -1 if it does not.
+  /// Returns the end of a match that starts at `from`; -1 if there is none.
   private int end(Pattern pattern, int from, int reach) {
     Matcher found =
         pattern.matcher(text).region(from, from + Math.min(reach, text.length() - from));
@@ -221,7 +220,7 @@ final class Tokenizer {
     return take(kind, end(pattern, at, REACH));
   }
 
-  /// Hands out all up to a place, unless that is -1.
+  /// Emits a token up to `end`, unless that is -1.
   private boolean take(Kind kind, int end) {
     if (end >= 0) {
       taker.accept(new Token(kind, text.substring(at, end)));

@@ -1,8 +1,8 @@
 /// Full-text search as in chapter 12 of PostgreSQL's manual
-/// (docs/internals/sql-execution.md#text-search): a {@link io.halcyon.sql.search.Configuration}
-/// makes lexemes of a text's {@link io.halcyon.sql.search.Tokenizer tokens}, a {@link
-/// io.halcyon.sql.value.TsVector} has those of a document, and a {@link
-/// io.halcyon.sql.value.TsQuery} asks for some.
+/// (docs/internals/sql-execution.md#text-search). A {@link io.halcyon.sql.search.Configuration}
+/// normalizes a text's {@link io.halcyon.sql.search.Tokenizer tokens} to lexemes. A {@link
+/// io.halcyon.sql.value.TsVector} holds a document's lexemes, and a {@link
+/// io.halcyon.sql.value.TsQuery} is a predicate over them.
 @NullMarked
 package io.halcyon.sql.search;
 

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// PostgreSQL's built-in catalogs, as tables of text: one object a line, tabs between the columns.
+/// Loads PostgreSQL's built-in catalogs from TSV resources, with one object per line.
 ///
-/// What the columns are stands in `sql/runtime/src/test/recording/catalog.sql`, which wrote them.
+/// `sql/runtime/src/test/recording/catalog.sql` generated the files and defines their columns.
 public final class CatalogResource {
   private CatalogResource() {}
 
-  /// Returns the rows of a table, and behind them those that the built-in extensions add to it,
-  /// which are written by hand.
+  /// Returns the rows of a table, followed by those of the built-in extensions, which are not
+  /// generated.
   public static List<String[]> withExtensions(String table) {
     return Stream.concat(rows(table).stream(), rows("extension-" + table).stream()).toList();
   }

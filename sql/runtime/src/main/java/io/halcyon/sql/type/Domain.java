@@ -3,14 +3,14 @@ package io.halcyon.sql.type;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a domain adds to the type that it is over: values are held, stored, compared and converted
-/// as that type's.
+/// The properties that a domain adds to its base type. Values are represented, stored, compared and
+/// cast as the base type's.
 ///
-/// @param oid its own
+/// @param oid the domain's own OID
 /// @param schema name of its schema
-/// @param modifier of the type that it is over
-/// @param defaultText of columns that have none, as SQL; null for NULL
-/// @param element if this stands for arrays of a domain, that domain; else null
+/// @param modifier of the base type
+/// @param defaultText the default for columns without their own, as SQL; null for NULL
+/// @param element the element domain if this is a domain's array type; otherwise null
 public record Domain(
     int oid,
     String schema,
@@ -24,6 +24,6 @@ public record Domain(
     checks = List.copyOf(checks);
   }
 
-  /// A condition on `VALUE`, as SQL.
+  /// A `CHECK` constraint on `VALUE`, as SQL.
   public record Check(String name, String condition) {}
 }

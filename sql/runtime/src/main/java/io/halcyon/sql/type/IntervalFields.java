@@ -3,8 +3,8 @@ package io.halcyon.sql.type;
 import java.util.List;
 import java.util.Map;
 
-/// Which fields an interval type keeps, as PostgreSQL packs them into a type modifier: `fields (15
-/// b) | precision (16 b)`.
+/// The field mask and precision of an interval type, as PostgreSQL packs them into a type modifier:
+/// `fields (15 b) | precision (16 b)`.
 public final class IntervalFields {
   public static final int FULL_RANGE = 0x7fff;
   public static final int FULL_PRECISION = 0xffff;
@@ -31,7 +31,7 @@ public final class IntervalFields {
           Map.entry("HOUR TO SECOND", HOUR | MINUTE | SECOND),
           Map.entry("MINUTE TO SECOND", MINUTE | SECOND));
 
-  /// In the order in which they are printed.
+  /// The SQL names of the field ranges.
   private static final List<String> NAMES = List.copyOf(BY_NAME.keySet());
 
   private IntervalFields() {}
@@ -50,12 +50,12 @@ public final class IntervalFields {
     return modifier < 0 ? FULL_RANGE : (modifier >> 16) & 0x7fff;
   }
 
-  /// Returns the digits of seconds of a type modifier, or `FULL_PRECISION`.
+  /// Returns the fractional-second precision of a type modifier, or `FULL_PRECISION`.
   public static int precision(int modifier) {
     return modifier < 0 ? FULL_PRECISION : modifier & 0xffff;
   }
 
-  /// Returns how the fields are written, with a leading space; empty for all.
+  /// Returns the field range as SQL, with a leading space; empty for all fields.
   static String display(int modifier) {
     int mask = range(modifier);
     for (String name : NAMES) {

@@ -14,7 +14,8 @@ public final class NumericModifier {
     return ((modifier - 4) >> 16) & 0xffff;
   }
 
-  /// Returns the digits behind the point; negative if the last digits before it are rounded.
+  /// Returns the number of digits after the decimal point. A negative scale rounds digits before
+  /// the point.
   public static int scale(int modifier) {
     return (((modifier - 4) & 0x7ff) ^ 1024) - 1024;
   }

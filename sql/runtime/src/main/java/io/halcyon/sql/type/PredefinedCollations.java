@@ -51,7 +51,8 @@ public final class PredefinedCollations {
     }
   }
 
-  /// Returns the one of a name, however that spells its encoding; null if there is none.
+  /// Returns the collation with a name, accepting any spelling of its encoding; null if there is
+  /// none.
   public static @Nullable Collation find(String name) {
     return BY_NAME.get(ENCODING.matcher(name).replaceFirst(".utf8"));
   }
@@ -60,7 +61,7 @@ public final class PredefinedCollations {
     return NAMES.get(oid);
   }
 
-  /// Returns all, by OID.
+  /// Returns all collations, sorted by OID.
   public static List<Collation> all() {
     return BY_NAME.values().stream().sorted(Comparator.comparingInt(Collation::oid)).toList();
   }

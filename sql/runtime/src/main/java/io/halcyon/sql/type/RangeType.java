@@ -3,7 +3,7 @@ package io.halcyon.sql.type;
 import java.util.List;
 import java.util.Objects;
 
-/// The built-in ranges, each with the type of its bounds and that of sets of it.
+/// The built-in range types, each with its subtype and its multirange type.
 public enum RangeType {
   INT4("int4", "int4range", "int4multirange"),
   INT8("int8", "int8range", "int8multirange"),
@@ -28,7 +28,7 @@ public enum RangeType {
     return Objects.requireNonNull(Types.find(name)).oid();
   }
 
-  /// Returns that of a type which {@link SqlType#isRanges}.
+  /// Returns the entry for a type that {@link SqlType#isRanges}.
   public static RangeType of(SqlType type) {
     for (RangeType each : ALL) {
       if (each.range == type.oid() || each.multirange == type.oid()) {

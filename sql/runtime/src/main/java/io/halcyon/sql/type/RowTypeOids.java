@@ -3,9 +3,10 @@ package io.halcyon.sql.type;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// How the OIDs of a relation's row type and of its array type follow from the relation's id.
+/// Derives the OIDs of a relation's row type and of its array type from the relation's id.
 public final class RowTypeOids {
-  /// OIDs that nothing else is near to; each range has room for so many relations.
+  /// The size of each OID range, and so the limit on relation ids. No other OIDs are near these
+  /// ranges.
   public static final int RANGE = 1 << 28;
 
   public static final int ROWS_FROM = 5 * RANGE;
@@ -16,7 +17,7 @@ public final class RowTypeOids {
 
   private RowTypeOids() {}
 
-  /// Returns the type of the rows of a lasting table or view; null if it has none.
+  /// Returns the row type of a permanent table or view; null if it has none.
   public static @Nullable SqlType typeOf(
       long id, String schema, String name, List<TypeDetails.Field> fields) {
     return id >= RANGE || schema.equals(TEMPORARY_SCHEMA)

@@ -3,19 +3,19 @@ package io.halcyon.sql.type;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a type knows of itself that is not built in: it comes from the catalog, or from a function
+/// The definition of a type that is not built in. It comes from the catalog, or from a function
 /// that returns rows. Immutable.
 public sealed interface TypeDetails {
-  /// The values of an enum. A value is held and stored as its place in the order, so that it
-  /// compares, and is found in indexes, like the number; places never change, labels may.
+  /// The values of an enum. A value is represented and stored as its sort position, so it is
+  /// compared and indexed as that number. Positions never change, but labels may.
   ///
-  /// @param labels in their order
+  /// @param labels in sort order
   record Labels(List<Label> labels) implements TypeDetails {
     public Labels {
       labels = List.copyOf(labels);
     }
 
-    /// Returns the place of a label; null if there is no such value.
+    /// Returns the sort position of a label; null if there is no such label.
     public @Nullable Double place(String text) {
       for (Label label : labels) {
         if (label.text().equals(text)) {
@@ -25,7 +25,7 @@ public sealed interface TypeDetails {
       return null;
     }
 
-    /// Returns the label at a place.
+    /// Returns the label at a sort position.
     public String text(double place) {
       for (Label label : labels) {
         if (label.place() == place) {
@@ -39,7 +39,7 @@ public sealed interface TypeDetails {
   /// A value of an enum.
   ///
   /// @param id its OID
-  /// @param place between those of its neighbours
+  /// @param place its sort position, between those of its neighbours
   record Label(int id, String text, double place) {}
 
   /// An array of a type that is not built in.

@@ -1,5 +1,5 @@
-/// Types as PostgreSQL 15 has them: identity, category, names, modifiers, and which one a text
-/// names. Knows nothing of values. Start with `SqlType` and `Types`.
+/// PostgreSQL 15's types: OIDs, categories, names, modifiers and lookup by name. It does not depend
+/// on values. Start with `SqlType` and `Types`.
 @NullMarked
 package io.halcyon.sql.type;
 

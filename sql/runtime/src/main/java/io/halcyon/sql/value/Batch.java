@@ -7,15 +7,16 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Rows, column by column. All columns have `size` rows; there may be rows without any column.
+/// A batch of rows in columnar form. All columns have `size` rows. A batch may have rows but no
+/// columns.
 public record Batch(int size, List<Vector> columns) {
-  /// How many rows a batch usually holds: few enough for a column to stay in the first-level cache.
+  /// The usual batch size: small enough for a column to stay in the L1 cache.
   public static final int ROWS = 1024;
 
-  /// In the place of a column's number.
+  /// The column index that means "no column".
   public static final int NO_COLUMN = -1;
 
-  /// One row without columns: what a query without `FROM` is evaluated over.
+  /// One row without columns: the input of a query without `FROM`.
   public static final Batch SINGLE_ROW = new Batch(1, List.of());
 
   public Batch {
@@ -32,14 +33,14 @@ public record Batch(int size, List<Vector> columns) {
     return new Batch(count, selected);
   }
 
-  /// Returns the rows from one up to, and without, another.
+  /// Returns the rows from `from`, inclusive, to `to`, exclusive.
   public Batch between(int from, int to) {
     return to - from == size ? this : select(IntStream.range(from, to).toArray(), to - from);
   }
 
-  /// Returns which rows from one up to another have true in a column of booleans.
+  /// Returns the indexes of the rows in a range for which a boolean column is true.
   ///
-  /// @param filter the column, or {@link #NO_COLUMN} for all these rows
+  /// @param filter the column, or {@link #NO_COLUMN} for all rows of the range
   public int[] passing(int filter, int from, int to) {
     BooleanVector passes = filter == NO_COLUMN ? null : (BooleanVector) columns.get(filter);
     int[] rows = new int[to - from];
@@ -61,7 +62,7 @@ public record Batch(int size, List<Vector> columns) {
     return values;
   }
 
-  /// Hands out each row as a batch of its own.
+  /// Passes each row to `taker` as a single-row batch.
   public void forEachRow(Consumer<Batch> taker) {
     for (int row = 0; row < size(); row++) {
       taker.accept(between(row, row + 1));

@@ -6,21 +6,21 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Rows, a batch at a time. Owned by one thread.
+/// A pull-based stream of row batches. Owned by one thread.
 public interface BatchSource extends AutoCloseable {
-  /// Returns more rows, at least one; null when there are no more.
+  /// Returns the next batch, which is never empty; null at the end.
   @Nullable Batch next();
 
-  /// Gives back what it holds; twice is harmless.
+  /// Releases the source's resources. Idempotent.
   @Override
   void close();
 
-  /// Returns the source of one batch, or of none if it is empty.
+  /// Returns a source of one batch, or an empty source if the batch is empty.
   static BatchSource of(Batch rows) {
     return lazily(() -> rows);
   }
 
-  /// Returns the source of batches that are made when they are asked for, none of them empty.
+  /// Returns a source whose batches are computed on first use. None of them may be empty.
   static BatchSource ofAll(Supplier<List<Batch>> batches) {
     return new BatchSource() {
       private @Nullable Iterator<Batch> left;
@@ -42,7 +42,8 @@ public interface BatchSource extends AutoCloseable {
     };
   }
 
-  /// Returns the source of one batch that is made when it is asked for, or of none if it is empty.
+  /// Returns a source of one batch that is computed on first use, or an empty source if the batch
+  /// is empty.
   static BatchSource lazily(Supplier<Batch> rows) {
     return new BatchSource() {
       private boolean given;

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.Objects;
 
-/// The order and the keys of texts whose type has a linguistic collation. Stateless.
+/// Comparison and sort keys for text with a linguistic collation. Stateless.
 public final class CollatedText {
   private CollatedText() {}
 

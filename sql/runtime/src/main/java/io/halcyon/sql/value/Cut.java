@@ -2,22 +2,22 @@ package io.halcyon.sql.value;
 
 import org.jspecify.annotations.Nullable;
 
-/// A place between the values of an ordered type, where a {@link Range} begins or ends: `[1` and
+/// A boundary between the values of an ordered type, where a {@link Range} begins or ends: `[1` and
 /// `1)` are both just below 1. Immutable.
 ///
 /// @param value null for below or above all values
-/// @param above whether it is just above that, not just below
+/// @param above whether the cut is just above `value` instead of just below
 public record Cut(@Nullable Object value, boolean above) implements Comparable<Cut> {
 
   public static final Cut BELOW_ALL = new Cut(null, false);
   public static final Cut ABOVE_ALL = new Cut(null, true);
 
-  /// Returns a lower bound; null is none.
+  /// Returns a lower bound; a null value means unbounded.
   public static Cut lower(@Nullable Object value, boolean inclusive) {
     return value == null ? BELOW_ALL : new Cut(value, !inclusive);
   }
 
-  /// Returns an upper bound; null is none.
+  /// Returns an upper bound; a null value means unbounded.
   public static Cut upper(@Nullable Object value, boolean inclusive) {
     return value == null ? ABOVE_ALL : new Cut(value, inclusive);
   }
@@ -41,7 +41,7 @@ public record Cut(@Nullable Object value, boolean above) implements Comparable<C
   }
 
   /// Compares the values of two bounds.
-  @SuppressWarnings("unchecked") // both are of one of the types that there are ranges of
+  @SuppressWarnings("unchecked") // both have the same range subtype
   public static int compare(Object left, Object right) {
     return ((Comparable<Object>) left).compareTo(right);
   }

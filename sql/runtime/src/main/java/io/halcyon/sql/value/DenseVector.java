@@ -7,13 +7,13 @@ import java.util.Arrays;
 import java.util.function.DoubleBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// A value of pgvector's type `vector`: from 1 to 16,000 finite numbers of single precision.
+/// A value of pgvector's type `vector`: 1 to 16,000 finite single-precision numbers.
 ///
-/// @param elements not copied, and must not be written to
+/// @param elements not copied, and must not be modified
 public record DenseVector(float[] elements) implements Comparable<DenseVector> {
   public static final int DIMENSIONS_MAX = 16_000;
 
-  /// @throws SqlError 22000 or 54000 if the elements are not those of a vector
+  /// @throws SqlError 22000 or 54000 if the elements or their number are invalid
   public DenseVector {
     requireDimensions(elements.length);
     for (float element : elements) {
@@ -25,7 +25,7 @@ public record DenseVector(float[] elements) implements Comparable<DenseVector> {
     }
   }
 
-  /// Requires that a vector may have so many elements.
+  /// Checks that `count` is a valid number of dimensions.
   public static void requireDimensions(long count) {
     if (count < 1) {
       throw new SqlError(SqlState.DATA_EXCEPTION, "vector must have at least 1 dimension");
@@ -66,7 +66,7 @@ public record DenseVector(float[] elements) implements Comparable<DenseVector> {
     return elements.length;
   }
 
-  /// Returns this vector, which must fit a type modifier; -1 allows any.
+  /// Returns this vector after checking it against a type modifier; -1 allows any dimensions.
   public DenseVector fitting(int modifier) {
     if (modifier != -1) {
       requireExpected(modifier, elements.length);
@@ -111,7 +111,7 @@ public record DenseVector(float[] elements) implements Comparable<DenseVector> {
     return new DenseVector(unit);
   }
 
-  /// Returns the form that is sent and stored, in big-endian order: `dimensions (2 B) | 0 (2 B) |
+  /// Returns the wire and storage format, in big-endian order: `dimensions (2 B) | 0 (2 B) |
   /// elements (4 B each)`.
   public byte[] toBytes() {
     ByteBuffer out = ByteBuffer.allocate(Integer.BYTES + Float.BYTES * elements.length);
@@ -119,7 +119,7 @@ public record DenseVector(float[] elements) implements Comparable<DenseVector> {
     return out.array();
   }
 
-  /// Reads what {@link #toBytes} returns.
+  /// Reads the format of {@link #toBytes}.
   public static DenseVector read(ByteBuffer in) {
     int dimensions = in.getShort();
     int unused = in.getShort();

@@ -14,8 +14,8 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The rules of one locale. This is the only class that uses ICU4J, which is loaded with it.
-/// Thread-safe.
+/// The collation and case mapping rules of one locale. This is the only class that uses ICU4J, so
+/// the library loads with it. Thread-safe.
 public final class Icu {
   private static final int LOCALES_MAX = 256;
 
@@ -27,8 +27,8 @@ public final class Icu {
   private final ULocale locale;
   private final Collator[] collators = new Collator[STRIPES];
 
-  /// Whether ICU's direct comparison can disagree with its sort keys. It does for some texts beyond
-  /// ASCII with a case level, numeric ordering, shifted punctuation or backward accents.
+  /// Whether ICU's direct comparison can disagree with its sort keys. It does for some non-ASCII
+  /// texts with a case level, numeric ordering, shifted punctuation or backward accents.
   private final boolean comparesByKeys;
 
   private Icu(String name) {
@@ -84,7 +84,7 @@ public final class Icu {
     return true;
   }
 
-  /// Returns bytes in the order of {@link #compare}. Only the last of them is zero.
+  /// Returns a key that sorts like {@link #compare}. Only its last byte is zero.
   byte[] sortKey(String text) {
     // A character has weights on up to five levels, and may expand to several.
     ValueLimit.require(16L * text.length());

@@ -3,8 +3,8 @@ package io.halcyon.sql.value;
 import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 
-/// A value of type `interval`. Equal are those that last equally long where a month has 30 days and
-/// a day 24 hours: PostgreSQL's order.
+/// A value of type `interval`. As in PostgreSQL, intervals compare by length, with a month as 30
+/// days and a day as 24 hours.
 public record Interval(int months, int days, long micros) implements Comparable<Interval> {
   public static final Interval ZERO = new Interval(0, 0, 0);
   private static final BigInteger MICROS_PER_DAY = BigInteger.valueOf(86_400_000_000L);

@@ -1,10 +1,11 @@
 package io.halcyon.sql.value;
 
-/// Texts without regard to the case of their letters. Stateless.
+/// Case folding for case-insensitive text. Stateless.
 public final class LetterCase {
   private LetterCase() {}
 
-  /// Returns a text in small letters, each by itself and the same in any locale. Keys are made so.
+  /// Returns a text in lower case, mapped per code point and independently of the locale. Stored
+  /// keys depend on this mapping.
   public static String lower(String text) {
     StringBuilder small = new StringBuilder(text.length());
     for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {

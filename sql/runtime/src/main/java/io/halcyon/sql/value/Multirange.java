@@ -10,7 +10,7 @@ public record Multirange(List<Range> parts) implements Ranges {
     parts = List.copyOf(parts);
   }
 
-  /// Returns the values that are in any of some ranges.
+  /// Returns the union of some ranges.
   public static Multirange of(List<Range> ranges) {
     List<Range> merged = new ArrayList<>();
     for (Range next : ranges.stream().filter(each -> !each.isEmpty()).sorted().toList()) {

@@ -2,8 +2,8 @@ package io.halcyon.sql.value;
 
 import org.jspecify.annotations.Nullable;
 
-/// Bitmaps of the rows that are NULL: bit `row % 64` of word `row / 64`. A bitmap that is null says
-/// that no row is.
+/// Null bitmaps: a row is NULL if bit `row % 64` of word `row / 64` is set. A null array means that
+/// no row is NULL.
 public final class Nulls {
   private Nulls() {}
 

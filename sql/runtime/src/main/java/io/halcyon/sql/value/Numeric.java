@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A value of type `numeric`: a decimal number with a display scale, `NaN`, or an infinity.
 ///
-/// Equal, and of the same hash, are those of equal value whatever their scale; `NaN` is equal to
-/// itself and above everything. The scale is never negative.
+/// Equality and hashing ignore the scale. `NaN` equals itself and sorts above all other values. The
+/// scale is never negative.
 ///
 /// A number whose digits fit a `long` is *compact*: it has no `BigDecimal`.
 public final class Numeric implements Comparable<Numeric> {
@@ -20,7 +20,7 @@ public final class Numeric implements Comparable<Numeric> {
 
   private static final int COMPACT_SCALE_MAX = 18;
 
-  /// Stands for digits that do not fit; no compact number has it.
+  /// The marker for digits that do not fit a `long`. No compact number has this value.
   private static final long OVERFLOW = Long.MIN_VALUE;
 
   private static final long[] POWERS_OF_TEN =
@@ -29,7 +29,7 @@ public final class Numeric implements Comparable<Numeric> {
   private final long unscaled;
   private final int scale;
   private final @Nullable BigDecimal large;
-  // the order among numbers: -1, 0 for all finite ones, 1, 2
+  // The sort class: -1 for -Infinity, 0 for finite numbers, 1 for Infinity, 2 for NaN.
   private final int rank;
 
   private Numeric(long unscaled, int scale, @Nullable BigDecimal large, int rank) {
@@ -119,7 +119,7 @@ public final class Numeric implements Comparable<Numeric> {
     return rank == 1 || rank == -1;
   }
 
-  /// Returns the number; only of what is finite.
+  /// Returns the number, which must be finite.
   public BigDecimal decimal() {
     if (!isFinite()) {
       throw new IllegalStateException("not finite: " + this);

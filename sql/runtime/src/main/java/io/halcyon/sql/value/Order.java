@@ -9,8 +9,8 @@ import java.util.Comparator;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// The order of a type's values: that of `<`, `ORDER BY`, `min` and equality. Strings are compared
-/// by the type's collation, `NaN` is above all numbers.
+/// The sort order of a type's values, as used by `<`, `ORDER BY`, `min` and equality. Strings are
+/// compared by the type's collation. `NaN` is above all numbers.
 public final class Order {
   private Order() {}
 
@@ -19,7 +19,7 @@ public final class Order {
     return find(type) != null;
   }
 
-  /// Returns the order of a type that has one; of values that are not null.
+  /// Returns the comparator of an orderable type, for non-null values.
   public static Comparator<Object> of(SqlType type) {
     return required(type, false);
   }
@@ -86,7 +86,7 @@ public final class Order {
     return left.length() - right.length();
   }
 
-  /// Returns a `character` without the spaces at its end, which do not count.
+  /// Returns a `character` value without its trailing spaces, which are insignificant.
   public static String withoutPadding(String text) {
     int end = text.length();
     while (end > 0 && text.charAt(end - 1) == ' ') {
@@ -157,9 +157,9 @@ public final class Order {
     return 0;
   }
 
-  /// Compares field by field; the first that differ decide.
+  /// Compares field by field; the first difference decides.
   ///
-  /// @throws SqlError 42804 if the rows turn out not to be of one shape before that
+  /// @throws SqlError 42804 if the field types or counts differ before a value does
   public static int rows(Row left, Row right) {
     return rows(left, right, false);
   }
@@ -195,7 +195,7 @@ public final class Order {
     return 0;
   }
 
-  /// Returns an order that is 0 for equal values of a type.
+  /// Returns a comparator that returns 0 for equal values of a type.
   ///
   /// @throws SqlError 42883 if its values cannot be compared
   public static Comparator<Object> forEquality(SqlType type) {
@@ -220,7 +220,8 @@ public final class Order {
     return a == null || b == null ? Boolean.compare(a == null, b == null) : order.compare(a, b);
   }
 
-  /// Returns the type by which two fields are compared: the default collation yields to another.
+  /// Returns the type by which two fields are compared. A non-default collation overrides the
+  /// default one.
   private static SqlType ofFields(SqlType left, SqlType right) {
     Collation own = left.collation();
     Collation other = right.collation();

@@ -2,8 +2,8 @@ package io.halcyon.sql.value;
 
 import java.util.List;
 
-/// The values between two cuts, of which the first is below the second unless it is {@link #EMPTY}.
-/// One of integers or dates is `[lower, upper)`. Immutable.
+/// The values between two cuts. The lower cut is below the upper one, except in {@link #EMPTY}.
+/// Integer and date ranges have the canonical form `[lower, upper)`. Immutable.
 public record Range(Cut lower, Cut upper) implements Ranges {
 
   public static final Range EMPTY = new Range(Cut.BELOW_ALL, Cut.BELOW_ALL);
@@ -31,7 +31,7 @@ public record Range(Cut lower, Cut upper) implements Ranges {
     return upper.value() != null && upper.above();
   }
 
-  /// Returns the values that are in both.
+  /// Returns the intersection.
   public Range commonWith(Range other) {
     return between(
         lower.isBelow(other.lower) ? other.lower : lower,

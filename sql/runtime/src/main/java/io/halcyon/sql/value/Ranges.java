@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A set of values of an ordered type: a range or a multirange. Which there are and what they
-/// answer is in section 9.20 of PostgreSQL 15's documentation. Immutable.
+/// A set of values of an ordered type: a range or a multirange. The operations are those of section
+/// 9.20 of PostgreSQL 15's documentation. Immutable.
 public sealed interface Ranges extends Comparable<Ranges> permits Range, Multirange {
 
-  /// Returns its ranges in their order; none is empty or touches another.
+  /// Returns its ranges in order. None is empty or adjacent to another.
   List<Range> parts();
 
-  /// Returns the least range that contains it.
+  /// Returns the smallest range that contains it.
   Range hull();
 
   default boolean isEmpty() {
@@ -86,7 +86,7 @@ public sealed interface Ranges extends Comparable<Ranges> permits Range, Multira
     return intersection(new Multirange(gaps));
   }
 
-  /// Part by part, by lower and then by upper bounds; what ends first comes first.
+  /// Compares part by part, by lower and then by upper bound. A prefix sorts first.
   @Override
   default int compareTo(Ranges other) {
     List<Range> these = parts();

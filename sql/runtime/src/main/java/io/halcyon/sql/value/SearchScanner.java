@@ -4,9 +4,9 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.util.function.IntPredicate;
 
-/// A place in the text of a `tsvector` or `tsquery`. Not thread-safe.
+/// A scanner over the text of a `tsvector` or `tsquery`. Not thread-safe.
 public final class SearchScanner {
-  /// What {@link #peek} returns at the end; no text has it.
+  /// The result of {@link #peek} at the end. No text contains this character.
   public static final char END = 0;
 
   private static final int NUMBER_MAX = 100_000;
@@ -38,12 +38,12 @@ public final class SearchScanner {
     return there;
   }
 
-  /// Returns whether a space comes next, or the end.
+  /// Returns whether the scanner is at whitespace or at the end.
   boolean atSpace() {
     return at >= text.length() || Character.isWhitespace(peek());
   }
 
-  /// Passes over spaces, and returns whether anything follows.
+  /// Skips whitespace, and returns whether anything follows.
   public boolean hasMore() {
     while (Character.isWhitespace(peek())) {
       at++;
@@ -51,7 +51,7 @@ public final class SearchScanner {
     return at < text.length();
   }
 
-  /// Reads digits; a large number is read as one that is large enough to be too large.
+  /// Reads digits. A large number saturates at a value that exceeds every valid one.
   public int number() {
     int from = at;
     int number = 0;
@@ -64,7 +64,7 @@ public final class SearchScanner {
     return number;
   }
 
-  /// Reads all before one of some characters, or the end.
+  /// Reads up to the first character that matches `ends`, or to the end.
   public String upTo(IntPredicate ends) {
     int from = at;
     while (at < text.length() && !ends.test(peek())) {
@@ -73,9 +73,9 @@ public final class SearchScanner {
     return text.substring(from, at);
   }
 
-  /// Reads a lexeme, in quotes or not.
+  /// Reads a quoted or unquoted lexeme.
   ///
-  /// @param ends the characters that end one without quotes, besides spaces and a colon
+  /// @param ends the characters that end an unquoted lexeme, besides whitespace and a colon
   public String lexeme(String ends) {
     StringBuilder lexeme = new StringBuilder();
     boolean quoted = take('\'');

@@ -8,11 +8,11 @@ import io.halcyon.sql.value.TsVector.Place;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The texts of `tsvector` and `tsquery`; `QueryReader` reads the latter. Stateless.
+/// The text formats of `tsvector` and `tsquery`. `QueryReader` parses the latter. Stateless.
 public final class SearchText {
   private SearchText() {}
 
-  /// @throws SqlError 42601 if it is none
+  /// @throws SqlError 42601 if the text is malformed
   public static TsVector readVector(String text) {
     SearchScanner in = new SearchScanner(text, "tsvector");
     TsVector.Builder vector = new TsVector.Builder();

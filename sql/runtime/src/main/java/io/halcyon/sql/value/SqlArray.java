@@ -14,20 +14,20 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A value of an array type: none, one or more dimensions, each with its lower bound.
+/// A value of an array type, with zero or more dimensions.
 ///
 /// @param lengths of the dimensions; empty for an empty array
-/// @param lowerBounds as many
-/// @param elements in row-major order; not copied, and must not be written to
+/// @param lowerBounds one for each dimension
+/// @param elements in row-major order; not copied, and must not be modified
 public record SqlArray(
     SqlType elementType, int[] lengths, int[] lowerBounds, @Nullable Object[] elements) {
   public static final int DIMENSIONS_MAX = 6;
 
-  /// PostgreSQL's bound: what of 8 bytes each fits an allocation of 1 GB.
+  /// PostgreSQL's limit: the number of 8-byte elements that fit a 1 GB allocation.
   public static final int ELEMENTS_MAX = 134_217_727;
 
-  /// There is one empty array, of no dimensions. Drivers send it as one of length 0, and so it may
-  /// have been stored.
+  /// Normalizes an empty array to zero dimensions. Drivers send it with a dimension of length 0,
+  /// and it may have been stored that way.
   public SqlArray {
     // A collation belongs to an expression, not to its values.
     elementType = elementType.collated(null);
@@ -41,7 +41,7 @@ public record SqlArray(
     return new SqlArray(elementType, new int[0], new int[0], new @Nullable Object[0]);
   }
 
-  /// Returns an array of one dimension that begins at 1.
+  /// Returns a one-dimensional array with lower bound 1.
   public static SqlArray of(SqlType elementType, @Nullable Object[] elements) {
     if (elements.length == 0) {
       return empty(elementType);
@@ -49,14 +49,14 @@ public record SqlArray(
     return new SqlArray(elementType, new int[] {elements.length}, new int[] {1}, elements);
   }
 
-  /// Returns an array of one dimension that begins at 1.
+  /// Returns a one-dimensional array with lower bound 1.
   public static SqlArray of(SqlType elementType, List<? extends @Nullable Object> elements) {
     return of(elementType, elements.toArray());
   }
 
-  /// Returns an array of arrays, of one dimension more.
+  /// Combines arrays into an array with one more dimension.
   ///
-  /// @throws SqlError if they are not of one shape, or nothing
+  /// @throws SqlError if their shapes differ, or one is NULL or empty
   public static SqlArray ofArrays(SqlType element, List<? extends @Nullable Object> values) {
     if (values.isEmpty()) {
       return empty(element);
@@ -90,7 +90,7 @@ public record SqlArray(
     return IntStream.concat(IntStream.of(first), Arrays.stream(others)).toArray();
   }
 
-  /// @throws SqlError 54000 if no array has so many dimensions
+  /// @throws SqlError 54000 if `count` exceeds the maximum number of dimensions
   public static void requireDimensions(int count) {
     if (count > DIMENSIONS_MAX) {
       throw new SqlError(
@@ -100,9 +100,9 @@ public record SqlArray(
     }
   }
 
-  /// Returns how many elements an array of a shape has.
+  /// Returns the element count of an array of a shape.
   ///
-  /// @throws SqlError 54000 if there can be no such array
+  /// @throws SqlError 54000 if the shape exceeds a limit
   public static int sizeOf(long[] lengths, int[] lowerBounds) {
     requireDimensions(lengths.length);
     long count = lengths.length == 0 ? 0 : 1;
@@ -121,7 +121,7 @@ public record SqlArray(
     return (int) count;
   }
 
-  /// @throws SqlError 54000 if the subscripts of a dimension would not all be integers
+  /// @throws SqlError 54000 if the subscripts of a dimension would overflow an `int`
   public static void requireBounds(int lower, long length) {
     if (lower + length > Integer.MAX_VALUE) {
       throw new SqlError(
@@ -147,7 +147,8 @@ public record SqlArray(
     return Collections.unmodifiableList(list);
   }
 
-  /// Returns the arrays that its last so many dimensions make, from 1 to all of them.
+  /// Returns the slices over the last `count` dimensions. `count` ranges from 1 to the number of
+  /// dimensions.
   public Stream<SqlArray> slices(int count) {
     int[] inner = Arrays.copyOfRange(lengths, dimensions() - count, dimensions());
     int[] bounds = Arrays.copyOfRange(lowerBounds, dimensions() - count, dimensions());
@@ -161,7 +162,7 @@ public record SqlArray(
                 Arrays.copyOfRange(elements, i * size, (i + 1) * size)));
   }
 
-  /// Returns the last index of a dimension, counted from 0.
+  /// Returns the upper bound of a dimension. Dimensions are numbered from 0.
   public int upperBound(int dimension) {
     return lowerBounds[dimension] + lengths[dimension] - 1;
   }

@@ -2,10 +2,10 @@ package io.halcyon.sql.value;
 
 /// A value of type `time with time zone`.
 ///
-/// @param micros of the local day
-/// @param zoneSeconds the zone's offset, positive west of Greenwich as PostgreSQL keeps it
+/// @param micros since local midnight
+/// @param zoneSeconds the zone's offset, positive west of Greenwich as in PostgreSQL
 public record TimeWithZone(long micros, int zoneSeconds) implements Comparable<TimeWithZone> {
-  /// By the moment in UTC, then by zone.
+  /// Compares by the time in UTC, then by zone.
   @Override
   public int compareTo(TimeWithZone other) {
     int byMoment =

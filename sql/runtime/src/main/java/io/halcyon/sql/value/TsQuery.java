@@ -13,14 +13,14 @@ public sealed interface TsQuery extends Comparable<TsQuery> {
   /// Keeps the width of a phrase within an `int`.
   int NODES_MAX = 131_072;
 
-  /// Of all lexemes together.
+  /// The limit on the total length of all lexemes.
   int CHARS_MAX = 1 << 22;
 
-  /// So that no walk over a query runs out of stack. Walks follow left operands in a loop (see
-  /// {@link Pair#chain}), so only right operands and negations count.
+  /// Prevents stack overflow in traversals. They follow left operands in a loop (see {@link
+  /// Pair#chain}), so only right operands and negations count.
   int DEPTH_MAX = 2_048;
 
-  /// Of a phrase.
+  /// The limit on a phrase operator's distance.
   int DISTANCE_MAX = 1 << 14;
 
   /// Returns how many terms and operators it has.
@@ -31,12 +31,12 @@ public sealed interface TsQuery extends Comparable<TsQuery> {
     return 0;
   }
 
-  /// Returns how deep it is nested: a right operand counts 2, and a negation 1.
+  /// Returns the nesting depth: a right operand counts 2, and a negation 1.
   default int depth() {
     return 0;
   }
 
-  /// Asks for nothing, and nothing matches it. It is never a part of another.
+  /// The empty query, which matches nothing. It is never an operand.
   record Empty() implements TsQuery {
     @Override
     public int nodes() {
@@ -44,9 +44,9 @@ public sealed interface TsQuery extends Comparable<TsQuery> {
     }
   }
 
-  /// A lexeme, or all that begin alike.
+  /// A lexeme or a prefix.
   ///
-  /// @param weights a bit for each that counts, the lowest for D; 0 for all
+  /// @param weights a bit for each weight that matches, the lowest for D; 0 for all
   record Term(String lexeme, boolean prefix, int weights) implements TsQuery {
     public boolean means(String other) {
       return prefix ? other.startsWith(lexeme) : other.equals(lexeme);
@@ -67,19 +67,20 @@ public sealed interface TsQuery extends Comparable<TsQuery> {
     }
   }
 
-  /// Made by {@link #not}.
+  /// Created by {@link #not}.
   record Not(TsQuery operand, int nodes, int chars, int depth) implements TsQuery {}
 
-  /// What joins two, from the loosest to the tightest.
+  /// The binary operators, from the lowest precedence to the highest.
   enum Joint {
     OR,
     AND,
     PHRASE
   }
 
-  /// Made by {@link #joined}.
+  /// Created by {@link #joined}.
   ///
-  /// @param distance of a phrase: how many positions the right begins behind the end of the left
+  /// @param distance for a phrase, the number of positions from the end of the left operand to the
+  ///   start of the right
   record Pair(
       Joint joint, int distance, TsQuery left, TsQuery right, int nodes, int chars, int depth)
       implements TsQuery {
@@ -128,9 +129,9 @@ public sealed interface TsQuery extends Comparable<TsQuery> {
     return nodes() == 0 ? this : bounded(new Not(this, nodes() + 1, chars(), depth() + 1));
   }
 
-  /// Returns it joined with another; one that is empty is left out.
+  /// Combines this query with another by an operator. An empty operand is dropped.
   ///
-  /// @throws SqlError 54001 if that is too large, 22023 if the distance is
+  /// @throws SqlError 54001 if the result is too large, 22023 if the distance is out of range
   default TsQuery joined(Joint joint, int distance, TsQuery right) {
     if (nodes() == 0 || right.nodes() == 0) {
       return nodes() == 0 ? right : this;
@@ -147,7 +148,7 @@ public sealed interface TsQuery extends Comparable<TsQuery> {
             Math.max(depth(), right.depth() + 2)));
   }
 
-  /// @throws SqlError 22023 if no phrase may have it
+  /// @throws SqlError 22023 if the distance is out of range
   static int requireDistance(int distance) {
     if (distance < 0 || distance > DISTANCE_MAX) {
       throw new SqlError(
@@ -189,7 +190,7 @@ public sealed interface TsQuery extends Comparable<TsQuery> {
     return all;
   }
 
-  /// Any order will do that agrees with equality; it is not PostgreSQL's.
+  /// An arbitrary order that is consistent with equality. It differs from PostgreSQL's.
   @Override
   default int compareTo(TsQuery other) {
     return Order.strings(SearchText.write(this), SearchText.write(other));

@@ -14,21 +14,20 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A `tsvector`: the lexemes of a document, in the order of their code points, each once.
-/// Immutable.
+/// A `tsvector`: the distinct lexemes of a document, in code point order. Immutable.
 public record TsVector(List<Lexeme> lexemes) implements Comparable<TsVector> {
   public static final TsVector EMPTY = new TsVector(List.of());
 
-  /// The greatest position; later words have it, too.
+  /// The greatest position. Later words are clamped to it.
   public static final int POSITION_MAX = (1 << 14) - 1;
 
-  /// Of a lexeme, in bytes.
+  /// The maximum length of a lexeme, in bytes.
   public static final int LEXEME_BYTES_MAX = 2_046;
 
   private static final int PLACES_MAX = 256;
   private static final int BYTES_MAX = (1 << 20) - 1;
 
-  /// Where a lexeme stands.
+  /// One occurrence of a lexeme.
   ///
   /// @param position from 1
   /// @param weight from 0 for D to 3 for A
@@ -46,12 +45,12 @@ public record TsVector(List<Lexeme> lexemes) implements Comparable<TsVector> {
   /// @param places ascending; none if they were stripped
   public record Lexeme(String text, List<Place> places) {}
 
-  /// Takes lexemes in any order. Not thread-safe.
+  /// Builds a vector from lexemes in any order. Not thread-safe.
   public static final class Builder {
     private final NavigableMap<String, List<Place>> lexemes = new TreeMap<>(Order::strings);
     private long bytes;
 
-    /// @throws SqlError 54000 if the lexeme or all of them are too long
+    /// @throws SqlError 54000 if the lexeme or the whole vector is too long
     public void add(String text, List<Place> places) {
       List<Place> known = lexemes.get(text);
       if (known == null) {
@@ -70,8 +69,8 @@ public record TsVector(List<Lexeme> lexemes) implements Comparable<TsVector> {
       }
     }
 
-    /// Keeps the first positions, each with its greatest weight; returns by how many bytes they
-    /// grow.
+    /// Adds an occurrence, keeping the lowest positions, each with its greatest weight. Returns the
+    /// growth in bytes.
     private static int put(List<Place> known, Place place) {
       int at = Collections.binarySearch(known, place, Comparator.comparingInt(Place::position));
       if (at >= 0) {
@@ -97,7 +96,7 @@ public record TsVector(List<Lexeme> lexemes) implements Comparable<TsVector> {
     lexemes = List.copyOf(lexemes);
   }
 
-  /// Returns how many bytes a lexeme has.
+  /// Checks the length of a lexeme, and returns it in bytes.
   public static int requireShort(String text) {
     int bytes = text.getBytes(StandardCharsets.UTF_8).length;
     if (bytes > LEXEME_BYTES_MAX) {
@@ -117,7 +116,7 @@ public record TsVector(List<Lexeme> lexemes) implements Comparable<TsVector> {
     return "DCBA".charAt(weight);
   }
 
-  /// Returns those that a term of a query means, whatever their weights.
+  /// Returns the lexemes that a query term matches, ignoring weights.
   public List<Lexeme> meantBy(TsQuery.Term term) {
     int found =
         Collections.binarySearch(
@@ -132,12 +131,12 @@ public record TsVector(List<Lexeme> lexemes) implements Comparable<TsVector> {
     return lexemes.subList(from, to);
   }
 
-  /// Returns how many words it stands for.
+  /// Returns the number of occurrences. A stripped lexeme counts as one.
   public int words() {
     return lexemes.stream().mapToInt(each -> Math.max(1, each.places().size())).sum();
   }
 
-  /// Returns the document that has another behind it.
+  /// Returns the concatenation with another document.
   public TsVector followedBy(TsVector other) {
     int last =
         lexemes.stream()
@@ -155,7 +154,8 @@ public record TsVector(List<Lexeme> lexemes) implements Comparable<TsVector> {
     return both.build();
   }
 
-  /// Returns it with other places for its lexemes; one goes for which there is null.
+  /// Returns a copy with new occurrences for each lexeme. A lexeme is removed if `places` returns
+  /// null for it.
   public TsVector placed(Function<Lexeme, @Nullable List<Place>> places) {
     List<Lexeme> left = new ArrayList<>();
     for (Lexeme each : lexemes) {
@@ -167,7 +167,7 @@ public record TsVector(List<Lexeme> lexemes) implements Comparable<TsVector> {
     return new TsVector(left);
   }
 
-  /// Any order will do that agrees with equality; it is not PostgreSQL's.
+  /// An arbitrary order that is consistent with equality. It differs from PostgreSQL's.
   @Override
   public int compareTo(TsVector other) {
     return Order.strings(toString(), other.toString());

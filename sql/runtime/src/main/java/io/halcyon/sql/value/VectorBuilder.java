@@ -3,7 +3,8 @@ package io.halcyon.sql.value;
 import io.halcyon.sql.type.PhysicalType;
 import org.jspecify.annotations.Nullable;
 
-/// Fills a vector row by row, from boxed values: for what has no kernel. Not thread-safe.
+/// Fills a vector row by row from boxed values, for operations without a vectorized kernel. Not
+/// thread-safe.
 public final class VectorBuilder {
   private final PhysicalType physicalType;
   private final int capacity;
@@ -28,7 +29,7 @@ public final class VectorBuilder {
     set(size++, value);
   }
 
-  /// Sets one row; those that are never set are 0 or NULL.
+  /// Sets one row. Rows that are never set hold 0 or null.
   public void set(int row, @Nullable Object value) {
     if (value == null) {
       if (nulls == null) {
@@ -46,12 +47,12 @@ public final class VectorBuilder {
     }
   }
 
-  /// Returns whether the carrier is `int` or `long`.
+  /// Returns whether the physical type is `int` or `long`.
   public boolean holdsIntegers() {
     return physicalType == PhysicalType.INT || physicalType == PhysicalType.LONG;
   }
 
-  /// Sets one row of a vector that {@link #holdsIntegers}, without a box.
+  /// Sets one row of a vector that {@link #holdsIntegers}, without boxing.
   public void setInteger(int row, long value) {
     if (array instanceof int[] narrow) {
       narrow[row] = (int) value;
@@ -60,7 +61,7 @@ public final class VectorBuilder {
     }
   }
 
-  /// Sets one row to what another vector of the same carrier has in one of its own.
+  /// Copies one row from another vector of the same physical type.
   public void copy(int row, Vector source, int from) {
     if (source.isNull(from)) {
       set(row, null);

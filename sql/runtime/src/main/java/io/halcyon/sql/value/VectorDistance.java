@@ -36,7 +36,8 @@ public enum VectorDistance {
     };
   }
 
-  /// Decides the keys of vector indexes, so the order of the additions is a stored format.
+  /// Determines the keys of vector indexes, so the order of the additions is part of the storage
+  /// format.
   public static float squaredL2(float[] a, float[] b) {
     DenseVector.requireSameDimensions(a, b);
     float sum = 0;

@@ -1,8 +1,9 @@
 /// Values of SQL's types, and vectors of them.
 ///
-/// A value is immutable and has one Java form for each type (`SqlType.physicalType`); a vector
-/// holds many, in an array of primitives where the carrier has one. NULL is Java's null in single
-/// values and a bit in vectors. Knows nothing of expressions. Start with `Vector`.
+/// A value is immutable and has one Java representation for each type (`SqlType.physicalType`). A
+/// vector holds many values, in a primitive array where the physical type allows. NULL is Java's
+/// null in single values and a bit in vectors. The package does not depend on expressions. Start
+/// with `Vector`.
 @NullMarked
 package io.halcyon.sql.value;
 
