@@ -5,13 +5,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The state of one aggregate over one group. Not thread-safe.
 ///
-/// A partial state is a row of plain SQL values, whose types depend on the aggregate alone, so it
-/// can be sent: what one accumulator gives as `partial`, another one of the same aggregate absorbs.
+/// A partial state is a row of plain SQL values whose types depend only on the aggregate, so it can
+/// be serialized. Another accumulator of the same aggregate can `absorb` the result of `partial`.
 public interface Accumulator {
-  /// Takes in a row.
+  /// Accumulates one row.
   void add(@Nullable Object[] arguments);
 
-  /// Takes in all rows of vectors.
+  /// Accumulates all rows of the argument vectors.
   default void addAll(Vector[] arguments, int rows) {
     for (int row = 0; row < rows; row++) {
       @Nullable Object[] values = new @Nullable Object[arguments.length];
@@ -22,7 +22,7 @@ public interface Accumulator {
     }
   }
 
-  /// Takes in the first `count` of the given rows of vectors.
+  /// Accumulates the rows at the first `count` indexes of `rows`.
   default void addSome(Vector[] arguments, int[] rows, int count) {
     Vector[] selected = new Vector[arguments.length];
     for (int i = 0; i < selected.length; i++) {
@@ -31,15 +31,16 @@ public interface Accumulator {
     addAll(selected, count);
   }
 
-  /// Returns about how many bytes of its rows' values it keeps; 0 if its state has a fixed size.
+  /// Returns the approximate bytes of input values that the state retains; 0 if it has a fixed
+  /// size.
   default long keptBytes() {
     return 0;
   }
 
-  /// Returns the state as values that can be sent.
+  /// Returns the partial state as serializable values.
   @Nullable Object[] partial();
 
-  /// Takes in what another state has taken in; the order is this one's rows first.
+  /// Merges another partial state, whose rows count as following this state's rows.
   void absorb(@Nullable Object[] partial);
 
   /// Returns the aggregate's value; null for NULL.

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Finds what an aggregate does: the entrance of the package.
+/// Looks up the implementations of aggregates. This is the entry point of the package.
 public final class Aggregates {
   private static final Map<String, Moment> MOMENTS =
       Map.of(
@@ -54,12 +54,12 @@ public final class Aggregates {
 
   private Aggregates() {}
 
-  /// A call of an aggregate, ready for evaluation.
+  /// An aggregate call, ready for evaluation.
   ///
-  /// @param types of the arguments that are aggregated over
-  /// @param directTypes of those that are not
-  /// @param direct their values
-  /// @param order compares rows of an ordered-set aggregate as `WITHIN GROUP` says; null if none
+  /// @param types of the aggregated arguments
+  /// @param directTypes of the direct arguments
+  /// @param direct the values of the direct arguments
+  /// @param order the `WITHIN GROUP` order of an ordered-set aggregate; null if there is none
   public record Call(
       Function function,
       List<SqlType> types,
@@ -69,7 +69,7 @@ public final class Aggregates {
       SqlType result,
       SessionContext session) {}
 
-  /// Returns a state that has taken in nothing.
+  /// Returns an empty accumulator.
   ///
   /// @throws SqlError if the aggregate is not implemented (0A000)
   public static Accumulator accumulator(Call call) {
@@ -158,7 +158,7 @@ public final class Aggregates {
     Comparator<Object> order = Order.of(type);
     return new Fold((left, right) -> {
       int compared = order.compare(left, right);
-      // of equals the first stays for max, the last for min, as PostgreSQL's larger and smaller
+      // On a tie, both min and max keep the earlier value.
       boolean keep = greatest ? compared >= 0 : compared <= 0;
       return keep ? left : right;
     });
@@ -190,8 +190,8 @@ public final class Aggregates {
     };
   }
 
-  /// Returns whether an aggregate gives exactly the same however its rows are parted among states
-  /// that are then merged. Sums of floats do not.
+  /// Returns whether merging partial states gives exactly the same result for any partitioning of
+  /// the rows. Sums of floats do not.
   public static boolean merges(Function function, List<SqlType> arguments) {
     String name = function.builtInName();
     return MERGING.contains(name)
@@ -201,7 +201,7 @@ public final class Aggregates {
             && !arguments.getFirst().equals(Types.INTERVAL));
   }
 
-  /// Returns whether an aggregate's state may have all of its rows.
+  /// Returns whether an aggregate's state may retain all input rows.
   public static boolean collects(Function function) {
     return function.isOfUsers() || Collections.NAMES.contains(function.name());
   }

@@ -21,7 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Aggregates that put their rows together.
+/// Aggregates that collect their input rows, such as `array_agg` and `string_agg`.
 final class Collections {
   static final Set<String> NAMES =
       Set.of(

@@ -4,7 +4,7 @@ import io.halcyon.sql.value.Vector;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// `count`: rows, or those whose arguments are all not NULL.
+/// `count`: the number of rows whose arguments, if any, are all non-NULL.
 final class Count implements Accumulator {
   private long count;
 

@@ -3,8 +3,8 @@ package io.halcyon.sql.aggregate;
 import io.halcyon.sql.memory.SizeEstimator;
 import org.jspecify.annotations.Nullable;
 
-/// Aggregates whose state is a value of their own type, combined two at a time: `min`, `bool_and`,
-/// `bit_or`, `sum(interval)`. NULLs are left out.
+/// Aggregates whose state has the input type and is combined pairwise: `min`, `bool_and`, `bit_or`,
+/// `sum(interval)`. NULLs are skipped.
 final class Fold implements Accumulator {
   /// Combines two values.
   interface Step {

@@ -11,9 +11,9 @@ import java.math.BigInteger;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// `sum` and `avg` of integers: a sum of 128 bits, from 64 that are carried over.
+/// `sum` and `avg` of integers. The sum is a `long` that carries into a `BigInteger` on overflow.
 final class IntegerSum implements Accumulator {
-  /// What is made of the sum.
+  /// The result to derive from the sum.
   enum Result {
     BIGINT,
     NUMERIC,

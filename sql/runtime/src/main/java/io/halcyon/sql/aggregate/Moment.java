@@ -1,6 +1,6 @@
 package io.halcyon.sql.aggregate;
 
-/// What is asked of the spread of numbers.
+/// The statistic that a mean or variance aggregate returns.
 enum Moment {
   AVERAGE,
   VARIANCE_POPULATION,
@@ -8,7 +8,7 @@ enum Moment {
   DEVIATION_POPULATION,
   DEVIATION_SAMPLE;
 
-  /// Returns whether one row is not enough.
+  /// Returns whether this is a sample statistic, which needs at least two rows.
   boolean isSample() {
     return this == VARIANCE_SAMPLE || this == DEVIATION_SAMPLE;
   }

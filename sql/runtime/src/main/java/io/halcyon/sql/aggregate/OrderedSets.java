@@ -16,21 +16,22 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Aggregates with `WITHIN GROUP` (PostgreSQL manual, 9.21).
+/// Ordered-set aggregates, those with `WITHIN GROUP` (PostgreSQL manual, 9.21).
 ///
-/// They have no state, but are given all rows of a group, which may be on disk. Stateless.
+/// They have no accumulator. They receive all rows of a group, which may be on disk. Stateless.
 public final class OrderedSets {
   private OrderedSets() {}
 
-  /// Returns whether an aggregate leaves out the rows whose argument is NULL.
+  /// Returns whether an aggregate skips rows whose argument is NULL.
   public static boolean skipsNulls(Function function) {
     return function.name().equals("mode") || function.name().startsWith("percentile_");
   }
 
   /// Returns an aggregate's value.
   ///
-  /// @param rows the arguments in the order of `WITHIN GROUP`, without those that it skips
-  /// @throws SqlError if the aggregate is not implemented (0A000), or a share is none (22003)
+  /// @param rows the arguments in `WITHIN GROUP` order, without the skipped rows
+  /// @throws SqlError if the aggregate is not implemented (0A000), or a fraction is out of range
+  ///   (22003)
   public static @Nullable Object of(Call call, List<@Nullable Object[]> rows) {
     String name = call.function().name();
     return switch (name) {
@@ -42,7 +43,7 @@ public final class OrderedSets {
     };
   }
 
-  /// Returns a value at a share of the sorted values.
+  /// Returns the value at a fraction of the sorted values.
   private interface Percentile {
     Object of(List<@Nullable Object[]> sorted, double share);
   }
@@ -124,7 +125,7 @@ public final class OrderedSets {
     return best;
   }
 
-  /// The place that the direct arguments would have among the rows.
+  /// Computes the rank that the direct arguments would have among the rows.
   private static Object hypothetical(String name, List<@Nullable Object[]> rows, Call call) {
     Comparator<@Nullable Object[]> order = Objects.requireNonNull(call.order());
     long before = 0;

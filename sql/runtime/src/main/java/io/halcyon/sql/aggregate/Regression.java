@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// `regr_…`, `corr` and `covar_…` of pairs of floats, in one pass (PostgreSQL manual, 9.21).
 final class Regression implements Accumulator {
-  /// What is asked of the pairs.
+  /// The statistic to return.
   enum Result {
     COUNT,
     SXX,
@@ -25,7 +25,7 @@ final class Regression implements Accumulator {
   private final RunningSum xs = new RunningSum();
   private final RunningSum ys = new RunningSum();
 
-  // The sums of the squares and of the products of the distances from the means.
+  // The sums of the squares and of the products of the deviations from the means.
   private double squaresX;
   private double squaresY;
   private double products;

@@ -29,7 +29,7 @@ final class RunningSum {
     return value * count - sum;
   }
 
-  /// Returns what a product of two deviations of the last value is divided by.
+  /// Returns the divisor for a product of two deviations of the last value.
   double divisor() {
     return count * Math.max(1, count - 1);
   }

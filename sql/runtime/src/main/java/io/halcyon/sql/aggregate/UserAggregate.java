@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class UserAggregate implements Accumulator {
   private final Aggregates.Call call;
   private final Function.Steps steps;
-  // Of the state, then of the arguments.
+  // The state type, followed by the argument types.
   private final List<SqlType> types = new ArrayList<>();
   private final Kernel transition;
   private @Nullable Object state;

@@ -1,5 +1,6 @@
-/// Aggregates: states that take in rows, whole vectors where that pays, and that can be merged, so
-/// that parts are aggregated where the data is. Start with `Aggregates`.
+/// Aggregate functions. Accumulators consume rows, or whole vectors where that is faster. Their
+/// partial states can be merged, so that shards can aggregate their own data. Start with
+/// `Aggregates`.
 @NullMarked
 package io.halcyon.sql.aggregate;
 

@@ -19,13 +19,13 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// An update of one row that the shard's leader evaluates without knowing the table
+/// An update of one row that the shard's leader evaluates without the table's descriptor
 /// (docs/internals/two-phase-commit.md#blind-writes).
 ///
-/// Layout: `format 80 | returned | constants | inputs | assignments | checks`, each with its length
-/// first. A column in an expression is an index into the inputs.
+/// Layout: `format 80 | returned | constants | inputs | assignments | checks`, each prefixed with
+/// its length. A column in an expression is an index into the inputs.
 ///
-/// @param returned ids of the columns that the commit's answer has of the new row
+/// @param returned ids of the new row's columns that the commit response contains
 /// @param constants a plain {@link RowPatch}
 /// @param assignments over the old row, by ascending column id
 /// @param checks over the new row; none may fail or be false
@@ -37,7 +37,7 @@ public record ComputedPatch(
     List<BoundExpression> checks) {
   static final byte FORMAT = (byte) 0x80;
 
-  /// Of an input, and of the answer, which is stored for the retry window.
+  /// The size limit of an input, and of the returned values, which are stored for the retry window.
   static final int VALUE_BYTES_MAX = 4 << 10;
 
   private static final int DIGITS_MAX = 100;
@@ -59,14 +59,14 @@ public record ComputedPatch(
 
   public record Assignment(int input, BoundExpression value) {}
 
-  /// Returns whether computing with a value is short enough for the shard's turn.
+  /// Returns whether a value is small enough to compute with during the shard's serial evaluation.
   public static boolean isSmall(@Nullable Object value) {
     return (value instanceof Numeric number && number.isFinite())
         ? Math.max(number.decimal().precision(), number.decimal().scale()) <= DIGITS_MAX
         : SizeEstimator.ofValue(value) <= VALUE_BYTES_MAX;
   }
 
-  /// Returns the new row; null if a check is false, or a value too large.
+  /// Returns the new row; null if a check is false or a value is too large.
   ///
   /// @throws io.halcyon.sql.error.SqlError if an expression fails
   byte @Nullable [] apply(byte[] row) {
@@ -128,7 +128,7 @@ public record ComputedPatch(
     return new Batch(1, columns);
   }
 
-  /// Returns the fields of a new row that a patch asks for, as a row; null if it asks for none.
+  /// Returns the fields of a new row that a patch requests, as a row; null if it requests none.
   static byte @Nullable [] answer(byte[] row, byte[] patch) {
     List<Integer> ids = ids(new ByteSource(patch, 1, patch.length));
     return ids.isEmpty() ? null : project(row, ids);

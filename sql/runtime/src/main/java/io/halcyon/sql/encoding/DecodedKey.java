@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A stored key of a table, decoded for people.
+/// A stored key of a table, decoded for display.
 ///
 /// @param index null if the key is of an out-of-line value or a dropped index
 /// @param columns as `id=7`; none if the key is the bound of a range
@@ -26,7 +26,7 @@ public record DecodedKey(
     TableDescriptor table, @Nullable IndexDescriptor index, List<String> columns) {
   private static final int VALUE_CHARS_MAX = 100;
 
-  /// Returns the storage number in a key; 0 if it is no key of SQL.
+  /// Returns the storage id in a key; 0 if it is not a SQL key.
   public static int storageOf(byte[] key) {
     return key.length >= StoredKey.SQL_PREFIX_BYTES && key[0] == StoredKey.SQL
         ? ByteBuffer.wrap(key).getInt(1)
@@ -76,7 +76,8 @@ public record DecodedKey(
               : QuotedName.of(table.columnById(part.column()).name());
       columns.add(name + "=" + (value == null ? "NULL" : literal(type, value)));
     }
-    // A bound has no trailer, or a byte behind it. It is not the row that has changed.
+    // A range bound has no trailer, or one extra byte after it. It does not identify the changed
+    // row.
     int rest = key.length - decoder.position() - StoredKey.SQL_TRAILER_BYTES;
     return rest == 0 || (rest > 1 && !index.primary()) ? List.copyOf(columns) : List.of();
   }

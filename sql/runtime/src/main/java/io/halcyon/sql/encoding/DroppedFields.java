@@ -7,7 +7,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import java.util.BitSet;
 import java.util.List;
 
-/// Removes the values of dropped columns from stored rows, which `DROP COLUMN` leaves as they are.
+/// Removes the values of dropped columns from stored rows, which `DROP COLUMN` does not rewrite.
 /// Thread-safe.
 public final class DroppedFields {
   private final BitSet dropped = new BitSet();
@@ -28,7 +28,8 @@ public final class DroppedFields {
     return !dropped.isEmpty();
   }
 
-  /// Returns a row without them. Its version, and columns that are newer than the descriptor, stay.
+  /// Returns a row without its dropped columns. The row version and columns newer than the
+  /// descriptor are preserved.
   public byte[] stripped(byte[] row) {
     boolean keepsApart =
         Lists.any(OutOfLineValues.pointers(row), value -> !dropped.get(value.column()));
@@ -43,7 +44,7 @@ public final class DroppedFields {
     return out.toBytes();
   }
 
-  /// Returns the keys of their out-of-line pieces.
+  /// Returns the keys of the out-of-line chunks of a row's dropped columns.
   public List<byte[]> pieces(byte[] row) {
     return OutOfLineValues.pointers(row).stream()
         .filter(value -> dropped.get(value.column()))

@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/// Tells whether two sets of entries are the same, in whatever order they come: the sum of their
-/// hashes (Clarke et al., "Incremental Multiset Hash Functions", 2003: MSet-VAdd-Hash). It finds
-/// accidents, not forgeries. Owned by one thread.
+/// An order-independent checksum of a set of entries: the sum of their hashes (Clarke et al.,
+/// "Incremental Multiset Hash Functions", 2003: MSet-VAdd-Hash). It detects accidental differences,
+/// not forgeries. Owned by one thread.
 public final class EntryDigest {
   private final MessageDigest hash = sha256();
   private long count;

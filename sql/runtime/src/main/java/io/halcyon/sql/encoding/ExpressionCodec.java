@@ -17,18 +17,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Bound expressions as bytes. Functions are named by PostgreSQL's OIDs, types too, so that routers
-/// and nodes of different versions mean the same.
+/// Serializes bound expressions. Functions and types are identified by PostgreSQL's OIDs, so
+/// routers and nodes of different releases agree on them.
 ///
-/// Only what gives the same for the same row, wherever it is asked: no subqueries, no settings of a
-/// session, no clock. Constants must have been folded before. Stateless.
+/// Only expressions whose result depends on the row alone are supported: no subqueries, session
+/// settings or clock. Constants must already be folded. Stateless.
 public final class ExpressionCodec {
-  /// Where expressions stand that were sent: in no text.
+  /// The position of deserialized expressions, which have no source text.
   public static final Position NOWHERE = new Position(0);
 
   private static final int DEPTH_MAX = 200;
 
-  /// What stands at the beginning of each expression; numbers are never used again.
+  /// The tag that starts each expression. Codes are never reused.
   private enum Kind {
     COLUMN(1),
     CONSTANT(2),
@@ -65,9 +65,9 @@ public final class ExpressionCodec {
 
   private ExpressionCodec() {}
 
-  /// Returns whether an expression can be written.
+  /// Returns whether an expression can be serialized.
   ///
-  /// @param width how many columns rows have
+  /// @param width the number of input columns
   public static boolean writes(BoundExpression expression, int width) {
     return writes(expression, width, 0)
         && (!needsVersion14(expression) || provesVersion14(expression));
@@ -111,7 +111,7 @@ public final class ExpressionCodec {
               true;
           default -> false;
         };
-    // Shards know no types that were made by users.
+    // Shards do not know user-defined types.
     return own
         && expression.type().details() == null
         && depth <= DEPTH_MAX
@@ -125,7 +125,7 @@ public final class ExpressionCodec {
         && !function.readsSettings()
         && !function.returnsSet()
         && Kernels.has(function)
-        // Hashing passwords is slow by design, and would hold up a node.
+        // Password hashing is slow by design, and would stall a node.
         && !(Extension.needsVersion14(function) && Extension.of(function) == Extension.PGCRYPTO)
         && Functions.find(function.id()) != null;
   }
@@ -255,7 +255,7 @@ public final class ExpressionCodec {
     out.append(bytes);
   }
 
-  /// Reads what {@link #value} wrote.
+  /// Reads the output of {@link #value}.
   public static @Nullable Object value(SqlType type, ByteSource in) {
     int length = (int) in.unsigned();
     return length == 0 ? null : ValueCodec.readAny(type, in.slice(length - 1));
@@ -263,12 +263,13 @@ public final class ExpressionCodec {
 
   /// Reads an expression.
   ///
-  /// @throws io.halcyon.sql.error.SqlError if it is none, or calls what is not known here
+  /// @throws io.halcyon.sql.error.SqlError if it is malformed, or calls a function unknown to this
+  ///   process
   public static BoundExpression read(ByteSource in) {
     return new Reading(in).expression(0);
   }
 
-  /// One expression being read.
+  /// The decoder of one expression.
   private record Reading(ByteSource in) {
     BoundExpression expression(int depth) {
       if (depth > DEPTH_MAX) {

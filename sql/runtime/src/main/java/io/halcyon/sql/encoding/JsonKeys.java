@@ -7,17 +7,17 @@ import io.halcyon.core.key.NumericKey;
 import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.Numeric;
 
-/// Values of `jsonb` as bytes that are in their {@linkplain Json#compareTo order}, and equal if
-/// they are. They are stored, so this must not change. Stateless.
+/// Encodes `jsonb` values as bytes that preserve their {@linkplain Json#compareTo order} and
+/// equality. The encoding is stored, so it must not change. Stateless.
 final class JsonKeys {
   private static final KeyOrder ORDER = KeyOrder.ASC_NULLS_LAST;
 
   private JsonKeys() {}
 
   static byte[] of(Json value) {
-    // The key that takes it says whether it is too long.
+    // The enclosing key enforces the length limit.
     KeyEncoder key = new KeyEncoder(Integer.MAX_VALUE);
-    // An empty array at the top comes first, as a key without bytes does.
+    // An empty top-level array sorts first, so it is encoded as no bytes.
     if (!(value instanceof Json.Array(var elements) && elements.isEmpty())) {
       append(value, key);
     }

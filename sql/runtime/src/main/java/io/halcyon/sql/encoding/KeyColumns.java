@@ -22,16 +22,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Values of SQL types as columns of keys, and back. Stateless.
+/// Converts SQL values to key columns and back. Stateless.
 ///
-/// A column of a key is *exact* if what is read back is what was written; of one that is not (the
-/// scale of a numeric, the blanks of a `char(n)`), the value is stored beside the key as well.
+/// A key column is *exact* if decoding returns the original value. For an inexact one, which loses
+/// for example a numeric's scale or the padding of a `char(n)`, the value is also stored outside
+/// the key.
 public final class KeyColumns {
   private KeyColumns() {}
 
-  /// Returns the type of key column for a SQL type.
+  /// Returns the key column type for a SQL type.
   ///
-  /// @throws SqlError if it has no order that keys could follow
+  /// @throws SqlError if the type has no key encoding
   public static KeyType keyType(SqlType type) {
     if (type.isArray()) {
       return new KeyType.ArrayOf(scalar(Types.elementOf(type)));
@@ -104,7 +105,7 @@ public final class KeyColumns {
     };
   }
 
-  /// Keys of two releases of ICU must never meet in one index.
+  /// One index must never mix keys from two ICU releases.
   private static byte[] collatedKey(SqlType type, String text) {
     type.requireCurrentKeys("Rebuild the table's indexes with REINDEX TABLE.");
     return CollatedText.key(type, text);
@@ -122,7 +123,8 @@ public final class KeyColumns {
         : NumericKey.Special.NEGATIVE_INFINITY;
   }
 
-  /// Returns the value of an exact column that was read from a key; of a numeric, an equal one.
+  /// Returns the value of an exact column decoded from a key. For a numeric, it returns an equal
+  /// value.
   static Object fromKey(Object key) {
     return switch (key) {
       case byte[] bytes -> new Bytes(bytes);

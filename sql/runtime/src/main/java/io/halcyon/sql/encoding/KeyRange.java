@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Keys to read: a point, or a range.
+/// A single key or a key range to read.
 ///
-/// @param start the key of a point; else the first key of the range
-/// @param end the first key behind it; null for a point
-/// @param part the distribution part of all its keys, so that one shard is asked; null if that is
-///   not known
+/// @param start the single key, or the inclusive start of the range
+/// @param end the exclusive end; null for a single key
+/// @param part the encoded shard key common to all its keys, so that only one shard is read; null
+///   if unknown
 public record KeyRange(byte[] start, byte @Nullable [] end, byte @Nullable [] part) {
-  /// Returns the range of all keys that begin alike, on whatever shards.
+  /// Returns the range of all keys with a prefix, on all shards.
   public static KeyRange of(byte[] prefix) {
     return new KeyRange(prefix, StoredKey.prefixEnd(prefix), null);
   }
@@ -22,22 +22,22 @@ public record KeyRange(byte[] start, byte @Nullable [] end, byte @Nullable [] pa
     return keys.stream().map(key -> new KeyRange(key, null, null)).toList();
   }
 
-  /// Returns whether a range has a key.
+  /// Returns whether this range contains a key.
   public boolean contains(byte[] key) {
     return Arrays.compareUnsigned(start, key) <= 0 && Arrays.compareUnsigned(key, toBefore()) < 0;
   }
 
-  /// Returns what is left of a range.
+  /// Returns the unread remainder of this range.
   ///
   /// @param last the last key that was read
-  /// @param reverse whether it is read from its end
+  /// @param reverse whether the scan is in reverse order
   public KeyRange behind(byte[] last, boolean reverse) {
     return reverse
         ? new KeyRange(start, last, part)
         : new KeyRange(Arrays.copyOf(last, last.length + 1), end, part);
   }
 
-  /// Returns the first key behind a range.
+  /// Returns the exclusive end of this range.
   public byte[] toBefore() {
     return Objects.requireNonNull(end, "a point");
   }

@@ -2,7 +2,7 @@ package io.halcyon.sql.encoding;
 
 import io.halcyon.sql.type.SqlType;
 
-/// Which types columns of keys may have. Stateless.
+/// Checks which types key columns may have. Stateless.
 public final class KeyTypes {
   private KeyTypes() {}
 

@@ -16,10 +16,10 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A vector as the scan cache holds it: integers and decimals of one scale bit-packed, texts with
-/// few distinct values by a dictionary, others as they are. Immutable.
+/// A vector as the scan cache holds it. Integers and same-scale decimals are bit-packed,
+/// low-cardinality texts are dictionary-encoded, and other values are unencoded. Immutable.
 ///
-/// @param bytes about how much of the heap its values take
+/// @param bytes the approximate heap size of its values
 /// @param vector decodes it
 public record PackedColumn(long bytes, Supplier<Vector> vector) {
   private static final int DICTIONARY_ENTRIES_MAX = 256;

@@ -1,7 +1,7 @@
 package io.halcyon.sql.encoding;
 
-/// Integers in frame-of-reference encoding: their distances from the least, in as few bits as the
-/// greatest needs. Immutable.
+/// Integers in frame-of-reference encoding: their offsets from the minimum, in as few bits as the
+/// largest offset needs. Immutable.
 final class PackedIntegers {
   private final long least;
   private final int bits;

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// Ranges and multiranges as bytes that are in their {@linkplain Ranges#compareTo order}, and equal
-/// if they are: of each bound its {@linkplain Cut#region region}, and with a value that and its
-/// side. They are stored, so this must not change. Stateless.
+/// Encodes ranges and multiranges as bytes that preserve their {@linkplain Ranges#compareTo order}
+/// and equality. Each bound is its {@linkplain Cut#region region}, followed by its value and side
+/// if it has a value. The encoding is stored, so it must not change. Stateless.
 public final class RangeKeys {
 
   private static final KeyOrder ORDER = KeyOrder.ASC_NULLS_LAST;
@@ -30,14 +30,15 @@ public final class RangeKeys {
         value.parts().stream().flatMap(part -> Stream.of(part.lower(), part.upper())).toList());
   }
 
-  /// Returns what is above the bytes of all that begin before a cut, and below those of all others.
+  /// Returns bytes that separate the encodings of the ranges that start before a cut from those of
+  /// all others.
   public static byte[] beginningAt(SqlType type, Cut cut) {
     return of(type, List.of(cut));
   }
 
   private static byte[] of(SqlType type, List<Cut> cuts) {
     SqlType subtype = RangeType.of(type).subtype();
-    // The key that takes it says whether it is too long.
+    // The enclosing key enforces the length limit.
     KeyEncoder key = new KeyEncoder(Integer.MAX_VALUE);
     for (Cut cut : cuts) {
       Object value = cut.value();
@@ -50,7 +51,7 @@ public final class RangeKeys {
     return key.toBytes();
   }
 
-  /// Returns the values that bytes stand for; numerics have lost their scale.
+  /// Decodes a value. Numerics lose their scale.
   public static Multirange read(SqlType type, byte[] bytes) {
     SqlType subtype = RangeType.of(type).subtype();
     KeyDecoder key = new KeyDecoder(bytes);

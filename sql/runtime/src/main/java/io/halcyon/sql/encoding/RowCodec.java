@@ -14,27 +14,27 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Columns as the value of a stored row or index entry.
+/// Encodes columns as the value of a stored row or index entry.
 ///
-/// Layout: `format 01 | fields`, in ascending order of column ids. A field: varint of `(id - id of
-/// the field before) << 3 | kind`, then by kind:
+/// Layout: `format 01 | fields`, in ascending order of column ids. A field is a varint of `(id - id
+/// of the previous field) << 3 | kind`, followed by a payload:
 ///
 /// | kind | payload |
 /// |---|---|
-/// | 0 | none: NULL, in a column whose missing value is another |
+/// | 0 | none: NULL, in a column whose missing value is not NULL |
 /// | 1 | zigzag varint |
 /// | 2 | 8 bytes, a double |
 /// | 3, 4 | none: false, true |
-/// | 5 | varint of a length, and bytes as {@link ValueCodec} makes them |
-/// | 7 | varint of a length, and the name under which these bytes are {@linkplain OutOfLineValues apart} |
+/// | 5 | varint of a length, and bytes encoded by {@link ValueCodec} |
+/// | 7 | varint of a length, and the name under which the bytes are stored {@linkplain OutOfLineValues out of line} |
 ///
 /// The format is 02 if a field is of kind 7. A row may end with its {@linkplain RowVersions
 /// version}.
 ///
-/// A column without a field is NULL, or has the value that rows are given which were stored before
-/// it was added. Fields of unknown columns can be skipped; those of columns that are newer than
-/// this version of the table are kept when a row is written again. So a column can be added and
-/// dropped without touching rows.
+/// A column without a field is NULL or has its missing value, the value for rows that predate the
+/// column. Fields of unknown columns can be skipped. Fields of columns newer than this version of
+/// the table are preserved when a row is rewritten. A column can therefore be added and dropped
+/// without touching rows.
 ///
 /// Thread-safe.
 public final class RowCodec {
@@ -43,7 +43,7 @@ public final class RowCodec {
 
   static final int BYTES = 5;
 
-  /// Only in a {@link RowPatch}: the column is to have no field.
+  /// Only in a {@link RowPatch}: removes the column's field.
   static final int NONE = 6;
 
   static final int OUT_OF_LINE = 7;
@@ -64,7 +64,7 @@ public final class RowCodec {
   private final int[] byId;
   private final int nextColumn;
 
-  /// @param missing the value of rows that were stored before each column was added
+  /// @param missing for each column, its value in rows stored before it was added
   public RowCodec(TableDescriptor table, @Nullable Object[] missing) {
     this.table = table;
     this.columns = table.columns();
@@ -86,7 +86,7 @@ public final class RowCodec {
   ///
   /// @param row all columns of the table
   /// @param stored which of them are stored
-  /// @param before the value that it takes the place of; null if there is none
+  /// @param before the value being replaced; null if there is none
   byte[] encode(@Nullable Object[] row, boolean[] stored, byte @Nullable [] before, int version) {
     ByteSink out = new ByteSink();
     out.octet(FORMAT);
@@ -130,8 +130,8 @@ public final class RowCodec {
     return id;
   }
 
-  /// @param delta the field's head without its kind
-  /// @param table whose limit on the size of rows applies; null for none
+  /// @param delta the field's header without its kind
+  /// @param table the table whose row size limit applies; null for none
   static void field(
       long delta,
       SqlType type,
@@ -158,7 +158,7 @@ public final class RowCodec {
         ByteSink bytes = new ByteSink();
         ValueCodec.write(type, value, bytes);
         if (table != null && !table.temporary()) {
-          // Before it is copied once more.
+          // Check the size before the value is copied again.
           OutOfLineValues.requireRow(table, (long) out.length() + bytes.length());
         }
         out.unsigned(bytes.length());
@@ -179,7 +179,7 @@ public final class RowCodec {
         field.next()) {
       if (field.id() >= nextColumn && field.id() != RowVersions.FIELD) {
         if (field.kind() == OUT_OF_LINE) {
-          // Its name depends on the row's key, which may be another by now.
+          // The out-of-line value's name depends on the row's key, which may have changed.
           throw SchemaConflicts.changedMeanwhile();
         }
         written = field.copyTo(out, written);
@@ -193,7 +193,7 @@ public final class RowCodec {
     return id < nextColumn ? ordinals[id] : -1;
   }
 
-  /// Reads the format of a value.
+  /// Reads and validates the format byte of a value.
   static ByteSource opened(ByteSource in) {
     int format = in.octet();
     if (format != FORMAT && format != FORMAT_WITH_OUT_OF_LINE_VALUES) {
@@ -202,16 +202,16 @@ public final class RowCodec {
     return in;
   }
 
-  /// Reads columns into the next row of vectors.
+  /// Decodes columns into one row of vectors.
   ///
-  /// @param slots by ordinal of the table, which of `out` the column goes to; -1 for none, and for
-  ///   what is apart
-  /// @param stored which columns the value has; others are left alone
-  /// @param row of the vectors
+  /// @param slots the index in `out` for each column ordinal; -1 for unwanted and out-of-line
+  ///   columns
+  /// @param stored which columns the value has; others are not touched
+  /// @param row the target row in the vectors
   void decode(ByteSource value, int[] slots, boolean[] stored, VectorBuilder[] out, int row) {
     ByteSource in = opened(value);
     int id = 0;
-    // Which slots have had a field; most tables need no more than the first word.
+    // A bitmap of the slots that had a field. Most tables need only the first word.
     long seen = 0;
     BitSet seenBeyond = null;
     while (in.remaining() > 0) {

@@ -46,7 +46,7 @@ public final class RowKeyMapping {
   private final List<Column> rowColumns = new ArrayList<>();
   private final long[] sources;
 
-  /// @throws SqlError if the bytes are no mapping
+  /// @throws SqlError if the bytes are not a valid mapping
   public RowKeyMapping(byte[] encoded) {
     ByteSource in = new ByteSource(encoded);
     table = (int) in.signed();

@@ -8,21 +8,23 @@ import io.halcyon.sql.value.Bytes;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The version of a stored row, which SQL shows as `xmin`: a number that the writing transaction
-/// has drawn. It is the row's last field, under an id that no column has, so readers skip it and a
-/// {@link RowPatch} replaces it like any other. The commit timestamp would not do: `RETURNING`
-/// needs the version before the commit. Thread-safe.
+/// The version of a stored row, which SQL shows as `xmin`: a pseudo-random number chosen by the
+/// writing transaction.
+///
+/// It is the row's last field, under an id that no column has. Readers therefore skip it, and a
+/// {@link RowPatch} replaces it like any other field. The commit timestamp cannot be used, because
+/// `RETURNING` needs the version before the commit. Thread-safe.
 public final class RowVersions {
-  /// In place of a version: rows are written without one.
+  /// The value that means "write the row without a version".
   public static final int NONE = 0;
 
-  /// The greatest id whose field has a head of three bytes.
+  /// The greatest id whose field header fits three bytes.
   public static final int FIELD = (1 << 18) - 1;
 
-  /// From here on all versions take five bytes.
+  /// The lowest version. From it upward, all versions take five bytes.
   private static final int FIRST = 1 << 27;
 
-  /// Odd and large, so that two routers do not go through the same versions together.
+  /// Odd and large, so that two routers do not generate the same sequence of versions.
   private static final long STRIDE = Randomness.identity() | 1;
 
   private static final AtomicLong LAST = new AtomicLong(Randomness.identity());
@@ -45,9 +47,9 @@ public final class RowVersions {
     }
   }
 
-  /// Returns what `RETURNING` gets as the stored value of a row that was just written.
+  /// Returns the stored value that `RETURNING` sees for a row that was just written.
   ///
-  /// @param conflicted whether `ON CONFLICT` has updated it
+  /// @param conflicted whether `ON CONFLICT` updated the row
   public static Bytes written(int version, boolean conflicted) {
     ByteSink out = new ByteSink();
     out.octet(RowCodec.FORMAT);
@@ -59,8 +61,8 @@ public final class RowVersions {
     return new Bytes(out.toBytes());
   }
 
-  /// A row without a version shows its table's storage number. Bulk loads and online rewrites store
-  /// no versions, but each writes under a new number.
+  /// A row without a version shows its table's storage id. Bulk loads and online rewrites store no
+  /// versions, but each writes under a new storage id.
   public static long xmin(Bytes stored, TableDescriptor table) {
     return field(stored, FIELD, table.storage() & Integer.MAX_VALUE);
   }
@@ -77,7 +79,7 @@ public final class RowVersions {
     return field.id() == id ? field.payload().signed() : absent;
   }
 
-  /// Returns whether two stored rows differ in nothing but their versions.
+  /// Returns whether two stored rows are equal except for their versions.
   public static boolean sameColumns(byte[] one, byte[] other) {
     byte[] patch = written(FIRST, false).array();
     return Arrays.equals(RowPatch.merged(one, patch), RowPatch.merged(other, patch));

@@ -4,10 +4,10 @@ import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.bytes.ValueCodec;
 
-/// Goes through the fields of a stored row or a patch, without knowing their table; see {@link
-/// RowCodec}. It stands at the first one when it is made. Not thread-safe.
+/// A cursor over the fields of a stored row or a patch, which needs no table descriptor; see {@link
+/// RowCodec}. It starts at the first field. Not thread-safe.
 final class StoredFields {
-  /// The id behind the last field.
+  /// The id reported after the last field.
   static final long END = Long.MAX_VALUE;
 
   private final ByteSource in;
@@ -15,7 +15,7 @@ final class StoredFields {
   private int kind;
   private ByteSource payload;
 
-  /// @throws io.halcyon.sql.error.SqlError if it is damaged, also later on
+  /// @throws io.halcyon.sql.error.SqlError if the value is corrupt; advancing may throw it too
   StoredFields(byte[] value) {
     in = RowCodec.opened(new ByteSource(value));
     payload = in;
@@ -41,7 +41,7 @@ final class StoredFields {
     payload = start.slice(start.remaining() - in.remaining());
   }
 
-  /// Returns that of the field's column.
+  /// Returns the column id of the current field.
   long id() {
     return id;
   }
@@ -54,7 +54,7 @@ final class StoredFields {
     return payload.copy();
   }
 
-  /// Writes the field behind that of column `last`, and returns its id.
+  /// Writes the current field after that of column `last`, and returns its id.
   long copyTo(ByteSink out, long last) {
     out.unsigned((id - last) << 3 | kind);
     out.bytes(payload().rest());

@@ -1,5 +1,5 @@
-/// Rows, index entries and row patches as keys and values, for routers and shards alike. Knows no
-/// transactions. Start with `RowCodec` and `EntryLayout`.
+/// Encodes rows, index entries and row patches as keys and values, on both routers and shards. It
+/// is independent of transactions. Start with `RowCodec` and `EntryLayout`.
 @NullMarked
 package io.halcyon.sql.encoding;
 

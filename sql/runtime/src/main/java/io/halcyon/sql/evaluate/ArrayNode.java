@@ -31,14 +31,14 @@ record ArrayNode(List<Node> elements, SqlType type, boolean nested) implements N
     return result.build();
   }
 
-  /// The vectors of the catalog begin at 0, and are joined by these.
+  /// The system catalogs' vector types have lower bound 0, and joins rely on those subscripts.
   private SqlArray listed(@Nullable Object[] values) {
     int first = Types.isVector(type) ? 0 : 1;
     return new SqlArray(
         Types.elementOf(type), new int[] {values.length}, new int[] {first}, values);
   }
 
-  /// Makes an array of arrays; those that are NULL or empty are left out if all are.
+  /// Builds a multidimensional array. The result is empty if all parts are NULL or empty.
   private SqlArray joined(@Nullable Object[] parts) {
     SqlType elementType = Types.elementOf(type);
     List<SqlArray> arrays = new ArrayList<>();

@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Makes batches of rows and of other batches. Stateless.
+/// Builds batches from rows and from other batches. Stateless.
 public final class Batches {
   private Batches() {}
 
-  /// Makes a batch of rows.
+  /// Converts rows to a batch.
   public static Batch of(List<@Nullable Object[]> rows, List<OutputColumn> columns) {
     List<Vector> vectors = new ArrayList<>();
     for (int column = 0; column < columns.size(); column++) {
@@ -26,12 +26,12 @@ public final class Batches {
     return new Batch(rows.size(), vectors);
   }
 
-  /// Makes one batch of several.
+  /// Concatenates batches.
   public static Batch concat(List<Batch> batches, List<OutputColumn> columns) {
     return batches.size() == 1 ? batches.getFirst() : copy(batches, columns);
   }
 
-  /// Makes one batch that shares no memory with those it is made of.
+  /// Concatenates batches into a copy that shares no memory with them.
   public static Batch copy(List<Batch> batches, List<OutputColumn> columns) {
     int size = Math.toIntExact(batches.stream().mapToLong(Batch::size).sum());
     List<Vector> vectors = new ArrayList<>();
@@ -49,7 +49,7 @@ public final class Batches {
     return new Batch(size, vectors);
   }
 
-  /// Returns rows side by side with as many others.
+  /// Concatenates the columns of two batches of equal size.
   public static Batch beside(Batch left, Batch right) {
     List<Vector> columns = new ArrayList<>(left.columns());
     columns.addAll(right.columns());

@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `CASE`: each branch for the rows that come to it, and no others.
+/// `CASE`. Each branch is evaluated only for the rows that reach it.
 ///
-/// @param operand what the conditions find as one more column of the batch; null if none
+/// @param operand appended to the batch as a column for the conditions; null if there is none
 record CaseNode(
     @Nullable Node operand,
     List<Node> conditions,

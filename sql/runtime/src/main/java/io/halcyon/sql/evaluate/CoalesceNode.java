@@ -6,7 +6,7 @@ import io.halcyon.sql.value.Vector;
 import io.halcyon.sql.value.VectorBuilder;
 import java.util.List;
 
-/// `COALESCE`: each operand for the rows alone that are NULL so far.
+/// `COALESCE`. Each operand is evaluated only for the rows that are still NULL.
 record CoalesceNode(List<Node> operands, PhysicalType physicalType) implements Node {
   @Override
   public Vector evaluate(Batch batch, EvaluationContext context) {

@@ -8,7 +8,7 @@ import io.halcyon.sql.value.Nulls;
 import io.halcyon.sql.value.Vector;
 import org.jspecify.annotations.Nullable;
 
-/// An expression made ready for evaluation over batches of a known width. Immutable.
+/// An expression compiled for evaluation over batches of a known width. Immutable.
 public final class CompiledExpression {
   private final Node root;
   private final PhysicalType physicalType;
@@ -23,19 +23,19 @@ public final class CompiledExpression {
 
   /// Compiles an expression.
   ///
-  /// @param width how many columns the batches have
-  /// @throws io.halcyon.sql.error.SqlError if it calls what is not implemented (0A000)
+  /// @param width the number of columns in the batches
+  /// @throws io.halcyon.sql.error.SqlError if it calls an unimplemented function (0A000)
   public static CompiledExpression of(BoundExpression expression, int width) {
     return new CompiledExpression(new Compiler(width).compile(expression), expression);
   }
 
-  /// Compiles an expression, of which what is the same for all rows is worked out first.
+  /// Compiles an expression after constant folding.
   public static CompiledExpression folded(
       BoundExpression expression, int width, EvaluationContext context) {
     return of(Folding.fold(expression, context), width);
   }
 
-  /// Returns the value of an expression that looks at no columns.
+  /// Returns the value of an expression that references no columns.
   public static @Nullable Object value(BoundExpression expression, EvaluationContext context) {
     BoundExpression folded = Folding.fold(expression, context);
     return folded instanceof BoundExpression.Constant constant
@@ -51,10 +51,10 @@ public final class CompiledExpression {
     return root.evaluate(batch, context);
   }
 
-  /// Returns the values for the rows that pass, in their places. The others are not computed, so
-  /// cannot fail, and have any value.
+  /// Evaluates only the selected rows, and returns their values at their original positions. The
+  /// other rows cannot fail and have arbitrary values.
   ///
-  /// @param passes true for those that do; null for all
+  /// @param passes true for the selected rows; null for all
   public Vector evaluate(Batch batch, @Nullable BooleanVector passes, EvaluationContext context) {
     if (passes == null || !computes) {
       return evaluate(batch, context);
@@ -71,7 +71,7 @@ public final class CompiledExpression {
     return evaluate(batch.select(rows, count), context).select(places, places.length);
   }
 
-  /// Returns the rows for which a condition is true; neither false nor unknown.
+  /// Returns the rows for which this predicate is true, not false or unknown.
   public Batch filter(Batch batch, EvaluationContext context) {
     BooleanVector condition = (BooleanVector) evaluate(batch, context);
     int[] rows = new int[batch.size()];

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Makes nodes of bound expressions. Used once, for batches of a known width.
+/// Compiles bound expressions to nodes. Used once, for batches of a known width.
 final class Compiler {
   private final int width;
   private final Map<Integer, Integer> columnOfSlot;
@@ -33,7 +33,7 @@ final class Compiler {
     this.columnOfSlot = columnOfSlot;
   }
 
-  /// Returns a compiler for batches with one more column, which a placeholder stands for.
+  /// Returns a compiler for batches with one more column, which holds a placeholder's value.
   Compiler withSlot(int slot) {
     Map<Integer, Integer> slots = new HashMap<>(columnOfSlot);
     slots.put(slot, width);

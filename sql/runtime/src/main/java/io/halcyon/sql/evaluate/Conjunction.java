@@ -13,13 +13,13 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 
-/// Predicates that a row must all meet. Each is evaluated only for the rows that the ones before it
-/// have accepted, and those that call users' functions come after the plain ones.
+/// A conjunction of predicates. Each is evaluated only for the rows that the earlier ones accepted.
+/// Predicates that call user-defined functions run after the plain ones.
 ///
 /// The planner orders predicates by cost, as PostgreSQL does, but views, joins and indexes can
-/// still put a guard behind the predicate that it protects. A predicate that fails for a value is
-/// therefore evaluated again after the others, and its error is raised only if they leave a row for
-/// which it fails. Immutable.
+/// still put a guard after the predicate that it protects. A predicate that raises a data error is
+/// therefore retried after the others. Its error is raised only if it still fails for a remaining
+/// row. Immutable.
 public final class Conjunction {
   public static final Conjunction TRUE = new Conjunction(List.of());
 
@@ -122,9 +122,9 @@ public final class Conjunction {
     return passes;
   }
 
-  /// Evaluates the open predicates in turn for as long as that removes rows.
+  /// Evaluates the pending predicates round-robin for as long as that removes rows.
   ///
-  /// @param open begins with the predicate that has failed for `batch`
+  /// @param open the pending predicates, starting with the one that failed for `batch`
   private static Batch reordered(Batch batch, List<Conjunct> open, SqlError first, Step step) {
     Deque<Attempt> queue = new ArrayDeque<>();
     open.subList(1, open.size()).forEach(each -> queue.add(new Attempt(each, 0, first)));
@@ -149,9 +149,9 @@ public final class Conjunction {
     return rows;
   }
 
-  /// A predicate that is still to be evaluated.
+  /// A pending predicate.
   ///
-  /// @param failedRows for how many rows it has last raised `error`; 0 if it has not been tried
+  /// @param failedRows the batch size at which it last raised `error`; 0 if it has not been tried
   private record Attempt(Conjunct conjunct, int failedRows, SqlError error) {
     /// @throws SqlError the error, if the predicate cannot be evaluated again
     static Attempt failed(Conjunct conjunct, Batch rows, SqlError error) {

@@ -5,12 +5,13 @@ import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import org.jspecify.annotations.Nullable;
 
-/// The same value for each row. As many are made as the largest batch has needed: most constants
-/// are evaluated for one row, when an expression is folded.
+/// A constant. Its vector grows on demand to the largest batch size, because most constants are
+/// evaluated for only one row, during constant folding.
 final class ConstantNode implements Node {
   private final PhysicalType physicalType;
   private final @Nullable Object value;
-  // Vectors do not change: a thread that does not see another one's makes its own.
+  // A benign race: vectors are immutable, and a thread that misses another's vector creates its
+  // own.
   private Vector made;
 
   ConstantNode(PhysicalType physicalType, @Nullable Object value) {

@@ -14,13 +14,13 @@ import io.halcyon.sql.value.VectorBuilder;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Conversions that no function does.
+/// Nodes for conversions that are not function calls.
 final class ConversionNodes {
   private static final int ROW_DEPTH_MAX = 1_000;
 
   private ConversionNodes() {}
 
-  /// The same values as another type: between `integer` and `oid` their array changes.
+  /// A binary coercion. Between `integer` and `oid` the physical type changes.
   static Node relabel(Node operand, SqlType from, SqlType to) {
     if (from.isArray() && to.isArray()) {
       SqlType element = io.halcyon.sql.type.Types.elementOf(to);
@@ -64,7 +64,7 @@ final class ConversionNodes {
     };
   }
 
-  /// What is made of one value.
+  /// Converts one value.
   private interface Change {
     Object apply(Object value, EvaluationContext context);
   }
@@ -82,7 +82,7 @@ final class ConversionNodes {
   }
 
   static Node row(List<Node> fields, List<String> names, List<SqlType> types) {
-    // Only the type `record` lets a recursive query or a loop nest rows without end.
+    // Only the type `record` lets a recursive query or a loop nest rows without bound.
     boolean nests =
         Lists.any(
             types, type -> (type.isArray() ? Types.elementOf(type) : type).equals(Types.RECORD));

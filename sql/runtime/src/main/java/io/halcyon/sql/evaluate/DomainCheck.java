@@ -13,14 +13,13 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Checks that values are those of a domain: not NULL if none may be, and no condition is false for
-/// them. Serves one statement.
+/// Checks values against a domain's `NOT NULL` and `CHECK` constraints. Used for one statement.
 public final class DomainCheck {
   private final Domain domain;
   private final boolean ofElements;
   private final List<CompiledExpression> conditions;
 
-  /// @param conditions of the domain, in its order, over rows that are nothing but the value
+  /// @param conditions the domain's checks, in its order, over a row whose only column is the value
   public DomainCheck(Domain domain, List<BoundExpression> conditions) {
     this.domain = Objects.requireNonNullElse(domain.element(), domain);
     this.ofElements = domain.element() != null;
@@ -28,7 +27,7 @@ public final class DomainCheck {
         conditions.stream().map(condition -> CompiledExpression.of(condition, 1)).toList();
   }
 
-  /// @throws SqlError 23502 or 23514 if one is not
+  /// @throws SqlError 23502 or 23514 if a value violates a constraint
   public void require(Vector values, int size, EvaluationContext context) {
     if (!ofElements) {
       requireEach(values, size, context);

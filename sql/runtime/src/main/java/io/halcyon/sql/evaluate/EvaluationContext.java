@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// What an evaluation may look at besides its batch. Not thread-safe where the session is not.
+/// The inputs of an evaluation besides its batch. It is only as thread-safe as the session.
 ///
 /// @param parameters values of `$1`, `$2`, ...
-/// @param outerRows the rows of the queries around this one, the nearest first
-/// @param expressionMemory for the values that are made
-/// @param runtimeValues what enclosing operators have supplied, by slot
+/// @param outerRows the current rows of the enclosing queries, nearest first
+/// @param expressionMemory accounts for the computed values
+/// @param runtimeValues the values that enclosing operators have supplied, by slot
 public record EvaluationContext(
     SessionContext session,
     List<@Nullable Object> parameters,
@@ -40,28 +40,28 @@ public record EvaluationContext(
         Collections.<Integer, @Nullable Object>emptyMap());
   }
 
-  /// Runs the queries within expressions.
+  /// Runs subqueries.
   public interface Subqueries {
-    /// Returns what gives all rows of a subquery for a row of a batch, by that one's number.
-    /// Nothing may be run before it is asked.
+    /// Returns a function from a row index in a batch to the subquery's rows for that row. Nothing
+    /// may run before the function is called.
     ///
-    /// @param around the rows that the subquery may look at
+    /// @param around the outer rows that the subquery may reference
     IntFunction<List<@Nullable Object[]>> rows(
         Subquery subquery, Batch around, EvaluationContext context);
 
-    /// Returns whether a subquery has the same rows for all rows around it, and has been run.
+    /// Returns whether a subquery has the same result for all outer rows and has already run.
     default boolean hasAnswered(Subquery subquery) {
       return false;
     }
   }
 
-  /// Returns the same in another session.
+  /// Returns a copy with another session.
   public EvaluationContext in(SessionContext other) {
     return new EvaluationContext(
         other, parameters, subqueries, outerRows, expressionMemory, runtimeValues);
   }
 
-  /// Returns the context for a query within an expression, evaluated for one row.
+  /// Returns the context of a subquery for one outer row.
   public EvaluationContext within(@Nullable Object[] row) {
     List<@Nullable Object[]> rows = new ArrayList<>();
     rows.add(row);

@@ -11,12 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Evaluates beforehand what does not depend on rows. Errors come up here, even in a branch that no
-/// row would take (PostgreSQL's manual, 4.2.14).
+/// Constant folding. Errors are raised here, even in a branch that no row would take (PostgreSQL's
+/// manual, 4.2.14).
 public final class Folding {
   private Folding() {}
 
-  /// Returns the expression with constants for its constant parts.
+  /// Returns the expression with its constant subexpressions evaluated.
   public static BoundExpression fold(BoundExpression expression, EvaluationContext context) {
     try {
       return simplified(expression, context);
@@ -24,7 +24,7 @@ public final class Folding {
       if (!e.isOfValue() || UserCalls.in(List.of(expression)).isEmpty()) {
         throw e;
       }
-      // A user's function is not called beforehand, and may guard what has failed.
+      // User-defined functions are not folded, and one may guard the subexpression that failed.
       return expression;
     }
   }
@@ -62,7 +62,7 @@ public final class Folding {
     return new BoundExpression.Constant(like.at(), like.type(), like.modifier(), value);
   }
 
-  /// Folds operands up to the first that decides, and leaves out those that say nothing.
+  /// Folds operands up to the first one that decides the result, and drops neutral constants.
   private static List<BoundExpression> logic(
       List<BoundExpression> operands, boolean all, EvaluationContext context) {
     List<BoundExpression> kept = new ArrayList<>();
@@ -80,7 +80,7 @@ public final class Folding {
     return kept;
   }
 
-  @SuppressWarnings("ReferenceEquality") // the very operand
+  @SuppressWarnings("ReferenceEquality") // matches the operand by identity
   private static BoundExpression caseOf(BoundExpression.Case branches, EvaluationContext context) {
     if (branches.operand() != null) {
       BoundExpression operand = simplified(branches.operand(), context);
@@ -88,7 +88,7 @@ public final class Folding {
         BoundExpression plain = withOperand(branches, constant);
         return caseOf((BoundExpression.Case) plain, context);
       }
-      // Folded again, it would take twice as long for each CASE that it is the operand of.
+      // Folding the operand again would double the time for each level of nested CASE operands.
       return BoundTrees.replaceChildren(
           branches, child -> child == branches.operand() ? operand : simplified(child, context));
     }
@@ -120,7 +120,7 @@ public final class Folding {
         otherwise);
   }
 
-  /// Puts the constant operand in the place of its placeholders.
+  /// Substitutes the constant operand for its placeholders.
   private static BoundExpression withOperand(
       BoundExpression.Case branches, BoundExpression.Constant operand) {
     List<BoundExpression.When> whens = new ArrayList<>();
@@ -138,7 +138,7 @@ public final class Folding {
         && placeholder.slot() == slot) {
       return operand;
     }
-    // Those of another CASE are that one's.
+    // Placeholders in a nested CASE belong to that CASE.
     return expression instanceof BoundExpression.Case
         ? expression
         : BoundTrees.replaceChildren(expression, child -> replaced(child, slot, operand));
@@ -167,7 +167,7 @@ public final class Folding {
             coalesce.at(), coalesce.type(), coalesce.modifier(), List.copyOf(kept));
   }
 
-  /// Returns whether nothing but constants is in it, and only what always gives the same.
+  /// Returns whether an expression is immutable and has only constant operands.
   private static boolean isConstant(BoundExpression expression) {
     if (expression instanceof BoundExpression.Leaf
         || expression instanceof BoundExpression.Aggregate) {

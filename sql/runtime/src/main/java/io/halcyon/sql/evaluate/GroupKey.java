@@ -17,10 +17,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Values by which rows are grouped or joined: equal where SQL says that they are not distinct,
-/// integers whatever their size. Immutable.
+/// A grouping or join key. Keys are equal if their values are not distinct in SQL; integer width is
+/// ignored. Immutable.
 public final class GroupKey {
-  /// Null for a key of one integer, which most are: finding it in a table follows no reference.
+  /// Null for the common key of a single integer, so that a hash lookup follows no extra reference.
   private final @Nullable Object @Nullable [] values;
 
   /// The integer, or else the hash code.
@@ -64,7 +64,7 @@ public final class GroupKey {
     return values;
   }
 
-  /// Returns what equals exactly what is equal in SQL.
+  /// Normalizes a value so that Java equality matches SQL equality.
   private static @Nullable Object normalized(SqlType type, @Nullable Object value) {
     if (value instanceof Integer number) {
       return number.longValue();
@@ -94,7 +94,7 @@ public final class GroupKey {
     return value;
   }
 
-  /// Returns whether a type has values that are equal in SQL, and not in Java.
+  /// Returns whether a type has values that are equal in SQL but not in Java.
   private static boolean hasLookalikes(SqlType type) {
     return type.physicalType() == PhysicalType.DOUBLE
         || type.isRow()

@@ -7,10 +7,10 @@ import io.halcyon.sql.value.Vector;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `AND` and `OR` of three-valued logic. An operand is evaluated for those rows alone that the ones
-/// before have not decided.
+/// `AND` and `OR` in three-valued logic. An operand is evaluated only for the rows that earlier
+/// operands left undecided.
 ///
-/// @param all whether it is `AND`: false decides; else true does
+/// @param all true for `AND`, false for `OR`
 record LogicNode(List<Node> operands, boolean all) implements Node {
   @Override
   public Vector evaluate(Batch batch, EvaluationContext context) {

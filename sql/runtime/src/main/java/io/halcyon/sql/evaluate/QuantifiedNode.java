@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// `left operator ANY|ALL (array)`.
 ///
-/// @param members finds the elements that are equal, if `= ANY` or `<> ALL` is asked; else null
+/// @param members the membership test for `= ANY` or `<> ALL`; otherwise null
 record QuantifiedNode(
     Node left,
     Node array,
@@ -24,7 +24,7 @@ record QuantifiedNode(
   private static final int SHARED_ROWS_MIN = 16;
 
   @Override
-  @SuppressWarnings("ReferenceEquality") // equal arrays are not worth finding out
+  @SuppressWarnings("ReferenceEquality") // comparing the arrays' contents would cost too much
   public Vector evaluate(Batch batch, EvaluationContext context) {
     Vector lefts = left.evaluate(batch, context);
     Vector arrays = array.evaluate(batch, context);
@@ -40,7 +40,7 @@ record QuantifiedNode(
       }
     }
     VectorBuilder result = new VectorBuilder(PhysicalType.BOOLEAN, batch.size());
-    // A table of its members is worth making of a short array, too, if many rows have the same.
+    // A lookup table pays off even for a short array if many rows share that array.
     boolean shared =
         batch.size() >= SHARED_ROWS_MIN && arrays.get(0) == arrays.get(batch.size() - 1);
     for (int row = 0; row < batch.size(); row++) {

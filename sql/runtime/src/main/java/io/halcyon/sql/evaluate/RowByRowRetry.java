@@ -11,24 +11,24 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// The results of a failed batch up to the row that fails. A `LIMIT`, an `EXISTS` or a cursor may
-/// need no more than these, so an operator returns them and raises the error when it is asked
-/// again.
+/// The results of a failed batch up to the failing row. A `LIMIT`, an `EXISTS` or a cursor may need
+/// no more than these. An operator therefore returns them, and raises the error on the next call.
 ///
-/// @param results of the rows before the one that fails; none is empty
-/// @param error null if no row fails by itself
+/// @param results the non-empty results of the rows before the failing one
+/// @param error null if no row fails individually
 public record RowByRowRetry(List<Batch> results, @Nullable SqlError error) {
-  /// Returns whether expressions that have raised an error can be evaluated again unnoticed.
+  /// Returns whether expressions that raised an error can be re-evaluated without visible side
+  /// effects.
   public static boolean isPossible(SqlError error, List<BoundExpression> evaluated) {
     return error.isOfValue()
         && UserCalls.in(evaluated).isEmpty()
         && VolatileCalls.in(evaluated).areUnobservable();
   }
 
-  /// Repeats a step for one row at a time.
+  /// Repeats a step one row at a time.
   ///
-  /// @param error what the step has raised for all rows
-  /// @param evaluated by the step
+  /// @param error the error that the step raised for the whole batch
+  /// @param evaluated the expressions that the step evaluates
   /// @throws SqlError if there are no results before the error, or the step cannot be repeated
   public static RowByRowRetry of(
       Batch rows, UnaryOperator<Batch> step, SqlError error, List<BoundExpression> evaluated) {

@@ -9,7 +9,8 @@ import io.halcyon.sql.value.VectorBuilder;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Compares rows: the first fields that are not equal decide; NULL there makes it unknown.
+/// Compares rows. The first unequal pair of fields decides; a NULL before that makes the result
+/// unknown.
 record RowComparisonNode(
     List<Node> left, List<Node> right, List<Kernel> equalities, List<Kernel> comparisons)
     implements Node {

@@ -14,18 +14,18 @@ import org.jspecify.annotations.Nullable;
 public final class RowOrder {
   private RowOrder() {}
 
-  /// Returns the column that a key is.
+  /// Returns the column index of a key that is a column reference.
   public static int column(SortKey key) {
     return ((BoundExpression.Column) key.expression()).index();
   }
 
-  /// Returns the first rows in the order of keys that are columns; equal rows keep their order.
+  /// Returns the first `count` rows by keys that are column references. The sort is stable.
   public static Batch first(Batch rows, List<SortKey> keys, int count) {
     List<Vector> values = Lists.map(keys, key -> rows.columns().get(column(key)));
     return rows.select(RowSort.of(values, keys, rows.size()), Math.min(count, rows.size()));
   }
 
-  /// Returns the order of rows that have a value for each key.
+  /// Returns a comparator for rows that have one value per key.
   public static Comparator<@Nullable Object[]> rows(List<SortKey> keys) {
     List<Comparator<@Nullable Object>> orders = Lists.map(keys, RowOrder::values);
     return (left, right) -> {
@@ -37,7 +37,7 @@ public final class RowOrder {
     };
   }
 
-  /// Returns the order of a key's values, NULL included.
+  /// Returns a comparator for a key's values, including NULL.
   public static Comparator<@Nullable Object> values(SortKey key) {
     Comparator<Object> order = Order.of(key.expression().type());
     return (left, right) -> {

@@ -19,21 +19,22 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Sorts rows a key at a time: all by the first, then those that it does not tell apart by the
-/// next. Values are not compared where that can be helped: each gets a code of 64 bits that is in
-/// their order, and codes are sorted by their bytes (Knuth, The Art of Computer Programming, volume
-/// 3, 5.2.5). A text's code is four characters; where these are equal the next four are taken.
-/// Equal rows keep their order. Serves one sort.
+/// A stable sort of rows, one key at a time: all rows by the first key, then each run of ties by
+/// the next.
+///
+/// It avoids comparisons where possible. Each value gets an order-preserving 64-bit code, and the
+/// codes are radix-sorted (Knuth, The Art of Computer Programming, volume 3, 5.2.5). A text's code
+/// covers four characters; ties continue with the next four. Used for one sort.
 public final class RowSort {
-  /// Fewer rows are sorted by insertion.
+  /// Smaller ranges use insertion sort.
   private static final int RADIX_ROWS_MIN = 64;
 
   private static final int CODE_CHARS = Long.SIZE / Character.SIZE;
 
-  /// Texts that agree in so many characters are compared.
+  /// Texts with a common prefix of this length fall back to comparison.
   private static final int CODED_CHARS_MAX = 64;
 
-  /// What equal codes say about their values.
+  /// What equal codes imply about their values.
   private enum Code {
     EXACT,
     TEXT,
@@ -59,7 +60,7 @@ public final class RowSort {
     this.spareCodes = new long[count];
   }
 
-  /// Returns the numbers of rows in their order.
+  /// Returns the row indexes in sorted order.
   ///
   /// @param columns the values of each key
   public static int[] of(List<Vector> columns, List<SortKey> keys, int count) {
@@ -68,7 +69,7 @@ public final class RowSort {
     return sort.rows;
   }
 
-  /// Sorts some rows by a key and all after it.
+  /// Sorts a range of rows by a key and all later keys.
   private void by(int key, int from, int to) {
     if (to - from < 2 || key == keys.size()) {
       return;
@@ -83,7 +84,7 @@ public final class RowSort {
     }
   }
 
-  /// Moves them to where the key wants them; returns how many there are.
+  /// Moves the NULLs to the start or the end, as the key specifies, and returns their count.
   private int setNullsApart(int key, int from, int to) {
     Vector column = columns.get(key);
     if (column.nulls() == null) {
@@ -103,7 +104,7 @@ public final class RowSort {
     return nullsFirst ? first - from : last;
   }
 
-  /// @param chars in how many characters the values agree, if they are texts
+  /// @param chars for texts, the length of the values' common prefix
   private void byValues(int key, int from, int to, int chars) {
     if (to - from < 2) {
       return;
@@ -146,7 +147,7 @@ public final class RowSort {
     };
   }
 
-  /// Returns what is, without a sign, not less than the code of any lesser value.
+  /// Returns an unsigned code that is at least the code of any smaller value.
   private static long code(Vector column, int row, int chars) {
     return switch (column) {
       case BooleanVector values -> values.values()[row] ? 1 : 0;
@@ -163,7 +164,7 @@ public final class RowSort {
     };
   }
 
-  /// Both zeros are one, and so are all NaN, which are above the rest.
+  /// Both zeros have the same code. So do all NaNs, which sort last.
   private static long code(double value) {
     long bits = Double.doubleToLongBits(value + 0.0);
     return bits < 0 ? ~bits : bits ^ Long.MIN_VALUE;

@@ -15,22 +15,23 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Queries within expressions, with a value for each row.
+/// Nodes that evaluate a subquery to one value per row.
 final class SubqueryNodes {
   private SubqueryNodes() {}
 
-  /// What was made of some rows.
+  /// The value computed from a subquery's rows.
   private record CachedResult(List<@Nullable Object[]> of, @Nullable Object value) {}
 
-  @SuppressWarnings("ReferenceEquality") // The same list, not one that looks alike.
+  @SuppressWarnings("ReferenceEquality") // The cache is keyed by list identity.
   static Node node(Subquery subquery) {
-    // Mostly the rows are the same for all batches, and an array of them may be long.
+    // The rows are usually the same for all batches, and an array of them may be large.
     AtomicReference<@Nullable CachedResult> last = new AtomicReference<>();
     return (batch, context) -> {
       VectorBuilder result = new VectorBuilder(subquery.type().physicalType(), batch.size());
       IntFunction<List<@Nullable Object[]>> rows =
           context.subqueries().rows(subquery, batch, context);
-      // Not by the context's room, which takes each batch within a subquery for the next.
+      // Counted here, not in the context's expression memory, which each batch inside a subquery
+      // resets.
       long bytes = 0;
       for (int row = 0; row < batch.size(); row++) {
         List<@Nullable Object[]> found = rows.apply(row);
@@ -38,7 +39,7 @@ final class SubqueryNodes {
         if (made == null || made.of() != found) {
           made = new CachedResult(found, value(subquery, found));
           last.set(made);
-          // One answer alone was reserved for as rows.
+          // The first result is already covered by the reservation for its rows.
           bytes += row == 0 ? 0 : SizeEstimator.ofValue(made.value());
           ValueLimit.require(bytes);
         }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// An element or a slice of an array.
 ///
-/// @param lowers for each dimension; null where it is left out
+/// @param lowers the lower bound of each dimension; null where it is omitted
 record SubscriptNode(
     Node base,
     List<@Nullable Node> lowers,

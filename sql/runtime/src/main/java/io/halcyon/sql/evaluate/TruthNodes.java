@@ -7,7 +7,7 @@ import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.Vector;
 import org.jspecify.annotations.Nullable;
 
-/// Tests whose result is never unknown, and what is built on equality.
+/// Nodes for `NOT`, the `IS` tests and `NULLIF`.
 final class TruthNodes {
   private TruthNodes() {}
 
@@ -33,7 +33,7 @@ final class TruthNodes {
     };
   }
 
-  /// Of a row: whether all fields are NULL, or with `negated`, whether none is.
+  /// Tests whether all fields of a row are NULL or, with `negated`, whether none is.
   static Node rowIsNull(Node operand, boolean negated) {
     return (batch, context) -> {
       Vector values = operand.evaluate(batch, context);

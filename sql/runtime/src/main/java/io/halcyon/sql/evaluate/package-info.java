@@ -1,9 +1,9 @@
-/// Evaluates bound expressions over batches, and small bound queries over what they bring along.
+/// Vectorized evaluation of bound expressions over batches.
 ///
-/// An expression is compiled once to a tree of nodes, each of which makes a vector of its operands'
-/// vectors. What must not be evaluated for some rows (the branches of `CASE`, the right side of
-/// `AND`) is evaluated over a batch of the other rows alone, so kernels need no selection. Start
-/// with `CompiledExpression`.
+/// An expression is compiled once to a tree of nodes. Each node computes a vector from its
+/// operands' vectors. A conditional operand, such as a `CASE` branch or the right side of `AND`, is
+/// evaluated over a batch of only the rows that reach it, so kernels need no selection vectors.
+/// Start with `CompiledExpression`.
 @NullMarked
 package io.halcyon.sql.evaluate;
 

@@ -44,7 +44,7 @@ enum DateTimeField {
   ZONE_HOURS(0, "TZH"),
   ZONE_MINUTES(2, "TZM"),
   OFFSET(0, "OF"),
-  /// `FX`, which is no value: from here on input must have the template's spacing.
+  /// `FX`, which has no value: the rest of the input must match the template's spacing.
   FIXED_FORMAT(0, "FX");
 
   private static final List<String> MONTHS = Arrays.stream(Month.values()).map(Enum::name).toList();
@@ -57,7 +57,7 @@ enum DateTimeField {
 
   private final int digits;
 
-  @SuppressWarnings("ImmutableEnumChecker") // made by List.of
+  @SuppressWarnings("ImmutableEnumChecker") // created by List.of
   private final List<String> spellings;
 
   DateTimeField(int digits, String... spellings) {
@@ -74,7 +74,8 @@ enum DateTimeField {
     return spellings;
   }
 
-  /// Returns whether the field ends a number that directly precedes it in the input at its width.
+  /// Returns whether the field starts with a digit, which limits a directly preceding number to its
+  /// fixed width.
   boolean startsWithDigit() {
     return digits > 0;
   }

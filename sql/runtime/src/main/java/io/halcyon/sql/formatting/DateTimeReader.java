@@ -9,10 +9,11 @@ import io.halcyon.sql.text.scalar.Spaces;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the input of `to_date` and `to_timestamp` by a template.
+/// Parses the input of `to_date` and `to_timestamp` by a template.
 ///
-/// The template is taken as fields with gaps of literal text between them. Without `FX`, spaces
-/// around fields are free and a separator may be missing. Input may end before the template does.
+/// The template consists of fields with gaps of literal text between them. Without `FX`, spaces
+/// around fields are ignored and a separator may be missing. The input may end before the template
+/// does.
 public final class DateTimeReader {
   private final FieldInput input;
   private final List<Item> items;
@@ -20,12 +21,12 @@ public final class DateTimeReader {
   private int index;
   private boolean fixedFormat;
 
-  /// What a text says.
+  /// The parsed value.
   ///
-  /// @param days since 2000-01-01, in no particular range
+  /// @param days since 2000-01-01, not range-checked
   /// @param time microseconds since midnight
-  /// @param offset in seconds east of Greenwich; null if none was written
-  /// @param precision the digits to which the seconds are to be rounded
+  /// @param offset in seconds east of Greenwich; null if the input has none
+  /// @param precision the number of fractional digits to round the seconds to
   public record Result(long days, long time, @Nullable Integer offset, int precision) {}
 
   private DateTimeReader(String text, String template) {
@@ -66,7 +67,7 @@ public final class DateTimeReader {
     boolean atStart = index == 0;
     int surplus = input.skipSpaces();
     for (Literal literal = literal(); literal != null; index++, literal = literal()) {
-      // Other text stands for any character, which may be a space that is skipped already.
+      // A non-separator matches any character, including a space that was already skipped.
       boolean present =
           literal.separator() ? DateTimeTemplate.isSeparator(input.peek()) : surplus <= 0;
       input.skip(present ? 1 : 0);
@@ -123,7 +124,7 @@ public final class DateTimeReader {
     }
   }
 
-  /// A number has a fixed width only if nothing else parts it from the digits that follow.
+  /// A number has a fixed width only if nothing else separates it from the following digits.
   private int integer(Pattern pattern) {
     boolean digitsFollow =
         index < items.size()

@@ -17,7 +17,7 @@ final class DateTimeTemplate {
 
   sealed interface Item {}
 
-  /// Text that is written as it is.
+  /// Literal text.
   ///
   /// @param separator whether it is one space or ASCII punctuation character outside quotes
   record Literal(String text, boolean separator) implements Item {}

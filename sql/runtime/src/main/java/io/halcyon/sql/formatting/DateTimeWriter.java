@@ -38,7 +38,7 @@ public final class DateTimeWriter {
     this.zone = zone;
   }
 
-  /// @param local the time on the zone's clocks
+  /// @param local the local time in the zone
   /// @param offset the zone's, in seconds east of Greenwich
   public static @Nullable String timestamp(
       long local, int offset, Supplier<String> abbreviation, String template) {
@@ -135,7 +135,7 @@ public final class DateTimeWriter {
     return date();
   }
 
-  /// Returns the date; the fields of an interval count as one.
+  /// Returns the date. The fields of an interval are interpreted as a date.
   private LocalDate date() {
     return LocalDate.of(year, 1, 1).plusMonths(month - 1L).plusDays(day - 1L);
   }
@@ -194,12 +194,12 @@ public final class DateTimeWriter {
     return bare ? word : word + " ".repeat(Math.max(0, width - word.length()));
   }
 
-  /// Writes a number whose minus sign takes the place of a digit.
+  /// Writes a number whose minus sign counts toward its width.
   private static String number(Pattern pattern, long value) {
     return signed(pattern, value, false);
   }
 
-  /// Writes a number whose minus sign has a place of its own.
+  /// Writes a number whose minus sign does not count toward its width.
   private static String signed(Pattern pattern, long value) {
     return signed(pattern, value, value < 0);
   }

@@ -36,7 +36,7 @@ final class FieldInput {
     return at > 0 && text.charAt(at - 1) == c;
   }
 
-  /// Skips characters, as far as there are any.
+  /// Skips up to `count` characters.
   void skip(int count) {
     for (int i = 0; i < count && hasMore(); i++) {
       at = text.offsetByCodePoints(at, 1);
@@ -146,7 +146,7 @@ final class FieldInput {
     return end == first ? at : end;
   }
 
-  /// Reads signed digits; a value beyond the range of `int` stays beyond it without overflow.
+  /// Reads signed digits. A large value saturates outside the `int` range instead of overflowing.
   private long consume(int end) {
     boolean negative = peek() == '-';
     long value = 0;

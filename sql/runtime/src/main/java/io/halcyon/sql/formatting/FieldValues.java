@@ -31,15 +31,15 @@ import java.util.EnumMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The fields that have been read from a text, and the date and time that they mean together. As in
-/// PostgreSQL, a field that is zero counts as absent. Not thread-safe.
+/// Collects the fields parsed from a text, and resolves them to a date and time. As in PostgreSQL,
+/// a field that is zero counts as absent. Not thread-safe.
 final class FieldValues {
-  /// Beyond all dates, and within what `LocalDate` holds.
+  /// Above every valid year, but within the range of `LocalDate`.
   private static final int YEAR_LIMIT = 100_000_000;
 
   private final String text;
 
-  /// By the plainest field of each meaning: month names count as `MONTH`.
+  /// Keyed by the canonical field: month names count as `MONTH`.
   private final Map<DateTimeField, Long> values = new EnumMap<>(DateTimeField.class);
 
   private boolean gregorian;
@@ -53,7 +53,7 @@ final class FieldValues {
     this.text = text;
   }
 
-  /// Notes the calendar of a field that is about to be read.
+  /// Records the calendar of the next field, and rejects a mix of Gregorian and ISO fields.
   void requireOneCalendar(DateTimeField field) {
     switch (field) {
       case ISO_YEAR, ISO_WEEK, ISO_DAY_OF_WEEK, ISO_DAY_OF_YEAR -> isoWeeks = true;
@@ -108,7 +108,7 @@ final class FieldValues {
       case ISO_DAY_OF_YEAR -> put(pattern, DAY_OF_YEAR, value);
       case ISO_WEEK -> put(pattern, WEEK_OF_YEAR, value);
       case QUARTER -> {
-        // Read and ignored: it names no day.
+        // Parsed and ignored, because a quarter does not identify a day.
       }
       default -> put(pattern, field, value);
     }
@@ -122,7 +122,8 @@ final class FieldValues {
     put(pattern, meaning, value, value);
   }
 
-  /// As in PostgreSQL, a repeated field must be written as the earlier one is understood.
+  /// As in PostgreSQL, a repeated field's written value must equal the earlier field's interpreted
+  /// value.
   private void put(Pattern pattern, DateTimeField meaning, long written, long understood) {
     Long before = values.put(meaning, understood);
     if (before != null && before != 0 && before != written) {
@@ -192,7 +193,7 @@ final class FieldValues {
     long year = get(YEAR) * era;
     if (has(CENTURY) && (yearOfCentury || !has(YEAR))) {
       long century = get(CENTURY) * era;
-      // A century ends with its year 00. By itself it means its earliest year.
+      // A century ends with its year 00. Without a year, it means its earliest year.
       long inCentury = has(YEAR) ? get(YEAR) % 100 : century > 0 ? 1 : 0;
       year =
           Long.signum(century) * (Math.abs(century) * 100 - (inCentury == 0 ? 0 : 100 - inCentury));
@@ -200,8 +201,8 @@ final class FieldValues {
     return Math.clamp(year < 0 ? year + 1 : year, -YEAR_LIMIT, YEAR_LIMIT);
   }
 
-  /// Starts from the day that a Julian day or an ISO week names; a month or day that is given
-  /// replaces its own, and a day of the year fills in what is still open.
+  /// Starts from the Julian day or ISO week, if given. An explicit month or day overrides that, and
+  /// a day of the year fills in the remaining fields.
   private LocalDate date() {
     LocalDate base =
         has(JULIAN_DAY)
@@ -225,7 +226,7 @@ final class FieldValues {
       day = day <= 1 ? counted.getDayOfMonth() : day;
     }
     LocalDate first = LocalDate.of(base.getYear(), within(month, 1, 12), 1);
-    // Without a year, a day past the end of its month runs over into the next.
+    // Without a year, a day past the end of its month rolls over into the next month.
     boolean yearGiven = has(YEAR) || has(CENTURY) || has(JULIAN_DAY);
     return first.plusDays(within(day, 1, yearGiven ? first.lengthOfMonth() : 31) - 1L);
   }

@@ -2,7 +2,7 @@ package io.halcyon.sql.formatting;
 
 import java.util.Locale;
 
-/// The case in which a keyword is spelled, and its value written.
+/// The letter case of a template keyword, which also applies to its output.
 enum LetterCase {
   UPPER,
   LOWER,

@@ -27,7 +27,7 @@ final class NumberLayout {
   private final String padding;
   private final List<String> cells = new ArrayList<>();
 
-  /// The index of the first cell that shows something of the number.
+  /// The index of the first cell that is not padding.
   private int firstShown;
 
   private NumberLayout(NumberTemplate template, boolean negative) {
@@ -77,7 +77,7 @@ final class NumberLayout {
   private void fill(String whole, String fraction, int scale) {
     int unused = template.wholeDigits() - whole.length();
     String kept = template.has(FILL) ? withoutTrailingZeros(fraction) : fraction;
-    // 0.5 is written as .5 unless the template asks for zeros, or nothing would be left.
+    // 0.5 is written as .5, unless the template requires zeros or no digit would remain.
     boolean bareFraction =
         whole.equals("0") && scale > 0 && template.firstZero() < 0 && !kept.equals(".");
     firstShown = template.firstZero() < 0 ? unused : Math.min(unused, template.firstZero());

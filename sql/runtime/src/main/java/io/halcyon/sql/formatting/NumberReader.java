@@ -17,8 +17,8 @@ import io.halcyon.sql.value.Numeric;
 import java.math.BigDecimal;
 import org.jspecify.annotations.Nullable;
 
-/// `to_number`. Each item of the template consumes the input that it would have written; a digit
-/// position passes over a character that is no digit. Used once.
+/// `to_number`. Each item of the template consumes the input that it would have written. A digit
+/// position skips a non-digit character. Used once.
 public final class NumberReader {
   /// The significant digits of the factor by which `V` divides.
   private static final int SHIFT_SCALE = 16;

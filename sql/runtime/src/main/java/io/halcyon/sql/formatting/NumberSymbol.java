@@ -24,7 +24,7 @@ enum NumberSymbol {
   /// One character of literal text.
   TEXT;
 
-  @SuppressWarnings("ImmutableEnumChecker") // made by List.of
+  @SuppressWarnings("ImmutableEnumChecker") // created by List.of
   private final List<String> spellings;
 
   NumberSymbol(String... spellings) {
@@ -36,7 +36,7 @@ enum NumberSymbol {
     return spellings;
   }
 
-  /// Returns whether it takes one character of the number.
+  /// Returns whether the symbol is a digit position or the decimal point.
   boolean isPlace() {
     return this == NINE || this == ZERO || this == POINT;
   }

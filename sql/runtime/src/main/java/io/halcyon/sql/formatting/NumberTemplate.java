@@ -75,7 +75,7 @@ final class NumberTemplate {
   /// A symbol that must not come after certain others.
   private record Conflict(NumberSymbol symbol, String message, Set<NumberSymbol> earlier) {}
 
-  /// Returns a template parsed. The rows of a query mostly share one, so the last is kept.
+  /// Parses a template. The rows of a query usually share one template, so the last is cached.
   static NumberTemplate of(String template) {
     NumberTemplate known = last;
     if (known == null || !known.source.equals(template)) {

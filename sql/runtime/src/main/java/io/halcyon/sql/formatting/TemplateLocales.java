@@ -5,13 +5,13 @@ import io.halcyon.sql.error.SqlError;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Refuses the patterns of a template that PostgreSQL would take from the session's locale, unless
-/// that gives them as `C` does. Clients often set a locale and never format with it, so the
-/// settings themselves accept any. Stateless.
+/// Rejects the locale-dependent patterns of a template, unless the session's locale formats them
+/// like `C`. Clients often set a locale and never format with it, so the settings themselves accept
+/// any value. Stateless.
 public final class TemplateLocales {
   private static final Pattern C = Pattern.compile("(C|POSIX)(\\..*)?");
 
-  /// These have the names of days and months, the point and the comma of `C`.
+  /// These locales have the same day names, month names and number separators as `C`.
   private static final Pattern ENGLISH =
       Pattern.compile("(C|POSIX|en_(US|GB|AU|CA|IE|NZ))(\\..*)?");
 
@@ -22,7 +22,7 @@ public final class TemplateLocales {
 
   private TemplateLocales() {}
 
-  /// Returns a template of dates and times.
+  /// Validates and returns a date and time template.
   ///
   /// @throws SqlError 0A000 if it needs another locale
   public static String ofTime(String template, SessionContext session) {
@@ -30,7 +30,7 @@ public final class TemplateLocales {
     return template;
   }
 
-  /// Returns a template of numbers.
+  /// Validates and returns a number template.
   ///
   /// @throws SqlError 0A000 if it needs another locale
   public static String ofNumber(String template, SessionContext session) {

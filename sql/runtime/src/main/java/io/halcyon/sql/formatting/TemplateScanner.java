@@ -13,7 +13,7 @@ final class TemplateScanner {
   private final String template;
   private int at;
 
-  /// The spellings of a template's keywords, of which the longest that fits is meant.
+  /// The spellings of a template's keywords. The longest match wins.
   static final class Keywords {
     private final Map<Character, List<String>> byInitial;
 

@@ -1,5 +1,5 @@
 /// The templates of `to_char`, `to_date`, `to_timestamp` and `to_number` (PostgreSQL manual, 9.8),
-/// in the locale `C`. Knows values and the calendar, and nothing of expressions.
+/// in the locale `C`. The package depends on values and the calendar, but not on expressions.
 ///
 /// Start with `DateTimeTemplate` and `NumberTemplate`; each has a writer and a reader.
 @NullMarked

@@ -34,8 +34,8 @@ final class ColocatedCursor {
   private boolean stale = true;
   private long rowsRead;
 
-  /// @param end the key after its last
-  /// @param complete false if it lacks rows that have out-of-line values
+  /// @param end the key after its last entry
+  /// @param complete false if rows with out-of-line values were skipped
   private record Chunk(Batch rows, byte[] end, long bytes, boolean complete) {}
 
   ColocatedCursor(FragmentJoin.Colocated range, LocalEntries entries, Runnable going) {
@@ -45,9 +45,10 @@ final class ColocatedCursor {
     this.scan = FragmentRun.of(range.scan(), entries, going);
   }
 
-  /// Loads a hash table with all rows that a left batch can match, and returns whether it could.
+  /// Loads a hash table with all rows that a left batch can match, and returns whether it
+  /// succeeded.
   ///
-  /// @param keys of the batch, which follows the earlier ones in key order
+  /// @param keys of the batch, which follows the earlier batches in key order
   boolean advance(List<Vector> keys, int rows, JoinProbe table) {
     byte[] first = prefix(keys, 0);
     byte[] from = precedes(first, range.start()) ? range.start() : first;
@@ -90,7 +91,7 @@ final class ColocatedCursor {
     return true;
   }
 
-  /// Returns how the right keys begin that have the shard key of a left row.
+  /// Returns the prefix of the right input's keys for the shard key of a left row.
   private byte[] prefix(List<Vector> keys, int row) {
     EntryLayout index = scan.entries();
     KeyEncoder key = index.prefix();

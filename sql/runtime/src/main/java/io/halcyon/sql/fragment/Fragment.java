@@ -26,18 +26,18 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a shard does with the entries of an index that it holds: it checks conditions, and returns
-/// some columns, or groups.
+/// The part of a query that is pushed down to a shard. The shard filters the entries of an index,
+/// and returns projected rows or groups.
 ///
-/// @param table whose index it is, in the version that its transaction sees
-/// @param index number of an index that holds all columns that are looked at
-/// @param conditions over the table's columns; those are met by rows for which all are true
-/// @param columns of the rows that are returned, by ordinal; none if rows are grouped
+/// @param table the index's table, in the version that the transaction sees
+/// @param index number of an index that covers all referenced columns
+/// @param conditions predicates over the table's columns, all of which must be true
+/// @param columns the returned columns, by ordinal; none if rows are grouped
 /// @param groups how rows are grouped; null if they are not
-/// @param topN of the rows of a page only the first by it are returned; null for all
-/// @param enough a page may end once it returns so many rows
-/// @param joins follow the conditions. `columns` and `groups` are over the joined row: the table's
-///   columns, then those that each join appends
+/// @param topN limits each page to its top rows; null for all rows
+/// @param enough a page may end once it returns this many rows
+/// @param joins run after the predicates. `columns` and `groups` are over the joined row: the
+///   table's columns, then those that each join appends
 public record Fragment(
     TableDescriptor table,
     int index,
@@ -52,7 +52,7 @@ public record Fragment(
 
   private static final int VERSION = 1;
 
-  /// Earlier builds must refuse joins rather than ignore them.
+  /// Earlier releases must reject joins rather than ignore them.
   private static final int VERSION_WITH_JOINS = 2;
 
   private static final int DESCENDING = 1;
@@ -72,7 +72,7 @@ public record Fragment(
     joins = List.copyOf(joins);
   }
 
-  /// Makes one without joins.
+  /// Creates a fragment without joins.
   public Fragment(
       TableDescriptor table,
       int index,
@@ -120,7 +120,7 @@ public record Fragment(
       out.unsigned(groups.aggregates.size());
       groups.aggregates.forEach(aggregate -> write(aggregate, out));
     }
-    // Earlier builds stop reading here, and return more rows: that is as right.
+    // Earlier releases stop reading here and return more rows, which is still correct.
     out.unsigned(enough);
     if (topN != null) {
       out.unsigned(topN.count());
@@ -145,7 +145,7 @@ public record Fragment(
     all(filter == null ? List.of() : List.of(filter), out);
   }
 
-  /// @throws io.halcyon.sql.error.SqlError if the bytes are no fragment, or one of a later version
+  /// @throws io.halcyon.sql.error.SqlError if the bytes are malformed or of a later version
   public static Fragment of(byte[] bytes) {
     ByteSource in = new ByteSource(bytes);
     int version = in.octet();
@@ -186,9 +186,10 @@ public record Fragment(
     return new Fragment(table, index, conditions, columns, groups, topN, enough, joins);
   }
 
-  /// Returns a hash of all that says how a fragment's entries are read: table, types and index.
+  /// Returns a hash of the parts that determine how a fragment's entries are decoded: table, types
+  /// and index.
   ///
-  /// @param bytes which {@link #of} has accepted
+  /// @param bytes a fragment that {@link #of} has accepted
   static byte[] layout(byte[] bytes) {
     ByteSource in = new ByteSource(bytes);
     in.skip(1);

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 public record FragmentJoin(JoinStep step, Input right) {
   public sealed interface Input {}
 
-  /// Rows that every shard is sent.
+  /// Rows that are sent to every shard.
   public record Broadcast(List<Batch> rows) implements Input {}
 
   /// A range of an index that has the same shard key as the fragment's own. The first keys of the

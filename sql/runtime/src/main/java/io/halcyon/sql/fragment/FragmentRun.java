@@ -37,34 +37,39 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a {@link Fragment} over one page of entries, at the shard that holds them: gives it what
-/// {@link FragmentOutput} reads. The same kernels as at the router. Not thread-safe.
+/// Runs a {@link Fragment} over one page of entries at the shard that stores them, and produces the
+/// bytes that {@link FragmentOutput} reads. It uses the same kernels as the router. Not
+/// thread-safe.
 public final class FragmentRun {
-  /// A page of rows ends once it is so large.
+  /// A page of rows ends at this size.
   private static final int OUTPUT_BYTES = 512 << 10;
 
-  /// A page of groups ends once there are so many.
+  /// A page of groups ends at this many groups.
   private static final int GROUPS_MAX = 50_000;
 
-  /// Or once what they were made of takes so much memory: keys and states may be as large.
+  /// A page of groups also ends when its input reaches this size, because keys and states may be as
+  /// large.
   private static final int GROUPED_BYTES_MAX = 8 << 20;
 
-  /// Of one batch, for its groups: with those of the batches before they fit into a message.
+  /// Limits the values computed for one batch's groups, so that they fit into a message with those
+  /// of earlier batches.
   private static final int COMPUTED_BYTES_MAX = 6 << 20;
 
-  /// A batch ends early once its entries are so large, since a page ends only between batches.
+  /// A batch ends early when its entries reach this size, since a page ends only between batches.
   private static final int BATCH_BYTES_MAX = 256 << 10;
 
-  /// To ask whether to go on costs a look at the clock, as much as a cheap function.
+  /// The number of calls per cancellation check. A check reads the clock, which costs as much as a
+  /// cheap function.
   private static final int CALLS_UNASKED = 16;
 
-  /// Of what the joins of one batch add to a page.
+  /// Limits the bytes that the joins of one batch add to a page.
   private static final int JOINED_BYTES_MAX = 3 << 20;
 
-  /// About, of an encoded key or aggregate state.
+  /// The approximate size of an encoded key or aggregate state.
   private static final int GROUP_FIELD_BYTES = 16;
 
-  /// Up to so many groups, rows that add none are measured only by what states keep of them.
+  /// Up to this many groups, a batch that adds no group counts only the bytes that the states
+  /// retain.
   private static final int FEW_GROUPS = 64;
 
   private final Fragment fragment;
@@ -88,12 +93,12 @@ public final class FragmentRun {
   private long groupedBytes;
   private long keptBytes;
 
-  // Of the batch that is being read.
+  // The keys of the current batch's rows that have out-of-line values.
   private final List<byte[]> withValuesApart = new ArrayList<>();
   private int rows;
   private int entryBytes;
 
-  // Of the batch that is being evaluated.
+  // The size of the values computed for the current batch.
   private long computedBytes;
 
   private FragmentRun(Fragment fragment, byte[] layout, LocalEntries local, Runnable going) {
@@ -139,13 +144,15 @@ public final class FragmentRun {
     this.ranked = topN == null ? null : new RankedPage(topN, types, width, context);
   }
 
-  /// @param going called every few rows of a function that may be costly; throws to end the run
-  /// @throws io.halcyon.sql.error.SqlError if the bytes are no fragment
+  /// @param going the cancellation check, called every few rows of a potentially costly function;
+  ///   throws to end the run
+  /// @throws io.halcyon.sql.error.SqlError if the bytes are not a valid fragment
   public static FragmentRun of(byte[] fragment, LocalEntries local, Runnable going) {
     return new FragmentRun(Fragment.of(fragment), Fragment.layout(fragment), local, going);
   }
 
-  /// Hands out the start and end of each range that it may read through {@link LocalEntries}.
+  /// Passes `taker` the start and end of each range that the run may read through {@link
+  /// LocalEntries}.
   public void forEachColocatedRange(BiConsumer<byte[], byte[]> taker) {
     for (FragmentJoin join : fragment.joins()) {
       if (join.right() instanceof FragmentJoin.Colocated range) {
@@ -172,7 +179,7 @@ public final class FragmentRun {
     return missing;
   }
 
-  /// Returns the table's columns that are returned or looked at.
+  /// Returns the table's columns that are returned or referenced.
   static Set<Integer> needed(Fragment fragment) {
     Set<Integer> needed = outputs(fragment);
     List<BoundExpression> reading = new ArrayList<>(fragment.conditions());
@@ -202,10 +209,10 @@ public final class FragmentRun {
     return needed;
   }
 
-  /// Adds an entry to the batch; the arrays may be used for others afterwards.
+  /// Adds an entry to the batch. The caller may reuse the arrays afterwards.
   ///
-  /// @return whether the batch may be longer
-  /// @throws io.halcyon.sql.error.SqlError if the entry is damaged
+  /// @return whether the batch can take more entries
+  /// @throws io.halcyon.sql.error.SqlError if the entry is corrupt
   public boolean add(byte[] key, int keyLength, byte[] value, int valueOffset, int valueLength) {
     if (entryBytes == 0) {
       for (int ordinal = 0; ordinal < slots.length; ordinal++) {
@@ -217,7 +224,7 @@ public final class FragmentRun {
     if (OutOfLineValues.hasOutOfLineValues(value, valueOffset, valueLength)) {
       withValuesApart.add(Arrays.copyOf(key, keyLength));
     } else if (needed.isEmpty()) {
-      // Only counted; so these may also be the pieces of such values.
+      // The entry is only counted, so it may also be a chunk of an out-of-line value.
       rows++;
     } else {
       ByteSource record = new ByteSource(value, valueOffset, valueOffset + valueLength);
@@ -228,13 +235,13 @@ public final class FragmentRun {
     return all < Batch.ROWS && entryBytes < BATCH_BYTES_MAX && all != rowsLeft();
   }
 
-  /// Without conditions a page has just as many rows as were asked for: so a range is cut into
-  /// parts.
+  /// Without predicates, a page has exactly the requested number of rows. Callers use that to split
+  /// a range into parts.
   private long rowsLeft() {
     return conditions.isEmpty() ? fragment.enough() - returnedRows : Long.MAX_VALUE;
   }
 
-  /// Ends the batch, which has an entry at least; {@link #take} evaluates it.
+  /// Finishes the batch, which must have at least one entry; {@link #take} evaluates it.
   public EntryColumns batch() {
     @Nullable PackedColumn[] columns = new @Nullable PackedColumn[slots.length];
     for (int ordinal : needed) {
@@ -247,7 +254,7 @@ public final class FragmentRun {
     return batch;
   }
 
-  /// Returns whether a batch that another run has made can be taken next.
+  /// Returns whether a batch that another run decoded can be evaluated next.
   public boolean accepts(EntryColumns batch) {
     if (!batch.hasLayout(layout) || batch.rows() + batch.skippedKeys().size() > rowsLeft()) {
       return false;
@@ -278,8 +285,8 @@ public final class FragmentRun {
       keptBytes += bytes;
     }
 
-    /// A node runs as many fragments at a time as it has cores: all of a batch gets what one value
-    /// does.
+    /// A node runs one fragment per core at a time, so a whole batch gets the size limit of a
+    /// single value.
     @Override
     public void onAllocated(long bytes) {
       computedBytes += bytes;
@@ -300,7 +307,7 @@ public final class FragmentRun {
 
   /// Evaluates a batch of this run, or one that it {@link #accepts}.
   ///
-  /// @return whether the page may be longer
+  /// @return whether the page can take more rows
   /// @throws io.halcyon.sql.error.SqlError if an expression fails
   public boolean take(EntryColumns read) {
     for (byte[] key : read.skippedKeys()) {
@@ -341,7 +348,7 @@ public final class FragmentRun {
         <= JOINED_BYTES_MAX;
   }
 
-  /// Returns the fragment's columns of the rows that meet its conditions.
+  /// Returns the fragment's columns of the rows that satisfy its predicates.
   Batch projected(EntryColumns read) {
     return only(filtered(read), fragment.columns());
   }
@@ -363,7 +370,7 @@ public final class FragmentRun {
     return batch;
   }
 
-  /// Adds rows to the page, and returns whether it may be longer.
+  /// Adds rows to the page, and returns whether it can take more.
   private boolean emit(Batch batch) {
     if (groups != null) {
       computedBytes = 0;
@@ -372,7 +379,7 @@ public final class FragmentRun {
       if (groups.size() > Math.min(before, FEW_GROUPS)) {
         groupedBytes += computedBytes + SizeEstimator.of(only(batch, outputs));
       }
-      // The router leaves no such groups to shards that it can foresee.
+      // The router does not push down a grouping that it can predict to be this large.
       if (computedBytes > COMPUTED_BYTES_MAX) {
         throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for the groups of a shard")
             .withHint(
@@ -395,7 +402,7 @@ public final class FragmentRun {
     return new Batch(rows.size(), ordinals.stream().map(rows.columns()::get).toList());
   }
 
-  /// Returns what came of the batches that were taken.
+  /// Returns the encoded result of all evaluated batches.
   public byte[] finish() {
     if (groups != null) {
       out.unsigned(groups.size());

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Its header precedes the page's rows or groups: `joins | rows scanned | for each join, right rows
 /// read and rows returned | length | unjoined batches`.
 public final class JoinPipeline {
-  /// Of one join, for one batch of the table.
+  /// The limit on matching pairs in one join, for one batch of the table.
   private static final int PAIRS_MAX = 32 * Batch.ROWS;
 
   private final List<Stage> stages = new ArrayList<>();

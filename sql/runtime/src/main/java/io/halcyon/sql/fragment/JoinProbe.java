@@ -30,10 +30,11 @@ final class JoinProbe {
   private final List<CompiledExpression> rightKeys;
   private final Conjunction residual;
 
-  // In a left join its last row is all NULL.
+  // The build side. In a left join its last row is all NULL.
   private Batch right = Batch.SINGLE_ROW;
   private KeyHashTable keys = new KeyHashTable();
-  // By the number of a key its first row, and by row the next one with the same key.
+  // The hash chains: `first` maps a key number to its first row, and `following` maps a row to the
+  // next with the same key.
   private int[] first = {};
   private int[] following = {};
 
@@ -93,7 +94,8 @@ final class JoinProbe {
     return Lists.map(leftKeys, key -> key.evaluate(left, context));
   }
 
-  /// Returns the joined rows, no batch empty; null if more than `pairsMax` pairs have equal keys.
+  /// Returns the joined rows as non-empty batches; null if more than `pairsMax` pairs have equal
+  /// keys.
   @Nullable List<Batch> join(Batch left, List<Vector> leftValues, int pairsMax) {
     int[] numbers = keys.findIntegers(leftValues, left.size());
     Pairs pairs = new Pairs();

@@ -5,7 +5,8 @@ import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// An equality join that shards can run: each left row's result depends on no other left row.
+/// An equi-join that shards can run, because each left row's result is independent of the other
+/// left rows.
 ///
 /// @param rightTypes of the right input's columns
 /// @param leftKeys over the left row
@@ -17,7 +18,7 @@ public record JoinStep(
     List<BoundExpression> leftKeys,
     List<BoundExpression> rightKeys,
     List<BoundExpression> residual) {
-  /// Which rows it returns. Fragments name it by its name.
+  /// The join type. Fragments serialize it by name.
   public enum Kind {
     INNER,
     LEFT,

@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// A fragment with the parts of a request's range that it reads, so that one request serves many
-/// ranges. Nodes know it from cluster version 14. A shard that is resolving a bulk transaction
-/// reads the gaps between the ranges too.
+/// A fragment with the subranges of a request's range that it reads, so that one request serves
+/// many ranges. It needs cluster version 14. A shard that is resolving a bulk transaction reads the
+/// gaps between the ranges too.
 ///
-/// Bytes: `127 | count | start and end of each range, each behind its length | fragment`.
+/// Layout: `127 | count | start and end of each range, each length-prefixed | fragment`.
 ///
 /// @param ranges ascending and disjoint
 public record MultiRangeFragment(List<KeyRange> ranges, byte[] fragment) {
@@ -36,9 +36,10 @@ public record MultiRangeFragment(List<KeyRange> ranges, byte[] fragment) {
     return out.toBytes();
   }
 
-  /// Returns what a request reads between two keys; for a plain fragment that is everything.
+  /// Decodes a request, with its ranges clipped to two keys. A plain fragment reads the whole
+  /// range.
   ///
-  /// @throws io.halcyon.sql.error.SqlError if the bytes are damaged
+  /// @throws io.halcyon.sql.error.SqlError if the bytes are corrupt
   public static MultiRangeFragment of(byte[] bytes, byte[] start, byte[] end) {
     ByteSource in = new ByteSource(bytes);
     if (in.octet() != TAG) {

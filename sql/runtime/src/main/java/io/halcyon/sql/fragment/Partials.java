@@ -10,17 +10,17 @@ import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
 import java.util.Set;
 
-/// Which aggregates shards may begin: those whose result does not depend on the order of the rows,
-/// and whose state can be sent. So what is grouped at shards gives exactly what the router would
-/// have given. Sums of floats are not among them. Stateless.
+/// Decides which aggregates shards may compute partially: those whose result does not depend on row
+/// order and whose state can be serialized. Pushdown therefore gives exactly the router's result.
+/// Sums of floats do not qualify. Stateless.
 public final class Partials {
   private static final Set<String> AMPLIFYING = Set.of("repeat", "lpad", "rpad", "array_fill");
   private static final int CONSTANT_BYTES_MAX = 256;
 
   private Partials() {}
 
-  /// Returns whether an expression makes about as much as it is given. A shard has to keep and send
-  /// the groups of a whole batch, and cannot go on on disk as a router does.
+  /// Returns whether an expression's output is about as large as its input. A shard must hold and
+  /// send the groups of a whole batch, and cannot spill as a router does.
   public static boolean isModest(BoundExpression expression) {
     return switch (expression) {
       case BoundExpression.Call call when AMPLIFYING.contains(call.function().name()) -> false;

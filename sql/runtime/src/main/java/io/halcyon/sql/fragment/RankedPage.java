@@ -13,7 +13,7 @@ import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The first rows of a page by a ranking, whose keys are kept beside them. Not thread-safe.
+/// The top-N rows of a page, held together with their sort keys. Not thread-safe.
 public final class RankedPage {
   private final EvaluationContext context;
   private final List<CompiledExpression> keys = new ArrayList<>();

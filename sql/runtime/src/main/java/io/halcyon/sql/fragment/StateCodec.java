@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Keys of groups and states of aggregates as bytes: values that say themselves what they are,
-/// `type (OID, 0 for NULL) | length | value`. Stateless.
+/// Serializes group keys and aggregate states as self-describing values: `type (OID, 0 for NULL) |
+/// length | value`. Stateless.
 public final class StateCodec {
   private static final int STATE_VALUES_MAX = 64;
   private static final Set<String> NOT_WRITTEN = Set.of("json", "jsonb", "jsonpath", "record");
@@ -54,8 +54,7 @@ public final class StateCodec {
     return oid == 0 ? null : ValueCodec.readAny(Types.byOid(oid), in.slice((int) in.unsigned()));
   }
 
-  /// Writes a group: the values of its keys, and the states of its aggregates, each behind its
-  /// length.
+  /// Writes a group: its key values, then the length-prefixed state of each aggregate.
   public static void writeGroup(
       @Nullable Object[] keys, List<@Nullable Object[]> states, ByteSink out) {
     for (Object key : keys) {
@@ -69,7 +68,7 @@ public final class StateCodec {
     }
   }
 
-  /// Has a group taken in.
+  /// Reads a group and merges it into `into`.
   public static void readGroup(ByteSource in, GroupStates into) {
     @Nullable Object[] keys = new @Nullable Object[into.keys().size()];
     for (int i = 0; i < keys.length; i++) {
@@ -90,7 +89,7 @@ public final class StateCodec {
     into.absorb(keys, states);
   }
 
-  /// Returns a type whose values are carried alike.
+  /// Returns a type with the same Java representation as a value.
   private static SqlType typeOf(Object value) {
     return switch (value) {
       case Boolean _ -> Types.BOOL;

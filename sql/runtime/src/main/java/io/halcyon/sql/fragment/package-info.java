@@ -1,5 +1,5 @@
-/// The parts of queries that run at the shards, and their results as bytes. Knows no plans or
-/// transactions. Start with `Fragment` and `FragmentRun`.
+/// Query fragments that are pushed down to shards, and the encoding of their results. The package
+/// is independent of plans and transactions. Start with `Fragment` and `FragmentRun`.
 @NullMarked
 package io.halcyon.sql.fragment;
 

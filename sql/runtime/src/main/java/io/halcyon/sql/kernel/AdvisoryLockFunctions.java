@@ -4,7 +4,7 @@ import io.halcyon.sql.context.AdvisoryLock;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Locks that mean what applications agree on.
+/// The advisory lock functions.
 final class AdvisoryLockFunctions {
   private AdvisoryLockFunctions() {}
 
@@ -18,7 +18,7 @@ final class AdvisoryLockFunctions {
               "pg_advisory_" + kind + ending + key,
               (a, session) -> {
                 var _ = session.services().lock(lock(a, shared, ofTransaction), true);
-                // What returns void is an empty text.
+                // A void result is represented as an empty string.
                 return "";
               });
           table.any(

@@ -315,7 +315,7 @@ final class ArrayFunctions {
     return null;
   }
 
-  /// NULL elements are equal to none.
+  /// A NULL element matches nothing.
   private static boolean contains(SqlArray whole, SqlArray part) {
     return part.list().stream().allMatch(elementOf(whole, part.size()));
   }
@@ -324,9 +324,9 @@ final class ArrayFunctions {
     return b.list().stream().anyMatch(elementOf(a, b.size()));
   }
 
-  /// Returns a test for being in an array, which NULL never is.
+  /// Returns a membership test for an array. NULL is never a member.
   ///
-  /// @param tests how often it will be made: for many it pays to sort
+  /// @param tests the number of tests to expect; for many, the elements are sorted first
   private static Predicate<@Nullable Object> elementOf(SqlArray array, int tests) {
     Comparator<Object> order = order(array);
     if (tests <= UNSORTED_TESTS_MAX) {

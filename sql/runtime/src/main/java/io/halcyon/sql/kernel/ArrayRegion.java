@@ -9,18 +9,18 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The elements of an array that an assignment names: section 8.15.4 of PostgreSQL's manual.
+/// The target elements of an array assignment: section 8.15.4 of PostgreSQL's manual.
 ///
-/// @param array a copy of it that is large enough to have them all
-/// @param first subscripts of the first of them
+/// @param array a copy of the array that is large enough to contain the region
+/// @param first the subscripts of the region's first element
 /// @param lengths of the region in each dimension
 record ArrayRegion(SqlArray array, int[] first, long[] lengths) {
-  /// The bounds in one dimension; null stands for that of the array.
+  /// The bounds in one dimension; null means the array's own bound.
   record Span(@Nullable Integer lower, @Nullable Integer upper) {}
 
-  /// An empty array takes the shape of the region, and one of one dimension grows by NULLs.
+  /// An empty array takes the shape of the region. A one-dimensional array is extended with NULLs.
   ///
-  /// @param spans of the first dimensions; the others are taken whole
+  /// @param spans of the leading dimensions; the others are included whole
   static ArrayRegion of(SqlArray array, List<Span> spans) {
     boolean empty = array.size() == 0;
     if (empty && Lists.any(spans, span -> span.lower() == null || span.upper() == null)) {
@@ -61,7 +61,7 @@ record ArrayRegion(SqlArray array, int[] first, long[] lengths) {
         elements);
   }
 
-  /// Returns a copy whose first dimension has some subscripts.
+  /// Returns a copy whose first dimension is extended to cover a range of subscripts.
   private static SqlArray copy(SqlArray array, int first, long length) {
     int[] lowerBounds = array.lowerBounds().clone();
     long[] lengths = Arrays.stream(array.lengths()).asLongStream().toArray();
@@ -77,7 +77,7 @@ record ArrayRegion(SqlArray array, int[] first, long[] lengths) {
     return copy;
   }
 
-  /// Returns the array with the first of some values in the region, in row-major order.
+  /// Fills the region with the leading `values` in row-major order, and returns the array.
   SqlArray filled(@Nullable Object[] values) {
     long count = Arrays.stream(lengths).reduce(1, (a, b) -> a * b);
     if (values.length < count) {
@@ -89,7 +89,7 @@ record ArrayRegion(SqlArray array, int[] first, long[] lengths) {
     return array;
   }
 
-  /// Returns where an element of the region is among all.
+  /// Returns the offset in the array of an element of the region.
   private int offset(int index) {
     long rest = index;
     int offset = 0;

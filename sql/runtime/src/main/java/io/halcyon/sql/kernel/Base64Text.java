@@ -5,7 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.Base64;
 
-/// Base 64 as PostgreSQL writes it, 76 characters a line, and reads it.
+/// Base64 in PostgreSQL's format, which has 76 characters per line.
 final class Base64Text {
   private static final int LINE_CHARS = 76;
 

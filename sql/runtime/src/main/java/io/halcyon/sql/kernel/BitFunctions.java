@@ -132,7 +132,7 @@ final class BitFunctions {
     return bits(bits.digits().substring(0, length));
   }
 
-  /// The low bits, with the sign before them where there are more.
+  /// Returns the low bits of a number, sign-extended if more are wanted.
   private static BitString ofNumber(long value, int wanted) {
     int length = wanted <= 0 ? 1 : wanted;
     ValueLimit.require(length);

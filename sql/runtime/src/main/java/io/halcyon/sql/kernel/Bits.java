@@ -7,7 +7,7 @@ import io.halcyon.sql.error.SqlState;
 public final class Bits {
   private Bits() {}
 
-  /// Combines two of equal length, bit by bit.
+  /// Combines two bit strings of equal length, bit by bit.
   ///
   /// @param operation `&`, `|` or `#` (or `^`)
   public static String combined(String left, String right, char operation) {

@@ -3,7 +3,7 @@ package io.halcyon.sql.kernel;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
 
-/// The types of one call: what its arguments and its result are, polymorphic ones resolved.
+/// The argument and result types of one call, with polymorphic types resolved.
 ///
-/// @param variadicArray whether the last argument is the array of the variadic ones
+/// @param variadicArray whether the last argument is the array of the variadic arguments
 public record CallTypes(List<SqlType> arguments, SqlType result, boolean variadicArray) {}

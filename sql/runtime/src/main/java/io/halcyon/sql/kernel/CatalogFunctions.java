@@ -25,7 +25,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What clients ask of the catalog besides its tables.
+/// The system catalog information functions.
 final class CatalogFunctions {
   private static final String CLASSES = "pg_class";
 
@@ -42,7 +42,7 @@ final class CatalogFunctions {
           RoutineText own = session.services().routineText(oid);
           return own == null || own.isVisible();
         });
-    // All that there is of these is in pg_catalog.
+    // All objects of these kinds are in pg_catalog.
     for (String kind :
         List.of(
             "operator",
@@ -60,7 +60,7 @@ final class CatalogFunctions {
         "bt_index_check",
         (a, session) -> {
           session.services().checkIndex((Long) of(a[0]));
-          // What returns void is an empty text.
+          // A void result is represented as an empty string.
           return "";
         });
     SizeFunctions.define(table);
@@ -80,7 +80,7 @@ final class CatalogFunctions {
         own -> own.arguments(false),
         CatalogFunctions::arguments);
     ofFunction(table, "pg_get_functiondef", RoutineText::definition, _ -> null);
-    // All bodies are kept as strings.
+    // All function bodies are stored as strings.
     table.any("pg_get_function_sqlbody", (_, _) -> null);
     table.any("pg_trigger_depth", (_, session) -> session.services().triggerDepth());
     table.any("oidvectortypes", (a, session) -> typeNames((SqlArray) of(a[0]), session));
@@ -229,7 +229,7 @@ final class CatalogFunctions {
     }
   }
 
-  /// Functions are strict where nothing else is said: none of their arguments is NULL.
+  /// Returns an argument of a strict function, which is never NULL.
   private static Object of(@Nullable Object argument) {
     return Objects.requireNonNull(argument);
   }

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Those functions of `citext` that differ from the ones of `text`, beyond comparisons and `LIKE`.
-/// `split_part` and `translate` are declared without a kernel: else a call would mean that of
-/// `text`, and heed the case without saying so.
+/// The `citext` functions that differ from those of `text`, apart from comparisons and `LIKE`.
+/// `split_part` and `translate` are declared without a kernel. Otherwise a call would resolve to
+/// the `text` function and be silently case-sensitive.
 final class CitextFunctions {
   private CitextFunctions() {}
 
-  /// Needs the functions of regular expressions to be there.
+  /// The regular expression functions must be defined first.
   static void define(KernelTable table) {
     for (String name : List.of("regexp_match", "regexp_split_to_array")) {
       RowFunction ofText = Objects.requireNonNull(table.function(name));
@@ -36,7 +36,8 @@ final class CitextFunctions {
             position.apply(new Object[] {LetterCase.lower(text), LetterCase.lower(part)}, session));
   }
 
-  /// Returns so many arguments, the last being flags that ignore the case unless they have a `c`.
+  /// Returns `count` arguments. The last is the flags, which are case-insensitive unless they
+  /// contain `c`.
   private static @Nullable Object[] withFlags(@Nullable Object[] arguments, int count) {
     @Nullable Object[] all = Arrays.copyOf(arguments, count);
     all[count - 1] = "i" + Objects.requireNonNullElse(all[count - 1], "");

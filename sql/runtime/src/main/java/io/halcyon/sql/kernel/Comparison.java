@@ -9,7 +9,7 @@ enum Comparison {
   GREATER,
   GREATER_OR_EQUAL;
 
-  /// Returns whether an order (negative, zero, positive) is what is asked for.
+  /// Returns whether a comparator result (negative, zero, positive) satisfies this operator.
   boolean holds(int order) {
     return switch (this) {
       case EQUAL -> order == 0;

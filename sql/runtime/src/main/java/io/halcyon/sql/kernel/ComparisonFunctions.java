@@ -14,7 +14,7 @@ import java.util.Map;
 
 /// The comparison operators of all types.
 final class ComparisonFunctions {
-  /// Endings of PostgreSQL's names.
+  /// The suffixes of PostgreSQL's function names.
   static final Map<String, Comparison> ENDINGS =
       Map.of(
           "eq", Comparison.EQUAL,
@@ -42,7 +42,7 @@ final class ComparisonFunctions {
   private static final List<String> FLOATS =
       List.of("float4", "float8", "float48", "float84", "enum_");
 
-  /// Names with the types whose order they use.
+  /// Function name prefixes, with the type whose order they use.
   private static final Map<String, SqlType> OBJECTS =
       Map.ofEntries(
           Map.entry("bpchar", Types.BPCHAR),
@@ -137,7 +137,7 @@ final class ComparisonFunctions {
             comparison.holds(Long.compare(a, utc(b, session))));
   }
 
-  /// Returns the beginning of a day; beyond all timestamps an infinity.
+  /// Returns midnight of a date; an infinity if that is outside the timestamp range.
   private static long midnight(int day) {
     if (!Calendar.isFinite(day)) {
       return day > 0 ? Calendar.INFINITY : Calendar.MINUS_INFINITY;

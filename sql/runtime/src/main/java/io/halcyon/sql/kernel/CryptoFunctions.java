@@ -54,7 +54,7 @@ final class CryptoFunctions {
         : SqlArray.empty(Types.TEXT);
   }
 
-  /// Returns an error with the SQLSTATE that `pgcrypto` gives to all of OpenPGP's.
+  /// Returns an error with the SQLSTATE that `pgcrypto` uses for all OpenPGP errors.
   static SqlError failure(String message) {
     return new SqlError("39000", message);
   }

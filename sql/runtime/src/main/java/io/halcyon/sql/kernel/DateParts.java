@@ -34,9 +34,9 @@ final class DateParts {
     return Numeric.of(BigDecimal.valueOf(value, scale));
   }
 
-  /// Of a timestamp.
+  /// Extracts a field of a timestamp.
   ///
-  /// @param offset seconds east of Greenwich; null where there is no zone
+  /// @param offset seconds east of Greenwich; null if there is no zone
   static @Nullable Numeric ofTimestamp(
       String written, long local, @Nullable Integer offset, String typeName) {
     String unit = written.toLowerCase(Locale.ROOT);
@@ -86,7 +86,7 @@ final class DateParts {
     return NumericArithmetic.add(Numeric.of(day), share);
   }
 
-  /// Returns null if the unit is not one of time.
+  /// Returns null if the unit is not a time-of-day field.
   private static @Nullable Numeric timePart(IntervalUnits unit, long time) {
     long inMinute = time % Calendar.MICROS_PER_MINUTE;
     return switch (unit) {
@@ -122,7 +122,7 @@ final class DateParts {
     return number > 0 ? number : number - 1;
   }
 
-  /// Returns null if the unit is not one of a date.
+  /// Returns null if the unit is not one of these date fields.
   private static @Nullable Numeric specialPart(String unit, LocalDate date) {
     return switch (unit) {
       case "isoyear" -> {
@@ -136,7 +136,7 @@ final class DateParts {
     };
   }
 
-  /// What only ever grows is infinite too; other fields are unknown.
+  /// Monotonically increasing fields of an infinite value are infinite; the others are NULL.
   private static @Nullable Numeric ofInfinity(String unit, boolean positive, String typeName) {
     @Nullable IntervalUnits known = IntervalUnits.find(unit);
     boolean grows =
@@ -168,7 +168,7 @@ final class DateParts {
     return unit.equals("dow") || unit.equals("isodow") || unit.equals("doy");
   }
 
-  /// Of a date.
+  /// Extracts a field of a date.
   static @Nullable Numeric ofDate(String written, int days) {
     String unit = written.toLowerCase(Locale.ROOT);
     @Nullable IntervalUnits known = IntervalUnits.find(unit);
@@ -201,9 +201,9 @@ final class DateParts {
     return other;
   }
 
-  /// Of a time of day.
+  /// Extracts a field of a time of day.
   ///
-  /// @param offset seconds east of Greenwich; null where there is no zone
+  /// @param offset seconds east of Greenwich; null if there is no zone
   static Numeric ofTime(String written, long time, @Nullable Integer offset, String typeName) {
     String unit = written.toLowerCase(Locale.ROOT);
     @Nullable IntervalUnits known = IntervalUnits.find(unit);
@@ -224,7 +224,7 @@ final class DateParts {
     return zonePart(unit, offset, typeName);
   }
 
-  /// Of an interval.
+  /// Extracts a field of an interval.
   static Numeric ofInterval(String written, Interval span) {
     String unit = written.toLowerCase(Locale.ROOT);
     @Nullable IntervalUnits known = IntervalUnits.find(unit);

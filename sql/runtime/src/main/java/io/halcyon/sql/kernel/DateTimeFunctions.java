@@ -114,7 +114,7 @@ final class DateTimeFunctions {
         (Long a, SessionContext session) -> Timestamps.age(today(session), local(a, session)));
   }
 
-  /// Returns the local time of a moment, which may be hours outside the range of timestamps.
+  /// Returns the local time of an instant, which may be hours outside the range of timestamps.
   private static long local(long utc, SessionContext session) {
     return Calendar.isFinite(utc) ? Calendar.toLocal(utc, session.zone()) : utc;
   }

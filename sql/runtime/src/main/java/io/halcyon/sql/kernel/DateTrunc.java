@@ -64,7 +64,8 @@ final class DateTrunc {
     };
   }
 
-  /// Truncates in a zone: hours and less as the moment, days and more in local time.
+  /// Truncates in a zone. Units up to an hour keep the instant's offset; larger units resolve the
+  /// offset again.
   static long zoned(String written, long utc, ZoneId zone) {
     if (!Calendar.isFinite(utc)) {
       return utc;

@@ -13,7 +13,7 @@ import java.util.Locale;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Hashes: PostgreSQL's own, and those of the extension `pgcrypto` with its random bytes.
+/// PostgreSQL's hash functions, and the hashes and random bytes of the extension `pgcrypto`.
 final class DigestFunctions {
   private static final int RANDOM_BYTES_MAX = 1_024;
 
@@ -66,7 +66,7 @@ final class DigestFunctions {
     String algorithm = "Hmac" + algorithm(hash).replace("-", "");
     try {
       Mac mac = Mac.getInstance(algorithm);
-      // Java refuses an empty key; short ones are filled with zeros anyway (RFC 2104, section 2).
+      // Java rejects an empty key; short keys are zero-padded anyway (RFC 2104, section 2).
       mac.init(new SecretKeySpec(key.length == 0 ? new byte[1] : key, algorithm));
       return new Bytes(mac.doFinal(data));
     } catch (GeneralSecurityException missing) {

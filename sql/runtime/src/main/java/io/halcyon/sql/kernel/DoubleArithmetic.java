@@ -7,12 +7,12 @@ import io.halcyon.sql.value.Nulls;
 import io.halcyon.sql.value.Vector;
 import org.jspecify.annotations.Nullable;
 
-/// `double precision` and `real` arithmetic with PostgreSQL's checks: a result that is infinite or
-/// zero must come from operands that allow it.
+/// `double precision` and `real` arithmetic with PostgreSQL's overflow and underflow checks: an
+/// infinite or zero result is an error unless the operands justify it.
 ///
 /// @param real whether results are rounded to `real`
 record DoubleArithmetic(Operation operation, boolean real) implements Kernel {
-  /// What is done.
+  /// The arithmetic operator.
   enum Operation {
     ADD,
     SUBTRACT,
@@ -59,7 +59,7 @@ record DoubleArithmetic(Operation operation, boolean real) implements Kernel {
     return new DoubleVector(result, rows, nulls);
   }
 
-  /// Returns whether any row needs a closer look: an infinity, a zero, or a division by zero.
+  /// Returns whether any row needs the full check: an infinity, a zero, or a division by zero.
   private boolean anySuspect(double[] right, double[] result, int rows) {
     boolean division = operation == Operation.DIVIDE;
     boolean suspect = false;

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What is asked of an enum's type, whatever the value.
+/// The enum support functions, which depend on the argument's type.
 final class EnumFunctions {
   private EnumFunctions() {}
 

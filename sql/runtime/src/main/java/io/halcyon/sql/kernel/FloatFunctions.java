@@ -153,7 +153,7 @@ final class FloatFunctions {
           "a negative number raised to a non-integer power yields a complex result");
     }
     if (base == 1 || exponent == 0) {
-      // even where the other is NaN
+      // even if the other operand is NaN
       return 1;
     }
     if (base == -1 && Double.isInfinite(exponent)) {
@@ -195,7 +195,7 @@ final class FloatFunctions {
     if (rising ? operand >= high : operand <= high) {
       return IntegerFunctions.toInt(count + 1L);
     }
-    // Halves, where the distance of the bounds overflows.
+    // Halve the values if the distance between the bounds overflows.
     double unit = Double.isInfinite(high - low) ? 0.5 : 1;
     double share = (operand * unit - low * unit) / (high * unit - low * unit);
     return (int) Math.min((long) (count * share), count - 1L) + 1;

@@ -7,16 +7,16 @@ import java.math.BigInteger;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// `date_part`: as `EXTRACT`, but in floats, which PostgreSQL adds up of the parts.
+/// `date_part`: like `EXTRACT`, but in floating point, summed from the parts as PostgreSQL does.
 final class FloatParts {
   private static final double SECONDS_PER_YEAR = 365.25 * 86_400;
   private static final double SECONDS_PER_MONTH = 30 * 86_400.0;
 
   private FloatParts() {}
 
-  /// Of a part that was extracted from something with a time.
+  /// Converts a field that was extracted from a value with a time.
   ///
-  /// @param time microseconds of which the seconds are a part
+  /// @param time the value's time in microseconds, which supplies the seconds
   static @Nullable Double of(String written, @Nullable Numeric part, long time) {
     if (part == null) {
       return null;
@@ -31,7 +31,7 @@ final class FloatParts {
     };
   }
 
-  /// Of a part that was extracted from a timestamp.
+  /// Converts a field that was extracted from a timestamp.
   ///
   /// @param local the timestamp in the session's zone
   static @Nullable Double ofTimestamp(String written, @Nullable Numeric part, long local) {
@@ -67,7 +67,7 @@ final class FloatParts {
     return unit.equalsIgnoreCase("epoch");
   }
 
-  /// Returns how long an interval lasts, in seconds.
+  /// Returns the length of an interval in seconds.
   static double epoch(Interval span) {
     int years = span.months() / 12;
     double seconds = span.micros() / 1_000_000.0;

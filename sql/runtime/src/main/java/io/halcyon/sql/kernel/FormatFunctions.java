@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Text of values of any type: `concat`, `format`, quoting, and what is alike.
+/// Functions that convert values of any type to text: `concat`, `format`, quoting and the like.
 final class FormatFunctions {
   private FormatFunctions() {}
 
@@ -56,7 +56,7 @@ final class FormatFunctions {
   }
 
   private static String normalized(String text, Normalizer.Form form) {
-    // A character becomes up to 18 (Unicode's annex 15, section 9).
+    // A character expands to at most 18 (Unicode's annex 15, section 9).
     ValueLimit.require(18L * text.length());
     return Normalizer.normalize(text, form);
   }
@@ -70,7 +70,7 @@ final class FormatFunctions {
     return String.join(separator, parts);
   }
 
-  /// Returns what a cast to text makes of a value.
+  /// Returns a value cast to text.
   private static String asText(SqlType type, Object value, SessionContext session) {
     return value instanceof Boolean bool ? bool.toString() : text(type, value, session);
   }

@@ -44,7 +44,7 @@ final class FuzzyMatchFunctions {
     return (Integer) Objects.requireNonNull(argument);
   }
 
-  /// A distance beyond the bound, if the call has one, is reported as one more than that.
+  /// If the call has a bound, a greater distance is reported as the bound plus one.
   private static int bounded(long distance, @Nullable Object[] a, int position) {
     int bound = position < a.length ? number(a[position]) : -1;
     long result = bound < 0 ? distance : Math.min(distance, bound + 1L);
@@ -91,7 +91,7 @@ final class FuzzyMatchFunctions {
         .toUpperCase(Locale.ROOT);
   }
 
-  /// What is no letter separates consonants, as a vowel does.
+  /// A non-letter separates consonants, as a vowel does.
   private static String soundex(String text) {
     return Soundex.US_ENGLISH_SIMPLIFIED.soundex(letters(text, "A"));
   }
@@ -118,7 +118,7 @@ final class FuzzyMatchFunctions {
     return code.substring(0, Math.min(length, code.length()));
   }
 
-  /// PostgreSQL gives no sound to letters beyond ASCII.
+  /// PostgreSQL treats non-ASCII letters as silent.
   private static String doubleMetaphone(String word, boolean alternate) {
     String code =
         new DoubleMetaphone().doubleMetaphone(word.replaceAll("\\P{ASCII}", "??"), alternate);

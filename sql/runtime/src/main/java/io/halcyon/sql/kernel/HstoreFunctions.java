@@ -25,8 +25,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The functions of `hstore`. Its values are JSON objects, so those that `jsonb` has too are
-/// declared with the kernels of `jsonb`.
+/// The functions of `hstore`. Its values are represented as JSON objects, so functions that `jsonb`
+/// also has reuse the `jsonb` kernels.
 final class HstoreFunctions {
   private static final Pattern JSON_NUMBER =
       Pattern.compile("-?(0|[1-9]\\d*+)(\\.\\d++)?([eE][-+]?\\d++)?");
@@ -97,7 +97,7 @@ final class HstoreFunctions {
     return value instanceof Json.Text(String text) ? text : null;
   }
 
-  /// Of equal keys the first counts.
+  /// For duplicate keys, the first wins.
   private static void add(
       SortedMap<String, Json> pairs, @Nullable Object key, @Nullable Object value) {
     if (key == null) {
@@ -180,7 +180,7 @@ final class HstoreFunctions {
     return new Row(row.names(), row.types(), values);
   }
 
-  /// @param a the whole, the value, and the subscripts
+  /// @param a the hstore, the new value, and the subscripts
   static Members assigned(@Nullable Object[] a) {
     if (a.length != 3) {
       throw new SqlError(SqlState.FEATURE_NOT_SUPPORTED, "hstore allows only one subscript");
@@ -225,7 +225,7 @@ final class HstoreFunctions {
     return words;
   }
 
-  /// Values that look like numbers or truth values lose their quotes.
+  /// Values that look like numbers or booleans are written unquoted.
   private static String looseJson(Members pairs) {
     return pairs.members().entrySet().stream()
         .map(pair -> JsonText.write(new Json.Text(pair.getKey())) + ": " + loose(pair.getValue()))

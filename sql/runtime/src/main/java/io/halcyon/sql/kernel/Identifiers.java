@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Qualified names as text.
+/// Parses qualified names.
 final class Identifiers {
   /// A quoted name and its closing quote, or a plain one; then the dot if another part follows.
   private static final Pattern PART =

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// `in_range`: whether a value is at or below, or at or above, another one moved by an offset. That
-/// is what frames of windows in `RANGE` mode are made of.
+/// The `in_range` functions, which define window frames in `RANGE` mode. Each compares a value with
+/// a base value plus or minus an offset.
 final class InRangeFunctions {
   private InRangeFunctions() {}
 
@@ -144,7 +144,7 @@ final class InRangeFunctions {
         });
   }
 
-  /// Only the time of the offset counts, and the sum may leave the day.
+  /// Only the time part of the offset counts, and the sum does not wrap at midnight.
   private static boolean time(long val, long base, Interval offset, boolean sub, boolean less) {
     requireTime(offset);
     return integers(val, base, offset.micros(), sub, less);

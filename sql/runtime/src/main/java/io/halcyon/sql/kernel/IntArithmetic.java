@@ -7,13 +7,13 @@ import io.halcyon.sql.value.Nulls;
 import io.halcyon.sql.value.Vector;
 import org.jspecify.annotations.Nullable;
 
-/// `smallint` and `integer` arithmetic. One loop for each operation, so that each is compiled to
-/// vector instructions; overflow is looked for once for the whole vector.
+/// `smallint` and `integer` arithmetic. Each operation has its own loop, so that it compiles to
+/// SIMD instructions. Overflow is checked once for the whole vector.
 ///
-/// @param min the least result there may be
-/// @param max the greatest
+/// @param min the smallest valid result
+/// @param max the largest valid result
 record IntArithmetic(Operation operation, long min, long max, String typeName) implements Kernel {
-  /// What is done.
+  /// The arithmetic operator.
   enum Operation {
     ADD,
     SUBTRACT,
@@ -103,7 +103,7 @@ record IntArithmetic(Operation operation, long min, long max, String typeName) i
     }
   }
 
-  /// Looks whether any row that is not NULL is outside: what NULL rows hold does not count.
+  /// Throws if a non-NULL row overflows. The values in NULL rows are ignored.
   private void requireInside(int[] left, int[] right, int rows, long @Nullable [] nulls) {
     for (int i = 0; i < rows; i++) {
       if (Nulls.isNull(nulls, i)) {

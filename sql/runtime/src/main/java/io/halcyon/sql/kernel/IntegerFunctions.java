@@ -8,7 +8,8 @@ import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
 
-/// Arithmetic and bits of `smallint`, `integer` and `bigint`, and the casts among them.
+/// Arithmetic and bitwise operators of `smallint`, `integer` and `bigint`, and the casts among
+/// them.
 final class IntegerFunctions {
   private static final Map<String, Operation> OPERATIONS =
       Map.of(

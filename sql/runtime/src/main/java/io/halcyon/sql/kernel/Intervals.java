@@ -17,7 +17,7 @@ public final class Intervals {
     return Failures.datetimeOutOfRange("interval");
   }
 
-  /// Does arithmetic that must not overflow.
+  /// A computation that throws `ArithmeticException` on overflow.
   private interface Exact {
     Interval compute();
   }
@@ -70,7 +70,7 @@ public final class Intervals {
   private static Interval scaled(Interval span, DoubleUnaryOperator scaling) {
     double months = scaling.applyAsDouble(span.months());
     double days = scaling.applyAsDouble(span.days());
-    // What spills over is rounded, so that a third of a month is exactly ten days.
+    // The carried fractions are rounded, so that a third of a month is exactly ten days.
     double spilledDays = toMillionths(months % 1 * DAYS_PER_MONTH);
     double spilledSeconds =
         toMillionths((days % 1 + spilledDays - (int) spilledDays) * SECONDS_PER_DAY);
@@ -98,18 +98,18 @@ public final class Intervals {
     return (int) value;
   }
 
-  /// Makes days of 24 hours each.
+  /// Converts each 24 hours to a day.
   static Interval justifyHours(Interval span) {
     DaysAndTime total = DaysAndTime.of(span.days(), span.micros());
     return new Interval(span.months(), field((double) total.days()), total.micros());
   }
 
-  /// Makes months of 30 days each.
+  /// Converts each 30 days to a month.
   static Interval justifyDays(Interval span) {
     return inMonths(totalDays(span), span.micros());
   }
 
-  /// Does both, and gives all parts the same sign.
+  /// Justifies both hours and days, and gives all parts the same sign.
   static Interval justify(Interval span) {
     DaysAndTime total = DaysAndTime.of(totalDays(span), span.micros());
     return inMonths(total.days(), total.micros());

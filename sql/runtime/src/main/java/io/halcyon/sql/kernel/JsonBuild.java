@@ -18,11 +18,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Makes `json` and `jsonb` of values of any type, as `to_json` does (PostgreSQL manual, 9.16.1).
+/// Converts values of any type to `json` and `jsonb`, as `to_json` does (PostgreSQL manual,
+/// 9.16.1).
 public final class JsonBuild {
   private JsonBuild() {}
 
-  /// Returns whether a type's JSON is an array or object by its nature.
+  /// Returns whether a type always converts to a JSON array or object.
   public static boolean isStructured(SqlType type) {
     return type.isArray() || type.isRow();
   }
@@ -61,7 +62,7 @@ public final class JsonBuild {
     }
   }
 
-  /// Of numbers, `NaN` and infinities are strings; `oid` and `money` are no numbers.
+  /// `NaN` and infinities are written as strings. `oid` and `money` do not count as numbers.
   private static boolean isNumber(SqlType type, String text) {
     return switch (type.name()) {
       case "int2", "int4", "int8", "float4", "float8", "numeric" -> NumericText.isNumber(text);
@@ -176,9 +177,9 @@ public final class JsonBuild {
     return new Json.Array(elements);
   }
 
-  /// Returns the text of a key.
+  /// Returns the text of an object key.
   ///
-  /// @throws SqlError if the value is none
+  /// @throws SqlError if the value is NULL or not a scalar
   public static String key(SqlType type, @Nullable Object value, SessionContext session) {
     if (value == null) {
       throw new SqlError(SqlState.NULL_VALUE_NOT_ALLOWED, "field name must not be null");

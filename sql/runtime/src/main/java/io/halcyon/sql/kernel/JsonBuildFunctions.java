@@ -16,7 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Functions that make JSON of other values.
+/// Functions that build JSON from other values.
 final class JsonBuildFunctions {
   private JsonBuildFunctions() {}
 
@@ -58,7 +58,7 @@ final class JsonBuildFunctions {
   /// A value with its type.
   private record Typed(SqlType type, @Nullable Object value) {}
 
-  /// Returns the variadic arguments; null if their array is.
+  /// Returns the variadic arguments; null if their array is NULL.
   private static @Nullable List<Typed> given(CallTypes types, @Nullable Object[] arguments) {
     List<Typed> given = new ArrayList<>();
     if (types.variadicArray()) {

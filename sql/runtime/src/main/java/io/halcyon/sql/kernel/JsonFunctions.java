@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Functions of `json`, which is text: parts of it are given back as they were written.
+/// Functions of `json`, which is stored as text. Extracted parts keep their original text.
 final class JsonFunctions {
   private JsonFunctions() {}
 

@@ -34,7 +34,7 @@ final class JsonPathFunctions {
         (Json a, JsonPath path) -> match(new @Nullable Object[] {a, path, null, true}));
   }
 
-  /// Returns the items; if an error is silent, those before it.
+  /// Returns the items. If an error is suppressed, returns the items before it.
   private static List<Json> items(@Nullable Object[] a) {
     List<Json> found = new ArrayList<>();
     var _ =
@@ -51,7 +51,7 @@ final class JsonPathFunctions {
     boolean of(JsonPath path, Json document, @Nullable Json variables, boolean silent);
   }
 
-  /// Returns null if an error is silent.
+  /// Returns null if an error is suppressed.
   private static @Nullable Boolean evaluate(@Nullable Object[] a, Evaluation evaluation) {
     Json variables = (Json) a[2];
     boolean silent = Boolean.TRUE.equals(a[3]);

@@ -12,22 +12,22 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Paths of texts into `jsonb`, as `#>` and `jsonb_set` have them.
+/// Navigates and modifies `jsonb` by a `text[]` path, as `#>` and `jsonb_set` do.
 final class JsonPaths {
   private JsonPaths() {}
 
-  /// How a value is put at the end of a path.
+  /// The change to apply at the end of a path.
   enum Change {
-    /// Only where there is something.
+    /// Replaces an existing value only.
     REPLACE,
-    /// Also where there is nothing.
+    /// Replaces the value, or creates it if it is missing.
     SET,
     INSERT_BEFORE,
     INSERT_AFTER,
     DELETE
   }
 
-  /// Returns the number that a step is, or null.
+  /// Parses a path step as an array index; null if it is not an integer.
   static @Nullable Integer index(String step) {
     String digits = Spaces.trim(step);
     try {

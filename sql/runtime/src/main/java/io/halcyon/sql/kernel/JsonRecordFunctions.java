@@ -22,7 +22,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Rows made of JSON objects: `json_populate_record`, `json_to_record` and their kin.
+/// Converts JSON objects to rows: `json_populate_record`, `json_to_record` and related functions.
 final class JsonRecordFunctions {
   private JsonRecordFunctions() {}
 
@@ -37,8 +37,9 @@ final class JsonRecordFunctions {
     }
   }
 
-  /// @param based whether the first argument is a row that gives the fields which an object lacks
-  /// @param result has no fields if nothing but that row tells them
+  /// @param based whether the first argument is a row that supplies the fields missing from an
+  ///   object
+  /// @param result has no fields if only that row defines them
   private record Call(String name, SqlType json, boolean based, SqlType result) {
     @Nullable Row one(@Nullable Object[] arguments, SessionContext session) {
       Row base = based && arguments[0] instanceof Row row ? row : null;
@@ -136,7 +137,7 @@ final class JsonRecordFunctions {
       return TextFormats.read(type, field.modifier(), Objects.requireNonNull(written), session);
     }
 
-    /// The first elements tell the dimensions, and all others must be like them.
+    /// The first elements determine the dimensions, and all others must match them.
     private SqlArray array(TypeDetails.Field field, JsonNode root) {
       List<Integer> lengths = new ArrayList<>();
       List<JsonNode> level = List.of(root);

@@ -49,7 +49,7 @@ final class JsonbFunctions {
     return switch (json) {
       case Json.Array(var elements) -> Json.at(elements, index);
       case Json.Members _ -> null;
-      // PostgreSQL keeps a scalar as an array of one
+      // PostgreSQL stores a scalar as a one-element array.
       default -> index == 0 || index == -1 ? json : null;
     };
   }
@@ -113,7 +113,7 @@ final class JsonbFunctions {
             keys.list().stream().allMatch(key -> !(key instanceof String name) || exists(a, name)));
   }
 
-  /// An array may contain a scalar at the top alone.
+  /// An array contains a bare scalar only at the top level.
   private static boolean contains(Json whole, Json part, boolean top) {
     if (whole instanceof Json.Members(var members) && part instanceof Json.Members(var wanted)) {
       for (Map.Entry<String, Json> entry : wanted.entrySet()) {
@@ -134,7 +134,7 @@ final class JsonbFunctions {
     return whole.equals(part);
   }
 
-  /// Scalars are contained by their equals alone, so many of them are looked up.
+  /// Containment of a scalar is equality, so many scalars are looked up in a hash set.
   private static boolean containsAll(List<Json> elements, List<Json> wanted) {
     Collection<Json> equal = wanted.size() > UNHASHED_MAX ? new HashSet<>(elements) : elements;
     return wanted.stream()

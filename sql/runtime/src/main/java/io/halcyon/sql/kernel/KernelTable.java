@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// What is known by which of PostgreSQL's internal names. Filled once, then only read.
+/// The function implementations, keyed by PostgreSQL's internal names. Filled once, then read-only.
 public final class KernelTable {
   private final Map<String, Kernel> kernels = new HashMap<>();
   private final Map<String, RowFunction> functions = new HashMap<>();
@@ -41,12 +41,12 @@ public final class KernelTable {
         || sets.containsKey(name);
   }
 
-  /// Defines a function over vectors; it heeds NULLs itself.
+  /// Defines a vectorized function, which must handle NULLs itself.
   void vectors(String name, Kernel kernel) {
     require(kernels.put(name, kernel) == null, name);
   }
 
-  /// Defines a function that gets whatever arguments there are, NULLs included unless it is strict.
+  /// Defines a function of any number of arguments. It receives NULLs unless it is strict.
   void any(String name, RowFunction function) {
     require(functions.put(name, function) == null, name);
   }
@@ -56,12 +56,12 @@ public final class KernelTable {
     require(typed.put(name, function) == null, name);
   }
 
-  /// Defines a function that returns rows.
+  /// Defines a set-returning function.
   void rows(String name, RowFunction.Rows function) {
     typedRows(name, _ -> function);
   }
 
-  /// Defines one whose rows depend on their type.
+  /// Defines a set-returning function that depends on its result type.
   void typedRows(String name, Function<SqlType, RowFunction.Rows> function) {
     require(sets.put(name, function) == null, name);
   }
@@ -72,7 +72,7 @@ public final class KernelTable {
     }
   }
 
-  // the signature of the function says what its arguments are
+  // the function's signature guarantees the argument types
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
   private static <T> T argument(@Nullable Object[] arguments, int index) {
     return (T) Objects.requireNonNull(arguments[index]);

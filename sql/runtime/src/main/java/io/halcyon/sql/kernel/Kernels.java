@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Finds what a function does: the entrance of the package.
+/// Looks up the implementations of functions. This is the entry point of the package.
 public final class Kernels {
   private static final KernelTable TABLE = new KernelTable();
 
@@ -73,7 +73,7 @@ public final class Kernels {
     return TABLE.has(function.implementation());
   }
 
-  /// Returns what a function does to vectors.
+  /// Returns the kernel of a function.
   ///
   /// @throws SqlError if it is not implemented (0A000)
   public static Kernel of(Function function, CallTypes types) {
@@ -104,7 +104,7 @@ public final class Kernels {
     return new RowKernel(rows, function.strict(), physicalType);
   }
 
-  /// Returns what a function does that returns rows.
+  /// Returns the implementation of a set-returning function.
   ///
   /// @throws SqlError if it is not implemented (0A000)
   public static RowFunction.Rows rows(Function function, CallTypes types) {
@@ -127,7 +127,7 @@ public final class Kernels {
     return rows;
   }
 
-  /// Converts a `record` that a user's function has returned to the columns that its caller
+  /// Converts a `record` returned by a user-defined function to the columns that its caller
   /// declares.
   private static @Nullable Object declared(
       @Nullable Object value, Function function, CallTypes types, SessionContext session) {

@@ -6,7 +6,8 @@ import io.halcyon.sql.value.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// `LIKE` and `ILIKE` (PostgreSQL manual, 9.7.1): wildcard matching that returns to the last `%`.
+/// `LIKE` and `ILIKE` (PostgreSQL manual, 9.7.1): wildcard matching that backtracks to the last
+/// `%`.
 final class LikeFunctions {
   private LikeFunctions() {}
 
@@ -34,7 +35,7 @@ final class LikeFunctions {
     return new String(bytes.array(), StandardCharsets.ISO_8859_1);
   }
 
-  /// Matches `%` and `_`, with a backslash before what is meant itself.
+  /// Matches a pattern with `%` and `_`. A backslash escapes the next character.
   static boolean matches(String text, String pattern) {
     int at = 0;
     int p = 0;

@@ -29,7 +29,7 @@ record LongArithmetic(IntArithmetic.Operation operation) implements Kernel {
     return new LongVector(result, rows, nulls);
   }
 
-  /// Returns something negative if any sum has the wrong sign (Hacker's Delight, 2-13).
+  /// Returns a negative number if any sum overflowed (Hacker's Delight, 2-13).
   private static long add(long[] left, long[] right, long[] result, int rows) {
     long overflow = 0;
     for (int i = 0; i < rows; i++) {

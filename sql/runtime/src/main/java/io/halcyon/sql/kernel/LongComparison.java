@@ -6,8 +6,8 @@ import io.halcyon.sql.value.IntVector;
 import io.halcyon.sql.value.Nulls;
 import io.halcyon.sql.value.Vector;
 
-/// Comparisons of integers and of whatever is held like them. One loop for each, so that each is
-/// compiled to vector instructions.
+/// Comparisons of integers and of types represented as integers. Each operator has its own loop, so
+/// that it compiles to SIMD instructions.
 record LongComparison(Comparison comparison) implements Kernel {
   @Override
   public Vector apply(Vector[] arguments, int rows, SessionContext session) {

@@ -11,7 +11,7 @@ import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 
-/// Functions and operators of `inet` and `cidr`, but for their comparisons.
+/// Functions and operators of `inet` and `cidr`, except their comparisons.
 final class NetworkFunctions {
   private NetworkFunctions() {}
 

@@ -2,7 +2,7 @@ package io.halcyon.sql.kernel;
 
 import org.jspecify.annotations.Nullable;
 
-/// `NOTIFY` as a function, and what a session listens to.
+/// `pg_notify` and the functions that report on `LISTEN` and `NOTIFY`.
 final class NotificationFunctions {
   private NotificationFunctions() {}
 
@@ -11,7 +11,7 @@ final class NotificationFunctions {
         "pg_notify",
         (a, session) -> {
           session.services().notifyChannel(text(a[0]), text(a[1]));
-          // What returns void is an empty text.
+          // A void result is represented as an empty string.
           return "";
         });
     table.rows("pg_listening_channels", (_, session) -> session.services().listeningChannels());
@@ -19,7 +19,7 @@ final class NotificationFunctions {
         "pg_notification_queue_usage", (_, session) -> session.services().notificationQueueUsage());
   }
 
-  /// The function is not strict: a channel that is NULL is refused as one without a name.
+  /// The function is not strict: a NULL channel is rejected as an empty name.
   private static String text(@Nullable Object argument) {
     return argument == null ? "" : (String) argument;
   }

@@ -194,7 +194,7 @@ final class NumericFunctions {
           "cannot convert " + (value.isNan() ? "NaN" : "infinity") + " to " + typeName);
     }
     BigDecimal decimal = value.decimal();
-    // what is far out must not be expanded first
+    // Avoid expanding a number that is far out of range.
     BigInteger integer =
         decimal.precision() - decimal.scale() > 20
             ? BigInteger.ONE.shiftLeft(Long.SIZE)
@@ -225,7 +225,7 @@ final class NumericFunctions {
     return value.isFinite() ? FloatText.readDouble(value.toString()) : value.doubleValue();
   }
 
-  /// Rounds to a modifier's scale and requires its precision.
+  /// Rounds to a modifier's scale and checks its precision.
   static Numeric fitted(Numeric value, int modifier) {
     if (modifier < 0) {
       return value;

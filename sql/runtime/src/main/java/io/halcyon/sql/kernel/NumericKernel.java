@@ -10,8 +10,8 @@ import io.halcyon.sql.value.Vector;
 import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Applies an operator to two vectors of `numeric`. Only results that are not compact can take much
-/// time or memory, so only those are reported.
+/// Applies an operator to two vectors of `numeric`. Only non-compact results can take much time or
+/// memory, so only they get memory accounting and a cancellation check.
 record NumericKernel(BinaryOperator<Numeric> operator) implements Kernel {
   @Override
   public Vector apply(Vector[] arguments, int rows, SessionContext session) {

@@ -92,8 +92,8 @@ final class OpenPgp {
     return packet.toByteArray();
   }
 
-  /// @throws SqlError 39000, with the same message for all causes, which an attacker could learn
-  ///   from
+  /// @throws SqlError 39000, with the same message for all causes, so that it reveals nothing to an
+  ///   attacker
   static byte[] decrypt(byte[] message, boolean text, String password, PgpOptions options) {
     PGPLiteralData literal;
     byte[] content;
@@ -124,8 +124,8 @@ final class OpenPgp {
     return text && options.has("convert-crlf") ? replaced(content, "\r\n", "\n") : content;
   }
 
-  /// Accepts only what PostgreSQL does. With Argon2 or AEAD a message could demand any amount of
-  /// memory.
+  /// Accepts only the packets that PostgreSQL accepts. With Argon2 or AEAD, a message could demand
+  /// any amount of memory.
   private static PGPPBEEncryptedData encrypted(byte[] message) throws IOException {
     BCPGInputStream in = new BCPGInputStream(new ByteArrayInputStream(message));
     require(

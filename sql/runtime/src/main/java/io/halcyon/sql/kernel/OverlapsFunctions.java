@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `OVERLAPS` of two periods, each given by its ends or by its begin and how long it lasts.
+/// `OVERLAPS` of two periods, each given by its endpoints or by its start and length.
 final class OverlapsFunctions {
   private OverlapsFunctions() {}
 
@@ -64,7 +64,7 @@ final class OverlapsFunctions {
         : Timestamps.add(from, span);
   }
 
-  /// A period in order. If only one of its ends is known, that counts as its start.
+  /// A period with ordered endpoints. If only one endpoint is known, it counts as the start.
   private record Period(Object start, @Nullable Object end) {
     static @Nullable Period of(@Nullable Object a, @Nullable Object b, Comparator<Object> order) {
       if (a != null && b != null) {

@@ -15,9 +15,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What the binder makes of assignments to parts of values. SQL cannot name these functions.
+/// The internal functions to which the binder lowers subscript assignments. SQL cannot name them.
 public final class PartFunctions {
-  /// What a place in an array takes at least.
+  /// The minimum size of an array slot.
   private static final int ELEMENT_BYTES = 8;
 
   private PartFunctions() {}
@@ -28,9 +28,9 @@ public final class PartFunctions {
     table.typed("array_assign_slice", types -> (a, _) -> withSlice(types.result(), a));
   }
 
-  /// Returns an array or a document of `jsonb` with one part replaced.
+  /// Returns an array or a `jsonb` document with one part replaced.
   ///
-  /// @param a the whole, the value, and subscripts
+  /// @param a the container, the new value, and the subscripts
   public static Object withPart(SqlType type, @Nullable Object[] a) {
     if (type.equals(Types.HSTORE)) {
       return HstoreFunctions.assigned(a);
@@ -52,10 +52,10 @@ public final class PartFunctions {
     return ArrayRegion.of(array, spans).filled(new @Nullable Object[] {a[1]});
   }
 
-  /// Returns an array with a slice replaced; the same if the new slice is NULL.
+  /// Returns an array with a slice replaced; unchanged if the new slice is NULL.
   ///
   /// @param a the array, the new slice, and the lower and upper bound of each dimension. A bound is
-  ///   two arguments: whether it is written, and its value.
+  ///   two arguments: whether it is specified, and its value.
   public static SqlArray withSlice(SqlType type, @Nullable Object[] a) {
     List<ArrayRegion.Span> spans = new ArrayList<>();
     for (int i = 2; i < a.length; i += 4) {
@@ -79,10 +79,11 @@ public final class PartFunctions {
     return given;
   }
 
-  /// What is missing on the way is made: an array for a number, else an object.
+  /// Creates missing containers along the path: an array for an integer subscript, otherwise an
+  /// object.
   ///
-  /// @param a the document, the value, and subscripts
-  /// @param level the place among these of the next subscript
+  /// @param a the document, the value, and the subscripts
+  /// @param level the index in `a` of the next subscript
   private static Json assigned(@Nullable Json json, @Nullable Object[] a, int level) {
     if (level == a.length) {
       return a[1] instanceof Json value ? value : new Json.Null();

@@ -22,7 +22,7 @@ final class RangeFunctions {
   private static final String RANGE = "range";
   private static final String MULTIRANGE = "multirange";
 
-  /// By the middle of PostgreSQL's names.
+  /// Keyed by the middle part of PostgreSQL's function names.
   private static final Map<String, BiPredicate<Ranges, Ranges>> RELATIONS =
       Map.of(
           "overlaps", Ranges::overlaps,

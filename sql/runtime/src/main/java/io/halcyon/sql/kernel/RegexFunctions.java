@@ -84,7 +84,7 @@ final class RegexFunctions {
       return new Options(flags, global);
     }
 
-    /// Requires that `g` is not given, which `function` does not know.
+    /// Rejects the flag `g`, which `function` does not support.
     Options single(String function) {
       if (global) {
         throw Failures.invalidParameter(function + " does not support the \"global\" option");
@@ -280,7 +280,7 @@ final class RegexFunctions {
         (a, _) -> split(string(a, 0), string(a, 1), string(a, 2), "regexp_split_to_table()"));
   }
 
-  /// Matches that are empty at the ends or right behind another one part nothing.
+  /// An empty match does not split at either end of the text or directly after another match.
   private static List<Object> split(String text, String pattern, String flags, String function) {
     Options options = Options.of(flags).single(function);
     Regex regex = Regex.of(pattern, options.flags());

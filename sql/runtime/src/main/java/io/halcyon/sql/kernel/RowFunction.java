@@ -3,46 +3,46 @@ package io.halcyon.sql.kernel;
 import io.halcyon.sql.context.SessionContext;
 import org.jspecify.annotations.Nullable;
 
-/// What a function does to one row's values. Stateless and safe for use by many threads.
+/// The implementation of a function for one row's values. Stateless and thread-safe.
 @FunctionalInterface
 public interface RowFunction {
   @Nullable Object apply(@Nullable Object[] arguments, SessionContext session);
 
-  /// What depends on the types of its arguments.
+  /// A function whose implementation depends on its argument types.
   @FunctionalInterface
   interface Typed {
-    /// Returns what the function does for a call of these types.
+    /// Returns the implementation for a call with these types.
     RowFunction of(CallTypes types);
   }
 
-  /// Of one argument that is not null.
+  /// A function of one non-null argument.
   @FunctionalInterface
   interface One<A> {
     @Nullable Object apply(A a);
   }
 
-  /// Of two arguments that are not null.
+  /// A function of two non-null arguments.
   @FunctionalInterface
   interface Two<A, B> {
     @Nullable Object apply(A a, B b);
   }
 
-  /// Of three arguments that are not null.
+  /// A function of three non-null arguments.
   @FunctionalInterface
   interface Three<A, B, C> {
     @Nullable Object apply(A a, B b, C c);
   }
 
-  /// Of four arguments that are not null.
+  /// A function of four non-null arguments.
   @FunctionalInterface
   interface Four<A, B, C, D> {
     @Nullable Object apply(A a, B b, C c, D d);
   }
 
-  /// Returns rows, given arguments that are not null.
+  /// A set-returning function.
   @FunctionalInterface
   interface Rows {
-    /// Returns the rows; of several columns each as an `Object[]`.
+    /// Returns the rows. A row of several columns is an `Object[]`.
     Iterable<? extends @Nullable Object> apply(
         @Nullable Object[] arguments, SessionContext session);
   }

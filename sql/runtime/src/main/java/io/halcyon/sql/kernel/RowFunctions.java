@@ -12,8 +12,8 @@ import io.halcyon.sql.value.SqlArray;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What the binder makes of field selections and of comparisons with the rows of a query. SQL
-/// cannot name these functions.
+/// The internal functions to which the binder lowers field selections and row comparisons with
+/// subqueries. SQL cannot name them.
 final class RowFunctions {
   private RowFunctions() {}
 
@@ -38,7 +38,7 @@ final class RowFunctions {
     table.four("row_quantified", RowFunctions::quantified);
   }
 
-  /// A row may have been made before its type was altered.
+  /// A row may have been created before its type was altered.
   private static @Nullable Object field(Row row, int index, SqlType wanted) {
     SqlType type = index < row.types().size() ? row.types().get(index) : Types.VOID;
     if (!type.equals(wanted) && !type.equals(Types.UNKNOWN)) {
@@ -63,8 +63,8 @@ final class RowFunctions {
     return unknown ? null : all;
   }
 
-  /// The first fields that differ decide. A NULL before them makes an order unknown, but not an
-  /// inequality.
+  /// The first unequal fields decide. An earlier NULL makes an ordering comparison unknown, but not
+  /// `=` or `<>`.
   private static @Nullable Boolean compared(Row left, String symbol, Row right) {
     boolean ordering = !symbol.equals("=") && !symbol.equals("<>");
     boolean unknown = false;

@@ -8,10 +8,10 @@ import io.halcyon.sql.value.Vector;
 import io.halcyon.sql.value.VectorBuilder;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a function of single values over vectors, row by row.
+/// Runs a row-at-a-time function over vectors.
 ///
 /// @param strict whether a NULL argument makes the result NULL
-/// @param result how results are held
+/// @param result the physical type of the results
 record RowKernel(RowFunction function, boolean strict, PhysicalType result) implements Kernel {
   @Override
   public Vector apply(Vector[] arguments, int rows, SessionContext session) {
@@ -26,7 +26,7 @@ record RowKernel(RowFunction function, boolean strict, PhysicalType result) impl
     VectorBuilder builder = new VectorBuilder(result, rows);
     for (int row = 0; row < rows; row++) {
       expressionMemory.checkNotCancelled();
-      // a new array for each row: a function may keep it
+      // A new array for each row, because the function may retain it.
       @Nullable Object[] values = new @Nullable Object[arguments.length];
       boolean anyNull = false;
       for (int i = 0; i < values.length; i++) {

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Rows to look others up in, by SQL's equality: what has a NULL may be equal to anything there.
-/// Immutable once made.
+/// A set of rows for `IN` with SQL's three-valued equality: a NULL field might equal any value.
+/// Immutable once constructed.
 final class RowSet {
   private final SqlArray source;
   private final TreeSet<Row> whole = new TreeSet<>(Order::rows);
@@ -28,9 +28,9 @@ final class RowSet {
     }
   }
 
-  /// Returns a function that keeps the set of the array that it was given last: a query's rows are
-  /// the same for many rows.
-  @SuppressWarnings("ReferenceEquality") // equal arrays are rare, and comparing them is dear
+  /// Returns a membership function that caches the set of its last array, because a subquery's
+  /// result is usually the same for many rows.
+  @SuppressWarnings("ReferenceEquality") // equal arrays are rare, and comparing them is expensive
   static RowFunction membership() {
     RowSet[] last = new RowSet[1];
     return (arguments, _) -> {
@@ -47,7 +47,7 @@ final class RowSet {
     };
   }
 
-  /// Returns null if that is unknown.
+  /// Returns whether the set contains a row; null if that is unknown.
   @Nullable Boolean contains(Row row) {
     boolean complete = !hasNull(row);
     if (complete && whole.contains(row)) {

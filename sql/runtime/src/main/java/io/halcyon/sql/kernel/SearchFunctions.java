@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 final class SearchFunctions {
   private SearchFunctions() {}
 
-  /// A function whose first argument is a configuration, unless the session's is meant.
+  /// A function that takes a configuration as its first argument, or else uses the session's
+  /// default.
   private interface Configured {
     Object apply(
         Configuration configuration, List<@Nullable Object> others, SessionContext session);
@@ -226,7 +227,7 @@ final class SearchFunctions {
     table.one("tsquery_numnode", TsQuery::nodes);
   }
 
-  /// With weights or without, and with a normalization or without.
+  /// Defines the overloads with and without weights and normalization.
   private static void ranks(KernelTable table, String prefix, Function<Relevance, Float> rank) {
     for (String arguments : List.of("wttf", "wtt", "ttf", "tt")) {
       int first = arguments.indexOf('t');

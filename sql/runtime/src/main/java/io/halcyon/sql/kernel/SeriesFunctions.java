@@ -12,7 +12,7 @@ import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// `generate_series`. The numbers are made when they are asked for.
+/// `generate_series`. Values are generated lazily.
 final class SeriesFunctions {
   private SeriesFunctions() {}
 
@@ -39,10 +39,10 @@ final class SeriesFunctions {
     }
   }
 
-  /// Returns what begins with a value and goes on as long as there is a next.
+  /// Returns a lazy series.
   ///
-  /// @param first null for nothing
-  /// @param next returns null at the end
+  /// @param first null for an empty series
+  /// @param next returns the successor of a value, or null at the end
   private static <T> Iterable<T> series(@Nullable T first, UnaryOperator<@Nullable T> next) {
     return () ->
         new Iterator<>() {

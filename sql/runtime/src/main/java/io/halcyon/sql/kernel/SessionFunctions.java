@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What a session says of itself, and what is made at random.
+/// The session information, sequence and sleep functions.
 final class SessionFunctions {
   private SessionFunctions() {}
 
@@ -64,7 +64,7 @@ final class SessionFunctions {
         (a, session) -> {
           String text = session.services().constraintDefinition((Long) of(a[0]));
           boolean pretty = Boolean.TRUE.equals(a[1]);
-          // Asked to be pretty, it is without what is not needed.
+          // The pretty form omits redundant parentheses.
           return pretty && text != null
               ? text.replaceFirst("(?s)^CHECK \\((\\(.*\\))\\)( NOT VALID)?$", "CHECK $1$2")
               : text;
@@ -169,16 +169,16 @@ final class SessionFunctions {
 
   private static String sleep(double seconds, SessionContext session) {
     session.services().sleep(seconds);
-    // What returns void is an empty text.
+    // A void result is represented as an empty string.
     return "";
   }
 
   private static String sleepUntil(Long micros, SessionContext session) {
-    // Not as whole numbers: infinity is the greatest of them.
+    // Uses doubles, because infinity is the largest long and integer subtraction could overflow.
     return sleep((micros.doubleValue() - (double) session.services().nowMicros()) / 1e6, session);
   }
 
-  /// Returns the schemas of the search path that there are.
+  /// Returns the schemas of the search path that exist.
   private static List<String> existing(SessionContext session) {
     return new ArrayList<>(
         session.searchPath().stream().filter(session.services()::searches).toList());
@@ -195,7 +195,8 @@ final class SessionFunctions {
     return of(value);
   }
 
-  /// Values are stored when they are taken, so rows that follow each other take theirs together.
+  /// Allocating sequence values is a durable write, so consecutive rows allocate theirs in one
+  /// call.
   private static Vector nextValues(Vector[] arguments, int rows, SessionContext session) {
     VectorBuilder values = new VectorBuilder(PhysicalType.LONG, rows);
     for (int from = 0, to = 0; from < rows; from = to) {

@@ -45,7 +45,7 @@ final class SignalFunctions {
     return signalled;
   }
 
-  /// @param millis how long to wait for the session's end; 0 for not at all
+  /// @param millis how long to wait for the session to end; 0 to not wait
   private static boolean terminate(int processId, long millis, SessionContext session) {
     if (millis < 0) {
       throw new SqlError(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "\"timeout\" must not be negative");

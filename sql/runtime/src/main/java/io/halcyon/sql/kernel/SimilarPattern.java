@@ -6,8 +6,8 @@ import io.halcyon.sql.error.ValueLimit;
 
 /// Converts a pattern of `SIMILAR TO` to a regular expression (PostgreSQL manual, 9.7.2).
 ///
-/// Escaped double quotes divide a pattern into up to three sections. The first matches as little as
-/// it can, and the second, which `substring` returns, as much. Used once.
+/// Escaped double quotes divide a pattern into up to three sections. The first is non-greedy. The
+/// second, which `substring` returns, is greedy. Used once.
 final class SimilarPattern {
   private static final int END = -1;
 
@@ -65,7 +65,7 @@ final class SimilarPattern {
     }
   }
 
-  /// Copies a bracket expression, in which wildcards mean nothing. It may begin with `]`, and may
+  /// Copies a bracket expression, in which wildcards are literal. It may begin with `]`, and may
   /// contain classes such as `[:alpha:]`.
   private void brackets() {
     regex.append('[');

@@ -39,7 +39,7 @@ final class StatisticsFunctions {
         "pg_postmaster_start_time",
         (_, session) ->
             Calendar.ofUnixMillis(session.services().sessions().statistics().startedMillis()));
-    // As on a primary.
+    // These return NULL, as on a PostgreSQL primary.
     for (String name :
         List.of(
             "pg_last_xact_replay_timestamp", "pg_last_wal_receive_lsn", "pg_last_wal_replay_lsn")) {
@@ -48,7 +48,7 @@ final class StatisticsFunctions {
     table.any(
         "pg_wal_lsn_diff",
         (a, _) -> ((Lsn) requireNonNull(a[0])).minus((Lsn) requireNonNull(a[1])));
-    // It fails only when evaluated, which it is not over the empty replication views.
+    // It fails only when evaluated, which never happens over the empty replication views.
     table.any(
         "pg_current_wal_lsn",
         (_, _) -> {

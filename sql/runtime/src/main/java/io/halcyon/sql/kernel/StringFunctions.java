@@ -172,7 +172,7 @@ final class StringFunctions {
     table.one("initcap", StringFunctions::initcap);
   }
 
-  /// Maps each character by itself, as C's `towupper` does: `ß` stays.
+  /// Maps each character individually, as C's `towupper` does: `ß` is unchanged.
   static String mapped(String text, boolean upper) {
     StringBuilder mapped = new StringBuilder(text.length());
     text.codePoints()
@@ -210,7 +210,7 @@ final class StringFunctions {
     return text.replace(from, to);
   }
 
-  /// Returns how often a text that is not empty stands in another, without overlapping.
+  /// Counts the non-overlapping occurrences of a non-empty substring.
   private static int occurrences(String text, String part) {
     int count = 0;
     for (int at = text.indexOf(part); at >= 0; at = text.indexOf(part, at + part.length())) {
@@ -289,7 +289,7 @@ final class StringFunctions {
     return index >= 0 && index < parts.size() ? parts.get(index) : "";
   }
 
-  /// Returns the parts between separators; the whole if that is empty.
+  /// Returns the parts between separators; the whole text if the separator is empty.
   static List<String> split(String text, String separator) {
     if (separator.isEmpty()) {
       return List.of(text);

@@ -5,9 +5,9 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
 import java.nio.charset.StandardCharsets;
 
-/// Strings by characters, which are code points.
+/// String operations that count characters as code points.
 final class Strings {
-  /// PostgreSQL's bound on a value: 1 GB.
+  /// PostgreSQL's size limit for a value: 1 GB.
   static final long BYTES_MAX = 0x3fff_ffff;
 
   private Strings() {}
@@ -35,7 +35,8 @@ final class Strings {
     return text.substring(start, text.offsetByCodePoints(start, to - from));
   }
 
-  /// Returns the characters from `start`, counted from 1, perhaps below; `count` may be too many.
+  /// Returns `count` characters from the 1-based position `start`. The range may extend beyond
+  /// either end of the text.
   static String substring(String text, long start, long count) {
     int length = length(text);
     if (count < 0) {

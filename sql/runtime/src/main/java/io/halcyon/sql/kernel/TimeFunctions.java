@@ -138,7 +138,7 @@ final class TimeFunctions {
     return zone.micros() / Calendar.MICROS_PER_SECOND;
   }
 
-  /// Needs no zone, as Java's end at 18 hours.
+  /// Shifts without a `ZoneOffset`, because Java limits those to 18 hours.
   private static long shifted(long time, long seconds) {
     try {
       return Calendar.isFinite(time)

@@ -23,7 +23,7 @@ final class Timestamps {
     return micros;
   }
 
-  /// Returns midnight of a day; infinities stay.
+  /// Returns midnight of a date. Infinities are preserved.
   static long ofDate(int days) {
     if (!Calendar.isFinite(days)) {
       return days > 0 ? Calendar.INFINITY : Calendar.MINUS_INFINITY;
@@ -41,7 +41,7 @@ final class Timestamps {
     return Calendar.day(micros);
   }
 
-  /// Adds an interval: months, at most to the end of a month, then days, then time.
+  /// Adds an interval: first months, clamping to the end of the month, then days, then time.
   static long add(long timestamp, Interval span) {
     if (!Calendar.isFinite(timestamp)) {
       return timestamp;
@@ -68,7 +68,7 @@ final class Timestamps {
     return checked(Math.addExact(micros, Calendar.timeOfDay(timestamp)));
   }
 
-  /// Adds an interval to a moment, months and days in local time.
+  /// Adds an interval to an instant. Months and days are added in local time.
   static long addZoned(long timestamp, Interval span, ZoneId zone) {
     if (!Calendar.isFinite(timestamp)) {
       return timestamp;

@@ -11,14 +11,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.UUID;
 
-/// `gen_random_uuid`, and what the extension `uuid-ossp` has (RFC 9562, section 5).
+/// `gen_random_uuid` and the functions of the extension `uuid-ossp` (RFC 9562, section 5).
 final class UuidFunctions {
   private static final int BYTES = 16;
 
-  /// From 1582-10-15, where the time of version 1 begins, to 1970.
+  /// The seconds from 1582-10-15, the epoch of version 1, to 1970.
   private static final long GREGORIAN_SECONDS = 12_219_292_800L;
 
-  /// Says that a node is no network card's address.
+  /// The bit that marks a node id as not being a MAC address.
   private static final long MULTICAST = 1L << 40;
 
   private UuidFunctions() {}
@@ -36,8 +36,8 @@ final class UuidFunctions {
     }
   }
 
-  /// Not by the session's generator: applications hand these out as secrets, and one must not tell
-  /// of the next.
+  /// Does not use the session's generator: applications use these UUIDs as secrets, so they must be
+  /// unpredictable.
   private static Vector random(int rows) {
     ByteBuffer bits = ByteBuffer.wrap(Randomness.secret(rows * BYTES));
     VectorBuilder values = new VectorBuilder(PhysicalType.OBJECT, rows);

@@ -5,7 +5,7 @@ import io.halcyon.sql.value.IntVector;
 import io.halcyon.sql.value.LongVector;
 import io.halcyon.sql.value.Vector;
 
-/// Arrays of primitives of vectors, widened where a kernel mixes carriers.
+/// Extracts the primitive arrays of vectors, widening them where a kernel mixes physical types.
 final class Widening {
   private Widening() {}
 

@@ -1,7 +1,9 @@
-/// What functions and operators do: over vectors of primitives where that pays, else row by row.
+/// The implementations of functions and operators: vectorized over primitives where that is faster,
+/// otherwise row by row.
 ///
-/// One class for each family; its table says which of PostgreSQL's internal names is which method.
-/// Knows nothing of syntax, names or types of expressions. Start with `Kernels`.
+/// Each family has one class, which registers its methods under PostgreSQL's internal names. The
+/// package does not depend on syntax, name resolution or the typing of expressions. Start with
+/// `Kernels`.
 @NullMarked
 package io.halcyon.sql.kernel;
 

@@ -13,11 +13,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// The parts of an `aclitem`, whose values are held as their text.
+/// A parsed `aclitem`. Values of that type are represented as text.
 ///
 /// @param grantee empty for `PUBLIC`
 /// @param privileges a bit for each of {@link #NAMES}
-/// @param grantable those of them that are held with the grant option
+/// @param grantable the privileges that are held with the grant option
 public record AclItem(String grantee, int privileges, int grantable, String grantor) {
   /// The privileges, in the order of their letters.
   public static final List<String> NAMES =

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Text of arrays: `{1,NULL,"a b"}`, nested for more dimensions, with bounds before it where a
-/// lower one is not 1.
+/// The text format of arrays: `{1,NULL,"a b"}`, nested for more dimensions. The bounds precede it
+/// if a lower bound is not 1.
 public final class ArrayText {
   private ArrayText() {}
 
@@ -45,7 +45,7 @@ public final class ArrayText {
       return SqlArray.empty(elementType);
     }
     List<@Nullable String> texts = literal.elements();
-    // A comma is enough for a field.
+    // Limit the fields too, because each needs only a comma of input.
     ValueLimit.requireParts((long) texts.size() * elementType.fields().size());
     @Nullable Object[] elements = new @Nullable Object[texts.size()];
     for (int i = 0; i < elements.length; i++) {

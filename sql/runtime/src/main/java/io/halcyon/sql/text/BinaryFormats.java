@@ -195,7 +195,7 @@ public final class BinaryFormats {
     return out.toByteArray();
   }
 
-  /// @throws SqlError if the bytes are no value of the type (22P03)
+  /// @throws SqlError 22P03 if the bytes are not a valid value of the type
   public static Object read(SqlType type, byte[] bytes, Encoding encoding) {
     try {
       ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -289,7 +289,7 @@ public final class BinaryFormats {
     return Row.of(type, values);
   }
 
-  /// Reads an element or a field, behind its length.
+  /// Reads a length-prefixed element or field.
   static @Nullable Object readPart(SqlType type, ByteBuffer in, Encoding encoding) {
     int length = in.getInt();
     if (length > in.remaining()) {
@@ -370,7 +370,7 @@ public final class BinaryFormats {
     return bytes;
   }
 
-  /// The binary format of text search has its words inside of it, and only in UTF-8.
+  /// The binary format of the text search types embeds their words, and supports only UTF-8.
   private static void requireUtf8(SqlType type, Encoding encoding) {
     if (!encoding.isUtf8() && (type.name().equals("tsvector") || type.name().equals("tsquery"))) {
       throw SqlError.unsupported("type " + type + " in binary format with encoding " + encoding);
@@ -418,7 +418,7 @@ public final class BinaryFormats {
     int dimensions = in.getInt();
     var _ = in.getInt();
     int oid = in.getInt();
-    // The OID of a user's type may be that of a domain, or come from another server.
+    // The OID of a user-defined type may be that of a domain, or come from another server.
     boolean ofOtherType = oid != element.oid() && Types.find(oid) != null;
     if (dimensions < 0 || dimensions > SqlArray.DIMENSIONS_MAX || ofOtherType) {
       throw malformed();

@@ -13,8 +13,8 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// Ranges in PostgreSQL's binary format: `flags | bounds that there are, each behind its length`. A
-/// multirange is `count | ranges, each behind its length`. Stateless.
+/// Ranges in PostgreSQL's binary format: `flags | finite bounds, each length-prefixed`. A
+/// multirange is `count | ranges, each length-prefixed`. Stateless.
 final class BinaryRanges {
 
   private static final int EMPTY = 0x01;

@@ -7,8 +7,8 @@ import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.TimeWithZone;
 import java.nio.ByteBuffer;
 
-/// Reads dates and times in the binary format, which has room for values that no text means and no
-/// function expects. Stateless.
+/// Reads and range-checks dates and times in the binary format, which can encode values that have
+/// no text form and that functions do not expect. Stateless.
 final class BinaryTimes {
   private static final int ZONE_SECONDS_END = 16 * 3600;
 

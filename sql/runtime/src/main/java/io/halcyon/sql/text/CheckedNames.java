@@ -8,10 +8,10 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Reads values that a user gives, who needs `USAGE` on a schema to name an object in it. Names in
-/// stored definitions need none. Stateless.
+/// Parses user input, checking `USAGE` on the schema of a qualified object name. Names in stored
+/// definitions need no such check. Stateless.
 public final class CheckedNames {
-  /// The database and the schema before a name; its group is the schema.
+  /// Matches the database and schema qualifiers of a name. Its group is the schema.
   private static final Pattern QUALIFIED =
       Pattern.compile("(?:\\s*+((?:\"[^\"]*+\")++|[^\\s\".(]++)\\s*+\\.){1,2}");
 

@@ -4,7 +4,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.scalar.Spaces;
 
-/// The errors of one text that is read as a date or time.
+/// Creates the errors for one date or time input.
 record DateTimeErrors(String text, String typeName) {
   SqlError invalid() {
     return new SqlError(

@@ -30,7 +30,7 @@ public final class DateTimeInput {
     }
   }
 
-  /// Returns the local moment that a word means.
+  /// Returns the local timestamp of a special value such as `today`.
   private static long special(ParsedDateTime parts, SessionContext session) {
     long now = Calendar.toLocal(session.transactionMicros(), session.zone());
     long midnight = (long) Calendar.day(now) * Calendar.MICROS_PER_DAY;
@@ -61,9 +61,9 @@ public final class DateTimeInput {
   }
 
   private static long local(ParsedDateTime parts) {
-    // West of Greenwich, the first moment of all is on the day before the first date.
+    // West of Greenwich, the earliest instant falls on the day before the earliest date.
     long days = parts.date.days("timestamp", Calendar.DATE_MIN - 1);
-    // beyond the bounds of timestamps before the product can overflow
+    // Reject out-of-range dates before the multiplication can overflow.
     if (days > Calendar.TIMESTAMP_END / Calendar.MICROS_PER_DAY + 1) {
       throw parts.errors.outOfRange("timestamp");
     }
@@ -113,7 +113,7 @@ public final class DateTimeInput {
     if (parts.timeOfDay() > Calendar.MICROS_PER_DAY) {
       throw parts.errors.fieldOutOfRange();
     }
-    // Only a date tells the offset of a zone that has had several.
+    // A zone whose offset varies needs a date to determine it.
     parts.errors.require(
         parts.zone == null || parts.date.isComplete() || parts.zone.getRules().isFixedOffset());
     return parts;

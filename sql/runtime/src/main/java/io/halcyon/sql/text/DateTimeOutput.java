@@ -50,7 +50,7 @@ public final class DateTimeOutput {
     appendFraction(text, micros % Calendar.MICROS_PER_SECOND);
   }
 
-  /// Appends microseconds without the zeros at the end.
+  /// Appends microseconds without trailing zeros.
   static void appendFraction(StringBuilder text, long micros) {
     if (micros == 0) {
       return;

@@ -16,10 +16,10 @@ final class DateTimeTokens {
   private static final int TOKENS_MAX = 25;
   private static final String NAME_TAIL = "[-+/_.:a-z0-9]*+";
 
-  // Of each list the first shape that fits counts.
+  // In each list, the first matching shape wins.
   private static final Shape NUMBER = new Shape(Kind.NUMBER, "\\d++(?:\\.\\d++)?+|\\.\\d*+");
 
-  /// By the character that follows the first digits.
+  /// Keyed by the character that follows the first digits.
   private static final Map<Character, List<Shape>> NUMERIC =
       Map.of(
           ':', List.of(new Shape(Kind.CLOCK, "[\\d:.]++")),
@@ -35,7 +35,7 @@ final class DateTimeTokens {
       List.of(
           new Shape(Kind.COMPOUND, "[a-z]++[-/.]" + NAME_TAIL), new Shape(Kind.WORD, "[a-z]++"));
 
-  /// Only a word that is no keyword can begin a zone such as `EST5EDT` or `UTC+3`.
+  /// Only a non-keyword can begin a zone such as `EST5EDT` or `UTC+3`.
   private static final List<Shape> AFTER_NAME =
       List.of(
           new Shape(Kind.COMPOUND, "[a-z]++[-/.+\\d]" + NAME_TAIL),

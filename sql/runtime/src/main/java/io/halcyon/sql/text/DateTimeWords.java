@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The key words in dates and times (PostgreSQL manual, B.3).
 final class DateTimeWords {
-  /// What a word stands for.
+  /// The category of a keyword.
   enum Kind {
     MONTH,
     WEEKDAY,
@@ -84,7 +84,7 @@ final class DateTimeWords {
     return WORDS.get(word);
   }
 
-  /// Returns whether a word is among them, or a unit that may stand before digits.
+  /// Returns whether a word is a keyword, or a unit that may precede digits.
   static boolean isKnown(String word) {
     return switch (word) {
       case "d", "h", "m", "s", "y", "mm" -> true;

@@ -13,7 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// The text and binary formats of `hstore`. Of equal keys the first counts.
+/// The text and binary formats of `hstore`. For duplicate keys, the first wins.
 final class HstoreFormats {
   private final String text;
   private int at;
@@ -110,7 +110,8 @@ final class HstoreFormats {
     return '"' + word.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
   }
 
-  /// The number of pairs, then each key and value behind its length, which is -1 for NULL.
+  /// Writes the number of pairs, then each key and value with a length prefix, which is -1 for
+  /// NULL.
   static byte[] writeBinary(Json.Members pairs, Encoding encoding) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     writeInt(pairs.members().size(), out);

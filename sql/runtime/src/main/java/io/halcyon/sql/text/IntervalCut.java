@@ -7,13 +7,13 @@ import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.type.IntervalFields;
 import io.halcyon.sql.value.Interval;
 
-/// Makes intervals fit a type modifier (PostgreSQL manual, 8.5).
+/// Applies a type modifier to intervals (PostgreSQL manual, 8.5).
 public final class IntervalCut {
   private static final long[] SCALES = {1_000_000, 100_000, 10_000, 1000, 100, 10, 1};
 
   private IntervalCut() {}
 
-  /// Drops what is finer than the last field, and rounds seconds.
+  /// Truncates the fields finer than the last one, and rounds seconds.
   public static Interval to(Interval interval, int modifier) {
     if (modifier < 0) {
       return interval;

@@ -47,8 +47,8 @@ final class IntervalInput {
     this.range = range;
   }
 
-  /// @param modifier of the type, by which a number without a unit is understood, and to which the
-  ///   interval is cut; -1 if there is none
+  /// @param modifier the type modifier, which determines the unit of a bare number and truncates
+  ///   the result; -1 if there is none
   static Interval read(String text, int modifier, IntervalStyle style) {
     IntervalInput input = new IntervalInput(text, IntervalFields.range(modifier));
     Interval interval;
@@ -67,7 +67,7 @@ final class IntervalInput {
     List<Token> tokens = DateTimeTokens.of(text);
     boolean ago = !tokens.isEmpty() && tokens.getLast().text().equals("ago");
     List<Term> terms = terms(ago ? tokens.subList(0, tokens.size() - 1) : tokens);
-    // In the SQL standard a leading minus is the sign of the whole.
+    // In the SQL standard, a leading minus applies to all fields.
     boolean negated =
         style == IntervalStyle.SQL_STANDARD
             && terms.getFirst().sign() == '-'
@@ -106,7 +106,8 @@ final class IntervalInput {
     return terms;
   }
 
-  /// A number without a unit counts the type's last field at the end, and days before hours.
+  /// A trailing number without a unit is in the type's last field. One that precedes hours is in
+  /// days.
   private IntervalUnits unitOf(List<Term> terms, int index) {
     IntervalUnits written = terms.get(index).unit();
     if (written != null) {
@@ -140,7 +141,7 @@ final class IntervalInput {
     give(IntervalUnits.MONTH);
   }
 
-  /// Two fields are minutes and seconds if they have a fraction or the type says so.
+  /// Two fields are minutes and seconds if they have a fraction or the type is `MINUTE TO SECOND`.
   private void clock(String digits, int sign) {
     Matcher fields = matched(CLOCK, digits);
     String fraction = fields.group(4);

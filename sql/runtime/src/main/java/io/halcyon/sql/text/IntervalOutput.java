@@ -11,7 +11,7 @@ final class IntervalOutput {
   private final int years;
   private final int months;
   private final int days;
-  // Divided before a sign is dropped: the least long has no positive counterpart.
+  // Divided before the sign is dropped, because the minimum long has no positive counterpart.
   private final long hours;
   private final long minutes;
   private final long micros;
@@ -76,7 +76,7 @@ final class IntervalOutput {
     DateTimeOutput.appendFraction(text, Math.abs(value) % Calendar.MICROS_PER_SECOND);
   }
 
-  /// Signs are relative to that of the first part, which is said by `ago`.
+  /// Signs are relative to that of the first part, which is expressed by `ago`.
   private void verbose() {
     long[] parts = {years, months, days, hours, minutes, micros};
     String[] units = {"year", "mon", "day", "hour", "min"};
@@ -96,7 +96,8 @@ final class IntervalOutput {
     text.append(sign < 0 ? " ago" : "");
   }
 
-  /// The standard has years and months, or days and time, with one sign; others have three.
+  /// The standard allows year-month or day-time intervals with one sign. Other intervals are
+  /// written with three signs.
   private void standard() {
     boolean negative = interval.months() < 0 || days < 0 || interval.micros() < 0;
     boolean positive = interval.months() > 0 || days > 0 || interval.micros() > 0;

@@ -9,7 +9,7 @@ enum IntervalStyle {
   POSTGRES,
   /// `@ 1 year 2 mons 3 days 4 hours 5 mins 6.7 secs`
   POSTGRES_VERBOSE,
-  /// `+1-2 +3 +4:05:06.7`; a minus in front of a text that is read is for all its fields
+  /// `+1-2 +3 +4:05:06.7`; in input, a leading minus applies to all fields
   SQL_STANDARD,
   /// `P1Y2M3DT4H5M6.7S`
   ISO_8601;

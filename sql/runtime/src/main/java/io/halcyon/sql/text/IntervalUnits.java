@@ -20,7 +20,7 @@ public enum IntervalUnits {
   CENTURY,
   MILLENNIUM;
 
-  /// Names count by their first ten characters.
+  /// Only the first ten characters of a name are significant.
   private static final int NAME_CHARS_MAX = 10;
 
   private static final Map<String, IntervalUnits> BY_NAME = new HashMap<>();

@@ -14,7 +14,7 @@ final class IsoInterval {
   private static final String NUMBER = "[+-]?(?:\\d++\\.?+\\d*+|\\.\\d++)(?:[eE][+-]?\\d++)?+";
   private static final Pattern DESIGNATED = Pattern.compile("(" + NUMBER + ")([A-Z])");
 
-  /// Up to here a `double` holds every integer.
+  /// Up to this value, a `double` represents every integer exactly.
   private static final double QUANTITY_MAX = 1e15;
 
   private static final Section DATE =
@@ -85,7 +85,7 @@ final class IsoInterval {
     return Pattern.compile("(%1$s)(?:%2$c(%1$s)(?:%2$c(%1$s))?)?".formatted(NUMBER, separator));
   }
 
-  /// Returns null if the text is no such interval.
+  /// Returns null if the text is malformed.
   ///
   /// @throws ArithmeticException if a field overflows
   static @Nullable Interval read(String text) {

@@ -22,14 +22,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Text of OIDs that stand for objects: `regclass`, `regtype` and their kin. Stateless.
+/// The text format of the OID alias types, such as `regclass` and `regtype`. Stateless.
 final class ObjectNames {
 
   private static final Pattern SIGNATURE = Pattern.compile("(?s)([^(]*+)\\((.*)\\)\\s*");
 
   private ObjectNames() {}
 
-  /// Returns the OID that a text means.
+  /// Resolves a name or number to an OID.
   ///
   /// @throws SqlError if there is no such object
   static Long read(SqlType type, String text, SessionContext session) {
@@ -103,7 +103,7 @@ final class ObjectNames {
     return seen == null ? List.of() : seen.visibleUserFunctions(QuotedName.parts(name.strip()));
   }
 
-  /// Returns the OID of the function that `name(types)` means.
+  /// Resolves `name(types)` to the OID of a function.
   private static Long procedure(String text, SessionContext session) {
     Matcher parts = SIGNATURE.matcher(text);
     if (!parts.matches()) {
@@ -191,7 +191,7 @@ final class ObjectNames {
     return name(function, (overloaded ? "pg_catalog." : "") + function.name(), session);
   }
 
-  /// @param plain what it is called if it is of no extension
+  /// @param plain the name to use if the function belongs to no extension
   private static String name(Function function, String plain, SessionContext session) {
     Extension extension = Extension.of(function);
     String name =

@@ -32,8 +32,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A time zone with daylight saving time, given as a POSIX rule such as
-/// `CET-1CEST,M3.5.0,M10.5.0/3` (PostgreSQL's manual, B.5). The JDK makes a `ZoneId` only of
-/// registered rules, and never forgets any, so their number is bounded. Immutable.
+/// `CET-1CEST,M3.5.0,M10.5.0/3` (PostgreSQL's manual, B.5). The JDK creates a `ZoneId` only for
+/// registered rules and never unregisters them, so their number is limited. Immutable.
 public final class PosixZone extends ZoneRulesProvider {
   private static final String PREFIX = "Posix/";
   private static final int ZONES_MAX = 4_096;
@@ -80,7 +80,7 @@ public final class PosixZone extends ZoneRulesProvider {
     rules = ZoneRules.of(standard, first.getFirst().getOffsetBefore(), List.of(), first, yearly);
   }
 
-  /// Returns the zone of a rule; null if it is none.
+  /// Returns the zone of a rule; null if the text is not a valid rule.
   static @Nullable ZoneId parse(String text) {
     Matcher rule = RULE.matcher(text.toUpperCase(Locale.ROOT));
     if (!rule.matches()) {
@@ -104,7 +104,7 @@ public final class PosixZone extends ZoneRulesProvider {
     return zone;
   }
 
-  /// Returns the zone of an ID, which may be one that another process has made of a rule.
+  /// Returns the zone of an ID, which another process may have derived from a rule.
   public static ZoneId ofId(String id) {
     return id.startsWith(PREFIX)
         ? TimeZones.find(
@@ -117,7 +117,7 @@ public final class PosixZone extends ZoneRulesProvider {
     return zone.getId().startsWith(PREFIX);
   }
 
-  /// Returns what a zone's rule calls an offset; null if it has no such rule.
+  /// Returns the abbreviation of an offset in a zone's rule; null if the zone has no POSIX rule.
   static @Nullable String abbreviation(ZoneId zone, int offsetSeconds) {
     PosixZone known = KNOWN.get(zone.getId());
     if (known == null) {
@@ -138,8 +138,8 @@ public final class PosixZone extends ZoneRulesProvider {
     return time.startsWith("-") ? -seconds : seconds;
   }
 
-  /// The JDK knows a change as a weekday on or after a day of a month, or on or before a day that
-  /// is counted from the month's end. A time outside of the day moves both.
+  /// The JDK describes a transition as a weekday on or after a day of a month, or on or before a
+  /// day counted from the month's end. A time outside the day shifts both the weekday and the day.
   private ZoneOffsetTransitionRule change(String text, ZoneOffset before, ZoneOffset after) {
     String[] parts = text.split("/", -1);
     int time = parts.length == 1 ? 2 * 3600 : seconds(parts[1]);

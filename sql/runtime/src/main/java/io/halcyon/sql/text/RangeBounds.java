@@ -7,14 +7,14 @@ import io.halcyon.sql.type.RangeType;
 import io.halcyon.sql.value.Cut;
 import io.halcyon.sql.value.Range;
 
-/// Makes ranges of the bounds that users give. Stateless.
+/// Builds ranges from user-supplied bounds. Stateless.
 public final class RangeBounds {
 
   private RangeBounds() {}
 
   /// Returns a range in its canonical form.
   ///
-  /// @throws SqlError 22000 if the bounds are the wrong way round, 22003 or 22008 if one has no
+  /// @throws SqlError 22000 if the lower bound exceeds the upper, 22003 or 22008 if a bound has no
   ///   successor
   public static Range range(RangeType type, Cut lower, Cut upper) {
     Object from = lower.value();
@@ -29,7 +29,7 @@ public final class RangeBounds {
         : Range.EMPTY;
   }
 
-  /// Just above a discrete value is just below the next.
+  /// For a discrete type, the cut just above a value equals the cut just below its successor.
   private static Cut canonical(RangeType type, Cut cut) {
     Object value = cut.value();
     if (value == null || !cut.above()) {

@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Text of ranges and multiranges: `[1,5)`, `{[1,5),(7,)}`. One is being read, by one thread.
+/// The text format of ranges and multiranges: `[1,5)`, `{[1,5),(7,)}`. An instance parses one
+/// value, on one thread.
 final class RangeText {
 
   private static final String EMPTY = "empty";
@@ -70,7 +71,7 @@ final class RangeText {
     return Multirange.of(parts);
   }
 
-  /// Goes over a range; its bounds are looked at by the result.
+  /// Scans a range. The returned supplier parses its bounds.
   private Supplier<Range> range(String ifNone) {
     boolean includesLower = skip("[");
     if (!includesLower && !skip("(")) {
@@ -90,7 +91,7 @@ final class RangeText {
             type, Cut.lower(value(lower), includesLower), Cut.upper(value(upper), end == ']'));
   }
 
-  /// Goes up to the comma or bracket behind a bound; returns null if there is nothing before that.
+  /// Scans up to the comma or bracket after a bound. Returns null if the bound is omitted.
   private @Nullable String bound() {
     StringBuilder bound = new StringBuilder();
     int start = at;

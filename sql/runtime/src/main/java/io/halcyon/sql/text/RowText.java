@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class RowText {
   private RowText() {}
 
-  /// Reads a row whose fields fit their modifiers and domains.
+  /// Reads a row, applying the modifiers and domain checks of its fields.
   static Row read(SqlType type, String text, SessionContext session) {
     int at = Spaces.skip(text, 0);
     if (!text.startsWith("(", at)) {
@@ -50,7 +50,7 @@ final class RowText {
     return Row.of(type, values);
   }
 
-  /// Reads a field; returns where the character is that ends it, or -1 if none does.
+  /// Reads a field, and returns the index of its terminator; -1 if there is none.
   static int field(String text, int start, String ends, StringBuilder field) {
     boolean quoted = false;
     for (int at = start; at < text.length(); at++) {

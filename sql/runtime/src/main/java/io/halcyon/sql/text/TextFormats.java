@@ -40,10 +40,10 @@ import org.jspecify.annotations.Nullable;
 public final class TextFormats {
   private TextFormats() {}
 
-  /// Returns the value that a text means.
+  /// Parses the text of a value.
   ///
-  /// @param modifier of the type; only intervals heed it, everything else is made to fit later
-  /// @throws SqlError if it means none (22P02, 22003, 22007, 22008, ...)
+  /// @param modifier of the type; only intervals use it, and other types are coerced later
+  /// @throws SqlError if the text is invalid (22P02, 22003, 22007, 22008, ...)
   public static Object read(SqlType type, int modifier, String text, SessionContext session) {
     if (type.isArray() && !Types.isVector(type)) {
       return ArrayText.read(Types.elementOf(type), modifier, text, session);
@@ -110,7 +110,7 @@ public final class TextFormats {
     return place;
   }
 
-  /// `1 2 3`, which is an array whose first element has the number 0.
+  /// Parses `1 2 3` as an array with lower bound 0.
   private static SqlArray vector(SqlType elementType, String text, SessionContext session) {
     if (text.isBlank()) {
       return SqlArray.empty(elementType);

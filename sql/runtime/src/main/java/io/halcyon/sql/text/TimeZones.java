@@ -21,7 +21,8 @@ public final class TimeZones {
   private static final Pattern DIGITS = Pattern.compile("\\d{1,9}");
   private static final Pattern CLOCK = Pattern.compile("\\d{1,9}(:\\d{1,9}){1,2}");
 
-  /// PostgreSQL's default set, as each is meant today: hours east of Greenwich, in quarters.
+  /// PostgreSQL's default abbreviations with their current offsets, in seconds east of Greenwich.
+  /// The list below gives quarter hours.
   private static final Map<String, Integer> ABBREVIATIONS = new HashMap<>();
 
   private static final Map<String, ZoneId> NAMES = new HashMap<>();
@@ -98,12 +99,12 @@ public final class TimeZones {
     return NAMES.get(name.toLowerCase(Locale.ROOT));
   }
 
-  /// Returns all zones that have a full name, in the order of these.
+  /// Returns all zones that have a full name, sorted by name.
   public static List<ZoneId> all() {
     return NAMES.values().stream().sorted(Comparator.comparing(ZoneId::getId)).toList();
   }
 
-  /// Returns the zone that `AT TIME ZONE` is given.
+  /// Resolves the zone argument of `AT TIME ZONE`.
   public static ZoneId find(String name) {
     @Nullable Integer seconds = abbreviation(name.toLowerCase(Locale.ROOT));
     if (seconds != null) {
@@ -120,7 +121,7 @@ public final class TimeZones {
     throw unknown(name);
   }
 
-  /// Returns the zone that `make_timestamptz` is given. As in a timestamp's text, and unlike in `AT
+  /// Resolves the zone argument of `make_timestamptz`. As in a timestamp's text, and unlike in `AT
   /// TIME ZONE`, `+02` is east of Greenwich.
   public static ZoneId ofTimestamp(String name) {
     if (!name.isEmpty() && Spaces.isDigit(name.charAt(0))) {
@@ -136,8 +137,8 @@ public final class TimeZones {
         SqlState.INVALID_PARAMETER_VALUE, "time zone \"" + name + "\" not recognized");
   }
 
-  /// Returns the zone of letters and an offset west of Greenwich, as in `EST5`, or of a {@link
-  /// PosixZone} rule; null if it is none.
+  /// Parses letters and an offset west of Greenwich, as in `EST5`, or a {@link PosixZone} rule.
+  /// Returns null for any other text.
   public static @Nullable ZoneId posix(String name) {
     java.util.regex.Matcher matcher =
         Pattern.compile(
@@ -158,8 +159,8 @@ public final class TimeZones {
 
   /// Reads `+hh`, `+hhmm`, `+hh:mm` or `+hh:mm:ss`, in seconds east of Greenwich.
   ///
-  /// @return null if it is none of them
-  /// @throws SqlError if it is too far
+  /// @return null if the text has none of these forms
+  /// @throws SqlError if the offset is out of range
   static @Nullable Integer offset(String text, String whole) {
     String digits = text.substring(1);
     int hours;

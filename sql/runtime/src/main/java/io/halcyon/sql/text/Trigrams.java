@@ -8,11 +8,11 @@ import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/// The trigrams of texts, as PostgreSQL's `pg_trgm` defines them (its manual, F.35.1): a text is
-/// taken in small letters, as words of letters and digits, each with two blanks before it and one
-/// behind. A trigram is its three code points in one number. Stateless.
+/// Extracts trigrams as PostgreSQL's `pg_trgm` defines them (its manual, F.35.1). A text is
+/// lower-cased and split into alphanumeric words, each padded with two leading blanks and one
+/// trailing blank. A trigram is its three code points packed into a `long`. Stateless.
 public final class Trigrams {
-  /// The setting from which similarity on `%` is true.
+  /// The setting for the minimum similarity at which `%` is true.
   public static final String THRESHOLD = "pg_trgm.similarity_threshold";
 
   public static final String USUAL_THRESHOLD = "0.3";
@@ -34,7 +34,7 @@ public final class Trigrams {
     }
 
     void next(int character) {
-      // As `ILIKE` maps them.
+      // The same case mapping as in `ILIKE`.
       int small = Character.toLowerCase(character);
       int third = Character.isLetterOrDigit(small) ? small : BLANK;
       if (first != UNKNOWN && (second != BLANK || third != BLANK)) {
@@ -50,14 +50,14 @@ public final class Trigrams {
     }
   }
 
-  /// Hands out those of a text, each as often as it occurs.
+  /// Passes each trigram of a text to `taker`, including duplicates.
   public static void ofText(String text, LongConsumer taker) {
     Window window = new Window(taker);
     text.codePoints().forEach(window::next);
     window.next(BLANK);
   }
 
-  /// Hands out those that any text has which matches a pattern of `LIKE` or `ILIKE`.
+  /// Passes `taker` the trigrams that every match of a `LIKE` or `ILIKE` pattern must contain.
   public static void ofPattern(String pattern, LongConsumer taker) {
     Window window = new Window(taker);
     boolean escaped = false;
@@ -74,9 +74,9 @@ public final class Trigrams {
     window.next(BLANK);
   }
 
-  /// Returns the different ones of a text, in ascending order.
+  /// Returns the distinct trigrams of a text, in ascending order.
   public static long[] distinct(String text) {
-    // At most one for each character and one more; and as much again while they are sorted.
+    // About one trigram per character, and as much memory again for sorting.
     ValueLimit.require(2L * Long.BYTES * text.length());
     LongStream.Builder all = LongStream.builder();
     ofText(text, all);
@@ -87,7 +87,7 @@ public final class Trigrams {
         .toArray();
   }
 
-  /// Returns the share of the trigrams of either text that both have; 0 if they have none.
+  /// Returns the number of shared trigrams divided by the size of their union; 0 if there are none.
   public static float similarity(String one, String other) {
     long[] ones = distinct(one);
     long[] others = distinct(other);
@@ -102,7 +102,7 @@ public final class Trigrams {
         Objects.requireNonNullElse(session.services().setting(THRESHOLD), USUAL_THRESHOLD));
   }
 
-  /// Returns the three characters of one.
+  /// Returns the three characters of a trigram.
   public static String text(long trigram) {
     int mask = (1 << BITS) - 1;
     int[] characters = {

@@ -20,7 +20,7 @@ public final class Unaccent {
 
   private Unaccent() {}
 
-  /// Returns its OID if a name means it, in whichever schema; else null.
+  /// Returns the dictionary's OID if a name refers to it, in any schema; otherwise null.
   static @Nullable Long dictionary(String name) {
     return name.matches("(?i)(.+\\.)?\"?unaccent\"?") ? Long.valueOf(DICTIONARY) : null;
   }

@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The abbreviations of time zones as the IANA database has them, which the JDK leaves out.
+/// The IANA database's time zone abbreviations, which the JDK omits.
 ///
 /// A name is looked up by the offset that the JDK computes. An offset without a name is written in
 /// digits, so a JDK with newer rules never gets the name of another offset.
@@ -27,11 +27,11 @@ public final class ZoneAbbreviations {
 
   private ZoneAbbreviations() {}
 
-  /// The name of an offset from a local day on.
+  /// The name of an offset, valid from a local day onward.
   private record Name(int offset, String text, long sinceDay) {}
 
-  /// Returns the abbreviation of the session's zone. A zone set as `EST5` or `<+03>-03` names
-  /// itself.
+  /// Returns the abbreviation of the session's zone. A zone set as `EST5` or `<+03>-03` contains
+  /// its own abbreviation.
   public static String ofSession(SessionContext session, long utcMicros) {
     String setting = session.services().setting("TimeZone");
     if (setting != null && session.zone() instanceof ZoneOffset) {
@@ -43,7 +43,7 @@ public final class ZoneAbbreviations {
     return of(session.zone(), utcMicros);
   }
 
-  /// Returns the abbreviation of a zone at a moment.
+  /// Returns the abbreviation of a zone at an instant.
   public static String of(ZoneId zone, long utcMicros) {
     int offset = Calendar.offsetSeconds(utcMicros, zone);
     int day = Calendar.day(utcMicros + offset * Calendar.MICROS_PER_SECOND);

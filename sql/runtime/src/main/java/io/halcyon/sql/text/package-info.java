@@ -1,5 +1,5 @@
-/// Values as text, and text as values, exactly as PostgreSQL 15's input and output functions have
-/// it. One class for each family of types. Start with `TextFormats`.
+/// Converts values to and from text, exactly as PostgreSQL 15's input and output functions do. Each
+/// family of types has one class. Start with `TextFormats`.
 @NullMarked
 package io.halcyon.sql.text;
 

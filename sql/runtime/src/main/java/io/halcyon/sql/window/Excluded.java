@@ -2,13 +2,13 @@ package io.halcyon.sql.window;
 
 import io.halcyon.sql.ast.Window.Exclusion;
 
-/// What is left of a frame when `EXCLUDE` has taken its part: up to three runs of rows.
+/// The rows of a frame that remain after `EXCLUDE`: up to three runs.
 ///
-/// @param runs starts and ends, one after the other; numbers count from the partition's first row
+/// @param runs alternating starts and ends, as row numbers in the partition
 record Excluded(int[] runs) {
-  /// @param row the current one
-  /// @param peersStart where its peers begin
-  /// @param peersEnd where they end
+  /// @param row the current row
+  /// @param peersStart the start of its peer group
+  /// @param peersEnd the end of its peer group
   static Excluded of(
       int start, int end, Exclusion exclusion, int row, int peersStart, int peersEnd) {
     return switch (exclusion) {
@@ -41,7 +41,7 @@ record Excluded(int[] runs) {
     return size;
   }
 
-  /// Returns the row at a place, counted from 0; -1 if there are not so many.
+  /// Returns the row at a 0-based position; -1 if the frame has too few rows.
   int at(long place) {
     long left = place;
     for (int i = 0; i < runs.length; i += 2) {

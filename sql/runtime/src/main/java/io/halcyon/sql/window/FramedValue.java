@@ -8,8 +8,8 @@ import java.util.List;
 
 /// `first_value`, `last_value` and `nth_value`.
 ///
-/// @param allocations counts the values, which may be read from disk and far larger than the row's
-///   own
+/// @param allocations accounts for the values, which may be read from disk and be far larger than
+///   the current row's
 record FramedValue(
     BoundExpression.WindowCall call,
     List<Integer> arguments,

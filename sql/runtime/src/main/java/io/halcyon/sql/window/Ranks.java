@@ -5,7 +5,7 @@ import io.halcyon.sql.error.SqlState;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Window functions of a row's place in its partition. Each is asked for the rows in their order.
+/// The ranking window functions. Each must be called for the rows in order.
 final class Ranks {
   private Ranks() {}
 
@@ -25,9 +25,9 @@ final class Ranks {
     return row -> (double) starts.of(partition.group(row) + 1L) / partition.size();
   }
 
-  /// As many rows in each part as possible, the first ones one more; how many parts the first row
-  /// says that says anything, and what comes before it is in none. The parts are as large as if
-  /// they were to hold the whole partition.
+  /// `ntile`. Buckets are as equal as possible, and the first ones get one extra row. The first
+  /// non-NULL argument gives the bucket count, and earlier rows get NULL. Bucket sizes are computed
+  /// for the whole partition.
   static IntFunction<@Nullable Integer> tiles(WindowPartition partition, int counts) {
     for (int first = 0; first < partition.size(); first++) {
       if (partition.value(counts, first) instanceof Integer parts) {

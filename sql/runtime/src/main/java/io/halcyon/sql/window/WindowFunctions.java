@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// What a window function, or an aggregate over frames, makes of a partition (PostgreSQL manual,
-/// 9.22). None keeps anything for each row, so that a partition may have any size.
+/// Computes a window function, or an aggregate over frames, for a partition (PostgreSQL manual,
+/// section 9.22). No implementation keeps per-row state, so a partition may have any size.
 public interface WindowFunctions {
-  /// Begins with a partition.
+  /// Starts the computation for a partition.
   Run over(WindowPartition partition);
 
-  /// The way through one partition.
+  /// The computation over one partition.
   interface Run {
     /// Adds the function's value for each of the next rows, {@link Batch#ROWS} at most.
     ///
@@ -25,10 +25,11 @@ public interface WindowFunctions {
     void compute(int from, int to, VectorBuilder result);
   }
 
-  /// Returns what a call does.
+  /// Returns the implementation of a call.
   ///
   /// @param memory for states that grow with their rows
-  /// @throws SqlError if the function is not implemented (0A000), or the frame's offsets are wrong
+  /// @throws SqlError if the function is not implemented (0A000), or the frame's offsets are
+  ///   invalid
   static WindowFunctions of(
       BoundExpression.WindowCall call,
       WindowColumns columns,
@@ -68,8 +69,8 @@ public interface WindowFunctions {
 
   /// `lag` and `lead`.
   ///
-  /// @param allocations counts the values, which may be read from disk and far larger than the
-  ///   row's own
+  /// @param allocations accounts for the values, which may be read from disk and be far larger than
+  ///   the current row's
   private static WindowFunctions neighbours(
       List<Integer> arguments, int direction, AllocationTracker allocations) {
     return partition ->

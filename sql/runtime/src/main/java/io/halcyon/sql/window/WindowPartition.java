@@ -18,10 +18,10 @@ public final class WindowPartition {
   private final int groups;
   private Page page;
 
-  /// @param start where its first row is in the pages
+  /// @param start the number of its first row in the pages
   /// @param size at least 1
-  /// @param groups the column that numbers the groups of peers, which the order does not tell
-  ///   apart, from 0
+  /// @param groups the column that numbers the peer groups, from 0; peers are rows with equal sort
+  ///   keys
   public WindowPartition(Pages pages, int start, int size, int groups) {
     this.pages = pages;
     this.start = start;
@@ -34,7 +34,7 @@ public final class WindowPartition {
     return size;
   }
 
-  /// Turns to a row's page, and returns where it is in it.
+  /// Loads a row's page, and returns the row's index in it.
   private int turnTo(int row) {
     if (!page.has(start + row)) {
       page = pages.at(start + row);
@@ -47,7 +47,7 @@ public final class WindowPartition {
     return page.rows().columns().get(column).get(at);
   }
 
-  /// Returns the values of any rows.
+  /// Returns a column's values for arbitrary rows.
   Vector values(int column, PhysicalType physicalType, int[] rows, int count) {
     VectorBuilder values = new VectorBuilder(physicalType, count);
     for (int i = 0; i < count; i++) {
@@ -57,12 +57,12 @@ public final class WindowPartition {
     return values.build(count);
   }
 
-  /// Takes rows that follow each other in a batch.
+  /// Receives a range of consecutive rows in a batch.
   interface RowRangeConsumer {
     void take(Batch rows, int from, int to);
   }
 
-  /// Goes through the rows from one up to another, a page at a time.
+  /// Passes a range of rows to `taker`, one page at a time.
   void each(int from, int to, RowRangeConsumer taker) {
     for (int row = from; row < to; ) {
       int at = turnTo(row);
@@ -72,26 +72,26 @@ public final class WindowPartition {
     }
   }
 
-  /// Returns the number of a row's group of peers.
+  /// Returns the number of a row's peer group.
   int group(int row) {
     int at = turnTo(row);
     return ((IntVector) page.rows().columns().get(groups)).values()[at];
   }
 
-  /// Returns what finds where groups of peers begin.
+  /// Returns a cursor that finds the starts of peer groups.
   GroupStarts groupStarts() {
     return new GroupStarts();
   }
 
-  /// Goes through the rows once.
+  /// A forward-only cursor over the peer groups.
   final class GroupStarts {
     private int row;
     private int group;
 
-    /// Returns the first row of a group: 0 if it is before the first one, the size if behind the
+    /// Returns the first row of a group: 0 before the first group, and the partition size after the
     /// last.
     ///
-    /// @param wanted not less than before
+    /// @param wanted must not decrease between calls
     int of(long wanted) {
       while (group < wanted && row < size) {
         group = ++row < size ? group(row) : group;

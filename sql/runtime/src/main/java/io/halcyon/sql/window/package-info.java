@@ -1,4 +1,4 @@
-/// Window functions over rows that are sorted already: start with {@link
+/// Window functions over already sorted rows. Start with {@link
 /// io.halcyon.sql.window.WindowFunctions}.
 @NullMarked
 package io.halcyon.sql.window;

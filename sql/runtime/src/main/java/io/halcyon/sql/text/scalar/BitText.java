@@ -8,7 +8,7 @@ import io.halcyon.sql.value.BitString;
 public final class BitText {
   private BitText() {}
 
-  /// Reads binary digits, or hexadecimal ones behind an `x`.
+  /// Reads binary digits, or hexadecimal digits after an `x`.
   public static BitString read(String text) {
     boolean hex = text.startsWith("x") || text.startsWith("X");
     boolean marked = hex || text.startsWith("b") || text.startsWith("B");

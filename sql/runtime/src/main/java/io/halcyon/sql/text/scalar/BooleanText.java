@@ -6,7 +6,7 @@ import java.util.Locale;
 public final class BooleanText {
   private BooleanText() {}
 
-  /// Reads a word or an unambiguous beginning of one.
+  /// Reads a boolean keyword or an unambiguous prefix of one.
   public static Boolean read(String text) {
     String word = Spaces.trim(text).toLowerCase(Locale.ROOT);
     if (!word.isEmpty()) {

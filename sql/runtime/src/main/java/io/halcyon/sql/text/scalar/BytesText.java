@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/// Text of byte strings: `\x…` and the old escapes.
+/// The text formats of `bytea`: hex (`\x…`) and the older escape format.
 public final class BytesText {
   /// The setting that chooses between `hex` and `escape`.
   public static final String SETTING = "bytea_output";
@@ -53,7 +53,7 @@ public final class BytesText {
     return digit;
   }
 
-  /// Reads `\\` and `\nnn` with an octal number; everything else stands for itself.
+  /// Reads `\\` and octal `\nnn` escapes. All other characters are literal.
   public static Bytes readEscaped(String text) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length());
     byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
@@ -91,7 +91,7 @@ public final class BytesText {
     return "\\x" + HexFormat.of().formatHex(bytes.array());
   }
 
-  /// Writes what is not printable as `\nnn`.
+  /// Writes zero and non-ASCII bytes as `\nnn`.
   public static String writeEscaped(Bytes bytes) {
     return escaped(bytes, 1, Byte.MAX_VALUE);
   }

@@ -8,7 +8,8 @@ import java.time.zone.ZoneRules;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Days and microseconds since 2000-01-01, in the proleptic Gregorian calendar, as dates and back.
+/// Converts between dates and days or microseconds since 2000-01-01, in the proleptic Gregorian
+/// calendar.
 public final class Calendar {
   public static final long MICROS_PER_SECOND = 1_000_000L;
   public static final long MICROS_PER_MINUTE = 60 * MICROS_PER_SECOND;
@@ -18,23 +19,23 @@ public final class Calendar {
   /// Days from 1970-01-01 to 2000-01-01.
   public static final int EPOCH_DAYS = 10_957;
 
-  /// Seconds between the same.
+  /// Seconds from 1970-01-01 to 2000-01-01.
   public static final long EPOCH_SECONDS = EPOCH_DAYS * 86_400L;
 
-  /// What is before and behind all days and moments.
+  /// The infinite dates and timestamps.
   public static final int DATE_MINUS_INFINITY = Integer.MIN_VALUE;
 
   public static final int DATE_INFINITY = Integer.MAX_VALUE;
   public static final long MINUS_INFINITY = Long.MIN_VALUE;
   public static final long INFINITY = Long.MAX_VALUE;
 
-  /// 4713-11-24 BC, the first day of all.
+  /// The earliest date: 4713-11-24 BC.
   public static final int DATE_MIN = -2_451_545;
 
-  /// The first day behind 5874897-12-31.
+  /// The first day after 5874897-12-31.
   public static final int DATE_END = 2_145_031_949;
 
-  /// The first moment, and the first behind 294276-12-31.
+  /// The earliest timestamp, and the first one after 294276-12-31.
   public static final long TIMESTAMP_MIN = -211_813_488_000_000_000L;
 
   public static final long TIMESTAMP_END = 9_223_371_331_200_000_000L;
@@ -57,7 +58,7 @@ public final class Calendar {
     return days >= DATE_MIN && days < DATE_END;
   }
 
-  /// Returns the day of a moment.
+  /// Returns the day of a timestamp.
   public static int day(long micros) {
     return (int) Math.floorDiv(micros, MICROS_PER_DAY);
   }
@@ -71,7 +72,7 @@ public final class Calendar {
     return LocalDate.ofEpochDay((long) days + EPOCH_DAYS);
   }
 
-  /// Returns the day of a date; out of range if the year is.
+  /// Returns the day number of a date, without a range check.
   public static long days(LocalDate date) {
     return date.toEpochDay() - EPOCH_DAYS;
   }
@@ -81,13 +82,14 @@ public final class Calendar {
     return days + 2_451_545;
   }
 
-  /// Returns the zone's offset at a moment, in seconds east of Greenwich.
+  /// Returns the zone's offset at an instant, in seconds east of Greenwich.
   public static int offsetSeconds(long utcMicros, ZoneId zone) {
     long second = Math.floorDiv(utcMicros, MICROS_PER_SECOND) + EPOCH_SECONDS;
     return zone.getRules().getOffset(java.time.Instant.ofEpochSecond(second)).getTotalSeconds();
   }
 
-  /// Returns the moment of a local time: before a gap if it is in one, and the later of two.
+  /// Converts a local time to UTC. A time in a gap uses the offset before the gap. An ambiguous
+  /// time resolves to the later instant.
   public static long toUtc(long localMicros, ZoneId zone) {
     return localMicros - localOffsetSeconds(localMicros, zone) * MICROS_PER_SECOND;
   }
@@ -109,7 +111,7 @@ public final class Calendar {
     return gap == null ? 0 : gap.getOffsetBefore().getTotalSeconds();
   }
 
-  /// Returns the local time of a moment.
+  /// Returns the local time of an instant.
   public static long toLocal(long utcMicros, ZoneId zone) {
     return utcMicros + offsetSeconds(utcMicros, zone) * MICROS_PER_SECOND;
   }

@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A character encoding of clients and files, under PostgreSQL's name and number. Stored text is
-/// always Unicode. Conversion is strict: what has no equivalent is an error, never a replacement
+/// A character encoding of clients and files, with PostgreSQL's name and number. Stored text is
+/// always Unicode. Conversion is strict: an unmappable character is an error, never a replacement
 /// character.
 public enum Encoding {
   /// Declares no encoding, so that bytes pass unconverted and must be UTF-8.
@@ -58,7 +58,7 @@ public enum Encoding {
   private static final char REPLACEMENT = 0xFFFD;
   private static final Map<String, Encoding> BY_NAME = new HashMap<>();
 
-  /// The JDK lacks these, or maps some of their characters to others than PostgreSQL does.
+  /// The JDK lacks these encodings, or maps some of their characters differently from PostgreSQL.
   private static final Set<String> UNSUPPORTED =
       Set.of(
           "BIG5",
@@ -121,9 +121,9 @@ public enum Encoding {
     return Arrays.stream(values()).filter(each -> each.number == number).findAny().orElse(null);
   }
 
-  /// Returns the encoding of a name.
+  /// Returns the encoding with a name.
   ///
-  /// @param refusal the message if there is none, with `%s` for the name
+  /// @param refusal the error message if there is none, with `%s` for the name
   /// @throws SqlError 22023 if there is none, 0A000 if only PostgreSQL has it
   public static Encoding named(String name, String refusal) {
     Encoding found = find(name);
@@ -151,12 +151,13 @@ public enum Encoding {
     return charset().newDecoder();
   }
 
-  /// @throws SqlError 22021 or 22P05 if the bytes are no text, or one is zero
+  /// @throws SqlError 22021 or 22P05 if the bytes are invalid in this encoding, or contain a zero
+  ///   byte
   public String decode(byte[] bytes) {
     return decode(bytes, 0, bytes.length);
   }
 
-  /// The same of a part.
+  /// Decodes a range of bytes, with the same errors.
   public String decode(byte[] bytes, int offset, int length) {
     String text = new String(bytes, offset, length, charset());
     if (text.indexOf(REPLACEMENT) >= 0) {
@@ -167,7 +168,7 @@ public enum Encoding {
       }
     }
     if (text.indexOf(0) >= 0) {
-      // Clients would cut the text there, also when they restore a dump.
+      // Clients would truncate the text at the NUL, also when they restore a dump.
       throw invalid(new byte[1]);
     }
     return text;
@@ -180,10 +181,11 @@ public enum Encoding {
     return result.isUnmappable() ? untranslatable(sequence, this, UTF8) : invalid(sequence);
   }
 
-  /// @throws SqlError 22P05 if it lacks one of the characters
+  /// @throws SqlError 22P05 if this encoding lacks one of the characters
   public byte[] encode(String text) {
     byte[] bytes = encodeLeniently(text);
-    // Some charsets write a similar character in the place of one that they lack.
+    // Check by round trip, because some charsets substitute a similar character for one that they
+    // lack.
     if (utf8 || new String(bytes, charset()).equals(text)) {
       return bytes;
     }
@@ -196,7 +198,7 @@ public enum Encoding {
     throw untranslatable(UTF8.encode(lacking), UTF8, this);
   }
 
-  /// Writes `?` for the characters that it lacks; for messages, which must get through.
+  /// Writes `?` for unmappable characters. It is for messages, which must always be delivered.
   public byte[] encodeLeniently(String text) {
     return text.getBytes(charset());
   }

@@ -5,7 +5,7 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.Locale;
 
-/// Text of floats. The output is the shortest that is read as the same value, with an exponent
+/// The text format of floats. The output is the shortest text that round-trips, with an exponent
 /// where C's `%g` would have one.
 public final class FloatText {
   private FloatText() {}
@@ -124,8 +124,8 @@ public final class FloatText {
     return value == 0 ? "0" : rounded(new BigDecimal(value), 6);
   }
 
-  /// Java writes at least two digits, where one may do, and takes a number that is as near to a
-  /// neighbour if that reads as the same; PostgreSQL's algorithm does neither.
+  /// Java writes at least two digits where one may suffice, and accepts a decimal halfway to a
+  /// neighbouring double if it round-trips. PostgreSQL's algorithm does neither.
   private static BigDecimal shortest(String text, double value) {
     BigDecimal decimal = new BigDecimal(text);
     if (decimal.precision() == 2) {
@@ -140,7 +140,7 @@ public final class FloatText {
     return decimal;
   }
 
-  /// Returns whether a decimal is nearer to `value` than to any other.
+  /// Returns whether a decimal is strictly nearer to `value` than to any other double.
   private static boolean isInside(BigDecimal decimal, double value) {
     BigDecimal distance = decimal.subtract(new BigDecimal(value));
     if (distance.signum() == 0) {
@@ -163,7 +163,7 @@ public final class FloatText {
     return Double.isNaN(value) ? "NaN" : value > 0 ? "Infinity" : "-Infinity";
   }
 
-  /// @param digits from this exponent on the number is written with an exponent
+  /// @param digits the lowest positive exponent that is written in scientific notation
   private static String layout(BigDecimal exact, int digits) {
     BigDecimal value = exact.stripTrailingZeros();
     String figures = value.unscaledValue().abs().toString();

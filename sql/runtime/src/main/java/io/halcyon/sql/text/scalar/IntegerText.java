@@ -9,7 +9,7 @@ public final class IntegerText {
 
   private IntegerText() {}
 
-  /// Reads digits with a sign, between spaces.
+  /// Reads an optionally signed integer, with optional surrounding spaces.
   public static long read(String text, long min, long max, String typeName) {
     int at = Spaces.skip(text, 0);
     boolean negative = at < text.length() && text.charAt(at) == '-';
@@ -17,7 +17,7 @@ public final class IntegerText {
       at++;
     }
     int digits = at;
-    // counted downwards, where there is one more
+    // Accumulate negatively, because the negative range has one more value.
     long value = 0;
     boolean overflow = false;
     while (at < text.length() && Spaces.isDigit(text.charAt(at))) {
@@ -26,7 +26,7 @@ public final class IntegerText {
       value = value * 10 - digit;
     }
     if (at == digits || Spaces.skip(text, at) != text.length()) {
-      // PostgreSQL sees an overflow before it sees what follows the digits
+      // PostgreSQL reports an overflow before trailing garbage.
       if (overflow) {
         throw outOfRange(text, typeName);
       }

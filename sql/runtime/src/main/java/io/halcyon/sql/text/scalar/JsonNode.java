@@ -2,14 +2,14 @@ package io.halcyon.sql.text.scalar;
 
 import java.util.List;
 
-/// A value in a JSON text, with its place in it. Keys keep their order and may be repeated.
+/// A value in a JSON text, with its position. Keys keep their order and may be repeated.
 ///
-/// @param start offset of its first character
-/// @param end offset behind its last
-/// @param string of a string its content
-/// @param members of an array with empty keys
+/// @param start the offset of its first character
+/// @param end the offset after its last character
+/// @param string the content of a string
+/// @param members the members of an object, or the elements of an array with empty keys
 public record JsonNode(Kind kind, int start, int end, String string, List<Member> members) {
-  /// What a value is.
+  /// The JSON type of a value.
   public enum Kind {
     NULL,
     TRUE,

@@ -7,10 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads JSON (RFC 8259), with PostgreSQL's error messages. Owned by one call.
+/// Parses JSON (RFC 8259), with PostgreSQL's error messages. Used for one call.
 public final class JsonParser {
-  /// Deeper nesting is refused, so that what goes through values by recursion fits a thread's
-  /// stack.
+  /// Deeper nesting is rejected, so that recursive traversals fit a thread's stack.
   private static final int DEPTH_MAX = 2000;
 
   private final String text;
@@ -19,7 +18,7 @@ public final class JsonParser {
   private int at;
   private int values;
 
-  /// An array or object that has begun.
+  /// An array or object that is not closed yet.
   private static final class Open {
     final boolean object;
     final int start;
@@ -51,9 +50,10 @@ public final class JsonParser {
     this.unescape = unescape;
   }
 
-  /// Reads a text whole.
+  /// Parses a complete text.
   ///
-  /// @param unescape whether strings are wanted; if not, escapes that mean no text are allowed
+  /// @param unescape whether string contents are needed; if not, escapes that are invalid as text
+  ///   are allowed
   /// @throws SqlError if it is not JSON
   public static JsonNode parse(String text, boolean unescape) {
     return new JsonParser(text, unescape, false).whole();
@@ -84,7 +84,7 @@ public final class JsonParser {
     }
   }
 
-  /// Makes the error of the token that comes next.
+  /// Creates the error for the next token.
   private SqlError unexpected(String detail) {
     if (at >= text.length()) {
       return invalid("The input string ended unexpectedly.");
@@ -134,7 +134,7 @@ public final class JsonParser {
     return invalid("Token \"" + text.substring(start, end) + "\" is invalid.");
   }
 
-  /// Without recursion: whether a stored value can be read must not depend on how large frames are.
+  /// Iterative, so that whether a stored value can be read does not depend on stack frame sizes.
   private JsonNode value() {
     List<Open> open = new ArrayList<>();
     while (true) {
@@ -148,7 +148,8 @@ public final class JsonParser {
     }
   }
 
-  /// Reads a scalar, or up to the first value within an array or object; returns null then.
+  /// Reads a scalar or an empty container. For any other container, reads up to its first value and
+  /// returns null.
   private @Nullable JsonNode begin(List<Open> open) {
     ValueLimit.requireParts(++values);
     boolean object = accept('{');
@@ -165,8 +166,8 @@ public final class JsonParser {
     return null;
   }
 
-  /// Gives a value to the innermost; returns that if it ends with it, else reads up to its next
-  /// value.
+  /// Adds a value to the innermost container. Returns the container if it ends here; otherwise
+  /// reads up to its next value and returns null.
   private @Nullable JsonNode add(JsonNode value, List<Open> open) {
     Open inner = open.getLast();
     inner.members.add(new JsonNode.Member(inner.key, value));
@@ -207,7 +208,7 @@ public final class JsonParser {
     throw unexpected(detail);
   }
 
-  /// @throws SqlError 54001 if so many arrays and objects may not be within each other
+  /// @throws SqlError 54001 if the nesting depth exceeds the limit
   static void requireDepth(int depth) {
     if (depth > DEPTH_MAX) {
       throw SqlError.tooDeep();

@@ -15,7 +15,7 @@ public final class JsonText {
 
   private JsonText() {}
 
-  /// Returns the text itself, once it is known to be JSON: what `json` keeps.
+  /// Validates a text as JSON and returns it unchanged, as `json` stores it.
   public static String validated(String text) {
     var _ = JsonParser.parse(text, false);
     return text;
@@ -143,7 +143,7 @@ public final class JsonText {
     }
   }
 
-  /// Appends a string in quotes, with what must be escaped.
+  /// Appends a quoted and escaped string.
   public static void quote(StringBuilder text, String value) {
     text.append('"');
     for (int i = 0; i < value.length(); i++) {

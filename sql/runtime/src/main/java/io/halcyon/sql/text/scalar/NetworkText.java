@@ -53,19 +53,19 @@ public final class NetworkText {
     if (bits < 0) {
       bits = cidr ? bitsOfClass(bytes) : Network.V4;
     }
-    // A host's address may leave out no more than what is behind its network.
+    // An inet address may omit only octets that lie outside its network prefix.
     return cidr || bits / Byte.SIZE <= bytes.length
         ? Network.of(Arrays.copyOf(bytes, 4), bits)
         : null;
   }
 
-  /// Returns -1 if the text is no number up to the greatest.
+  /// Returns -1 unless the text is a number of at most `greatest`.
   private static int number(String text, int greatest) {
     int number = DECIMAL.matcher(text).matches() ? Integer.parseInt(text) : -1;
     return number > greatest ? -1 : number;
   }
 
-  /// Returns one to four.
+  /// Returns one to four octets; null if the text is malformed.
   private static byte @Nullable [] octets(String text) {
     String[] parts = text.split("\\.", -1);
     byte[] octets = new byte[parts.length];
@@ -79,7 +79,8 @@ public final class NetworkText {
     return octets;
   }
 
-  /// A network that does not say its size has that of its class (RFC 791), or of what is written.
+  /// A network without a prefix length gets that of its class (RFC 791), or of the written octets
+  /// if that is longer.
   private static int bitsOfClass(byte[] octets) {
     int first = octets[0] & 0xff;
     int ofClass = first >= 240 ? 32 : first >= 224 ? 8 : first >= 192 ? 24 : first >= 128 ? 16 : 8;
@@ -100,9 +101,9 @@ public final class NetworkText {
         : null;
   }
 
-  /// Reads groups without a gap.
+  /// Reads groups without a `::`.
   ///
-  /// @param last whether they end the address, which may be with one of IPv4
+  /// @param last whether they end the address, and so may end with an IPv4 address
   private static byte @Nullable [] run(String text, boolean last) {
     String[] parts = text.isEmpty() ? new String[0] : text.split(":", -1);
     ByteBuffer bytes = ByteBuffer.allocate(2 * parts.length + 2);
@@ -119,7 +120,7 @@ public final class NetworkText {
     return Arrays.copyOf(bytes.array(), bytes.position());
   }
 
-  /// Returns the text of an `inet`, which leaves out the size of a network of one, or a `cidr`.
+  /// Returns the text of an `inet` or a `cidr`. An `inet` omits the prefix length of a single host.
   public static String write(Network value, boolean cidr) {
     return host(value) + (cidr || value.bits() < value.width() ? "/" + value.bits() : "");
   }
@@ -134,7 +135,7 @@ public final class NetworkText {
         IntStream.range(0, GROUPS)
             .mapToObj(i -> Integer.toHexString(ByteBuffer.wrap(bytes).getChar(2 * i)))
             .toList();
-    // The first of the longest runs of zeros is left out, unless it is a single one.
+    // The first longest run of zero groups is compressed, unless it is a single group.
     int gap = 0;
     int length = 0;
     for (int i = 0, zeros = 0; i < GROUPS; i++) {

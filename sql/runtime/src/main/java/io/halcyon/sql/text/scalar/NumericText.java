@@ -8,7 +8,7 @@ import java.util.Locale;
 
 /// Text of `numeric`.
 public final class NumericText {
-  /// PostgreSQL's bounds: digits before and behind the point.
+  /// PostgreSQL's limits on the digits before and after the decimal point.
   public static final int WHOLE_DIGITS_MAX = 131_072;
 
   public static final int SCALE_MAX = 16_383;
@@ -42,12 +42,12 @@ public final class NumericText {
     int mark = Math.max(text.indexOf('e'), text.indexOf('E'));
     if (mark >= 0) {
       String exponent = text.substring(mark + 1).replaceFirst("^[+-]?0*", "");
-      // far beyond any bound, and BigDecimal must not be asked to expand it
+      // Far out of range; BigDecimal must not expand it.
       if (exponent.length() > 6) {
         throw overflow();
       }
     }
-    // To read digits takes a time that grows with the square of their number.
+    // Parsing takes time quadratic in the number of digits.
     if (text.length() > 2 * (WHOLE_DIGITS_MAX + SCALE_MAX)) {
       throw overflow();
     }
@@ -66,7 +66,8 @@ public final class NumericText {
     return new SqlError(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "value overflows numeric format");
   }
 
-  /// Returns whether a text is digits with at most one point, a sign before and an exponent behind.
+  /// Returns whether a text is digits with at most one point, an optional sign and an optional
+  /// exponent.
   public static boolean isNumber(String text) {
     int at = sign(text, 0);
     int whole = digits(text, at);

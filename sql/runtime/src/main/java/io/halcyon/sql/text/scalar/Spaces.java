@@ -1,6 +1,6 @@
 package io.halcyon.sql.text.scalar;
 
-/// What C's `isspace` and `isdigit` say of characters.
+/// Character classes as in C's `isspace` and `isdigit`.
 public final class Spaces {
   private Spaces() {}
 
@@ -12,7 +12,7 @@ public final class Spaces {
     return c >= '0' && c <= '9';
   }
 
-  /// Returns the index of the first character from `at` on that is no space.
+  /// Returns the index of the first non-space character at or after `at`.
   public static int skip(String text, int at) {
     int index = at;
     while (index < text.length() && isSpace(text.charAt(index))) {

@@ -8,7 +8,7 @@ public final class StringText {
 
   private StringText() {}
 
-  /// Cuts a name at 63 bytes, between characters.
+  /// Truncates a name to 63 bytes, at a character boundary.
   public static String name(String text) {
     if (text.length() * 3 <= NAME_BYTES_MAX) {
       return text;
@@ -24,7 +24,7 @@ public final class StringText {
     return new String(bytes, 0, end, StandardCharsets.UTF_8);
   }
 
-  /// Returns what `"char"` keeps of a text: its first byte, as a character of Latin 1.
+  /// Converts a text to `"char"`: its first byte, as a Latin-1 character.
   public static String singleByte(String text) {
     if (text.matches("\\\\[0-3][0-7][0-7]")) {
       int value = Integer.parseInt(text.substring(1), 8);
@@ -34,7 +34,7 @@ public final class StringText {
     return bytes.length == 0 ? "" : String.valueOf((char) (bytes[0] & 0xff));
   }
 
-  /// Returns how such a byte is written: beyond ASCII as `\nnn`.
+  /// Returns the text of a `"char"`. A non-ASCII byte is written as `\nnn`.
   public static String writeSingleByte(String value) {
     boolean plain = value.isEmpty() || value.charAt(0) < 0x80;
     return plain ? value : "\\" + Integer.toOctalString(value.charAt(0));

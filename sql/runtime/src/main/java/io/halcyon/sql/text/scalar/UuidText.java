@@ -8,7 +8,8 @@ public final class UuidText {
 
   private UuidText() {}
 
-  /// Reads 32 hexadecimal digits, with a hyphen allowed behind each four and braces around all.
+  /// Reads 32 hexadecimal digits, with an optional hyphen after any group of four and optional
+  /// enclosing braces.
   public static UUID read(String text) {
     String inner = text;
     if (text.startsWith("{")) {
