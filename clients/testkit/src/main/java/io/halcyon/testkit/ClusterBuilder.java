@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Describes an {@link EmbeddedCluster}; not thread-safe.
+/// Configures and starts an {@link EmbeddedCluster}. Not thread-safe.
 public final class ClusterBuilder {
   private static final int NODES_MAX = 15;
   private static final int REPLICATION_MAX = 3;
@@ -31,36 +31,38 @@ public final class ClusterBuilder {
     this.replication = nodes >= REPLICATION_MAX ? REPLICATION_MAX : 1;
   }
 
-  /// Sets the number of data shards of a new cluster; 3 by default, so that tests exercise
-  /// two-phase commit. With 0 it starts with as few as its nodes need, as a server does.
+  /// Sets the number of data shards of a new cluster. The default is 3, so that tests exercise
+  /// two-phase commit. With 0, the cluster starts with the minimum for its node count, as a
+  /// production cluster does.
   public ClusterBuilder shards(int count) {
     shards = count;
     return this;
   }
 
-  /// Sets the replicas of each shard of a new cluster; by default 3, or 1 with fewer nodes.
+  /// Sets the replication factor of a new cluster. The default is 3, or 1 with fewer than three
+  /// nodes.
   public ClusterBuilder replication(int replicas) {
     replication = replicas;
     return this;
   }
 
-  /// Keeps the data in a directory, created if need be. A later cluster that is started there, with
-  /// as many nodes, goes on with it. Without one a temporary directory is used, and deleted at the
-  /// end.
+  /// Stores the data in a directory, which is created if necessary. A later cluster with the same
+  /// directory and node count reuses the data. By default the data is in a temporary directory that
+  /// is deleted on close.
   public ClusterBuilder directory(Path place) {
     directory = place;
     return this;
   }
 
-  /// Prefers Halcyon's usual ports (router 7400 and 7480, nodes from 7410) to free ones; each that
-  /// is taken is replaced by a free one.
+  /// Prefers Halcyon's default ports (router 7400 and 7480, nodes from 7410). A port that is in use
+  /// is replaced by a free one.
   public ClusterBuilder usualPorts() {
     ports = ClusterPorts.Choice.USUAL;
     return this;
   }
 
-  /// Protects all connections with TLS. The certificates are made in the cluster's directory, below
-  /// `certificates`; {@link EmbeddedCluster#client} has that of the first user.
+  /// Enables TLS on all connections. The certificates are created under `certificates` in the
+  /// cluster's directory. {@link EmbeddedCluster#client} uses the initial user's certificate.
   public ClusterBuilder tls() {
     tls = true;
     return this;
@@ -72,13 +74,13 @@ public final class ClusterBuilder {
     return this;
   }
 
-  /// Changes the settings of each node; places and addresses are the cluster's own.
+  /// Customizes the settings of each node. The cluster overrides directories and addresses.
   public ClusterBuilder nodeSettings(UnaryOperator<NodeConfig> change) {
     nodeSettings = change;
     return this;
   }
 
-  /// Changes the settings of the router; its addresses are the cluster's own.
+  /// Customizes the settings of the router. The cluster overrides its addresses.
   public ClusterBuilder routerSettings(UnaryOperator<RouterConfig> change) {
     routerSettings = change;
     return this;

@@ -9,16 +9,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The network between the nodes and the router of an {@link EmbeddedCluster}.
+/// Injects faults into the network between the nodes and the router of an {@link EmbeddedCluster}.
 ///
-/// A fault applies to every connection, open or future, and so to Raft, leases, clock checks,
-/// snapshots and the router's calls alike. Bytes on a blocked link are held back without an error,
-/// as TCP does when packets are dropped; they arrive after {@link #heal} unless one side has given
-/// the connection up. Faults add up, and survive restarts. Clients always reach the router.
+/// A fault applies to all current and future connections: Raft, leases, clock checks, snapshots and
+/// the router's calls. Bytes on a blocked link are buffered without an error, as in TCP when
+/// packets are dropped. They arrive after {@link #heal} unless one side has closed the connection.
+/// Faults are cumulative and survive restarts. Clients can always reach the router.
 ///
 /// Thread-safe.
 public final class ClusterNetwork {
-  /// The router's number among those of the nodes.
+  /// The node number that represents the router.
   static final int ROUTER = 0;
 
   private record Link(int from, int to) {}
@@ -58,8 +58,8 @@ public final class ClusterNetwork {
     these.forEach(one -> those.forEach(other -> blockBothWays(one, other)));
   }
 
-  /// Blocks what one node sends to another, requests and replies alike. The opposite direction
-  /// stays open.
+  /// Blocks all traffic from one node to another, both requests and responses. The opposite
+  /// direction stays open.
   ///
   /// @throws IllegalArgumentException if both are the same node
   public void blockOneWay(EmbeddedNode from, EmbeddedNode to) {
@@ -98,7 +98,7 @@ public final class ClusterNetwork {
     gates.forEach(LinkGate::release);
   }
 
-  /// Notes where a node listens, as `host:port`.
+  /// Registers a node's listen addresses, given as `host:port`.
   void register(EmbeddedNode node, String... addresses) {
     for (String address : addresses) {
       nodeByPort.put(ClusterView.parse(address).getPort(), node);
@@ -106,7 +106,8 @@ public final class ClusterNetwork {
   }
 
   /// Returns the factory for the outgoing connections of a node or the router. Every connection
-  /// within the cluster is opened by one of them, so one gate at that end controls both directions.
+  /// within the cluster comes from such a factory, so one gate at the connecting end controls both
+  /// directions.
   ChannelFactory<NioSocketChannel> sockets(int owner) {
     return () -> {
       var socket = new NioSocketChannel();

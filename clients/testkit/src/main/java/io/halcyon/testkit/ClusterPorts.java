@@ -11,14 +11,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Properties;
 
-/// The ports of a cluster on loopback. They are saved with its data, because the nodes remember
-/// each other by address: a restart must find the same ones.
+/// The loopback ports of a cluster. They are saved with its data, because the nodes persist each
+/// other's addresses and so need the same ports after a restart.
 ///
-/// @param nodes one for each node
+/// @param nodes the ports of each node
 public record ClusterPorts(int router, int routerHttp, int routerPostgres, List<OfNode> nodes) {
   private static final String FILE = "ports.properties";
 
-  /// Where a router listens unless told otherwise.
+  /// The router's default port.
   public static final int USUAL_ROUTER = 7400;
 
   private static final int USUAL_ROUTER_HTTP = 7480;
@@ -39,14 +39,14 @@ public record ClusterPorts(int router, int routerHttp, int routerPostgres, List<
     nodes = List.copyOf(nodes);
   }
 
-  /// Returns the ports that a process of its own would have: nodes count from 0.
+  /// Returns the default ports of a node. Nodes are numbered from 0.
   public static OfNode usual(int node) {
     return new OfNode(USUAL_NODE + 2 * node, USUAL_NODE + 2 * node + 1, USUAL_NODE_HTTP + node);
   }
 
-  /// Takes the ports saved in a directory, or chooses some and saves them.
+  /// Loads the ports saved in a directory, or chooses and saves new ones.
   ///
-  /// @throws BindException if a saved port, which cannot be replaced, is taken
+  /// @throws BindException if a saved port is in use; saved ports cannot be replaced
   static ClusterPorts of(Path directory, int nodes, Choice choice) throws IOException {
     Path file = directory.resolve(FILE);
     if (StrictFiles.exists(file)) {
@@ -73,7 +73,7 @@ public record ClusterPorts(int router, int routerHttp, int routerPostgres, List<
     return new ClusterPorts(router, routerHttp, routerPostgres, each);
   }
 
-  /// Returns the ports with those of one more node, and saves them.
+  /// Adds ports for one more node, then saves and returns the result.
   ClusterPorts withNode(Path directory) throws IOException {
     List<OfNode> more = new ArrayList<>(nodes);
     more.add(new OfNode(FreePorts.take(), FreePorts.take(), FreePorts.take()));

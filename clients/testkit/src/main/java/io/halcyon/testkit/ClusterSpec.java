@@ -7,10 +7,10 @@ import java.time.Duration;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// What a {@link ClusterBuilder} has collected.
+/// The options collected by a {@link ClusterBuilder}.
 ///
-/// @param directory null: a temporary one
-/// @param tls whether all connections are protected
+/// @param directory the data directory; null for a temporary one
+/// @param tls whether all connections use TLS
 record ClusterSpec(
     int nodes,
     int shards,

@@ -7,13 +7,13 @@ import io.halcyon.rpc.tls.TlsConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// The certificates of an {@link EmbeddedCluster} that is protected.
+/// The TLS settings of an {@link EmbeddedCluster}.
 ///
-/// @param node settings of all nodes
-/// @param router settings of the router
-/// @param client files of the first user
+/// @param node the settings of all nodes
+/// @param router the settings of the router
+/// @param client the PEM files of the initial user
 record ClusterTls(TlsConfig node, TlsConfig router, PemFiles client) {
-  /// Makes an authority and certificates in the cluster's directory, or finds those that are there.
+  /// Creates a CA and certificates in the cluster's directory, or reuses the existing ones.
   static ClusterTls in(Path directory) throws IOException {
     LocalCertificates files = LocalCertificates.in(directory.resolve("certificates"));
     Subject user = Subject.user(LocalCertificates.FIRST_USER);

@@ -28,10 +28,11 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A real cluster in this JVM: nodes with Raft and RocksDB, and a router, on loopback. What passes
-/// here passes over the network, too: nothing is mocked.
+/// A real cluster in this JVM: nodes with Raft and RocksDB, and a router, connected over loopback.
+/// Nothing is mocked, so the cluster behaves like a networked one.
 ///
-/// Thread-safe. Closing it ends everything, and deletes the data if it is in a temporary directory.
+/// Thread-safe. Closing the cluster stops all servers, and deletes the data if it is in a temporary
+/// directory.
 public final class EmbeddedCluster implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
   private static final long POLL_MILLIS = 20;
@@ -73,10 +74,10 @@ public final class EmbeddedCluster implements AutoCloseable {
             new MembershipConfig(contacts(), founders, spec.shards(), spec.replication()));
   }
 
-  /// Starts one more node, which joins the cluster and takes its share of the replicas by and by.
-  /// In a directory that is kept, the cluster has so many nodes from now on.
+  /// Starts one more node, which joins the cluster and gradually receives its share of the
+  /// replicas. With a persistent directory, later starts must use the new node count.
   ///
-  /// @throws IOException if its directory or a port cannot be used
+  /// @throws IOException if the node's directory or a port cannot be used
   public EmbeddedNode addNode() throws IOException {
     EmbeddedNode added;
     synchronized (this) {
@@ -125,7 +126,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     return open;
   }
 
-  /// Returns the router as the first user connects with it.
+  /// Returns the router's address with the initial user's TLS settings, if any.
   public Endpoints endpoints() {
     try {
       return new Endpoints(List.of(routerAddress()), tls == null ? null : Tls.client(tls.client()));
@@ -143,7 +144,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     return List.copyOf(nodes);
   }
 
-  /// Returns the network between the nodes and the router, to partition it.
+  /// Returns the network between the nodes and the router, for injecting partitions.
   public ClusterNetwork network() {
     return network;
   }
@@ -153,17 +154,17 @@ public final class EmbeddedCluster implements AutoCloseable {
     return routerClock;
   }
 
-  /// Returns where clients connect, `host:port`.
+  /// Returns the router's client address as `host:port`.
   public String routerAddress() {
     return address(ports.router());
   }
 
-  /// Returns where the router serves the PostgreSQL protocol, `host:port`.
+  /// Returns the router's PostgreSQL protocol address as `host:port`.
   public String routerPostgresAddress() {
     return address(ports.routerPostgres());
   }
 
-  /// Returns where the router serves its metrics and health, `host:port`.
+  /// Returns the router's metrics and health address as `host:port`.
   public String routerHttpAddress() {
     return address(ports.routerHttp());
   }
@@ -172,12 +173,12 @@ public final class EmbeddedCluster implements AutoCloseable {
     return ports;
   }
 
-  /// Returns where the data is.
+  /// Returns the data directory.
   public Path directory() {
     return directory;
   }
 
-  /// Returns what an operator can have done, as `halcyon admin` does through the router.
+  /// Returns the admin operations that `halcyon admin` calls through the router.
   ///
   /// @throws IllegalStateException while the router is stopped
   public ClusterAdmin admin() {
@@ -188,7 +189,7 @@ public final class EmbeddedCluster implements AutoCloseable {
   ///
   /// @return the id of the new shard
   /// @throws io.halcyon.core.failure.HalcyonException if the shard cannot be split now
-  /// @throws IllegalStateException if the split takes longer than the cluster may take to start
+  /// @throws IllegalStateException if the split takes longer than the cluster's startup timeout
   public int splitShard(int shard) {
     ChangeRingResponse begun =
         admin()
@@ -207,9 +208,9 @@ public final class EmbeddedCluster implements AutoCloseable {
     return begun.getShard();
   }
 
-  /// Returns the router, to look into it.
+  /// Returns the router, for inspection.
   ///
-  /// @throws IllegalStateException while it is stopped
+  /// @throws IllegalStateException while the router is stopped
   public synchronized Router router() {
     Router running = router;
     if (running == null) {
@@ -218,7 +219,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     return running;
   }
 
-  /// Starts the router again after {@link #stopRouter}; without effect while it runs.
+  /// Restarts the router after {@link #stopRouter}. Does nothing if the router is running.
   public synchronized void startRouter() throws IOException {
     requireOpen();
     if (router == null) {
@@ -247,10 +248,10 @@ public final class EmbeddedCluster implements AutoCloseable {
     return router == null || router.ready();
   }
 
-  /// Waits until every node that is neither stopped nor paused takes part, every shard has a
-  /// leader, and the router can route.
+  /// Waits until every node that is neither stopped nor paused is ready, every shard has a leader,
+  /// and the router is ready.
   ///
-  /// @throws IllegalStateException if that takes longer than `patience`
+  /// @throws IllegalStateException if the wait times out
   public void awaitReady(Duration patience) {
     await(
         () ->
@@ -313,7 +314,8 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
   }
 
-  /// Closes all nodes at a time: one after another, those that are left would still elect leaders.
+  /// Closes all nodes in parallel. If they closed sequentially, the remaining nodes would keep
+  /// electing leaders.
   private void closeNodes() {
     List<Thread> closing =
         nodes.stream()

@@ -1,6 +1,6 @@
 package io.halcyon.testkit;
 
-/// Where a user's test or program begins: a real cluster in this JVM.
+/// The entry point for starting a real cluster in this JVM from a test or program.
 ///
 /// ```java
 /// try (var cluster = Halcyon.cluster(3).start()) {
@@ -10,7 +10,7 @@ package io.halcyon.testkit;
 public final class Halcyon {
   private Halcyon() {}
 
-  /// Describes a cluster of `nodes` nodes and one router, to be started in this JVM.
+  /// Returns a builder for a cluster of `nodes` nodes and one router in this JVM.
   public static ClusterBuilder cluster(int nodes) {
     return new ClusterBuilder(nodes);
   }

@@ -11,10 +11,10 @@ import org.junit.jupiter.api.extension.ParameterResolutionException;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
-/// Starts the cluster of a {@link HalcyonTest} class when a test first asks for it, and hands it
-/// out until the class ends.
+/// Starts the cluster of a {@link HalcyonTest} class on first use, and injects it until the class
+/// finishes.
 ///
-/// Uses only what JUnit 5 and 6 have in common: `Store.computeIfAbsent` is new in 6, and versions
+/// Uses only the API common to JUnit 5 and 6: `Store.computeIfAbsent` is new in 6, and versions
 /// before 5.13 do not close a stored `AutoCloseable`.
 public final class HalcyonExtension implements ParameterResolver, AfterAllCallback {
   private static final Namespace NAMESPACE = Namespace.create(HalcyonExtension.class);
@@ -45,7 +45,7 @@ public final class HalcyonExtension implements ParameterResolver, AfterAllCallba
 
   private static EmbeddedCluster cluster(ExtensionContext context) {
     Class<?> owner = outermost(context.getRequiredTestClass());
-    // Where the outermost class is kept, so that nested classes share its cluster.
+    // Find the context of the outermost class, so that nested classes share its cluster.
     ExtensionContext scope = context;
     while (scope.getParent().flatMap(ExtensionContext::getTestClass).isPresent()) {
       scope = scope.getParent().orElseThrow();

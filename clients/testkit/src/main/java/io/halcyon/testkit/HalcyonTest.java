@@ -27,6 +27,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 public @interface HalcyonTest {
   int nodes() default 3;
 
-  /// Data shards.
+  /// The number of data shards.
   int shards() default 1;
 }

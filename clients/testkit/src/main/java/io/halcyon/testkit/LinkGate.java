@@ -15,10 +15,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Holds back the bytes of one outgoing connection while its link is blocked. It sits next to the
-/// socket, below TLS and every protocol, and never drops or reorders bytes of an open connection.
+/// Buffers the bytes of one outgoing connection while its link is blocked. The handler sits next to
+/// the socket, below TLS and all other protocols. It never drops or reorders bytes of an open
+/// connection.
 ///
-/// Owned by the connection's event loop, except for {@link #release}.
+/// Confined to the connection's event loop, except for {@link #release}.
 @SuppressWarnings("FutureReturnValueIgnored") // outcomes are reported through the promises
 final class LinkGate extends ChannelDuplexHandler {
   private record Connect(
@@ -65,7 +66,8 @@ final class LinkGate extends ChannelDuplexHandler {
     }
   }
 
-  /// Unflushed writes stay in the channel's outbound buffer, so the writer feels backpressure.
+  /// Unflushed writes stay in the channel's outbound buffer, which applies backpressure to the
+  /// writer.
   @Override
   public void flush(ChannelHandlerContext ctx) {
     if (canSendTo.test(port)) {
@@ -89,7 +91,7 @@ final class LinkGate extends ChannelDuplexHandler {
     ctx.fireChannelInactive();
   }
 
-  /// Passes on what was held back, as far as the link is open. Any thread.
+  /// Delivers the buffered bytes in each direction that is open. May be called from any thread.
   void release() {
     ChannelHandlerContext ctx = context;
     if (ctx == null) {

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// The wall clock of one node or of the router, which a test can set wrong. As on a real machine,
-/// the monotonic clock is not affected.
+/// The wall clock of one node or of the router, which a test can skew. As on a real machine, the
+/// monotonic clock is not affected.
 ///
 /// Thread-safe.
 public final class TestClock {
@@ -27,7 +27,7 @@ public final class TestClock {
     return Duration.ofMillis(offsetMillis.get());
   }
 
-  /// Moves the clock by `step` from where it is; backwards if that is negative.
+  /// Moves the clock by `step`, backwards if `step` is negative.
   public void jump(Duration step) {
     offsetMillis.addAndGet(step.toMillis());
   }

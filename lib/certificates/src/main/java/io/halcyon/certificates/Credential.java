@@ -18,8 +18,8 @@ import java.util.Set;
 public record Credential(PrivateKey key, X509Certificate certificate) {
   private static final int LINE_CHARS = 64;
 
-  /// Writes `name.crt` and `name.key` as PEM; only the owner can read the key. Files that exist are
-  /// replaced, each at once: who reads them meanwhile finds the old or the new one.
+  /// Writes `name.crt` and `name.key` as PEM. Only the owner can read the key. Each existing file
+  /// is replaced atomically, so a concurrent reader sees either the old or the new file.
   void write(Path directory, String name) throws IOException {
     byte[] encoded;
     try {
@@ -46,7 +46,7 @@ public record Credential(PrivateKey key, X509Certificate certificate) {
               PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
             }
             : new FileAttribute<?>[0];
-    // Created with its permissions: there is no moment in which others could open the key.
+    // Set the permissions at creation, so that other users can never open the key.
     try (var channel =
         Files.newByteChannel(
             next, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), attributes)) {

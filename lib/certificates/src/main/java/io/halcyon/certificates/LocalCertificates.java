@@ -5,18 +5,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// The certificates of a cluster whose processes all run on this machine: an authority, and one
-/// certificate for all nodes, one for all routers, and one for the first user.
+/// The certificates of a cluster that runs entirely on this machine: a CA, one certificate for all
+/// nodes, one for all routers, and one for the initial user.
 ///
-/// @param directory where they lie
+/// @param directory the directory that contains the files
 public record LocalCertificates(Path directory) {
-  /// The user that every cluster has.
+  /// The initial user of every cluster.
   public static final String FIRST_USER = "halcyon";
 
   private static final Duration VALIDITY = Duration.ofDays(365);
   private static final List<String> HOSTS = List.of("localhost", "127.0.0.1", "::1");
 
-  /// Makes them; those that are there stay as they are.
+  /// Creates the certificates, unless the directory already has a CA.
   ///
   /// @throws IOException if the directory cannot be used
   public static LocalCertificates in(Path directory) throws IOException {

@@ -1,10 +1,10 @@
 package io.halcyon.certificates;
 
-/// Whom a certificate names, by its common name. Nodes and routers are told by theirs (`rpc.tls`);
-/// any other common name is a user's.
+/// The subject of a certificate, identified by its common name. Nodes and routers have reserved
+/// common names (`rpc.tls`). Any other common name is a user name.
 ///
-/// @param commonName `node`, `router`, or a user's name
-/// @param server whether its owner may accept connections; all may open them
+/// @param commonName `node`, `router`, or a user name
+/// @param server whether the subject may accept connections; every subject may open them
 public record Subject(String commonName, boolean server) {
   public static final Subject NODE = new Subject("node", true);
   public static final Subject ROUTER = new Subject("router", true);
@@ -20,7 +20,7 @@ public record Subject(String commonName, boolean server) {
 
   /// Returns the subject of a user's certificate.
   ///
-  /// @throws IllegalArgumentException if the name stands for a server
+  /// @throws IllegalArgumentException if the name is reserved for a server
   public static Subject user(String name) {
     if (name.equals(NODE.commonName) || name.equals(ROUTER.commonName)) {
       throw new IllegalArgumentException("a user cannot be called " + name);
@@ -28,7 +28,7 @@ public record Subject(String commonName, boolean server) {
     return new Subject(name, false);
   }
 
-  /// Returns the name of its files, without their ending.
+  /// Returns the base name of the subject's files, without an extension.
   String fileName() {
     return server ? commonName : "client." + commonName;
   }

@@ -1,7 +1,9 @@
-/// Makes certificates: a cluster's own authority, and what it issues to nodes, routers and clients.
+/// Creates a cluster's certificate authority (CA) and issues certificates to nodes, routers and
+/// clients.
 ///
-/// The only package that may import BouncyCastle. Servers do not need it: they read PEM files with
-/// the JDK (`rpc.tls`). Start reading at {@link io.halcyon.certificates.CertificateAuthority}.
+/// This is the only package that may import BouncyCastle. Servers do not need it, because they read
+/// PEM files with the JDK (`rpc.tls`). Start reading at {@link
+/// io.halcyon.certificates.CertificateAuthority}.
 @NullMarked
 package io.halcyon.certificates;
 

@@ -1,7 +1,7 @@
 package io.halcyon.backup;
 
-/// A backup that is damaged, unfinished or does not fit, or a target that must not be written to.
-/// The message says what to do.
+/// Thrown when a backup is corrupt, incomplete or incompatible, or a target must not be written to.
+/// The message suggests a remedy.
 public final class BackupException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -3,13 +3,13 @@ package io.halcyon.backup;
 import io.halcyon.core.backup.RecordReader;
 import io.halcyon.core.key.StoredKey;
 
-/// The keys of SQL's catalog that a restore needs: its objects, and the next id. See
+/// The SQL catalog keys that a restore needs: the catalog objects and the next ID. See
 /// `io.halcyon.sql.catalog.store.CatalogIndex`. Stateless.
 public final class CatalogKeys {
   public static final KeyRange OBJECTS = indexes(1, 2);
   private static final KeyRange NEXT_ID = indexes(3, 4);
 
-  /// Covers both.
+  /// Covers both the objects and the next ID.
   public static final KeyRange RANGE = indexes(1, 4);
 
   private CatalogKeys() {}

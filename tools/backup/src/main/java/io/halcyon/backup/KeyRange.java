@@ -6,7 +6,7 @@ import java.util.Arrays;
 
 /// A range of stored keys, `start` inclusive, `end` exclusive.
 public record KeyRange(byte[] start, byte[] end) {
-  /// Key-value pairs and SQL.
+  /// All key-value and SQL data.
   public static final KeyRange ALL =
       new KeyRange(new byte[] {StoredKey.KV}, new byte[] {StoredKey.SQL + 1});
 
@@ -35,33 +35,32 @@ public record KeyRange(byte[] start, byte[] end) {
         bound, 0, bound.length, record.buffer(), record.keyOffset(), record.valueOffset());
   }
 
-  /// Returns whether every key of `other` is in it.
+  /// Returns whether this range contains every key of `other`.
   public boolean covers(KeyRange other) {
     return Arrays.compareUnsigned(start, other.start) <= 0
         && Arrays.compareUnsigned(end, other.end) >= 0;
   }
 
-  /// Returns whether a key between `first` and `last`, both inclusive, may be in it.
+  /// Returns whether this range overlaps the keys from `first` to `last`, both inclusive.
   public boolean meets(byte[] first, byte[] last) {
     return Arrays.compareUnsigned(start, last) <= 0 && Arrays.compareUnsigned(first, end) < 0;
   }
 
-  /// Returns whether no key can be in it.
   public boolean isEmpty() {
     return Arrays.compareUnsigned(start, end) >= 0;
   }
 
-  /// Returns whether everything is in it.
+  /// Returns whether this range covers all data.
   public boolean isAll() {
     return covers(ALL);
   }
 
-  /// Returns its part that has key-value pairs.
+  /// Returns the part of this range in the key-value keyspace.
   public KeyRange pairs() {
     return hasSql() ? new KeyRange(start, new byte[] {StoredKey.SQL}) : this;
   }
 
-  /// Returns whether rows of SQL are in it.
+  /// Returns whether this range includes SQL rows.
   public boolean hasSql() {
     return end[0] > StoredKey.SQL;
   }

@@ -11,17 +11,17 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Runs tasks, a few at a time. Stateless.
+/// Runs tasks with bounded concurrency. Stateless.
 public final class Tasks {
   private static final long LOOK_MILLIS = 100;
 
   private Tasks() {}
 
-  /// Returns what came of each task, in their order. If one fails, the others are interrupted.
+  /// Returns the results in task order. If a task fails, the others are interrupted.
   ///
-  /// @param atOnce how many run at a time
-  /// @param look is called now and then, on this thread
-  /// @throws IOException if a task did; what else a task throws must be unchecked
+  /// @param atOnce the maximum number of concurrent tasks
+  /// @param look a callback invoked periodically on the calling thread
+  /// @throws IOException if a task threw it; any other exception from a task must be unchecked
   public static <T> List<T> run(List<? extends Callable<T>> tasks, int atOnce, Runnable look)
       throws IOException, InterruptedException {
     try (ExecutorService threads =
@@ -43,9 +43,9 @@ public final class Tasks {
     }
   }
 
-  /// Returns what came of a task, or throws what it threw.
+  /// Returns a task's result, or rethrows its exception.
   ///
-  /// @param look is called now and then, on this thread
+  /// @param look a callback invoked periodically on the calling thread
   public static <T> T await(Future<T> future, Runnable look)
       throws IOException, InterruptedException {
     while (true) {

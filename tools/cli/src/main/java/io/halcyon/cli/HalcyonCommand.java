@@ -56,8 +56,9 @@ public final class HalcyonCommand implements Runnable {
 
   private HalcyonCommand() {}
 
-  /// Returns what understands a command line: the command that it begins with, else the whole tree.
-  /// Reading the options of all would take longer than most commands do.
+  /// Returns the parser for a command line. It contains only the command named by the first
+  /// argument, or all commands if none matches. Loading the options of all commands would take
+  /// longer than running most of them.
   public static CommandLine line(Terminal terminal, String... arguments) {
     Map<String, Supplier<Object>> commands = commands(terminal);
     if (arguments.length > 0 && commands.containsKey(arguments[0])) {

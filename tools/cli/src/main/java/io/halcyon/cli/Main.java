@@ -10,7 +10,7 @@ import picocli.CommandLine;
 public final class Main {
   private Main() {}
 
-  /// Runs one command line and exits: 0 it worked, 1 it failed, 2 it was wrong.
+  /// Runs one command line and exits with 0 on success, 1 on failure, or 2 on a usage error.
   public static void main(String[] args) {
     Logs.forCommands();
     int code;

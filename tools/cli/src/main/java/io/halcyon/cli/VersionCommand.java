@@ -4,7 +4,7 @@ import io.halcyon.cli.output.Terminal;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
-/// Prints versions, as a report of a problem should name them.
+/// Prints the versions to include in a bug report.
 @Command(
     name = "version",
     header = "Prints Halcyon's version and commit, and the versions of Java and the system.")

@@ -1,5 +1,6 @@
-/// The `halcyon` command: what people type. Start reading at {@link io.halcyon.cli.HalcyonCommand};
-/// each feature has its package. Knows every module; no module knows it.
+/// The `halcyon` command-line tool. Start reading at {@link io.halcyon.cli.HalcyonCommand}; each
+/// feature has its own package. This module may depend on every other module, and none depends on
+/// it.
 @NullMarked
 package io.halcyon.cli;
 

@@ -1,6 +1,6 @@
 package io.halcyon.core.backup;
 
-/// Bytes that do not follow the layout of records.
+/// Thrown when bytes do not follow the backup record format.
 public final class MalformedRecordsException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -22,7 +22,7 @@ public final class RecordWriter {
   static final byte VERSION = 1;
   static final byte DELETION = 2;
 
-  /// Bytes of a record before its key.
+  /// The size in bytes of the header that precedes a record's key.
   public static final int HEADER_BYTES = 23;
 
   private static final byte[] NO_VALUE = {};
@@ -36,20 +36,20 @@ public final class RecordWriter {
     buffer = new byte[Math.max(HEADER_BYTES, capacity)];
   }
 
-  /// Adds a version: the key has this value since `timestamp`.
+  /// Adds a version: the key has this value from `timestamp` on.
   ///
-  /// @param timestamp packed HLC timestamp of its commit
-  /// @param expiresAtMillis 0 if it does not expire
+  /// @param timestamp the packed HLC commit timestamp
+  /// @param expiresAtMillis 0 if the version does not expire
   public void version(byte[] key, long timestamp, long expiresAtMillis, byte[] value) {
     add(VERSION, key, timestamp, expiresAtMillis, value);
   }
 
-  /// Adds a deletion: the key is absent since `timestamp`.
+  /// Adds a tombstone: the key is absent from `timestamp` on.
   public void deletion(byte[] key, long timestamp) {
     add(DELETION, key, timestamp, 0, NO_VALUE);
   }
 
-  /// Adds a record as it is.
+  /// Copies a record unchanged.
   public void copy(RecordReader record) {
     int length = record.recordLength();
     reserve(length);
@@ -58,7 +58,7 @@ public final class RecordWriter {
     count++;
   }
 
-  /// Adds a record of SQL with another number after the keyspace byte of its key.
+  /// Copies a SQL record, replacing the storage ID that follows the keyspace byte of its key.
   public void copy(RecordReader record, int number) {
     int start = size;
     copy(record);
@@ -98,13 +98,13 @@ public final class RecordWriter {
     return count;
   }
 
-  /// Returns the array that has the records in its first {@link #size} bytes; the next record may
-  /// replace it.
+  /// Returns the internal buffer, whose first {@link #size} bytes are the records. Adding a record
+  /// may replace the buffer.
   public byte[] buffer() {
     return buffer;
   }
 
-  /// Forgets all records.
+  /// Discards all records.
   public void clear() {
     size = 0;
     count = 0;

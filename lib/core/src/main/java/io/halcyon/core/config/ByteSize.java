@@ -29,9 +29,10 @@ public record ByteSize(long bytes) implements Comparable<ByteSize> {
     return new ByteSize(Math.multiplyExact(count, 1L << 30));
   }
 
-  /// Parses what {@link #toString} prints.
+  /// Parses the format of {@link #toString}.
   ///
-  /// @throws IllegalArgumentException if it is not a whole number with one of the units, or too big
+  /// @throws IllegalArgumentException if the text is not an integer with a known unit, or is too
+  ///   large
   public static ByteSize parse(String text) {
     Matcher matcher = FORM.matcher(text);
     if (!matcher.matches()) {

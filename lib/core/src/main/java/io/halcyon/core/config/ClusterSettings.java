@@ -1,17 +1,18 @@
 package io.halcyon.core.config;
 
-/// Names and values in the settings of a whole cluster, which are part of its replicated state.
+/// The names and values of cluster-wide settings, which are part of the replicated cluster state.
 public final class ClusterSettings {
-  /// How many replicas each shard has, a number; absent in a cluster of an early version: as many
-  /// as there are.
+  /// The replication factor. Absent in clusters created by early versions, where the current
+  /// replica count applies.
   public static final String REPLICATION = "replication";
 
-  /// Whether replicas move for balance only: absent, or {@link #PAUSED}.
+  /// Controls replica moves whose only purpose is balance. The value is absent (enabled) or {@link
+  /// #PAUSED}.
   public static final String REBALANCE = "rebalance";
 
   public static final String PAUSED = "paused";
 
-  /// Precedes the name of each setting that `ALTER SYSTEM` has stored.
+  /// The prefix of the settings stored by `ALTER SYSTEM`.
   public static final String SQL_PREFIX = "sql.";
 
   private ClusterSettings() {}

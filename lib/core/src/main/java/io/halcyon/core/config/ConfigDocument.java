@@ -7,10 +7,10 @@ import java.util.regex.Pattern;
 
 /// Writes the reference of configuration keys, `docs/reference/configuration.md`, from the records.
 public final class ConfigDocument {
-  /// Finds what a record's comments say of a component that no {@link Describe} describes.
+  /// Looks up the doc comment of a record component that has no {@link Describe} annotation.
   @FunctionalInterface
   public interface Comments {
-    /// Returns Markdown; empty if there is nothing.
+    /// Returns the comment as Markdown; empty if there is none.
     String of(Class<?> record, String component);
   }
 
@@ -28,7 +28,7 @@ public final class ConfigDocument {
     return markdown(prefix, defaults, (key, value) -> "");
   }
 
-  /// The same, with what only the sources say.
+  /// Returns the same Markdown, with missing descriptions taken from source comments.
   public static String markdown(String prefix, Record defaults, Comments comments) {
     ConfigDocument document = new ConfigDocument(comments);
     document.section(ConfigSchema.of(prefix, defaults).root());

@@ -2,8 +2,7 @@ package io.halcyon.core.config;
 
 import java.util.List;
 
-/// The configuration cannot be used; every problem that was found is listed, each with its key,
-/// value and origin.
+/// Thrown when the configuration is invalid. Lists every problem with its key, value and origin.
 public final class ConfigException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

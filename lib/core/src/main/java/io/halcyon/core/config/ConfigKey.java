@@ -16,7 +16,7 @@ record ConfigKey(
     boolean secret,
     @Nullable Object defaultValue,
     String description) {
-  /// What every environment variable of Halcyon begins with.
+  /// The prefix of all Halcyon environment variables.
   static final String ENVIRONMENT_PREFIX = "HALCYON_";
 
   /// Returns the environment variable, for instance `HALCYON_NODE_LEASE_DURATION`.
@@ -24,9 +24,9 @@ record ConfigKey(
     return ENVIRONMENT_PREFIX + name.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
   }
 
-  /// Applies the key's type.
+  /// Parses a raw value as the key's type.
   ///
-  /// @throws IllegalArgumentException saying what is wrong, without the value
+  /// @throws IllegalArgumentException if the value is invalid; the message omits the value
   @Nullable Object read(RawValue raw) {
     if (optional && raw instanceof RawValue.Text text && text.text().isEmpty()) {
       return null;
@@ -34,7 +34,7 @@ record ConfigKey(
     return type.read().apply(raw);
   }
 
-  /// Returns a value as people may see it.
+  /// Formats a value for display, masking secrets.
   String show(@Nullable Object value) {
     if (value == null) {
       return "";

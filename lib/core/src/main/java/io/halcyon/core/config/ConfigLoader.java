@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigLoader<T extends Record> {
   private static final int VALUE_LENGTH_MAX = 64 * 1024;
 
-  /// What Kubernetes sets for a service whose name starts with `halcyon`; never a key of ours.
+  /// Matches the variables that Kubernetes sets for a service whose name starts with `halcyon`.
+  /// They are not configuration keys.
   private static final Pattern SERVICE_LINK =
       Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT(_.+)?|PORT(_\\d+_(TCP|UDP)(_.+)?)?)");
 
@@ -61,11 +62,11 @@ public final class ConfigLoader<T extends Record> {
     }
   }
 
-  /// Starts with the defaults.
+  /// Creates a loader with the given defaults.
   ///
-  /// @param prefix common to all keys, for instance `node`; may be empty
-  /// @throws IllegalArgumentException if the record has a component that configuration cannot
-  ///   express: an error of the program, not of the user
+  /// @param prefix the prefix of all keys, for instance `node`; may be empty
+  /// @throws IllegalArgumentException if a record component has an unsupported type, which is a
+  ///   programming error
   public static <T extends Record> ConfigLoader<T> of(String prefix, T defaults) {
     @SuppressWarnings(
         "unchecked") // the class of a T is a Class<? extends T>, and records are final
@@ -90,9 +91,10 @@ public final class ConfigLoader<T extends Record> {
     return this;
   }
 
-  /// Adds the environment's layer: the variables that begin with `HALCYON_`.
+  /// Adds the environment layer: the variables that begin with `HALCYON_`.
   ///
-  /// @param others variables of that form that are no keys and that the caller knows
+  /// @param others variables with that prefix that the caller handles and that are not
+  ///   configuration keys
   public ConfigLoader<T> environment(Map<String, String> variables, Set<String> others) {
     Map<String, String> names =
         schema.keys().stream().collect(Collectors.toMap(ConfigKey::environment, ConfigKey::name));
@@ -131,8 +133,8 @@ public final class ConfigLoader<T extends Record> {
     return this;
   }
 
-  /// Discards what the layers added so far say about a group, which then keeps its defaults.
-  /// Unknown keys in it remain errors.
+  /// Discards the values that the layers added so far set in a group, so that the group keeps its
+  /// defaults. Unknown keys in the group remain errors.
   ///
   /// @param group for instance `router`
   public ConfigLoader<T> ignore(String group) {
@@ -156,8 +158,8 @@ public final class ConfigLoader<T extends Record> {
     }
   }
 
-  /// Replaces the default of an integer key by one derived from the machine; every layer wins over
-  /// it.
+  /// Replaces the default of an integer key with a value derived from the machine. Every layer
+  /// overrides that value.
   ///
   /// @return the key's {@link #integer effective value}, from which other defaults can be derived
   public long derive(String name, long value) {
@@ -242,7 +244,7 @@ public final class ConfigLoader<T extends Record> {
     return entries.entries().toString();
   }
 
-  /// Returns the group's record; null if it, or a record inside, refused its values.
+  /// Returns the group's record; null if that record or a nested record rejected its values.
   private @Nullable Object build(ConfigSchema.Member.Group group, Map<String, Resolved> resolved) {
     List<ConfigSchema.Member> members = group.members();
     @Nullable Object[] values = new @Nullable Object[members.size()];
@@ -268,7 +270,8 @@ public final class ConfigLoader<T extends Record> {
     }
   }
 
-  /// Names the settings that the refused record was given, and keeps secrets out of its message.
+  /// Returns the error message of a rejected record, with its explicit settings listed and secrets
+  /// masked.
   private static String refusal(
       ConfigSchema.Member.Group group, String message, Map<String, Resolved> resolved) {
     List<String> set = new ArrayList<>();

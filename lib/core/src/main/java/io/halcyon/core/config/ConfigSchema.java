@@ -37,10 +37,10 @@ final class ConfigSchema {
 
   /// Derives the schema of a record.
   ///
-  /// @param prefix common to all keys, may be empty
+  /// @param prefix the prefix of all keys; may be empty
   /// @param defaults the instance whose values are the defaults
-  /// @throws IllegalArgumentException if a component has a type that configuration cannot express,
-  ///   or two keys share an environment variable: an error of the program
+  /// @throws IllegalArgumentException if a component has an unsupported type or two keys share an
+  ///   environment variable; both are programming errors
   static ConfigSchema of(String prefix, Record defaults) {
     ConfigSchema schema = new ConfigSchema(group(prefix, defaults, description(defaults)));
     Map<String, String> variables = new HashMap<>();
@@ -106,7 +106,7 @@ final class ConfigSchema {
     String name = prefix.isEmpty() ? own : prefix + "." + own;
     Describe describe = component.getAnnotation(Describe.class);
     String description = describe == null ? "" : describe.value();
-    // A ByteSize is a record too, but one value.
+    // ByteSize is a record too, but it is a single value rather than a group.
     if (value instanceof Record nested && component.getType() != ByteSize.class) {
       return group(name, nested, description.isEmpty() ? description(nested) : description);
     }

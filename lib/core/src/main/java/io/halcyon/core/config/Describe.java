@@ -6,8 +6,9 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// Describes a configuration key for `docs/reference/configuration.md`, where doc comments cannot
-/// reach. On a record, or on a component whose type is a record, it describes the whole group.
+/// Describes a configuration key for `docs/reference/configuration.md`. Unlike a doc comment, it is
+/// available at run time. On a record, or on a component whose type is a record, it describes the
+/// whole group.
 @Documented
 @Target({ElementType.RECORD_COMPONENT, ElementType.TYPE})
 @Retention(RetentionPolicy.RUNTIME)

@@ -26,7 +26,7 @@ public final class DurationText {
 
   /// Parses a duration.
   ///
-  /// @throws IllegalArgumentException if the text has another form, or is too long a time
+  /// @throws IllegalArgumentException if the text is malformed or the duration overflows
   public static Duration parse(String text) {
     Matcher matcher = PART.matcher(text);
     Duration sum = Duration.ZERO;

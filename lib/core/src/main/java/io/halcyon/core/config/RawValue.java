@@ -3,14 +3,14 @@ package io.halcyon.core.config;
 import java.util.List;
 import java.util.Map;
 
-/// A value as a layer gives it, before its type is applied.
+/// An unparsed value from a configuration layer.
 sealed interface RawValue {
-  /// One scalar; environment and flags give nothing else.
+  /// A scalar. Environment variables and flags are always scalars.
   record Text(String text) implements RawValue {}
 
-  /// A sequence of the file.
+  /// A YAML sequence.
   record Items(List<String> items) implements RawValue {}
 
-  /// A mapping of the file.
+  /// A YAML mapping.
   record Entries(Map<String, String> entries) implements RawValue {}
 }

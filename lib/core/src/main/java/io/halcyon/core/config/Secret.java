@@ -12,9 +12,10 @@ import java.lang.annotation.Target;
 @Target(ElementType.RECORD_COMPONENT)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface Secret {
-  /// What is shown instead of a secret.
+  /// The text shown in place of a secret.
   String MASK = "******";
 
-  /// What the contents of a key's file begin with, which are easily given in place of its name.
+  /// The prefix of PEM content. Users can easily pass a private key's content instead of its file
+  /// name.
   String PEM = "-----BEGIN";
 }

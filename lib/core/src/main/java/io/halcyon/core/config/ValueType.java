@@ -14,10 +14,10 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// How one type of value is read and printed. Readers throw {@link IllegalArgumentException} with
-/// what is wrong, without the value, which may be secret.
+/// The parser and formatter of one value type. Parsers throw {@link IllegalArgumentException} with
+/// a message that omits the value, which may be secret.
 ///
-/// @param name for the documentation
+/// @param name the type's name in the documentation
 record ValueType(String name, Function<RawValue, Object> read, Function<Object, String> print) {
   private static final Map<Type, ValueType> SCALARS =
       Map.ofEntries(
@@ -58,7 +58,7 @@ record ValueType(String name, Function<RawValue, Object> read, Function<Object, 
 
   /// Returns the type of a record component.
   ///
-  /// @throws IllegalArgumentException if configuration cannot express it: an error of the program
+  /// @throws IllegalArgumentException if the type is unsupported, which is a programming error
   static ValueType of(Type type) {
     ValueType scalar = SCALARS.get(type);
     if (scalar != null) {
@@ -79,7 +79,7 @@ record ValueType(String name, Function<RawValue, Object> read, Function<Object, 
     throw new IllegalArgumentException("no configuration type for " + type.getTypeName());
   }
 
-  /// Returns this type of numbers for one that counts bytes, and so may be written as `64MiB`.
+  /// Returns a variant of this numeric type that also accepts byte sizes such as `64MiB`.
   ValueType withUnits() {
     return new ValueType(
         name,

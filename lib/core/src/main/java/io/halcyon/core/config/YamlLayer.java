@@ -19,19 +19,19 @@ import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
-/// Flattens a YAML file into keys and raw values. Every scalar stays the text that was written, so
-/// that `010` and `1e3` mean what the key's type says. Keys may be nested or dotted.
+/// Flattens a YAML file into keys and raw values. Scalars stay unparsed text, so the key's type
+/// decides what `010` and `1e3` mean. Keys may be nested or dotted.
 final class YamlLayer {
   private static final int TEXT_LENGTH_MAX = 1 << 20;
   private static final int DEPTH_MAX = 16;
 
-  /// A value of the file.
+  /// A key and value found in the file.
   record Found(String key, RawValue value, int line) {}
 
   /// The names that a file may use.
   ///
-  /// @param groups those that hold further keys
-  /// @param keys those that hold a value
+  /// @param groups the names that contain further keys
+  /// @param keys the names that have a value
   record Shape(Set<String> groups, Set<String> keys) {}
 
   private final String file;
@@ -45,7 +45,7 @@ final class YamlLayer {
     this.problems = problems;
   }
 
-  /// Returns the file's keys in order; what cannot be read is added to `problems`.
+  /// Returns the file's keys in order, and adds parse errors to `problems`.
   static List<Found> read(String file, String text, Shape shape, List<String> problems) {
     var layer = new YamlLayer(file, shape, problems);
     if (text.length() > TEXT_LENGTH_MAX) {
@@ -74,7 +74,8 @@ final class YamlLayer {
     return layer.found;
   }
 
-  /// Text copied from a web page has them; they look like blanks, but YAML reads them as letters.
+  /// Returns a hint if the text contains a no-break space, as text copied from a web page often
+  /// does. YAML does not treat it as whitespace.
   private static String noBreakSpace(String text) {
     int at = text.indexOf('\u00a0');
     return at < 0
@@ -143,7 +144,7 @@ final class YamlLayer {
         if (!(tuple.getKeyNode() instanceof ScalarNode name)
             || !(tuple.getValueNode() instanceof ScalarNode value)) {
           if (!shape.keys().contains(key)) {
-            // Below an unknown group nothing is plain; the unknown key is what matters.
+            // Under an unknown group, report the unknown key rather than the nested value.
             return Optional.of(new RawValue.Entries(Map.of()));
           }
           problems.add(

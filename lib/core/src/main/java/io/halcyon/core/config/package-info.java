@@ -1,6 +1,7 @@
-/// Typed configuration: one record per component, and one loader that derives every name from the
-/// records. Owns the layers (defaults, file, environment, flags) and where each effective value
-/// came from; reads no file and no environment by itself, its callers hand those over as text.
+/// Typed configuration: one record per component, and one loader that derives all key names from
+/// the records. The package merges the layers (defaults, file, environment, flags) and tracks the
+/// origin of each effective value. It reads neither files nor the environment; callers pass them in
+/// as text.
 ///
 /// Start reading at {@link io.halcyon.core.config.ConfigLoader}.
 @NullMarked

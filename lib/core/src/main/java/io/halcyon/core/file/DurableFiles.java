@@ -8,18 +8,18 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/// Changes of files that are on disk when the call returns, and happen as a whole or not at all.
+/// Atomic file operations that are durable when the call returns.
 public final class DurableFiles {
   private DurableFiles() {}
 
-  /// Forces a file's content to disk, or which names a directory has.
+  /// Fsyncs a file's content or a directory's entries.
   public static void force(Path path) throws IOException {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);
     }
   }
 
-  /// Makes a directory and those above it, as far as they are not there.
+  /// Creates a directory and any missing parents.
   public static void createDirectories(Path directory) throws IOException {
     Path above = directory.toAbsolutePath().getParent();
     if (above != null && !StrictFiles.isDirectory(directory)) {
@@ -29,8 +29,8 @@ public final class DurableFiles {
     }
   }
 
-  /// Gives a file or directory another name in a directory that exists; a file there is replaced.
-  /// Its content has been forced to disk before.
+  /// Renames a file or directory into an existing directory, replacing any file at the target. The
+  /// caller must have fsynced the content.
   public static void move(Path from, Path to) throws IOException {
     Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     Path names = to.toAbsolutePath().getParent();
@@ -39,7 +39,7 @@ public final class DurableFiles {
     }
   }
 
-  /// Writes a file, or replaces what it holds. Not for several threads at once.
+  /// Creates or replaces a file. Concurrent calls for the same file are not safe.
   public static void write(Path file, byte[] content) throws IOException {
     Path aside = file.resolveSibling(file.getFileName() + ".new");
     try (FileChannel channel =

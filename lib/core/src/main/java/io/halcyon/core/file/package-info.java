@@ -1,4 +1,4 @@
-/// Files that survive the loss of power, and existence checks that do not hide I/O errors.
+/// File operations that survive a power loss, and existence checks that do not hide I/O errors.
 @NullMarked
 package io.halcyon.core.file;
 

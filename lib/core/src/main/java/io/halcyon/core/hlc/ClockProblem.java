@@ -3,11 +3,11 @@ package io.halcyon.core.hlc;
 import io.halcyon.core.config.DurationText;
 import java.time.Duration;
 
-/// What is wrong with a process's clock, for logs, readiness and `halcyon doctor`.
+/// A problem with a process's clock, reported in logs, readiness checks and `halcyon doctor`.
 ///
-/// @param unready whether the process is not ready because of it
+/// @param unready whether the problem makes the process not ready
 public record ClockProblem(String what, String advice, boolean unready) {
-  /// Returns a difference of clocks as people read it, for instance `2h ahead of`.
+  /// Formats a clock offset for display, for instance `2h ahead of`.
   public static String offset(long millis) {
     long seconds = Math.round(Math.abs(millis) / 1e3);
     Duration rounded =

@@ -1,13 +1,13 @@
 package io.halcyon.core.hlc;
 
-/// What a process says of its clocks.
+/// The clock values that a process reports.
 ///
-/// @param wallMillis its machine's wall clock, unchecked
-/// @param timeMillis the cluster time if it is `checked`; otherwise the earliest time at which its
-///   stored clock bound lets it go on
-/// @param checked whether it has compared its clock with others since its start
+/// @param wallMillis the machine's wall clock, unchecked
+/// @param timeMillis the cluster time if `checked`; otherwise the earliest time at which the
+///   persisted clock bound lets the process resume
+/// @param checked whether the process has compared its clock with its peers since it started
 public record ClockReading(long wallMillis, long timeMillis, boolean checked) {
-  /// Returns what it would read so much later.
+  /// Returns this reading extrapolated by `millis`.
   public ClockReading after(long millis) {
     return new ClockReading(wallMillis + millis, timeMillis + (checked ? millis : 0), checked);
   }

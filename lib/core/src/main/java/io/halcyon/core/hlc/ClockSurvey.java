@@ -6,17 +6,18 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
 
-/// The clocks of the nodes at one moment, and what a majority of them agrees on. Immutable.
+/// The clock readings of the nodes at one moment, from which the majority's time is derived.
+/// Immutable.
 ///
-/// The voters are the nodes with a replica of the system shard: a cluster that can serve has a
-/// quorum of them.
+/// The voters are the nodes with a replica of the system shard. An available cluster has a quorum
+/// of them.
 ///
-/// @param nodes one reading of each node that has answered; a node's own is among them
-/// @param quorum how many voters make a majority
+/// @param nodes one reading for each node that responded, including the local node
+/// @param quorum the number of voters that form a majority
 public record ClockSurvey(List<Vote> nodes, int quorum) {
   /// One node's reading.
   ///
-  /// @param own whether it is that of the process that asks
+  /// @param own whether the reading is the local process's
   public record Vote(ClockReading reading, boolean voter, boolean own) {}
 
   public ClockSurvey {
@@ -32,7 +33,8 @@ public record ClockSurvey(List<Vote> nodes, int quorum) {
         .toArray();
   }
 
-  /// Returns whether a quorum of the voters' wall clocks, and half of all, are near `millis`.
+  /// Returns whether the wall clocks of a quorum of voters, and of at least half of all nodes, are
+  /// near `millis`.
   boolean wallsAgreeOn(long millis, long toleranceMillis) {
     List<Vote> near =
         Lists.filter(
@@ -40,11 +42,11 @@ public record ClockSurvey(List<Vote> nodes, int quorum) {
     return near.stream().filter(Vote::voter).count() >= quorum && 2 * near.size() >= nodes.size();
   }
 
-  /// Returns the time at which a cluster begins in which no node has a time yet: the wall clock of
-  /// the majority, unless the majority's stored bounds lie ahead of that. Empty while there is no
-  /// majority for either.
+  /// Returns the initial time of a cluster in which no node has a cluster time yet. This is the
+  /// majority's wall clock, unless the majority's persisted bounds are ahead of it. Returns empty
+  /// while there is no majority for either.
   ///
-  /// @param ownWallMillis preferred to the others' if the majority agrees with it
+  /// @param ownWallMillis the local wall clock, which is preferred if the majority agrees with it
   OptionalLong startTime(long ownWallMillis, long toleranceMillis) {
     OptionalLong wall =
         LongStream.concat(

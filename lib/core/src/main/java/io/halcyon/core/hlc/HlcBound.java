@@ -6,11 +6,11 @@ public interface HlcBound {
   /// Returns the durable bound, packed; 0 for a new node.
   long current();
 
-  /// Returns once a bound at or above `packed` is durable. Cheap when it already is; called by many
-  /// threads.
+  /// Blocks until a bound at or above `packed` is durable. Cheap if it already is. Called
+  /// concurrently.
   void ensureAbove(long packed);
 
-  /// Keeps nothing: for tests and for processes that assign no timestamps.
+  /// A bound that persists nothing, for tests and for processes that assign no timestamps.
   HlcBound NONE =
       new HlcBound() {
         @Override

@@ -38,9 +38,9 @@ public final class HlcClock {
     }
   }
 
-  /// Returns the greatest timestamp returned or merged so far, without advancing.
+  /// Returns the greatest timestamp returned or merged so far, without advancing the clock.
   ///
-  /// This is what a node tells others as its HLC: every later {@link #now} is above it.
+  /// A node sends this value to its peers as its HLC. Every later {@link #now} is above it.
   public long peek() {
     return latest.get();
   }

@@ -2,7 +2,7 @@ package io.halcyon.core.hlc;
 
 /// The physical clock, injected so that tests and chaos runs can skew, freeze and jump it.
 public interface PhysicalClock {
-  /// Returns milliseconds since 1970-01-01 UTC; may go back.
+  /// Returns milliseconds since 1970-01-01 UTC. The value may decrease.
   long millis();
 
   /// Returns the time that users expect, for `now()` and the like. It differs from {@link #millis}
@@ -11,7 +11,7 @@ public interface PhysicalClock {
     return millis();
   }
 
-  /// Returns a reading in nanoseconds that never goes back within one process; only differences
-  /// mean something. Leases are timed with it.
+  /// Returns a reading in nanoseconds that never decreases within one process. Only differences are
+  /// meaningful. Leases are timed with this clock.
   long monotonicNanos();
 }

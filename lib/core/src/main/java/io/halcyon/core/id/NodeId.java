@@ -1,6 +1,6 @@
 package io.halcyon.core.id;
 
-/// Names a node for as long as it keeps its disk; a node that lost its disk gets a new one.
+/// Identifies a node for as long as it keeps its disk. A node that loses its disk gets a new ID.
 public record NodeId(long value) implements Comparable<NodeId> {
   public NodeId {
     if (value <= 0) {

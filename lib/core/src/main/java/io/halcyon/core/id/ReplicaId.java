@@ -1,7 +1,7 @@
 package io.halcyon.core.id;
 
-/// Names one replica of a shard for its whole life; a replica rebuilt from nothing gets a new
-/// generation, because it forgot its votes.
+/// Identifies one replica of a shard for its lifetime. A replica rebuilt from scratch gets a new
+/// generation, because it has lost its Raft votes.
 public record ReplicaId(NodeId node, int generation) {
   public ReplicaId {
     if (generation <= 0) {
@@ -15,7 +15,7 @@ public record ReplicaId(NodeId node, int generation) {
     return node + "." + generation;
   }
 
-  /// Parses what {@link #toString} prints.
+  /// Parses the format of {@link #toString}.
   public static ReplicaId parse(String text) {
     int dot = text.indexOf('.');
     if (dot < 2 || text.charAt(0) != 'n') {

@@ -2,9 +2,9 @@ package io.halcyon.core.id;
 
 import java.util.Optional;
 
-/// Names a shard: one Raft group that owns a set of token ranges. 0 is the system shard.
+/// Identifies a shard: one Raft group that owns a set of token ranges. 0 is the system shard.
 public record ShardId(int value) implements Comparable<ShardId> {
-  /// The shard that holds what the cluster knows of itself; not on the ring.
+  /// The shard that stores cluster metadata. It is not on the ring.
   public static final ShardId SYSTEM = new ShardId(0);
 
   public ShardId {
@@ -13,7 +13,7 @@ public record ShardId(int value) implements Comparable<ShardId> {
     }
   }
 
-  /// Parses what {@link #toString} gives; empty for anything else.
+  /// Parses the format of {@link #toString}. Returns empty for any other text.
   public static Optional<ShardId> parse(String text) {
     return text.matches("s\\d{1,9}")
         ? Optional.of(new ShardId(Integer.parseInt(text.substring(1))))

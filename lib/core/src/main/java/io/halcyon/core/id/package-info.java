@@ -1,4 +1,4 @@
-/// Identifiers as types.
+/// Typed identifiers.
 @NullMarked
 package io.halcyon.core.id;
 

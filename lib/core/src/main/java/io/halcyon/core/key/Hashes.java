@@ -5,10 +5,10 @@ import com.dynatrace.hash4j.hashing.Hashing;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Hash codes for tables in memory whose keys are users' data; never stored or sent.
+/// Hash codes for in-memory hash tables keyed by user data. They are never stored or sent.
 ///
-/// Java's own, of arrays, lists and buffers, are polynomials in 31. Of a million consecutive keys
-/// of a table they make 22,000 different codes, and of the pairs of two small numbers hardly more.
+/// Java's hash codes of arrays, lists and buffers are polynomials in 31. They collide heavily on
+/// the consecutive keys of a table and on pairs of small numbers.
 public final class Hashes {
   private static final Hasher64 XXH3 = Hashing.xxh3_64();
   private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
@@ -23,7 +23,7 @@ public final class Hashes {
     return XXH3.hashBytesToInt(bytes, offset, length);
   }
 
-  /// Returns 64 bits, for tables that keep only the hash.
+  /// Returns a 64-bit hash, for hash tables that store only the hash.
   public static long wide(byte[] bytes) {
     return XXH3.hashBytesToLong(bytes);
   }
@@ -33,7 +33,7 @@ public final class Hashes {
     return Long.hashCode(number * GOLDEN_RATIO);
   }
 
-  /// Returns the same for arrays whose elements are equal.
+  /// Returns a hash that is equal for arrays with equal elements.
   public static int of(@Nullable Object[] values) {
     long hash = 0;
     for (Object value : values) {

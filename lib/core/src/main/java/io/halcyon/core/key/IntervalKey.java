@@ -1,9 +1,9 @@
 package io.halcyon.core.key;
 
-/// A span of time, as PostgreSQL's `interval` keeps it.
+/// A time span in the representation of PostgreSQL's `interval`.
 ///
-/// Two intervals are equal keys if they are equal as PostgreSQL compares them, a month being 30
-/// days and a day 24 hours; `equals` compares the fields.
+/// Two intervals are equal keys if PostgreSQL compares them as equal, with 30-day months and
+/// 24-hour days. `equals` compares the fields instead.
 public record IntervalKey(int months, int days, long micros) implements Comparable<IntervalKey> {
   private static final long MONTH_DAYS = 30;
 
@@ -12,12 +12,12 @@ public record IntervalKey(int months, int days, long micros) implements Comparab
     return months * MONTH_DAYS + days + Math.floorDiv(micros, TimeTzKey.DAY_MICROS);
   }
 
-  /// Returns what the span has beyond its whole days, 0 to one day exclusive.
+  /// Returns the remainder after the whole days, from 0 to one day exclusive.
   long spanMicros() {
     return Math.floorMod(micros, TimeTzKey.DAY_MICROS);
   }
 
-  /// Returns an interval of the given span: as many whole months, then days, as there are.
+  /// Returns an interval of the given span, with as many whole months, then days, as possible.
   ///
   /// @throws KeyCodecException if no interval has that span
   static IntervalKey ofSpan(long spanDays, long spanMicros) {

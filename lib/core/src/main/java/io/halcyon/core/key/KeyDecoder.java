@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Reads key columns that {@link KeyEncoder} wrote. The bytes are not trusted: every read is
-/// checked against the end of the key, nothing is allocated beyond what is there, and only what an
-/// encoder can have written is accepted, so that each key has one reading.
+/// Reads key columns that {@link KeyEncoder} wrote. The bytes are untrusted: every read is
+/// bounds-checked, and allocations are limited by the input size. Only canonical encodings are
+/// accepted, so each key decodes in exactly one way.
 ///
 /// Every method throws {@link KeyCodecException} with reason MALFORMED if the bytes do not follow
-/// the layout of the column asked for. Not thread-safe.
+/// the layout of the requested column. Not thread-safe.
 public final class KeyDecoder {
   private final byte[] key;
   private final int end;

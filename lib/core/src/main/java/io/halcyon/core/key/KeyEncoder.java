@@ -43,12 +43,12 @@ public final class KeyEncoder {
   private byte[] buffer;
   private int length;
 
-  /// Makes an encoder whose keys are at most as long as a user's key may be.
+  /// Creates an encoder limited to the maximum length of a user key.
   public KeyEncoder() {
     this(StoredKey.KEY_BYTES_MAX);
   }
 
-  /// @param bytesMax longest key that it writes
+  /// @param bytesMax the maximum key length
   public KeyEncoder(int bytesMax) {
     this.bytesMax = bytesMax;
     this.buffer = new byte[Math.min(INITIAL_BYTES, bytesMax)];
@@ -119,9 +119,9 @@ public final class KeyEncoder {
     return end(start, order);
   }
 
-  /// Ends the key of a table's index: says which slice of its columns decides the shard.
+  /// Ends an index key with the position of the column slice that determines the shard.
   ///
-  /// @param partOffset where the slice begins, counted from the first column's first byte
+  /// @param partOffset the start of the slice, relative to the first byte of the first column
   public KeyEncoder distributedBy(int partOffset, int partLength) {
     putShort((short) partOffset);
     putShort((short) partLength);
@@ -195,7 +195,7 @@ public final class KeyEncoder {
   }
 
   private void putText(String text) {
-    // At least one byte per char, so a hopeless text is refused before it is copied.
+    // Each char needs at least one byte, so oversized text is rejected before it is copied.
     room(text.length());
     try {
       ByteBuffer utf8 = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
@@ -259,7 +259,7 @@ public final class KeyEncoder {
     length = at + 8;
   }
 
-  /// Makes room without taking it, and returns where it begins.
+  /// Ensures capacity for `bytes` more bytes and returns the write position, without advancing it.
   private int room(int bytes) {
     if (bytes > bytesMax - length) {
       throw new KeyCodecException(

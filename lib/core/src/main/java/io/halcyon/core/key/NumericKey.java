@@ -17,7 +17,7 @@ public sealed interface NumericKey {
     }
   }
 
-  /// A value that is no number; in PostgreSQL's order.
+  /// A non-finite value. The constants are in PostgreSQL's sort order.
   enum Special implements NumericKey {
     NEGATIVE_INFINITY,
     POSITIVE_INFINITY,

@@ -2,7 +2,7 @@ package io.halcyon.core.key;
 
 import java.util.Comparator;
 
-/// A time of day with its zone, as PostgreSQL's `timetz` keeps it.
+/// A time of day with its zone, in the representation of PostgreSQL's `timetz`.
 ///
 /// @param micros local microseconds of the day, 0 to 86,400,000,000 (24:00)
 /// @param zoneWestSeconds offset from UTC, positive to the west, less than 16 hours

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntPredicate;
 
-/// Some of the tokens: disjoint ranges in ascending order. Immutable and thread-safe.
+/// A set of tokens, stored as disjoint ranges in ascending order. Immutable and thread-safe.
 public final class TokenSet {
   public static final TokenSet EMPTY = new TokenSet(new long[0], new long[0]);
 
@@ -20,7 +20,7 @@ public final class TokenSet {
 
   /// @param firsts first token of each range, strictly ascending as unsigned numbers
   /// @param lasts last token of each range, inclusive
-  /// @throws IllegalArgumentException if they are no disjoint ranges in order
+  /// @throws IllegalArgumentException if the ranges overlap or are out of order
   public static TokenSet of(long[] firsts, long[] lasts) {
     if (firsts.length != lasts.length) {
       throw new IllegalArgumentException("a range has a first and a last token");
@@ -34,12 +34,12 @@ public final class TokenSet {
     return new TokenSet(firsts.clone(), lasts.clone());
   }
 
-  /// Returns the tokens of those of a ring's entries that are chosen by their index.
+  /// Returns the tokens of the ring entries whose index satisfies `chosen`.
   static TokenSet ofEntries(Ring ring, IntPredicate chosen) {
     List<long[]> ranges = new ArrayList<>();
     int last = ring.size() - 1;
     long first = ring.token(0);
-    // What lies before the first entry belongs to the last one.
+    // The ring wraps around: tokens before the first entry belong to the last entry.
     if (first != 0 && chosen.test(last)) {
       ranges.add(new long[] {0, first - 1});
     }
@@ -147,7 +147,7 @@ public final class TokenSet {
     return of(gaps);
   }
 
-  /// Returns its approximate share of all tokens, from 0 to 1.
+  /// Returns the approximate fraction of all tokens in this set, from 0 to 1.
   public double fraction() {
     double sum = 0;
     for (int i = 0; i < size(); i++) {

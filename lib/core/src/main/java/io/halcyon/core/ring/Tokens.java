@@ -6,8 +6,9 @@ import com.dynatrace.hash4j.hashing.Hashing;
 /// Computes tokens: 64-bit hashes (XXH3, seed 0) of a key's distribution part, compared as unsigned
 /// numbers.
 ///
-/// The distribution part of a KV key is the whole key, or what stands between the first `{` and the
-/// next `}` if that is not empty (a hash tag, as in Redis Cluster's specification).
+/// The distribution part of a KV key is the text between the first `{` and the next `}` if that
+/// text is not empty (a hash tag, as in the Redis Cluster specification). Otherwise it is the whole
+/// key.
 public final class Tokens {
   private static final Hasher64 XXH3 = Hashing.xxh3_64();
 

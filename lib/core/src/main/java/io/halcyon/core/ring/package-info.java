@@ -1,4 +1,5 @@
-/// Tokens, their hash, and the explicit ring of virtual nodes. Knows nothing of where shards live.
+/// Tokens, their hash function, and the explicit ring of virtual nodes. The package does not know
+/// which nodes store a shard.
 @NullMarked
 package io.halcyon.core.ring;
 

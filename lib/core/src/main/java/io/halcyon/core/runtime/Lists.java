@@ -6,13 +6,12 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/// What streams do, for the short lists on the way of every request. To set a stream up costs more
-/// than a few elements do: an eighth of a router's time, as measured in December 2026. Elsewhere
-/// use streams. Stateless.
+/// Loop-based replacements for stream operations on short lists in the request hot path, where
+/// setting up a stream costs more than processing the elements. Use streams elsewhere. Stateless.
 public final class Lists {
   private Lists() {}
 
-  /// Returns what a function makes of each element, in an immutable list.
+  /// Applies a function to each element and returns the results in an immutable list.
   public static <T, R> List<R> map(List<T> list, Function<? super T, ? extends R> function) {
     if (list.size() <= 1) {
       return list.isEmpty() ? List.of() : List.of(function.apply(list.get(0)));
@@ -27,7 +26,7 @@ public final class Lists {
     return List.copyOf(mapped);
   }
 
-  /// Returns the elements of some kind, in an immutable list.
+  /// Returns the elements that match a predicate, in an immutable list.
   public static <T> List<T> filter(Collection<T> elements, Predicate<? super T> kind) {
     List<T> kept = new ArrayList<>();
     for (T element : elements) {
@@ -38,7 +37,7 @@ public final class Lists {
     return List.copyOf(kept);
   }
 
-  /// Returns whether one of the elements is of some kind.
+  /// Returns whether any element matches a predicate.
   public static <T> boolean any(Collection<T> elements, Predicate<? super T> kind) {
     for (T element : elements) {
       if (kind.test(element)) {

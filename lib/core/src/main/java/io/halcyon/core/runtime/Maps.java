@@ -2,12 +2,13 @@ package io.halcyon.core.runtime;
 
 import java.util.IdentityHashMap;
 
-/// Maps for the way of every request. Stateless.
+/// Map factories for the request hot path. Stateless.
 public final class Maps {
   private Maps() {}
 
-  /// Returns a map by identity that mostly stays empty. Unlike other maps it makes its table at
-  /// once, by default of 272 bytes: those were a sixth of all that a short select allocated.
+  /// Returns a minimal identity map, for maps that usually stay empty. Unlike other maps, an
+  /// identity map allocates its table eagerly (272 bytes by default), which is significant for a
+  /// short query.
   public static <K, V> IdentityHashMap<K, V> fewByIdentity() {
     return new IdentityHashMap<>(1);
   }

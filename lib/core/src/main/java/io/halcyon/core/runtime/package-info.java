@@ -1,4 +1,4 @@
-/// The only place that creates randomness, and the clocks that threads wait by.
+/// The only source of randomness, and the clocks that threads use for waiting.
 @NullMarked
 package io.halcyon.core.runtime;
 

@@ -3,8 +3,8 @@ package io.halcyon.core.wire;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// Reads one frame that {@link FrameWriter} built. Untrusted bytes: every length is checked against
-/// what is there before anything is allocated. Not thread-safe.
+/// Reads one frame that {@link FrameWriter} built. The bytes are untrusted: every length is checked
+/// against the remaining input before any allocation. Not thread-safe.
 public final class FrameReader {
   private static final int TRACEPARENT_BYTES = 55;
 
@@ -36,7 +36,7 @@ public final class FrameReader {
     return position < frame.length;
   }
 
-  /// @throws MalformedFrameException if the record does not fit, or names no shard or epoch
+  /// @throws MalformedFrameException if the record does not fit, or has an invalid shard or epoch
   public OpRequest nextRequest() {
     int at = position;
     int length = recordLength(FrameWriter.REQUEST_HEADER);

@@ -40,8 +40,8 @@ public final class FrameWriter {
     System.arraycopy(body, offset, buffer, at + 4 + REQUEST_HEADER, bodyLength);
   }
 
-  /// Gives the next request a W3C `traceparent`, in a flagged record of its own. A router of an
-  /// earlier release refuses that record under an id that no request has, and serves the request.
+  /// Attaches a W3C `traceparent` to the next request, as a separate flagged record. An older
+  /// router rejects that record under an unused request ID and still serves the request.
   public void traceContext(String traceparent) {
     int at = length;
     byte[] body = traceparent.getBytes(StandardCharsets.US_ASCII);

@@ -1,6 +1,7 @@
 package io.halcyon.core.wire;
 
-/// A frame that does not follow the layout: the peer is broken or hostile, so the stream is closed.
+/// Thrown when a frame does not follow the format. The peer is faulty or hostile, so the stream is
+/// closed.
 public final class MalformedFrameException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -1,8 +1,10 @@
 package io.halcyon.core.wire;
 
-/// What an operation in a frame asks for. The codes are part of the protocol: never reuse one.
+/// The type of an operation in a frame. The codes are part of the protocol and must never be
+/// reused.
 public enum OpKind {
-  /// Body: `read at (8) | max staleness millis (4) | key`. Read at 0: now, linearizable.
+  /// Body: `read at (8) | max staleness millis (4) | key`. A read timestamp of 0 requests a
+  /// linearizable read.
   GET(1, false),
   /// Body: `request id (24) | ttl millis (8) | key length (2) | key | value`.
   PUT(2, true),
@@ -14,18 +16,21 @@ public enum OpKind {
   WRITE_CALL(5, true),
   /// Body: a serialized `halcyon.internal.v1.TxnCall`; router to node only.
   ///
-  /// A kind of its own, beside the two calls: a node hands it to the shard's participant before it
-  /// parses it, neither to the readers' pool nor to the proposer; it may wait for a lock for long,
-  /// which would spoil the latencies of reads and writes; and a router can refuse it from clients
-  /// by one look at the header. It counts as a write, because most of them are; to a coordinator
-  /// every lost answer is the same, since all requests are idempotent.
+  /// This kind is separate from the read and write calls for three reasons. A node passes it
+  /// unparsed to the shard's participant, not to the read pool or the proposer. It may wait a long
+  /// time for a lock, which would distort read and write latencies. A router can reject it from
+  /// clients by its header alone.
+  ///
+  /// It counts as a write, because most transaction calls are writes. A coordinator handles every
+  /// lost response the same way, since all its requests are idempotent.
   TXN_CALL(6, true),
   /// Body: `binding (16) | kind (1) | body` of a PUT, DELETE or WRITE_CALL, whose outcome is stored
-  /// with that binding; router to node only, from the level of bound request ids on.
+  /// with that binding. Router to node only, from the cluster version that introduced bound request
+  /// IDs.
   BOUND_WRITE(7, true),
-  /// Body: `age millis (4) | TxnCall` with a read, which any replica may serve if its timestamp is
-  /// closed there. The age alone asks the leader to keep timestamps of that age closed. Router to
-  /// node only, from cluster version 15.
+  /// Body: `age millis (4) | TxnCall` with a read, which any replica may serve if the read
+  /// timestamp is closed on that replica. A body with only the age requests that the leader keep
+  /// timestamps of that age closed. Router to node only, from cluster version 15.
   FOLLOWER_READ(8, false);
 
   private static final OpKind[] BY_CODE = new OpKind[9];
@@ -48,7 +53,7 @@ public enum OpKind {
     return code;
   }
 
-  /// Returns whether the operation may change data, so that a lost answer is ambiguous.
+  /// Returns whether the operation may change data, so that a lost response is ambiguous.
   public boolean writes() {
     return writes;
   }

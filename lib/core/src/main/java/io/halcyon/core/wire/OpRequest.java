@@ -9,15 +9,15 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// One operation inside a received frame: the header's fields, and its body as a slice of the
-/// frame's buffer (shared, never changed).
+/// One operation in a received frame: the header fields, and the body as a slice of the frame's
+/// buffer. The buffer is shared and never modified.
 ///
-/// Keys in bodies are stored keys, with their keyspace byte.
+/// Keys in bodies are stored keys, including their keyspace byte.
 ///
-/// @param id chosen by the sender, unique on its stream; the answer carries it
-/// @param shard the shard it is routed to; 0 from clients
-/// @param epoch the ring epoch it was routed with; 0 from clients
-/// @param deadlineMillis milliseconds the sender will wait from now
+/// @param id chosen by the sender and unique on its stream; the response echoes it
+/// @param shard the target shard; 0 from clients
+/// @param epoch the ring epoch used for routing; 0 from clients
+/// @param deadlineMillis the sender's remaining timeout in milliseconds
 /// @param traceparent the W3C header of the sender's span; empty for none
 public record OpRequest(
     long id,
@@ -41,8 +41,7 @@ public record OpRequest(
   static final int DELETE_HEADER = RequestId.BYTES;
   static final int BOUND_HEADER = RequestFingerprint.BYTES + 1;
 
-  /// Checks that the body is long enough for its kind, so that the accessors below cannot run out
-  /// of it.
+  /// Checks that the body is long enough for its kind, so that the accessors below stay in bounds.
   public OpRequest {
     int least =
         switch (kind) {
@@ -67,7 +66,7 @@ public record OpRequest(
     }
   }
 
-  /// Makes one that is not traced.
+  /// Creates a request without a trace context.
   public OpRequest(
       long id,
       OpKind kind,
@@ -85,7 +84,7 @@ public record OpRequest(
     return (long) LONG.get(buffer, bodyOffset);
   }
 
-  /// GET: how stale an answer may be, in milliseconds; 0 for not at all.
+  /// GET: the maximum staleness of the result in milliseconds; 0 allows none.
   public int maxStalenessMillis() {
     return (int) INT.get(buffer, bodyOffset + 8);
   }
@@ -98,7 +97,7 @@ public record OpRequest(
         (long) LONG.get(buffer, bodyOffset + 16));
   }
 
-  /// PUT: time to live in milliseconds, 0 for ever.
+  /// PUT: the time to live in milliseconds; 0 for no expiry.
   public long ttlMillis() {
     return (long) LONG.get(buffer, bodyOffset + RequestId.BYTES);
   }
@@ -149,9 +148,9 @@ public record OpRequest(
         : null;
   }
 
-  /// Returns the write inside a BOUND_WRITE; for other kinds this operation.
+  /// Returns the write wrapped in a BOUND_WRITE, or this operation for other kinds.
   ///
-  /// @throws MalformedFrameException if what is inside is malformed
+  /// @throws MalformedFrameException if the wrapped write is malformed
   public OpRequest unbound() {
     if (kind != OpKind.BOUND_WRITE) {
       return this;
@@ -171,7 +170,7 @@ public record OpRequest(
         bodyLength - BOUND_HEADER);
   }
 
-  /// FOLLOWER_READ: how far behind the clock its sender takes snapshots.
+  /// FOLLOWER_READ: how far the sender's snapshots lag behind the clock.
   public int snapshotAgeMillis() {
     return (int) INT.get(buffer, bodyOffset);
   }

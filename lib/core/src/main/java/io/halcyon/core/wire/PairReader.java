@@ -2,8 +2,8 @@ package io.halcyon.core.wire;
 
 import java.util.Arrays;
 
-/// Walks over the pairs that a {@link PairWriter} collected, without copying them. What does not
-/// follow the layout is refused. Not thread-safe.
+/// Iterates over the pairs that a {@link PairWriter} wrote, without copying them. Rejects malformed
+/// input. Not thread-safe.
 public final class PairReader {
   private final byte[] buffer;
   private final int end;
@@ -22,9 +22,9 @@ public final class PairReader {
     this.end = offset + length;
   }
 
-  /// Moves to the next pair, at first to the first one; returns false if there is none.
+  /// Advances to the next pair, or to the first pair on the first call. Returns false at the end.
   ///
-  /// @throws MalformedFrameException if what follows is no pair
+  /// @throws MalformedFrameException if the next pair is truncated
   public boolean next() {
     if (next == end) {
       return false;

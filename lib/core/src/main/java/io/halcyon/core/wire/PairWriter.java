@@ -13,7 +13,7 @@ public final class PairWriter {
   static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
-  /// Bytes of a pair before its key.
+  /// The size in bytes of the header that precedes a pair's key.
   public static final int HEADER_BYTES = 6;
 
   private static final int KEY_BYTES_MAX = 0xFFFF;
@@ -53,7 +53,7 @@ public final class PairWriter {
     return Arrays.copyOf(buffer, size);
   }
 
-  /// Forgets all pairs.
+  /// Discards all pairs.
   public void clear() {
     size = 0;
     count = 0;

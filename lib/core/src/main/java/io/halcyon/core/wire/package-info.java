@@ -1,4 +1,5 @@
-/// The byte layout of the batching streams on both hops. Pure encoding; no gRPC.
+/// The wire format of the batching streams from client to router and from router to node. Encoding
+/// only, without gRPC.
 @NullMarked
 package io.halcyon.core.wire;
 

@@ -17,17 +17,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// A place with a continuous backup.
+/// A location that holds a continuous backup.
 ///
 /// ```
-/// CONTINUOUS         marks the place
+/// CONTINUOUS         marker file
 /// full/TIMESTAMP/    a full backup, see BackupDirectory
 /// log/               see Segment
 /// writers/           see WriterLease
 /// ```
 ///
-/// Backups and segments never change, and their names say what they cover. So there is no index
-/// that a crash or a second writer could damage. Thread-safe.
+/// Backups and segments are immutable, and their names encode the timestamps that they cover. There
+/// is therefore no index that a crash or a second writer could corrupt. Thread-safe.
 public record Archive(BackupDirectory place) {
   private static final String MARKER = "CONTINUOUS";
   private static final String FULL = "full";
@@ -37,7 +37,7 @@ public record Archive(BackupDirectory place) {
     return place.store().size(MARKER) >= 0;
   }
 
-  /// Returns the place as people write it.
+  /// Returns the location as a path or URL.
   public String name() {
     return place.store().place();
   }
@@ -54,9 +54,9 @@ public record Archive(BackupDirectory place) {
     return place.at("%s/%016x".formatted(FULL, timestamp));
   }
 
-  /// Marks the place, unless it is marked.
+  /// Writes the marker file unless it exists.
   ///
-  /// @throws BackupException if other files are in the way
+  /// @throws BackupException if the location contains conflicting files
   void create() throws IOException {
     if (exists()) {
       return;
@@ -82,9 +82,10 @@ public record Archive(BackupDirectory place) {
         .toList();
   }
 
-  /// Lists what is there now.
+  /// Lists the current full backups and segments.
   ///
-  /// @throws BackupException if there are full backups and none can be read, as with a wrong key
+  /// @throws BackupException if there are full backups and none can be read, for example with a
+  ///   wrong key
   public Timeline timeline() throws IOException {
     List<Timeline.Full> fulls = new ArrayList<>();
     List<String> unreadable = new ArrayList<>();
@@ -121,7 +122,7 @@ public record Archive(BackupDirectory place) {
     return segments;
   }
 
-  /// Deletes interrupted full backups; none may be running.
+  /// Deletes interrupted full backups. No full backup may be running.
   void deleteUnfinished() throws IOException {
     for (long timestamp : fullTimestamps()) {
       if (!full(timestamp).isBackup()) {
@@ -130,7 +131,8 @@ public record Archive(BackupDirectory place) {
     }
   }
 
-  /// Deletes what no moment from `limit` on needs. A damaged full backup replaces no older one.
+  /// Deletes the files that no restore to `limit` or later needs. A damaged full backup does not
+  /// supersede an older one.
   void expire(long limit) throws IOException {
     long needed =
         timeline().withoutDamage().fulls().stream()
@@ -138,7 +140,7 @@ public record Archive(BackupDirectory place) {
             .filter(each -> each <= limit)
             .max()
             .orElse(0);
-    // Full backups first: one without its log would look like a gap.
+    // Delete full backups first, because a full backup without its log would look like a gap.
     for (long timestamp : fullTimestamps()) {
       if (timestamp < needed) {
         full(timestamp).delete();
@@ -152,8 +154,8 @@ public record Archive(BackupDirectory place) {
     }
   }
 
-  /// Returns the timestamp of the oldest backup in the place, which a rotation may have used before
-  /// or since; 0 if there is none.
+  /// Returns the timestamp of the oldest backup in the location, including backups that a rotation
+  /// wrote there; 0 if there is none.
   public long oldest() throws IOException {
     Stream<Long> rotated =
         new Series(place).members().stream().map(member -> member.manifest().timestamp());

@@ -12,23 +12,24 @@ import io.halcyon.proto.v1.BeginExportResponse;
 import java.io.IOException;
 import java.time.Duration;
 
-/// Writes an {@link Archive}: each round appends a segment with all changes since the last one.
+/// Writes an {@link Archive}. Each round appends a segment with all changes since the previous
+/// round.
 ///
-/// All state is in the archive, so a new process continues where its files end. The cluster
-/// protects the history since then. If that is gone all the same, the gap is reported and a full
-/// backup starts a new window.
+/// All state is in the archive, so a new process resumes where the files end. The cluster protects
+/// the MVCC history from that timestamp on. If the history is lost anyway, the gap is reported and
+/// a full backup starts a new window.
 ///
-/// Used by one thread; {@link #release} by any.
+/// Not thread-safe, except for {@link #release}.
 public final class ContinuousBackup implements AutoCloseable {
   private static final Duration LEASE_TIMEOUT = Duration.ofSeconds(20);
 
   /// Each report changes the cluster state, which is sent to every process.
   private static final Duration REPORT_EVERY = Duration.ofSeconds(25);
 
-  /// @param keep how far back moments stay restorable
+  /// @param keep how far back point-in-time restore remains possible
   public record Retention(Duration fullEvery, Duration keep) {}
 
-  /// Hears what happens, on any thread.
+  /// Receives progress events, on any thread.
   public interface Listener {
     void segment(Segment segment, long records);
 
@@ -64,9 +65,10 @@ public final class ContinuousBackup implements AutoCloseable {
     this.fulls = new FullBackups(cluster, archive, retention, listener);
   }
 
-  /// Becomes the archive's writer.
+  /// Acquires the archive's writer lease.
   ///
-  /// @throws BackupException if it has another writer, another key, or is of another cluster
+  /// @throws BackupException if the archive has another writer, uses another key, or belongs to
+  ///   another cluster
   public void open() throws IOException, InterruptedException {
     BeginExportResponse now = cluster.begin(BeginExportRequest.getDefaultInstance());
     SegmentExport.requireReadable(cluster, now);
@@ -90,10 +92,9 @@ public final class ContinuousBackup implements AutoCloseable {
     }
   }
 
-  /// Backs up everything that was acknowledged before the call. May be called again after a
-  /// failure.
+  /// Backs up every write that was acknowledged before the call. May be retried after a failure.
   ///
-  /// @throws BackupException if this process must not go on
+  /// @throws BackupException if this process must stop
   public void round() throws IOException, InterruptedException {
     lease.requireHeld();
     BeginExportResponse now = cluster.begin(BeginExportRequest.getDefaultInstance());
@@ -125,7 +126,8 @@ public final class ContinuousBackup implements AutoCloseable {
       if (!(e.failure() instanceof Failure.OutOfRange)) {
         throw e;
       }
-      // A node whose clock is far behind refuses the segment's end alike, and that is no gap.
+      // A node whose clock is far behind rejects the segment's end with the same failure, which is
+      // not a gap.
       SegmentExport.requireReadable(cluster, now);
       listener.gap(
           "%s has a gap from %s to %s, because the cluster no longer has that history (%s); taking a full backup"
@@ -144,13 +146,14 @@ public final class ContinuousBackup implements AutoCloseable {
     reported = head;
   }
 
-  /// Waits for a running full backup, and tells the cluster where the archive ends.
+  /// Waits for a running full backup, and reports the archive's end timestamp to the cluster.
   public void finish() throws IOException, InterruptedException {
     fulls.await();
     report();
   }
 
-  /// Lets the next writer start at once; for a process that is about to exit.
+  /// Releases the lease so that the next writer can start immediately. Called before the process
+  /// exits.
   public void release() throws IOException {
     lease.close();
   }

@@ -13,12 +13,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/// Takes the full backups of an archive and deletes what has expired, beside the writing of the
-/// log. Times are the cluster's timestamps, so a wrong local clock deletes nothing.
+/// Takes the full backups of an archive and deletes expired files, concurrently with the log
+/// writer. It uses the cluster's timestamps, so a wrong local clock cannot cause deletions.
 ///
-/// Used by one thread, which starts one other at a time.
+/// Used by one thread, which runs at most one background task at a time.
 final class FullBackups implements AutoCloseable {
-  /// Between expiry runs, and before a failed backup is tried again.
+  /// The interval between expiry runs, and the delay before a failed backup is retried.
   private static final Duration CHECK_EVERY = Duration.ofMinutes(10);
 
   private final Exports cluster;
@@ -70,15 +70,15 @@ final class FullBackups implements AutoCloseable {
     try {
       listener.fullBackup(new BackupRun(cluster, request, (_, _) -> {}).run());
     } catch (BackupException e) {
-      // As when rebalancing outruns it, which is no reason to end the log.
+      // For example, rebalancing outpaced the backup. Such a failure must not stop the log.
       throw new IOException("a full backup failed: " + e.getMessage(), e);
     }
     newest = at;
   }
 
-  /// Starts what is due, or throws what the last run threw.
+  /// Starts a backup or expiry run if one is due, or rethrows the failure of the previous run.
   ///
-  /// @param head the end of the log
+  /// @param head the end timestamp of the log
   void startIfDue(long head) throws IOException, InterruptedException {
     if (running != null && !running.isDone()) {
       return;
@@ -90,7 +90,7 @@ final class FullBackups implements AutoCloseable {
       checked = head;
       running =
           thread.submit(() -> {
-            // First too, so that a full disk gets the room that it can.
+            // Also expire before the backup, to free space on a full disk.
             archive.expire(minus(head, retention.keep()));
             if (due) {
               take(head);
@@ -102,7 +102,7 @@ final class FullBackups implements AutoCloseable {
     }
   }
 
-  /// Waits for what was started, and throws what it threw.
+  /// Waits for the background task, and rethrows its failure.
   void await() throws IOException, InterruptedException {
     Future<Boolean> last = running;
     running = null;

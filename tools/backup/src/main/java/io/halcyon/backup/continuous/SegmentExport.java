@@ -27,18 +27,18 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/// Exports one segment of the log, a page of each shard at a time.
+/// Exports one segment of the log, one page of each shard at a time.
 ///
-/// If the ring changes, it continues from the key that all shards have reached. History moves with
-/// its tokens, so the new owners repeat all changes of the later keys.
+/// If the ring changes, the export resumes from the key that all shards have reached. MVCC history
+/// moves with its tokens, so the new owners export all changes of the later keys again.
 ///
-/// Used by one thread, and once.
+/// Single-use; not thread-safe.
 final class SegmentExport {
   private static final int PAGE_BYTES = 2 << 20;
   private static final int SHARDS_AT_ONCE = 8;
   private static final int RING_CHANGES_MAX = 100;
 
-  /// Lets all routers learn of a new ring.
+  /// The delay that lets a new ring propagate to all routers.
   private static final Duration RING_PAUSE = Duration.ofMillis(100);
 
   private final Exports cluster;

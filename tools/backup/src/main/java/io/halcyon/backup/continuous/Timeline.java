@@ -13,11 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// The moments that an {@link Archive} could restore when it was listed. All are packed timestamps.
+/// The points in time that an {@link Archive} could restore when it was listed. All times are
+/// packed timestamps.
 ///
 /// @param fulls oldest first
-/// @param segments ordered by their beginnings; they may overlap
-/// @param unreadable what is wrong with each full backup or segment that is left out
+/// @param segments ordered by start timestamp; they may overlap
+/// @param unreadable an error message for each excluded full backup or segment
 public record Timeline(
     Archive archive, List<Full> fulls, List<Segment> segments, List<String> unreadable) {
   public record Full(BackupDirectory directory, Manifest manifest) {
@@ -26,7 +27,7 @@ public record Timeline(
     }
   }
 
-  /// Restorable moments, both ends included.
+  /// A range of restorable timestamps, both ends inclusive.
   public record Window(long from, long to) {
     @Override
     public String toString() {
@@ -45,8 +46,8 @@ public record Timeline(
     return Instant.ofEpochMilli(HlcTimestamp.millisOf(timestamp)).toString();
   }
 
-  /// Leaves out the damage that listings show: full backups with a file that is missing or has
-  /// another size, and empty segments. Reads no file.
+  /// Excludes damage that is visible in a listing: full backups with a missing or wrong-sized file,
+  /// and empty segments. Reads no file contents.
   public Timeline withoutDamage() throws IOException {
     List<String> problems = new ArrayList<>(unreadable);
     List<Full> intactFulls = new ArrayList<>();
@@ -70,7 +71,7 @@ public record Timeline(
     return new Timeline(archive, intactFulls, intactSegments, problems);
   }
 
-  /// Returns the segments that lead from one moment towards another, as far as there is no gap.
+  /// Returns the contiguous segments from `from` towards `to`, stopping at the first gap.
   public List<Segment> between(long from, long to) {
     List<Segment> path = new ArrayList<>();
     long reached = from;
@@ -96,7 +97,7 @@ public record Timeline(
     return windows;
   }
 
-  /// Returns the latest moment that was backed up, even if a gap keeps it from being restored.
+  /// Returns the latest timestamp that was backed up, even if a gap prevents restoring it.
   ///
   /// @throws BackupException if no full backup has finished
   public long latest() {
@@ -116,7 +117,7 @@ public record Timeline(
     }
   }
 
-  /// Returns a sentence for each gap and each file that is left out.
+  /// Returns a message for each gap and each excluded file.
   public List<String> problems() {
     List<String> problems = new ArrayList<>(unreadable);
     List<Window> windows = windows();
@@ -131,14 +132,14 @@ public record Timeline(
     return problems;
   }
 
-  /// Returns whether a moment is in a window.
+  /// Returns whether a timestamp is in a restorable window.
   public boolean restores(long at) {
     return Lists.any(windows(), window -> window.from() <= at && at <= window.to());
   }
 
-  /// Returns the full backup that the restore of a moment starts from.
+  /// Returns the full backup from which a restore to `at` starts.
   ///
-  /// @throws BackupException if the moment cannot be restored
+  /// @throws BackupException if the timestamp cannot be restored
   public Full baseOf(long at) {
     List<Window> windows = windows();
     if (!restores(at)) {

@@ -16,16 +16,16 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a second process from writing an archive.
+/// A lease that prevents a second process from writing an archive.
 ///
-/// A writer creates a file of its own and then lists the others, so of two writers at least one
-/// sees the other. It rewrites its file every few seconds; a file that stays unchanged for the
-/// timeout is that of a dead writer. This needs neither conditional writes nor synchronized clocks.
+/// A writer creates its own lease file and then lists the others, so at least one of two writers
+/// sees the other. It rewrites its file every few seconds. A file that stays unchanged for the
+/// timeout belongs to a dead writer. This needs neither conditional writes nor synchronized clocks.
 ///
-/// A versioned bucket keeps every rewrite, so the holder moves to a new file at intervals. A
-/// contender watches only the files of its first listing, and takes one that disappears for
-/// released. The holder therefore goes on renewing its previous file until a listing shows no
-/// contender: any later one lists the new file.
+/// A versioned bucket retains every rewrite, so the holder periodically switches to a new file. A
+/// contender watches only the files of its first listing, and treats a deleted file as released.
+/// The holder therefore keeps renewing its previous file until a listing shows no contender. Any
+/// later contender sees the new file.
 ///
 /// Thread-safe.
 final class WriterLease implements AutoCloseable {
@@ -34,10 +34,10 @@ final class WriterLease implements AutoCloseable {
   private static final int RENEWALS_PER_TIMEOUT = 5;
   private static final int POLLS_PER_TIMEOUT = 20;
 
-  /// A file is renewed at most twice as often. MinIO warns of objects with 100 versions.
+  /// A file is renewed at most twice this many times. MinIO warns about objects with 100 versions.
   static final int RENEWALS_PER_FILE = 8 * RENEWALS_PER_TIMEOUT;
 
-  /// A renewal changes the file's size, which one request tells on every kind of store.
+  /// A renewal changes the file's size, which every kind of store returns in one request.
   private static final int SIZES = 64;
 
   private final Archive archive;
@@ -112,7 +112,7 @@ final class WriterLease implements AutoCloseable {
     }
   }
 
-  /// Does nothing once another writer has taken this one for dead.
+  /// Renews the lease. Does nothing once another writer has taken it over.
   synchronized void renew() throws IOException {
     if (closed.getCount() == 0 || !isHeld()) {
       return;
@@ -138,8 +138,8 @@ final class WriterLease implements AutoCloseable {
     writers.write(file, new byte[1 + (int) (renewals % SIZES)]);
   }
 
-  /// @param overdue whether to evict contenders, which have had several timeouts to give up. One
-  ///   that is only paused finds its file gone before it writes anything
+  /// @param overdue whether to evict contenders, which have had several timeouts to give up. A
+  ///   contender that is only paused finds its file deleted before it writes anything
   private void dropPreviousFile(boolean overdue) throws IOException {
     Set<String> contenders = others().keySet();
     if (contenders.isEmpty() || overdue) {
@@ -159,7 +159,7 @@ final class WriterLease implements AutoCloseable {
     return true;
   }
 
-  /// @throws BackupException if another writer has taken this one for dead
+  /// @throws BackupException if another writer has taken over the lease
   synchronized void requireHeld() throws IOException {
     if (files.isEmpty() || !isHeld()) {
       throw new BackupException(

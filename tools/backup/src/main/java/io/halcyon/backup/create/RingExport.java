@@ -18,12 +18,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Exports the shards of one ring, file by file, until all are through or the ring moves.
+/// Exports the shards of one ring, file by file, until all are done or the ring changes.
 ///
-/// The next file is always of the shard that is furthest behind. So all have come about equally far
-/// when the ring moves, and little is lost by going on from the key that all have reached.
+/// The next file is always taken from the shard that is furthest behind. All shards therefore
+/// progress evenly, and after a ring change little work is lost by resuming from the key that all
+/// have reached.
 ///
-/// Used by one thread, and once.
+/// Single-use; not thread-safe.
 final class RingExport {
   private static final int SHARDS_AT_ONCE = 4;
 
@@ -32,14 +33,14 @@ final class RingExport {
   private final long fileBytes;
   private final AtomicLong records = new AtomicLong();
 
-  /// The next page of each shard that is not through, and of which no file is being written.
+  /// The next page request of each unfinished shard that has no file in progress.
   private final Queue<ExportRequest> waiting =
       new PriorityBlockingQueue<>(
           SHARDS_AT_ONCE,
           Comparator.comparing(
               ExportRequest::getStart, ByteString.unsignedLexicographicalComparator()));
 
-  /// Whether the ring has moved, or a file has failed.
+  /// Whether the ring has changed or writing a file has failed.
   private volatile boolean stopped;
 
   /// @param fileBytes a file ends with the page in which its records reach this size
@@ -49,12 +50,12 @@ final class RingExport {
     this.fileBytes = fileBytes;
   }
 
-  /// Exports.
+  /// Runs the export.
   ///
-  /// @param first the first page to ask for, of whichever shard
-  /// @param progress is told now and then how many records were exported here
-  /// @return the first key that some shard has not exported, if the ring has moved; files may have
-  ///   later ones
+  /// @param first the template of each shard's first page request
+  /// @param progress periodically receives the number of records that this export has written
+  /// @return if the ring has changed, the first key that some shard has not exported; the files may
+  ///   contain later keys
   Optional<ByteString> run(ExportRequest first, List<Integer> shards, LongConsumer progress)
       throws IOException, InterruptedException {
     shards.forEach(shard -> waiting.add(first.toBuilder().setShard(shard).build()));
@@ -86,7 +87,7 @@ final class RingExport {
     return stopped ? null : waiting.poll();
   }
 
-  /// Returns the shard's next page; null if it is through.
+  /// Writes one file and returns the shard's next page request; null if the shard is done.
   private @Nullable ExportRequest writeFile(ExportRequest first) throws IOException {
     ExportRequest next = first;
     try (RecordFileWriter writer = files.begin(first.getShard())) {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// The files of a backup that is being taken; those of each shard are in key order. Thread-safe.
+/// The files of a backup in progress. The files of each shard are in key order. Thread-safe.
 final class WrittenFiles {
   private final BackupDirectory target;
 
@@ -27,7 +27,7 @@ final class WrittenFiles {
     this.target = target;
   }
 
-  /// Begins the next file of a shard.
+  /// Creates the next file of a shard.
   RecordFileWriter begin(int shard) throws IOException {
     return target.write(name(shard), shard);
   }
@@ -37,7 +37,7 @@ final class WrittenFiles {
     return String.format(Locale.ROOT, "s%d-%05d.records", shard, number);
   }
 
-  /// Ends a file, which belongs to the backup then, unless it has no records.
+  /// Finishes a file and adds it to the backup, unless it has no records.
   void finish(RecordFileWriter writer) throws IOException {
     if (writer.recordBytes() > 0) {
       DataFile file = writer.finish();
@@ -55,7 +55,7 @@ final class WrittenFiles {
     return all().stream().mapToLong(DataFile::records).sum();
   }
 
-  /// Takes out all records that lie behind a range, while no file is being written.
+  /// Removes all records beyond the end of a range. No file may be in progress.
   void keep(KeyRange range) throws IOException {
     for (DataFile file : all()) {
       if (Arrays.compareUnsigned(file.lastKey(), range.end()) >= 0) {

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A place with one backup.
+/// A location that holds one backup.
 ///
 /// ```
 /// MANIFEST.json          written last; sealed if the backup is encrypted
@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
 /// KEEP                   optional; no rotation deletes the backup
 /// ```
 ///
-/// Stateless but for its place and key; thread-safe.
+/// Holds only the location and the key. Thread-safe.
 public final class BackupDirectory {
-  /// The file that makes a backup one.
+  /// The file whose presence marks a complete backup.
   public static final String MANIFEST = "MANIFEST.json";
 
-  /// The file that protects a backup from rotation; its text is for people.
+  /// The file that protects a backup from rotation. Its content is only informational.
   public static final String KEEP = "KEEP";
 
   /// The files that a backup writes, with the suffixes that stores give to unfinished ones.
@@ -49,48 +49,47 @@ public final class BackupDirectory {
   private final Store store;
   private final @Nullable BackupKey key;
 
-  /// What can be read of an encrypted backup without its key.
+  /// The envelope of an encrypted manifest, which is readable without the key.
   ///
-  /// @param encryption how it is encrypted; {@link BackupKey#SCHEME}
-  /// @param key fingerprint of the key
-  /// @param sealed the manifest, encrypted
+  /// @param encryption the encryption scheme, {@link BackupKey#SCHEME}
+  /// @param key the fingerprint of the key
+  /// @param sealed the encrypted manifest
   private record SealedManifest(int format, String encryption, String key, byte[] sealed) {}
 
-  /// @param key with which the backup is encrypted; null for none
+  /// @param key the backup's encryption key; null for none
   public BackupDirectory(Store store, @Nullable BackupKey key) {
     this.store = store;
     this.key = key;
   }
 
-  /// Returns where it is.
   public Store store() {
     return store;
   }
 
-  /// Returns the place of another backup with the same key.
+  /// Returns the directory of another backup that uses the same key.
   public BackupDirectory at(String location) {
     return new BackupDirectory(store.at(location), key);
   }
 
-  /// Returns whether a finished backup is there.
+  /// Returns whether the location holds a complete backup.
   public boolean isBackup() throws IOException {
     return store.size(MANIFEST) >= 0;
   }
 
-  /// Returns whether it is protected from rotation.
+  /// Returns whether the backup is protected from rotation.
   public boolean isKept() throws IOException {
     return store.size(KEEP) >= 0;
   }
 
-  /// Protects it from rotation.
+  /// Protects the backup from rotation.
   ///
-  /// @param reason a sentence
+  /// @param reason a sentence to write into the file
   public void keep(String reason) throws IOException {
     String text = "halcyon backup rotate keeps this backup while this file exists.\n" + reason;
     store.write(KEEP, (text + "\n").getBytes(StandardCharsets.UTF_8));
   }
 
-  /// Returns whether a backup, finished or not, may have written every file that is here.
+  /// Returns whether every file here has a name that a complete or incomplete backup uses.
   public boolean hasOnlyBackupFiles() throws IOException {
     return store.files().stream().allMatch(BACKUP_FILE.asMatchPredicate());
   }
@@ -112,9 +111,9 @@ public final class BackupDirectory {
     }
   }
 
-  /// Makes sure that a new backup can be written.
+  /// Checks that a new backup can be written.
   ///
-  /// @throws BackupException if something is there already
+  /// @throws BackupException if the location is not empty
   public void begin() throws IOException {
     if (isBackup()) {
       throw new BackupException(store.place() + " already holds a backup; choose a new location");
@@ -127,7 +126,7 @@ public final class BackupDirectory {
     }
   }
 
-  /// Begins a file of records.
+  /// Creates a record file.
   public RecordFileWriter write(String name, int shard) throws IOException {
     return new RecordFileWriter(store.write(DATA + "/" + name), name, shard, key);
   }
@@ -142,8 +141,8 @@ public final class BackupDirectory {
     return store.read(name, size);
   }
 
-  /// Returns a sentence for each file of a manifest that is missing or has another size. Reads no
-  /// file.
+  /// Returns a message for each file of a manifest that is missing or has the wrong size. Reads no
+  /// file contents.
   public List<String> damage(Manifest manifest) throws IOException {
     Map<String, Long> sizes = store.at(DATA).sizes();
     List<String> damage = new ArrayList<>();
@@ -162,7 +161,7 @@ public final class BackupDirectory {
         : "%s is damaged: it has %d bytes instead of %d".formatted(show(file), size, file.bytes());
   }
 
-  /// Returns how a file is named in messages.
+  /// Returns a file's display name for messages.
   String show(DataFile file) {
     return store.show(DATA + "/" + file.name());
   }
@@ -171,12 +170,12 @@ public final class BackupDirectory {
     return key;
   }
 
-  /// Deletes a file of records that no manifest names.
+  /// Deletes a record file that no manifest references.
   public void remove(DataFile file) throws IOException {
     store.remove(DATA + "/" + file.name());
   }
 
-  /// Makes the backup one: all its files must be there.
+  /// Completes the backup by writing its manifest. All record files must have been written.
   public void finish(Manifest manifest) throws IOException {
     byte[] bytes = JSON.writeValueAsBytes(manifest);
     if (key != null) {

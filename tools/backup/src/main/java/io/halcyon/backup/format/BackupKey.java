@@ -16,11 +16,11 @@ import java.util.Base64;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/// A key with which backups are encrypted: 256 bits.
+/// A 256-bit backup encryption key.
 ///
-/// Each file is encrypted with a key of its own, derived from this one, in segments, by Tink's
-/// streaming AEAD (AES256_GCM_HKDF_1MB): what was changed, cut off, moved to another place in the
-/// file or to another name does not decrypt.
+/// Each file is encrypted in segments by Tink's streaming AEAD (AES256_GCM_HKDF_1MB), with a
+/// per-file key derived from this key. Decryption fails if a file was modified, truncated,
+/// reordered or renamed.
 ///
 /// Immutable; thread-safe.
 public final class BackupKey {
@@ -53,9 +53,9 @@ public final class BackupKey {
     }
   }
 
-  /// Reads a key from a file that has nothing else: 64 hexadecimal digits, or Base64.
+  /// Reads a key from a file that contains only the key, as 64 hexadecimal digits or Base64.
   ///
-  /// @throws BackupException if it has no key
+  /// @throws BackupException if the file does not contain a valid key
   public static BackupKey read(Path file) throws IOException {
     String text =
         Files.size(file) > FILE_BYTES_MAX
@@ -68,7 +68,7 @@ public final class BackupKey {
               ? HexFormat.of().parseHex(text)
               : Base64.getDecoder().decode(text);
     } catch (IllegalArgumentException e) {
-      // Said below, without a word of what the file has.
+      // Reported below, without revealing the file's content.
     }
     if (key.length != KEY_BYTES) {
       throw new BackupException(
@@ -77,12 +77,12 @@ public final class BackupKey {
     return new BackupKey(key);
   }
 
-  /// Returns what tells keys apart, and nothing about them.
+  /// Returns a fingerprint that identifies the key without revealing it.
   String fingerprint() {
     return fingerprint;
   }
 
-  /// Returns what encrypts a file; it must be closed, which closes `to`.
+  /// Returns a stream that encrypts a file. The caller must close it, which also closes `to`.
   OutputStream encrypting(OutputStream to, String name) throws IOException {
     try {
       return cipher.newEncryptingStream(to, bound(name));
@@ -91,8 +91,8 @@ public final class BackupKey {
     }
   }
 
-  /// Returns what decrypts a file. It throws {@link IOException} at whatever was not encrypted with
-  /// this key under this name.
+  /// Returns a stream that decrypts a file. It throws {@link IOException} on data that was not
+  /// encrypted with this key under this name.
   InputStream decrypting(InputStream from, String name) throws IOException {
     try {
       return cipher.newDecryptingStream(from, bound(name));
@@ -109,7 +109,8 @@ public final class BackupKey {
     return sealed.toByteArray();
   }
 
-  /// Returns null if the bytes are not what {@link #encrypt} has made.
+  /// Returns the plaintext; null if the bytes are not the output of {@link #encrypt} for this key
+  /// and name.
   byte @Nullable [] decrypt(byte[] sealed, String name) throws IOException {
     try (InputStream in = decrypting(new ByteArrayInputStream(sealed), name)) {
       return in.readAllBytes();
@@ -121,7 +122,7 @@ public final class BackupKey {
     }
   }
 
-  /// Returns whether a decrypting stream has failed because of what it was to decrypt.
+  /// Returns whether a decrypting stream failed because of invalid ciphertext.
   static boolean refused(IOException e) {
     return e.getCause() instanceof GeneralSecurityException;
   }

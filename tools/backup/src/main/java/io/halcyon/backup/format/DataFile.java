@@ -2,17 +2,17 @@ package io.halcyon.backup.format;
 
 import java.util.regex.Pattern;
 
-/// What the manifest says of one file of records.
+/// The manifest entry of one record file.
 ///
-/// @param name of the file, beside the manifest's `data` directory
-/// @param shard that the records came from
-/// @param bytes size of the file
-/// @param recordBytes size of its records before they were compressed
-/// @param records in it, deletions included
-/// @param deletions among the records
-/// @param firstKey stored key of the first record
-/// @param lastKey stored key of the last record
-/// @param sha256 of the whole file, in hexadecimal
+/// @param name the file name within the backup's `data` directory
+/// @param shard the shard that exported the records
+/// @param bytes the size of the file
+/// @param recordBytes the uncompressed size of the records
+/// @param records the number of records, including deletions
+/// @param deletions the number of deletions
+/// @param firstKey the stored key of the first record
+/// @param lastKey the stored key of the last record
+/// @param sha256 the hash of the whole file, in hexadecimal
 public record DataFile(
     String name,
     int shard,
@@ -27,7 +27,7 @@ public record DataFile(
   private static final Pattern SHA256 = Pattern.compile("[0-9a-f]{64}");
 
   public DataFile {
-    // The manifest is not trusted: a name must not lead out of its directory.
+    // The manifest is untrusted, so reject names that allow path traversal.
     if (!NAME.matcher(name).matches() || !SHA256.matcher(sha256).matches()) {
       throw new IllegalArgumentException("malformed entry of a file: " + name);
     }

@@ -4,18 +4,19 @@ import io.halcyon.core.hlc.HlcTimestamp;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a backup consists of. It is written last, so a place without one has no backup.
+/// Describes the contents of a backup. It is written last, so a location without a manifest has no
+/// complete backup.
 ///
-/// @param format of the manifest and of the files; {@link #FORMAT}
-/// @param id of the backup, random
-/// @param clusterId of the cluster that it was taken of
-/// @param createdAt when it was finished, for people (ISO 8601)
-/// @param timestamp packed HLC timestamp: the backup is what the cluster held then
-/// @param base what it adds to; null for a full backup
-/// @param start of the range that was backed up: a stored key
-/// @param end of the range, exclusive
-/// @param shards how many shards the cluster had
-/// @param files in no particular order
+/// @param format the format version of the manifest and the files, {@link #FORMAT}
+/// @param id the backup's random ID
+/// @param clusterId the ID of the source cluster
+/// @param createdAt the completion time in ISO 8601
+/// @param timestamp the packed HLC timestamp of the snapshot
+/// @param base the base of an incremental backup; null for a full backup
+/// @param start the stored key at which the backed-up range starts
+/// @param end the end of the range, exclusive
+/// @param shards the cluster's shard count
+/// @param files the record files, in no particular order
 public record Manifest(
     int format,
     String id,
@@ -29,11 +30,11 @@ public record Manifest(
     List<DataFile> files) {
   public static final int FORMAT = 2;
 
-  /// The backup that an incremental one adds to.
+  /// The base of an incremental backup.
   ///
-  /// @param id of that backup
-  /// @param location of it, as seen from the incremental one; or its whole place
-  /// @param timestamp of that backup: the incremental one has what was written after it
+  /// @param id the base's ID
+  /// @param location the base's location, either relative to the incremental backup or absolute
+  /// @param timestamp the base's timestamp; the incremental backup contains the later writes
   public record Base(String id, String location, long timestamp) {}
 
   public Manifest {
@@ -47,7 +48,7 @@ public record Manifest(
     files = List.copyOf(files);
   }
 
-  /// Returns the timestamp after which it has what was written; 0 if it has everything.
+  /// Returns the timestamp after which this backup contains all writes; 0 for a full backup.
   public long since() {
     return base == null ? 0 : base.timestamp();
   }
@@ -68,7 +69,7 @@ public record Manifest(
     return files.stream().mapToLong(DataFile::recordBytes).sum();
   }
 
-  /// Returns the timestamp as people write it.
+  /// Returns the timestamp formatted as `millis.counter`.
   public String moment() {
     return new HlcTimestamp(timestamp).toString();
   }

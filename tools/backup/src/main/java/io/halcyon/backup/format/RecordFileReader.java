@@ -15,9 +15,9 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
-/// Reads a file of records block by block, and finds damage. Memory: one block.
+/// Reads a record file block by block, and detects corruption. Holds one block in memory.
 ///
-/// Owned by one thread.
+/// Not thread-safe.
 public final class RecordFileReader implements AutoCloseable {
   private static final int BUFFER_BYTES = 256 << 10;
 
@@ -61,9 +61,9 @@ public final class RecordFileReader implements AutoCloseable {
     }
   }
 
-  /// Returns the next block's records, in a new array; an empty one at the end.
+  /// Returns the next block's records in a new array, or an empty array at the end.
   ///
-  /// @throws BackupException if the block, or at the end the file, is not what was written
+  /// @throws BackupException if the block is corrupt, or if the file fails its final verification
   public byte[] block() throws IOException {
     byte[] header = new byte[RecordFileWriter.BLOCK_HEADER_BYTES];
     int read = read(header, header.length);
@@ -113,7 +113,7 @@ public final class RecordFileReader implements AutoCloseable {
     }
   }
 
-  /// Returns how many records there were so far.
+  /// Returns the number of records read so far.
   public long records() {
     return records;
   }
@@ -143,7 +143,7 @@ public final class RecordFileReader implements AutoCloseable {
     if (records != expected.records()) {
       throw damaged("it has %d records instead of %d".formatted(records, expected.records()));
     }
-    // What decrypts need not have read to the end.
+    // The decrypting stream may not have consumed the whole file.
     var _ = stored.transferTo(OutputStream.nullOutputStream());
     String found = HexFormat.of().formatHex(stored.getMessageDigest().digest());
     if (!found.equals(expected.sha256())) {

@@ -25,7 +25,7 @@ public final class RecordFileWriter implements AutoCloseable {
   static final int BLOCK_HEADER_BYTES = 12;
   static final int BLOCK_BYTES_MAX = 8 << 20;
 
-  /// The fastest: a backup must not be slower for being smaller.
+  /// The fastest level, so that compression does not slow down the backup.
   private static final int COMPRESSION = 1;
 
   private final PendingFile pendingFile;
@@ -40,7 +40,7 @@ public final class RecordFileWriter implements AutoCloseable {
   private byte[] firstKey = {};
   private byte[] lastKey = {};
 
-  /// @param key null to encrypt nothing
+  /// @param key the encryption key; null for no encryption
   RecordFileWriter(PendingFile pendingFile, String name, int shard, @Nullable BackupKey key)
       throws IOException {
     this.pendingFile = pendingFile;
@@ -51,7 +51,7 @@ public final class RecordFileWriter implements AutoCloseable {
     out.write(MAGIC);
   }
 
-  /// Counts what the file will have, and adds it up.
+  /// Counts and hashes the bytes written to the file.
   private static final class StoredBytes extends OutputStream {
     private final OutputStream to;
     private final MessageDigest digest = BackupDirectory.sha256();
@@ -76,8 +76,8 @@ public final class RecordFileWriter implements AutoCloseable {
 
   /// Appends records as one block.
   ///
-  /// @throws io.halcyon.core.backup.MalformedRecordsException if they are not records
-  /// @throws IllegalArgumentException if they do not follow those before in key order
+  /// @throws io.halcyon.core.backup.MalformedRecordsException if the records are malformed
+  /// @throws IllegalArgumentException if the records do not follow the previous ones in key order
   public void block(byte[] block) throws IOException {
     if (block.length == 0) {
       return;
@@ -104,7 +104,8 @@ public final class RecordFileWriter implements AutoCloseable {
     recordBytes += block.length;
   }
 
-  /// Looks at every record before it is written: what is wrong in a backup is found too late.
+  /// Validates and counts every record before it is written. Otherwise an error would surface only
+  /// at restore time.
   private void count(byte[] block) {
     RecordReader record = new RecordReader(block);
     byte[] last = lastKey;
@@ -124,12 +125,12 @@ public final class RecordFileWriter implements AutoCloseable {
     lastKey = last;
   }
 
-  /// Returns the size of the records so far, as they are when nothing compresses them.
+  /// Returns the uncompressed size of the records written so far.
   public long recordBytes() {
     return recordBytes;
   }
 
-  /// Makes it a file and says what is in it.
+  /// Completes the file and returns its manifest entry.
   public DataFile finish() throws IOException {
     out.close();
     pendingFile.finish();

@@ -10,7 +10,7 @@ public record Segment(long since, long until) {
   private static final Pattern NAME =
       Pattern.compile("([0-7][0-9a-f]{15})-([0-7][0-9a-f]{15})\\..+");
 
-  /// Returns the segment that a file is or accompanies; null for any other file.
+  /// Returns the segment that a segment file or marker file belongs to; null for any other file.
   public static @Nullable Segment of(String file) {
     Matcher name = NAME.matcher(file);
     return name.matches()

@@ -15,7 +15,8 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Reads what {@link SegmentWriter} wrote. Some damage shows only at the end of the file.
+/// Reads a file that {@link SegmentWriter} wrote. Some corruption is detected only at the end of
+/// the file.
 ///
 /// Used by one thread at a time.
 public final class SegmentReader implements AutoCloseable {
@@ -48,7 +49,7 @@ public final class SegmentReader implements AutoCloseable {
     }
   }
 
-  /// Returns a reader that is at the next record, until the next call; null at the end.
+  /// Returns a reader positioned at the next record and valid until the next call; null at the end.
   ///
   /// @throws BackupException if the file is damaged or cannot be read
   public @Nullable RecordReader next() {

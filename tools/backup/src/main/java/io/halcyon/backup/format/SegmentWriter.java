@@ -55,7 +55,7 @@ public final class SegmentWriter implements AutoCloseable {
     }
   }
 
-  /// Makes the file appear, whole and durable.
+  /// Publishes the file atomically and durably.
   public synchronized void finish() throws IOException {
     out.writeInt(0);
     out.write(digest.digest());

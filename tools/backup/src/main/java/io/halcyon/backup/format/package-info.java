@@ -1,5 +1,5 @@
-/// The files of a backup: what they hold, how they are written so that half of one is never taken
-/// for a whole, and how damage is found. Start reading at {@link
+/// The backup file formats. Files are written so that a partial backup is never mistaken for a
+/// complete one, and so that corruption is detected. Start reading at {@link
 /// io.halcyon.backup.format.Manifest}.
 @NullMarked
 package io.halcyon.backup.format;

@@ -12,13 +12,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// A full backup and the incremental ones that add to it, oldest first.
+/// A full backup and the incremental backups based on it, oldest first.
 public record Chain(List<Link> links) {
   private static final int LINKS_MAX = 10_000;
 
   /// One backup of the chain.
   public record Link(BackupDirectory directory, Manifest manifest) {
-    /// Returns the files that are needed: those of each shard, in key order.
+    /// Returns the needed files grouped by shard, each group in key order.
     List<List<DataFile>> byShard(Predicate<DataFile> needed) {
       Map<Integer, List<DataFile>> shards = new TreeMap<>();
       manifest.files().stream()
@@ -32,9 +32,9 @@ public record Chain(List<Link> links) {
     links = List.copyOf(links);
   }
 
-  /// Reads the manifests of a backup and of all that it adds to.
+  /// Reads the manifests of a backup and of all its base backups.
   ///
-  /// @throws BackupException if one is missing, unfinished or damaged
+  /// @throws BackupException if a backup is missing, incomplete or damaged
   public static Chain of(BackupDirectory newest) throws IOException {
     List<Link> found = new ArrayList<>();
     Link link = link(newest);
@@ -86,9 +86,9 @@ public record Chain(List<Link> links) {
     return links.getLast().manifest();
   }
 
-  /// Returns the chain up to the backup of one moment.
+  /// Returns the chain up to and including the backup with the given timestamp.
   ///
-  /// @throws BackupException if none is of that moment
+  /// @throws BackupException if no backup has that timestamp
   public Chain upTo(long timestamp) {
     List<Link> kept = new ArrayList<>();
     for (Link link : links) {

@@ -13,16 +13,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 
-/// Compares two backups of one moment, key by key, by 64-bit hashes. It reads both once for each
-/// part of the keys that fits in memory. Stateless.
+/// Compares two backups at the same timestamp, key by key, using 64-bit hashes. The keys are
+/// divided into hash partitions that fit in memory, and both backups are read once per partition.
+/// Stateless.
 public final class Comparison {
   private static final long KEYS_AT_ONCE = Runtime.getRuntime().maxMemory() / 800;
 
   private Comparison() {}
 
-  /// @param compared says which keys count: dropped tables leave a store at no timestamp
-  /// @return how many keys were compared
-  /// @throws BackupException if they differ
+  /// @param compared selects the keys to compare; the data of dropped tables is removed without a
+  ///   timestamp, so it may differ
+  /// @return the number of keys compared
+  /// @throws BackupException if the backups differ
   public static long requireEqual(
       RestorePoint point, RestorePoint reference, Predicate<RecordReader> compared)
       throws IOException, InterruptedException {

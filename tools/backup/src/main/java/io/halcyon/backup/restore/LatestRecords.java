@@ -21,12 +21,12 @@ final class LatestRecords {
     bytes += copy.size() + (replaced == null ? ENTRY_BYTES + record.keyLength() : -replaced.length);
   }
 
-  /// Returns about how much memory they take.
+  /// Returns the approximate memory usage in bytes.
   long bytes() {
     return bytes;
   }
 
-  /// Hands the records out in key order, and forgets them.
+  /// Passes the records to the visitor in key order, then discards them.
   void drain(RecordVisitor visitor) throws InterruptedException {
     for (byte[] stored : records.values()) {
       RecordReader record = new RecordReader(stored);

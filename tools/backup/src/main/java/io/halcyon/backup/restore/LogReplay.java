@@ -14,16 +14,16 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// The changes in a continuous backup's log between two moments. A key's last one is its state at
-/// the later moment.
+/// The changes in a continuous backup's log between two timestamps. A key's last change is its
+/// state at the later timestamp.
 ///
 /// @param segments oldest first
-/// @param from packed timestamp, exclusive
-/// @param to inclusive
+/// @param from a packed timestamp, exclusive
+/// @param to a packed timestamp, inclusive
 record LogReplay(
     BackupDirectory log, String clusterId, List<Segment> segments, long from, long to) {
-  /// A day has thousands of small segments, and an object store takes long for each request. An
-  /// open one may take 10 MiB.
+  /// The maximum number of prefetched segments. A day has thousands of small segments, and object
+  /// store requests have high latency. An open segment may use 10 MiB.
   private static final long OPEN_MAX = Math.clamp(Runtime.getRuntime().maxMemory() >> 26, 2, 16);
 
   /// Reads and verifies all segments.

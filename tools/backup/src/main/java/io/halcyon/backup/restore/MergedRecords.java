@@ -16,11 +16,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/// The records of several shards of a backup, in key order.
+/// Merges the records of several shards of a backup in key order.
 ///
-/// A store that gets its keys in order writes each once, into files that do not overlap; else it
-/// merges them again and again. Each shard's next block is read, checked and expanded on a thread
-/// of its own. Memory: two blocks for each shard.
+/// A store that receives its keys in order writes each key once, into non-overlapping files, and so
+/// avoids repeated compaction. Each shard's next block is read, verified and decompressed on a
+/// separate thread. Holds two blocks per shard in memory.
 ///
 /// Used by one thread.
 final class MergedRecords implements AutoCloseable {
@@ -31,14 +31,14 @@ final class MergedRecords implements AutoCloseable {
   private final PriorityQueue<Run> ahead = new PriorityQueue<>(MergedRecords::compare);
   private final List<Run> behind = new ArrayList<>();
 
-  /// @param shards the files of each, in key order
+  /// @param shards the files of each shard, in key order
   MergedRecords(BackupDirectory directory, List<List<DataFile>> shards) {
     this.directory = directory;
     shards.forEach(files -> runs.add(new Run(files.iterator())));
     behind.addAll(runs);
   }
 
-  /// Returns a reader that is at the next record, until the next call; null at the end.
+  /// Returns a reader positioned at the next record and valid until the next call; null at the end.
   ///
   /// @throws io.halcyon.backup.BackupException if a file is damaged
   @Nullable RecordReader next() throws IOException, InterruptedException {
@@ -72,7 +72,8 @@ final class MergedRecords implements AutoCloseable {
     }
   }
 
-  /// The files of one shard. They belong to the task that reads the next block while there is one.
+  /// A cursor over the files of one shard. While a prefetch task is running, that task owns the
+  /// files.
   private final class Run {
     private final Iterator<DataFile> files;
     private @Nullable RecordFileReader file;

@@ -2,9 +2,9 @@ package io.halcyon.backup.restore;
 
 import io.halcyon.core.backup.RecordReader;
 
-/// Takes the records of a backup one by one.
+/// A callback that receives the records of a backup one at a time.
 @FunctionalInterface
 public interface RecordVisitor {
-  /// @param record at the record until this returns
+  /// @param record a reader positioned at the record, valid only during this call
   void visit(RecordReader record) throws InterruptedException;
 }

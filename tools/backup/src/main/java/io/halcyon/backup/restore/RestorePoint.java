@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 
-/// The files that make up one moment: a chain of backups, and the log of changes after it.
+/// The files needed to restore one point in time: a chain of backups, and the log of later changes.
 /// Immutable.
 public final class RestorePoint {
   private final Chain chain;
@@ -34,7 +34,8 @@ public final class RestorePoint {
     if (archive.exists()) {
       Timeline listed = archive.timeline();
       long moment = at == 0 ? listed.latest() : at;
-      // A damaged full backup is the last resort: it may still have the tables that are wanted.
+      // A damaged full backup is the last resort, because the requested tables may still be intact
+      // in it.
       Timeline checked = listed.withoutDamage();
       Timeline timeline = checked.restores(moment) ? checked : listed;
       Timeline.Full base = timeline.baseOf(moment);
@@ -44,7 +45,8 @@ public final class RestorePoint {
     return new RestorePoint(chain, from, List.of(), chain.newest().timestamp());
   }
 
-  /// Returns a full backup of an archive with the changes that some segments have up to a moment.
+  /// Returns the restore point for a full backup of an archive plus the changes in `segments` up to
+  /// `at`.
   public static RestorePoint of(
       Archive archive, Timeline.Full base, List<Segment> segments, long at) {
     return new RestorePoint(
@@ -68,7 +70,7 @@ public final class RestorePoint {
   }
 
   /// Reads the records of a range from the chain and then from the log. A key's last record is its
-  /// state at the moment.
+  /// state at the restore timestamp.
   public void forEach(KeyRange range, RecordVisitor visitor)
       throws IOException, InterruptedException {
     RecordVisitor inRange =
@@ -98,8 +100,8 @@ public final class RestorePoint {
     }
   }
 
-  /// Returns the rows of SQL's catalog at the moment, as records. Verifies the whole log on the
-  /// way.
+  /// Returns the SQL catalog rows at the restore timestamp, as records. Also verifies the whole
+  /// log.
   public byte[] catalog() throws IOException, InterruptedException {
     LatestRecords rows = new LatestRecords();
     forEach(

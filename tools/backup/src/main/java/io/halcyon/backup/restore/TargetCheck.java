@@ -9,7 +9,7 @@ import io.halcyon.proto.v1.BeginExportResponse;
 import io.halcyon.proto.v1.ExportRequest;
 import io.halcyon.proto.v1.ExportResponse;
 
-/// Looks whether a cluster holds anything where a backup is to be restored.
+/// Checks that the target cluster has no data in the range to be restored.
 final class TargetCheck {
   private final BackupConnection connection;
 
@@ -17,7 +17,7 @@ final class TargetCheck {
     this.connection = connection;
   }
 
-  /// @throws BackupException if there are keys of the range
+  /// @throws BackupException if the range contains keys
   void requireNone(KeyRange range) {
     if (range.isEmpty()) {
       return;

@@ -11,7 +11,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
-/// Reads every byte of files of a chain, and compares it with what was written. Used by one thread.
+/// Reads the files of a chain in full and verifies their checksums. Used by one thread.
 public final class Verification {
   private static final int FILES_AT_ONCE = 4;
 
@@ -20,16 +20,17 @@ public final class Verification {
   private final Watcher watcher;
   private final AtomicLong records = new AtomicLong();
 
-  /// @param needed says which files to read
+  /// @param needed selects the files to read
   public Verification(Chain chain, Predicate<DataFile> needed, Watcher watcher) {
     this.chain = chain;
     this.needed = needed;
     this.watcher = watcher;
   }
 
-  /// Returns how many records there are.
+  /// Returns the number of records verified.
   ///
-  /// @throws io.halcyon.backup.BackupException if anything is damaged or missing; names the file
+  /// @throws io.halcyon.backup.BackupException if a file is damaged or missing; the message names
+  ///   the file
   public long run() throws IOException, InterruptedException {
     double all = Math.max(1, chain.records());
     List<Callable<Boolean>> reads = new ArrayList<>();

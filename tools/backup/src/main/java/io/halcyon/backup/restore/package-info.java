@@ -1,4 +1,4 @@
-/// Writing a backup into a cluster, and checking one. Start reading at {@link
+/// Restores a backup into a cluster, and verifies backups. Start reading at {@link
 /// io.halcyon.backup.restore.RestoreRun}.
 @NullMarked
 package io.halcyon.backup.restore;

@@ -35,8 +35,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-/// Calls the Backup service of several routers, spread over them. Every call may be repeated, so
-/// what may pass is tried again, at the next router, for `patience`.
+/// Calls the Backup service of several routers in round-robin order. All calls are idempotent, so
+/// transient failures are retried on the next router until the retry timeout expires.
 ///
 /// Every method blocks and may throw {@link HalcyonException}. Thread-safe.
 public final class BackupConnection implements Exports, BackupRegistry, AutoCloseable {
@@ -50,7 +50,7 @@ public final class BackupConnection implements Exports, BackupRegistry, AutoClos
   private final PhysicalClock clock = SystemClock.INSTANCE;
   private final AtomicInteger next = new AtomicInteger();
 
-  /// @param patience how long a call is repeated before it fails
+  /// @param patience how long a call is retried before it fails
   /// @throws IllegalArgumentException if an address is not `host:port`
   public BackupConnection(Endpoints routers, Duration patience) {
     this.patience = patience;
@@ -113,7 +113,7 @@ public final class BackupConnection implements Exports, BackupRegistry, AutoClos
 
   private <S extends AbstractStub<S>, T> T call(
       Function<ManagedChannel, S> service, Function<S, T> call) {
-    // From the first failure on: a router that hangs must not use it up.
+    // The retry deadline starts at the first failure, so that a hung router does not use it up.
     Long end = null;
     Duration pause = PAUSE_MIN;
     while (true) {

@@ -10,15 +10,15 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import org.jspecify.annotations.Nullable;
 
-/// Tells the folders that a rotation made from all others.
+/// Distinguishes the folders that a rotation created from all others.
 ///
-/// A rotation names a folder by the second in which it starts the backup, and has never marked it
-/// otherwise. So the mark is on the exceptions: a folder with such a name that is not the
-/// rotation's has a {@link BackupDirectory#KEEP} file.
+/// A rotation names a folder after the second in which the backup starts, and writes no other
+/// marker. The exceptions are marked instead: a folder with such a name that the rotation does not
+/// own has a {@link BackupDirectory#KEEP} file.
 ///
 /// Stateless.
 public final class SeriesFolders {
-  /// Longer than any backup takes.
+  /// An upper bound on the duration of a backup.
   static final Duration BACKUP_TIME_MAX = Duration.ofDays(2);
 
   /// How far a clock may have been set back during a backup.
@@ -45,8 +45,8 @@ public final class SeriesFolders {
     return folder.isKept() ? null : named;
   }
 
-  /// Returns whether a rotation made a finished backup. The name must fit the time at which the
-  /// backup was taken, which excludes backups that were copied or renamed.
+  /// Returns whether a rotation created a finished backup. The folder name must match the time of
+  /// the backup, which excludes copied or renamed backups.
   static boolean isRotated(BackupDirectory folder, Manifest manifest) throws IOException {
     Instant started = started(folder);
     if (started == null) {
@@ -57,15 +57,15 @@ public final class SeriesFolders {
         && finished.isBefore(started.plus(BACKUP_TIME_MAX));
   }
 
-  /// Protects a backup that no rotation made from being taken for a rotation's own.
+  /// Marks a manual backup so that a rotation does not mistake it for its own.
   public static void keepManual(BackupDirectory backup) throws IOException {
     if (started(backup) != null) {
       backup.keep("It was made by halcyon backup create.");
     }
   }
 
-  /// Protects the base of an incremental backup from a rotation that cannot see that backup: a
-  /// rotation reads only the folders beside its own.
+  /// Protects the base of an incremental backup from a rotation that cannot see the incremental
+  /// backup. A rotation reads only the sibling folders of its own backups.
   public static void keepBase(BackupDirectory base, BackupDirectory incremental)
       throws IOException {
     boolean visible = parent(base).equals(parent(incremental));

@@ -1,5 +1,5 @@
-/// Backups that follow one another in one place: what the next one adds to, and which are no longer
-/// needed. Start with {@link io.halcyon.backup.series.Series}.
+/// A series of backups in one location: chooses the base of the next backup, and expires old ones.
+/// Start with {@link io.halcyon.backup.series.Series}.
 @NullMarked
 package io.halcyon.backup.series;
 

@@ -14,9 +14,9 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.S3Configuration;
 
-/// Makes clients of S3-compatible stores. Where the store is, and who we are, the library finds out
-/// as all programs that use it do: by environment variables, system properties, files below
-/// `~/.aws`, a web identity, or the machine's own role.
+/// Creates clients for S3-compatible stores. The AWS SDK resolves the endpoint and credentials from
+/// its standard sources: environment variables, system properties, files under `~/.aws`, a web
+/// identity, or the instance role.
 final class BucketClient {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration SILENCE_MAX = Duration.ofSeconds(60);
@@ -26,11 +26,11 @@ final class BucketClient {
   static S3Client open() {
     return isAmazon()
         ? builder().build()
-        // Others have no host name for each bucket.
+        // Other stores do not have a host name per bucket.
         : builder().region(region()).forcePathStyle(true).build();
   }
 
-  /// Returns whether no other store is named, wherever that may be.
+  /// Returns whether no custom endpoint is configured in any source.
   private static boolean isAmazon() {
     try (S3Client client = builder().region(Region.US_EAST_1).build()) {
       return client.serviceClientConfiguration().endpointOverride().isEmpty();
@@ -45,22 +45,23 @@ final class BucketClient {
                 .socketTimeout(SILENCE_MAX))
         // BucketRequests retries.
         .overrideConfiguration(c -> c.retryStrategy(AwsRetryStrategy.doNotRetry()))
-        // What is uploaded lies in memory, and is signed as a whole.
+        // Upload bodies are in memory and are signed as a whole.
         .serviceConfiguration(S3Configuration.builder().chunkedEncodingEnabled(false).build())
-        // Others than Amazon do not know all of its checksums; uploads carry Content-MD5.
+        // Other stores do not support all of Amazon's checksums, so uploads carry Content-MD5.
         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
   }
 
-  /// Returns the region of a store that is not Amazon's. It is a part of every signature, and most
-  /// take any. The machine is not asked for its own, as that takes long where it has none.
+  /// Returns the region for a store other than Amazon S3. Every signature includes a region, but
+  /// most stores accept any. The instance metadata service is not queried, because that is slow on
+  /// machines without one.
   private static Region region() {
     try {
       return new AwsRegionProviderChain(
               new SystemSettingsRegionProvider(), new AwsProfileRegionProvider())
           .getRegion();
     } catch (SdkClientException e) {
-      return Region.US_EAST_1; // none is set
+      return Region.US_EAST_1; // no region is configured
     }
   }
 }

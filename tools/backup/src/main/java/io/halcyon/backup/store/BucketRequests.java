@@ -19,8 +19,8 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.retries.api.BackoffStrategy;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/// Sends requests to an object store, and retries temporary failures with exponential backoff. The
-/// bound is a time, where the SDK's own retries know only a count.
+/// Sends requests to an object store, and retries transient failures with exponential backoff.
+/// Retries are limited by time, whereas the SDK's own retries are limited only by count.
 ///
 /// Thread-safe.
 final class BucketRequests implements AutoCloseable {
@@ -35,7 +35,8 @@ final class BucketRequests implements AutoCloseable {
   private static final Duration CLEANUP_PATIENCE = Duration.ofSeconds(2);
   private static final Set<Integer> TEMPORARY_STATUSES = Set.of(408, 429, 500, 502, 503, 504);
 
-  /// These come with other statuses, even with 200. `BadDigest` is an upload damaged in transit.
+  /// Transient error codes that can occur with other statuses, even 200. `BadDigest` means an
+  /// upload was corrupted in transit.
   private static final Set<String> TEMPORARY_CODES =
       Set.of(
           "BadDigest",
@@ -49,25 +50,26 @@ final class BucketRequests implements AutoCloseable {
   private final Duration patience;
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  /// Until the store has answered, an unknown host is taken for a wrong endpoint.
+  /// Whether the store has responded yet. Until then, an unknown host is treated as a misconfigured
+  /// endpoint.
   private volatile boolean answered;
 
-  /// @param client one that does not retry
+  /// @param client a client with retries disabled
   /// @param patience how long a request is retried, from its first failure
   BucketRequests(S3Client client, Duration patience) {
     this.client = client;
     this.patience = patience;
   }
 
-  /// Sends requests that are safe to repeat.
+  /// Sends idempotent requests.
   ///
-  /// @param about names the object or place in messages
+  /// @param about the object or location, for messages
   /// @throws IOException caused by the SDK's last exception
   <T> T send(String about, Function<S3Client, T> requests) throws IOException {
     return send(about, patience, requests);
   }
 
-  /// Like {@link #send}, but does not wait long again for a store that has just failed.
+  /// Like {@link #send}, but with a short retry timeout, because the store may have just failed.
   <T> T cleanUp(String about, Function<S3Client, T> requests) throws IOException {
     return send(
         about, patience.compareTo(CLEANUP_PATIENCE) < 0 ? patience : CLEANUP_PATIENCE, requests);
@@ -122,7 +124,7 @@ final class BucketRequests implements AutoCloseable {
           || (cause instanceof UnknownHostException && !answered)) {
         return false;
       }
-      // An answer that breaks off may surface as malformed XML.
+      // A truncated response may surface as malformed XML.
       broken |= cause instanceof IOException || cause instanceof XMLStreamException;
     }
     return broken;
@@ -139,7 +141,7 @@ final class BucketRequests implements AutoCloseable {
     }
   }
 
-  /// Returns whether a failure of {@link #send} is an answer with one of these HTTP statuses.
+  /// Returns whether a failure of {@link #send} is a response with one of these HTTP statuses.
   static boolean hasStatus(IOException failure, Set<Integer> statuses) {
     return failure.getCause() instanceof AwsServiceException refusal
         && statuses.contains(refusal.statusCode());

@@ -14,7 +14,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
-/// Objects of a bucket whose keys begin alike.
+/// A store that consists of a bucket's objects under a key prefix.
 final class BucketStore implements Store {
   static final int NOT_FOUND = 404;
 
@@ -23,7 +23,7 @@ final class BucketStore implements Store {
   private final String bucket;
   private final String prefix;
 
-  /// @param prefix of all keys, without a slash at its end; empty for the whole bucket
+  /// @param prefix the prefix of all keys, without a trailing slash; empty for the whole bucket
   BucketStore(BucketRequests requests, Stores stores, String bucket, String prefix) {
     this.requests = requests;
     this.stores = stores;
@@ -31,7 +31,7 @@ final class BucketStore implements Store {
     this.prefix = prefix;
   }
 
-  /// Returns a path without empty steps and steps upwards.
+  /// Normalizes a path by resolving empty, `.` and `..` segments.
   static String normal(String path) {
     Deque<String> steps = new ArrayDeque<>();
     for (String step : path.split("/")) {
@@ -53,7 +53,7 @@ final class BucketStore implements Store {
     return prefix.isEmpty() ? name : prefix + "/" + name;
   }
 
-  /// Returns how the keys below begin.
+  /// Returns the key prefix with its trailing slash; empty for the whole bucket.
   private String root() {
     return prefix.isEmpty() ? "" : prefix + "/";
   }
@@ -72,8 +72,8 @@ final class BucketStore implements Store {
         throw e;
       }
     }
-    // The answer to HEAD has no error code: a missing bucket, or a gateway that has lost its route,
-    // says 404 as well. A listing fails in those cases.
+    // A HEAD response has no error code, and a missing bucket or a gateway that has lost its route
+    // also returns 404. A listing fails in those cases.
     List<S3Object> listed =
         client.listObjectsV2(r -> r.bucket(bucket).prefix(key).maxKeys(1)).contents();
     if (listed.stream().anyMatch(object -> object.key().equals(key))) {
@@ -84,7 +84,7 @@ final class BucketStore implements Store {
 
   @Override
   public Instant modified(String name) throws IOException {
-    // The protocol truncates it to seconds.
+    // S3 truncates the modification time to seconds, so round up.
     return requests
         .send(show(name), client -> client.headObject(r -> r.bucket(bucket).key(key(name))))
         .lastModified()
@@ -151,7 +151,7 @@ final class BucketStore implements Store {
     }
     List<String> keys = objects().stream().map(S3Object::key).toList();
     new IncompleteUploads(requests, bucket).abortAll(root(), keys);
-    // One by one: not every store can delete several at once.
+    // Delete one at a time, because not every store supports batch deletes.
     for (String key : keys) {
       deleteObject(key);
     }
@@ -176,7 +176,7 @@ final class BucketStore implements Store {
     if (!(other instanceof BucketStore there) || !there.bucket.equals(bucket)) {
       return other.place();
     }
-    // Paths know how to be relative to each other, whatever they are paths of.
+    // Path is used only to compute the relative key; the file system is not accessed.
     return Path.of("/", prefix).relativize(Path.of("/", there.prefix)).toString();
   }
 

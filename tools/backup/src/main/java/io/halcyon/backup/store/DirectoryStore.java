@@ -20,7 +20,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Files in a directory. A file is written beside its place, synced, and then renamed.
+/// A store in a file system directory. Each file is written under a temporary name, fsynced, and
+/// then renamed.
 final class DirectoryStore implements Store {
   private static final String DRAFT = ".tmp";
 
@@ -71,7 +72,7 @@ final class DirectoryStore implements Store {
 
           @Override
           public FileVisitResult visitFileFailed(Path file, IOException failed) throws IOException {
-            // A running backup renames and deletes files meanwhile.
+            // A running backup may rename and delete files concurrently.
             if (failed instanceof NoSuchFileException) {
               return FileVisitResult.CONTINUE;
             }
@@ -102,7 +103,7 @@ final class DirectoryStore implements Store {
     return parent;
   }
 
-  /// A file under another name so far.
+  /// A file that has a temporary name until it is finished.
   private static final class TemporaryFile implements PendingFile {
     private final Path file;
     private final Path draft;
@@ -125,7 +126,7 @@ final class DirectoryStore implements Store {
 
         @Override
         public void close() {
-          // The draft is closed by its owner.
+          // The enclosing TemporaryFile closes the stream.
         }
       };
     }

@@ -12,11 +12,11 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
-/// Keeps track of a bucket's multipart uploads, whose parts take space and are in no list of
-/// objects.
+/// Tracks a bucket's multipart uploads, whose parts use space but do not appear in object listings.
 ///
-/// Not every server lists uploads by prefix. So while an upload runs, the object `KEY.upload` holds
-/// its id. That also makes the folder of a backup visible that was interrupted in its first files.
+/// Not every server lists uploads by prefix. While an upload is in progress, the marker object
+/// `KEY.upload` therefore holds its ID. The marker also reveals the folder of a backup that was
+/// interrupted during its first files.
 ///
 /// Thread-safe.
 record IncompleteUploads(BucketRequests requests, String bucket) {
@@ -43,7 +43,8 @@ record IncompleteUploads(BucketRequests requests, String bucket) {
                     RequestBody.fromBytes(bytes)));
   }
 
-  /// Forgets an upload that is complete. Writing a backup needs no permission to delete.
+  /// Deletes the marker of a completed upload. A refusal is ignored, so that writing a backup needs
+  /// no delete permission.
   void completed(String key) throws IOException {
     try {
       var _ =
@@ -58,7 +59,7 @@ record IncompleteUploads(BucketRequests requests, String bucket) {
     }
   }
 
-  /// Aborts and forgets an upload of this process.
+  /// Aborts an upload of this process and deletes its marker.
   void abandon(String key, String id) throws IOException {
     var _ =
         requests.cleanUp(
@@ -69,9 +70,9 @@ record IncompleteUploads(BucketRequests requests, String bucket) {
             });
   }
 
-  /// Aborts all uploads below a prefix.
+  /// Aborts all uploads under a prefix.
   ///
-  /// @param keys of the objects below it
+  /// @param keys the keys of the objects under the prefix
   void abortAll(String prefix, List<String> keys) throws IOException {
     for (String key : keys) {
       if (key.endsWith(RECORD)) {
@@ -86,7 +87,8 @@ record IncompleteUploads(BucketRequests requests, String bucket) {
                         client.getObjectAsBytes(r -> r.bucket(bucket).key(key)).asUtf8String()));
       }
     }
-    // An upload has no record if an earlier release started it, or its creation was not answered.
+    // An upload has no marker if an older version started it, or if the response to its creation
+    // was lost.
     List<MultipartUpload> listed = list(prefix);
     for (MultipartUpload upload : listed.isEmpty() ? list(null) : listed) {
       if (upload.key().startsWith(prefix)) {

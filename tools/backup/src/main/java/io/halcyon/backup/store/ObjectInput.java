@@ -6,8 +6,8 @@ import java.util.Objects;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/// Reads an object piece by piece: a piece that breaks off is asked for again. Memory: one piece.
-/// Owned by one thread.
+/// Reads an object with ranged requests, and retries a range whose response is truncated. Holds one
+/// range in memory. Not thread-safe.
 final class ObjectInput extends InputStream {
   private static final int PIECE_BYTES = 8 << 20;
 

@@ -6,14 +6,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.SortedMap;
 
-/// A place with files, whose names may have folders before them (`data/x`). Thread-safe.
+/// A location that stores files, whose names may include folders (`data/x`). Thread-safe.
 ///
-/// Methods throw {@link IOException} if the directory or the bucket does not do what it should.
+/// Methods throw {@link IOException} if the file system or object store fails.
 public interface Store {
-  /// Returns the place as people write it: an absolute path, or `s3://bucket/prefix`.
+  /// Returns the location as an absolute path or as `s3://bucket/prefix`.
   String place();
 
-  /// Returns how a file of this place is named in messages.
+  /// Returns a file's display name for messages.
   default String show(String name) {
     return place() + "/" + name;
   }
@@ -34,10 +34,10 @@ public interface Store {
 
   /// Reads a file from its beginning.
   ///
-  /// @param size of the file, as {@link #size} has said
+  /// @param size the file's size, as returned by {@link #size}
   InputStream read(String name, long size) throws IOException;
 
-  /// Begins a file.
+  /// Starts writing a file.
   PendingFile write(String name) throws IOException;
 
   /// Writes a small file.
@@ -48,23 +48,23 @@ public interface Store {
     }
   }
 
-  /// Returns whether there is nothing at all.
+  /// Returns whether the location is empty.
   boolean isEmpty() throws IOException;
 
-  /// Deletes a file, if it is there.
+  /// Deletes a file if it exists.
   void remove(String name) throws IOException;
 
-  /// Deletes everything here; first the file that is named, so that what is left is seen to be
-  /// incomplete if this is interrupted.
+  /// Deletes everything in this location. The named file is deleted first, so that the remainder of
+  /// an interrupted deletion is recognizably incomplete.
   void delete(String first) throws IOException;
 
-  /// Returns the places directly below, in the order of their names.
+  /// Returns the immediate subdirectories, sorted by name.
   List<Store> below() throws IOException;
 
-  /// Returns where another place is, as seen from this one; the whole place if they have nothing in
-  /// common.
+  /// Returns another store's location relative to this one, or its absolute location if they have
+  /// no common root.
   String locate(Store other);
 
-  /// Returns the place that {@link #locate} has described.
+  /// Resolves a location that {@link #locate} returned.
   Store at(String location);
 }

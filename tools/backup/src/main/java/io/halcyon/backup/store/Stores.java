@@ -7,8 +7,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.exception.SdkException;
 
-/// Opens places by what people write: a path, or `s3://bucket/prefix`. The client for buckets is
-/// made when the first one is opened. Thread-safe.
+/// Opens stores by location: a path, or `s3://bucket/prefix`. The S3 client is created when the
+/// first bucket is opened. Thread-safe.
 public final class Stores implements AutoCloseable {
   private static final String BUCKET = "s3://";
 
@@ -30,7 +30,7 @@ public final class Stores implements AutoCloseable {
     return place.startsWith(BUCKET);
   }
 
-  /// @throws BackupException if that is no place
+  /// @throws BackupException if the location is invalid
   public Store at(String place) {
     if (!isBucket(place)) {
       try {

@@ -11,7 +11,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// The commands of an operator.
+/// The parent of the cluster administration commands.
 @Command(
     name = "admin",
     header = "Administers a running cluster.",
@@ -61,7 +61,7 @@ public final class AdminCommand implements Runnable {
     return line;
   }
 
-  /// Returns the command that shows the cluster, to be put elsewhere.
+  /// Returns the command that shows the cluster, for use under another parent command.
   public static CommandLine cluster(Terminal terminal) {
     return new CommandLine(new Cluster(terminal));
   }

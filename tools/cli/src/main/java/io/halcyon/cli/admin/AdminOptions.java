@@ -31,7 +31,8 @@ final class AdminOptions {
     return connect(timeout);
   }
 
-  /// Connects for calls that take longer than `--timeout` is meant for.
+  /// Connects with an explicit timeout, for calls that take longer than `--timeout` is intended
+  /// for.
   AdminConnection connect(Duration limit) {
     try {
       return new AdminConnection(shared.routers(), limit);
@@ -52,7 +53,7 @@ final class AdminOptions {
     return HalcyonClient.builder().routers(shared.routers()).timeout(timeout).build();
   }
 
-  /// Returns what to throw for an argument that makes no sense.
+  /// Returns the usage error for an invalid argument.
   ParameterException wrong(String why) {
     return new ParameterException(spec.commandLine(), why);
   }

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Prints what a cluster is made of and how it does.
+/// Prints a cluster's nodes and shards with their status.
 public final class ClusterReport {
   private final ClusterState state;
   private final List<ReplicaStatus> replicas;
@@ -54,7 +54,7 @@ public final class ClusterReport {
     terminal.flush();
   }
 
-  /// Returns what is wrong, and where; the same trouble of several shards of a node once.
+  /// Maps each distinct problem to the replicas that report it.
   private Map<String, String> problems() {
     Map<String, String> problems = new LinkedHashMap<>();
     for (ReplicaStatus replica : replicas) {
@@ -76,7 +76,8 @@ public final class ClusterReport {
         .with("shards", state.getShardsList().stream().map(this::shard).toList());
   }
 
-  /// A pod's name is as wide as a terminal, so it is shown once.
+  /// Returns a node's row with the host name shown only once, because a pod's name can be as wide
+  /// as the terminal.
   private Row briefly(NodeRecord node) {
     String host = node.getRpcAddress().replaceFirst(":\\d+$", ":");
     return node(
@@ -158,7 +159,7 @@ public final class ClusterReport {
     return PlacementCommand.withRule(row, state, shard);
   }
 
-  /// Returns how many entries the slowest replica that answers is behind.
+  /// Returns the lag, in log entries, of the slowest replica that reports no problem.
   private long lag(int shard, ReplicaStatus leader) {
     return byShard.apply(shard).stream()
         .filter(r -> r.getProblem().isEmpty())

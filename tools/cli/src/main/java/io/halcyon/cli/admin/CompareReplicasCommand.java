@@ -92,7 +92,7 @@ final class CompareReplicasCommand implements Callable<Integer> {
     return all.stream().filter(shard -> wanted.isEmpty() || wanted.contains((long) shard)).toList();
   }
 
-  /// A shard that cannot be compared does not keep the others from it.
+  /// Reports a failure as an incomplete result, so that the other shards are still compared.
   private static CompareReplicasResponse compare(AdminConnection admin, int shard) {
     try {
       return admin.compareReplicas(shard);

@@ -25,7 +25,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/// Looks at a cluster, names what is wrong and says what to do.
+/// Runs health checks on a cluster and prints each problem with a remedy.
 @Command(
     name = "doctor",
     header = "Checks the cluster's health and suggests a fix for each problem.",
@@ -55,7 +55,7 @@ public final class DoctorCommand implements Callable<Integer> {
       cluster = admin.clusterWithRouters();
     }
     if (cluster.getNowMillis() == 0) {
-      // The router is of an earlier release.
+      // An older router does not report its time.
       cluster = cluster.toBuilder().setNowMillis(SystemClock.INSTANCE.millis()).build();
     }
     List<Finding> findings =
@@ -98,7 +98,7 @@ public final class DoctorCommand implements Callable<Integer> {
     return texts;
   }
 
-  /// Findings quote statements and names that users have chosen.
+  /// Escapes control characters, because findings quote user-supplied statements and names.
   private static Finding printable(Finding finding) {
     return new Finding(
         finding.severity(),

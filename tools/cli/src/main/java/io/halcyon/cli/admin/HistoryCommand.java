@@ -18,7 +18,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// Lists and removes protections and the records of backups.
+/// Lists and removes protected timestamps and backup records.
 @Command(
     name = "history",
     header = "Shows what protects old versions, and which backups were taken.",

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/// Names the keys that a cluster is asked for most.
+/// Lists the most frequently accessed keys of a cluster.
 @Command(
     name = "hot",
     header = "Lists the hot keys of the last 30 seconds.",

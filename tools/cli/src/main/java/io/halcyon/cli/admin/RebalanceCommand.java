@@ -21,7 +21,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// Watches, stops and undoes moves: of replicas between nodes, and of data between shards.
+/// Monitors, pauses and reverts the moves of replicas between nodes and of data between shards.
 @Command(
     name = "rebalance",
     header =

@@ -39,7 +39,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// Changes how many shards there are, and what they own, while everything goes on.
+/// Changes the number of shards and their token ownership online.
 @Command(
     name = "shard",
     header = "Splits, adds and removes shards and moves data between them, online.",
@@ -56,7 +56,7 @@ import picocli.CommandLine.Spec;
       "  halcyon admin shard move-vnode --key user42 --to s2"
     })
 final class ShardCommand implements Runnable {
-  /// Each look asks every node how it is: the longer a move takes, the less often.
+  /// Each poll queries every node's status, so the interval grows with the duration of the move.
   private static final long POLL_MILLIS_MIN = 200;
 
   private static final long POLL_MILLIS_MAX = 2_000;
@@ -133,7 +133,7 @@ final class ShardCommand implements Runnable {
     }
   }
 
-  /// What the commands that move tokens have in common.
+  /// The options shared by the commands that move tokens.
   static final class MoveOptions {
     @Option(
         names = "--throttle",
@@ -144,7 +144,7 @@ final class ShardCommand implements Runnable {
 
     @Mixin private final Completion completion = new Completion();
 
-    /// Has the change made; returns the exit code.
+    /// Requests the ring change and returns the exit code.
     int change(AdminOptions options, Terminal terminal, ChangeRingRequest.Builder request) {
       if (throttle != null) {
         request.setBytesPerSecond(bytes(options, throttle));
@@ -168,7 +168,7 @@ final class ShardCommand implements Runnable {
         description = "How long to wait for completion (${DEFAULT-VALUE}); exit code 1 on timeout.")
     private Duration patience = Duration.ZERO;
 
-    /// Has the change made; returns the exit code.
+    /// Requests the ring change and returns the exit code.
     int change(AdminOptions options, Terminal terminal, ChangeRingRequest.Builder request) {
       try (var admin = options.connect();
           var progress = new Progress(terminal, "virtual nodes moved")) {
@@ -201,7 +201,7 @@ final class ShardCommand implements Runnable {
       }
     }
 
-    /// Asks again while a split or merge lasts longer than one request may.
+    /// Starts the change, retrying while a split or merge outlasts a single request.
     private ChangeRingResponse begin(
         AdminConnection admin, ChangeRingRequest request, Terminal terminal, Progress progress) {
       String reported = "";
@@ -228,7 +228,7 @@ final class ShardCommand implements Runnable {
       return report.settled() && report.state().getVersion() >= version;
     }
 
-    /// Returns how far it is when it is done or the time is up.
+    /// Waits until the change is complete or the wait times out, and returns the last status.
     private RingReport await(AdminConnection admin, long version, Progress progress) {
       while (true) {
         RingReport report =

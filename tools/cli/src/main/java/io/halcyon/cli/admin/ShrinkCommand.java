@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Decommissions by addresses, which is all that an orchestrator knows of nodes.
+/// Decommissions nodes by address, because an orchestrator does not know node IDs.
 @Command(
     name = "shrink",
     header =

@@ -17,7 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// Shows how far an upgrade is, and ends it.
+/// Shows the progress of a rolling upgrade, and finalizes it.
 @Command(
     name = "upgrade",
     header = "Shows the progress of a rolling upgrade and finalizes it.",

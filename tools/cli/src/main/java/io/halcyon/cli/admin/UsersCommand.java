@@ -19,7 +19,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Makes users of files, as a mounted secret has them, so that no password is on a command line.
+/// Creates users from files, such as those of a mounted secret, so that no password appears on a
+/// command line.
 @Command(
     name = "users",
     header = "Creates users, or sets their passwords, from a directory of files.",

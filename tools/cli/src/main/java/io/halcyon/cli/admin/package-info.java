@@ -1,4 +1,4 @@
-/// The `halcyon admin` commands, for operators. Talks gRPC only through its rpc package.
+/// The `halcyon admin` commands, for operators. They use gRPC only through the `rpc` subpackage.
 @NullMarked
 package io.halcyon.cli.admin;
 

@@ -31,7 +31,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// The commands that take and look at backups.
+/// The commands that create and inspect backups.
 @Command(
     name = "backup",
     header = "Creates, lists and verifies backups of a running cluster.",
@@ -148,7 +148,8 @@ public final class BackupCommand implements Runnable {
       }
     }
 
-    /// The base may be read-only, which is no reason to fail a finished backup.
+    /// Protects the base from rotation. The base may be read-only, which must not fail a finished
+    /// backup.
     private void keepBase(BackupDirectory earlier, BackupDirectory target) {
       try {
         SeriesFolders.keepBase(earlier, target);
@@ -278,7 +279,7 @@ public final class BackupCommand implements Runnable {
       }
     }
 
-    /// Covers the backups that an incremental one needs, too.
+    /// Warns about damaged files in a backup and in its base backups.
     private void warnOfDamage(BackupDirectory directory) throws IOException {
       try {
         for (Chain.Link link : Chain.of(directory).links()) {

@@ -30,7 +30,7 @@ final class BackupOptions {
     return shared.format();
   }
 
-  /// Returns a packed timestamp; 0 if none was typed.
+  /// Parses a packed timestamp; returns 0 if the option was not given.
   long timestamp(@Nullable String typed) {
     return PointInTimeParser.option(typed, spec);
   }

@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Helps to find the moment to restore.
+/// Lists the DDL in a continuous backup, to help choose a restore timestamp.
 @Command(
     name = "history",
     header = "Lists the schema changes of tables and databases in a continuous backup.",

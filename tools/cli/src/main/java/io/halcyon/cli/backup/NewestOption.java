@@ -15,7 +15,7 @@ final class NewestOption {
       description = "Use the newest of the backups in the subdirectories of PLACE.")
   private boolean newest;
 
-  /// Returns the backup that is meant by a place.
+  /// Returns the backup to use for a location.
   BackupDirectory of(BackupDirectory place) throws IOException {
     if (!newest) {
       return place;
@@ -25,7 +25,7 @@ final class NewestOption {
     if (!archive.exists()) {
       return series.newest();
     }
-    // A rotation may have used the place before or since.
+    // The location may also hold rotated backups that are older or newer than the archive.
     List<Series.Member> members = series.members();
     if (members.isEmpty()) {
       return place;

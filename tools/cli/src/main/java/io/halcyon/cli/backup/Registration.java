@@ -6,8 +6,8 @@ import io.halcyon.cli.output.Terminal;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 
-/// Tells the cluster of a finished backup. A failure is a warning, since the backup is whole. Below
-/// cluster version 15 there is nothing to tell.
+/// Registers a finished backup with the cluster. A failure is only a warning, because the backup is
+/// complete. Has no effect below cluster version 15.
 record Registration(BackupRegistry registry, Terminal terminal) {
   void protect(String schedule, long timestamp) {
     send(

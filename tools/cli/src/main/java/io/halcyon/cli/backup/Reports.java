@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/// Backups as rows and as sentences.
+/// Formats backups as table rows and messages.
 final class Reports {
   private Reports() {}
 

@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Writes a backup into a cluster.
+/// Restores a backup into a cluster.
 @Command(
     name = "restore",
     header = "Restores a cluster, a database or tables from a backup.",

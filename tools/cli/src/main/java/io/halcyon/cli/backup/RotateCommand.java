@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Takes backups that follow one another, for a scheduler to call.
+/// Takes the next backup of a series and deletes expired ones. Intended to be run by a scheduler.
 @Command(
     name = "rotate",
     header = "Takes the next backup of a series and deletes expired ones.",

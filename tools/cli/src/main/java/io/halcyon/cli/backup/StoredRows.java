@@ -9,7 +9,7 @@ import java.util.Objects;
 
 /// The result of reading every stored row of a restored cluster.
 ///
-/// @param tables count, populated materialized views included
+/// @param tables the number of tables, including populated materialized views
 record StoredRows(int databases, long tables, long rows) {
   /// Overrides the settings of roles and databases, which were restored too.
   private static final SqlOptions SESSION =
@@ -28,9 +28,10 @@ record StoredRows(int databases, long tables, long rows) {
       WHERE c.relkind IN ('r', 'm') AND c.relispopulated AND c.oid >= 16384
       """;
 
-  /// Reads, and so decodes, all rows in all schemas of all databases.
+  /// Reads and decodes all rows in all schemas of all databases.
   ///
-  /// @param cluster a disposable one: databases that refuse connections are opened
+  /// @param cluster a disposable cluster, because databases that disallow connections are altered
+  ///   to allow them
   static StoredRows read(SqlClient cluster) {
     SqlClient first = cluster.with(SESSION);
     List<SqlRow> databases = first.query(DATABASES);

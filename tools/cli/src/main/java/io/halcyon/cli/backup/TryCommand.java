@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// Proves that a backup can be restored, by doing it.
+/// Tests a backup by restoring it into a temporary cluster.
 @Command(
     name = "try",
     header =

@@ -17,7 +17,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// Makes certificates.
+/// Creates TLS certificates.
 @Command(
     name = "cert",
     header = "Creates the TLS certificates of a cluster.",

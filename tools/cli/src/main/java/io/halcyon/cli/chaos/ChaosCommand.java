@@ -52,8 +52,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// Starts a cluster of processes, disturbs it while workloads run, and tells whether it kept its
-/// promises and how soon it was available again.
+/// Starts a cluster of processes and injects faults while workloads run. Reports whether the
+/// consistency guarantees held and how quickly the cluster recovered.
 @Command(
     name = "chaos",
     header = "Runs partition and crash tests against a temporary cluster.",
@@ -354,7 +354,7 @@ public final class ChaosCommand implements Callable<Integer> {
     return facts;
   }
 
-  /// Returns the command line that does the same faults again.
+  /// Returns the command line that reproduces the same faults.
   private String again(long number, Backend chosen) {
     StringBuilder line =
         new StringBuilder("halcyon chaos --seed " + number + " --backend " + chosen.title());
@@ -447,7 +447,8 @@ public final class ChaosCommand implements Callable<Integer> {
                     .formatted(backend, String.join(", ", Backend.titles()))));
   }
 
-  /// Returns the kinds that were chosen: with `all` and families those that this cluster can have.
+  /// Returns the selected nemeses. `all` and family names expand to the nemeses that this cluster
+  /// supports.
   private List<NemesisKind> kinds(Backend chosen) {
     Set<NemesisKind> kinds = new LinkedHashSet<>();
     for (String name : nemeses) {
@@ -474,7 +475,7 @@ public final class ChaosCommand implements Callable<Integer> {
     return new ArrayList<>(kinds);
   }
 
-  /// Returns why this cluster cannot have a kind of fault; empty if it can.
+  /// Returns why this cluster does not support a nemesis; empty if it does.
   private Optional<String> obstacle(NemesisKind kind, Backend chosen) {
     if (nodes < kind.nodesMin()) {
       return Optional.of("that needs " + kind.nodesMin() + " nodes");
@@ -505,7 +506,8 @@ public final class ChaosCommand implements Callable<Integer> {
     return List.copyOf(works);
   }
 
-  /// What an earlier run has left would be taken for the servers' data.
+  /// Requires an empty directory, because the servers would treat the files of an earlier run as
+  /// their data.
   private Path empty(Path directory) throws IOException {
     Path full = directory.toAbsolutePath().normalize();
     if (!StrictFiles.list(full).isEmpty()) {

@@ -1,5 +1,5 @@
-/// `halcyon chaos`: starts a cluster of its own, does to it what {@link io.halcyon.chaos} can do,
-/// and shows what came of it. Start at {@link io.halcyon.cli.chaos.ChaosCommand}.
+/// `halcyon chaos`: starts a temporary cluster, injects the faults of {@link io.halcyon.chaos}, and
+/// reports the results. Start at {@link io.halcyon.cli.chaos.ChaosCommand}.
 @NullMarked
 package io.halcyon.cli.chaos;
 

@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Does what the cluster commands say, one command at a time per directory. Several threads may
-/// each look after a member of their own.
+/// Implements the cluster commands. A file lock allows one command at a time per directory. Several
+/// threads may each manage a different member.
 final class ClusterControl implements AutoCloseable {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(25);
   private static final long POLL_MILLIS = 100;
@@ -43,9 +43,9 @@ final class ClusterControl implements AutoCloseable {
     this.cluster = cluster;
   }
 
-  /// Takes a directory's cluster, or founds one.
+  /// Locks a directory and loads its cluster, or uses `founded` if it has none.
   ///
-  /// @throws CommandFailure if another command is at work there
+  /// @throws CommandFailure if another command holds the lock
   static ClusterControl open(Path place, Terminal terminal, ClusterManifest founded)
       throws IOException {
     Path directory = Files.createDirectories(place).toAbsolutePath().normalize();
@@ -61,9 +61,9 @@ final class ClusterControl implements AutoCloseable {
     return new ClusterControl(directory, terminal, lockFile, cluster);
   }
 
-  /// Takes a directory's cluster.
+  /// Locks a directory and loads its existing cluster.
   ///
-  /// @throws CommandFailure if there is none
+  /// @throws CommandFailure if the directory has no cluster
   static ClusterControl existing(Path place, Terminal terminal) throws IOException {
     if (!StrictFiles.isDirectory(place) || ClusterManifest.load(place).isEmpty()) {
       throw new CommandFailure(
@@ -80,15 +80,15 @@ final class ClusterControl implements AutoCloseable {
     return cluster;
   }
 
-  /// Adds members that are to be started.
+  /// Adds or replaces a member, and saves the manifest.
   synchronized void add(Member member) throws IOException {
     cluster = cluster.with(member);
     cluster.save(directory);
   }
 
-  /// Records a new cluster, unless its members would refuse their settings.
+  /// Validates the settings of a new cluster and saves its manifest.
   ///
-  /// @throws CommandFailure if they would
+  /// @throws CommandFailure if a member would reject its settings
   synchronized void found(ClusterManifest founded) throws IOException, InterruptedException {
     cluster = founded;
     checkSettings(founded.members());
@@ -99,9 +99,9 @@ final class ClusterControl implements AutoCloseable {
     founded.save(directory);
   }
 
-  /// Checks the settings file, if there is one, for the roles of some members.
+  /// Validates the settings file, if there is one, for the roles of the given members.
   ///
-  /// @throws CommandFailure if a member would refuse it
+  /// @throws CommandFailure if a member would reject the file
   void checkSettings(List<Member> members) throws IOException, InterruptedException {
     Set<Boolean> checkedRoles = new HashSet<>();
     for (Member member : members) {
@@ -114,9 +114,9 @@ final class ClusterControl implements AutoCloseable {
     }
   }
 
-  /// Starts all members that do not run. If that fails, they are stopped again, unless the cluster
-  /// has been ready before and keeps a majority of its nodes: it may serve without the failed
-  /// member.
+  /// Starts all stopped members. On failure they are stopped again, unless the cluster has been
+  /// ready before and still has a majority of its nodes. Such a cluster may be able to serve
+  /// without the failed member.
   void startAll(Duration timeout) throws IOException, InterruptedException {
     Path neverReady = directory.resolve(NEVER_READY_FILE);
     boolean firstStart = StrictFiles.exists(neverReady);
@@ -166,7 +166,7 @@ final class ClusterControl implements AutoCloseable {
     return members.stream().map(Member::name).toList();
   }
 
-  /// Starts those of the members that do not run, and waits until they are ready.
+  /// Starts the given members that are not running, and waits until they are ready.
   void start(List<Member> members, Duration timeout) throws IOException, InterruptedException {
     List<Member> started = new ArrayList<>();
     for (Member member : members) {
@@ -181,7 +181,7 @@ final class ClusterControl implements AutoCloseable {
 
   /// Waits until members are ready.
   ///
-  /// @throws CommandFailure if one is not in time
+  /// @throws CommandFailure if a member exits or the wait times out
   void awaitReady(List<Member> members, Duration timeout) throws InterruptedException {
     long begin = SystemClock.INSTANCE.monotonicNanos();
     List<Member> waiting = new ArrayList<>(members);
@@ -224,7 +224,7 @@ final class ClusterControl implements AutoCloseable {
     }
   }
 
-  /// Stops members, all at a time.
+  /// Stops members in parallel.
   void stop(List<Member> members) throws InterruptedException {
     List<Thread> stopping = new ArrayList<>();
     for (Member member : members) {
@@ -248,9 +248,9 @@ final class ClusterControl implements AutoCloseable {
                     : "did not stop within " + STOP_TIMEOUT.toSeconds() + " s, killed"));
   }
 
-  /// Returns the member of a name.
+  /// Returns the member with the given name.
   ///
-  /// @throws CommandFailure naming the members if there is none
+  /// @throws CommandFailure if there is none; the message lists the members
   Member member(String name) {
     return cluster
         .find(name)

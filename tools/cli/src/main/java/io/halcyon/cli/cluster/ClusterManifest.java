@@ -10,12 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// What `halcyon cluster` remembers of a cluster of local processes, in `cluster.json` in its data
-/// directory. Immutable.
+/// The state that `halcyon cluster` persists for a cluster of local processes, in `cluster.json` in
+/// the data directory. Immutable.
 ///
-/// @param config settings file of all processes; empty for none
-/// @param firstNodes with how many nodes it was founded
-/// @param tls whether connections are protected, by the certificates in the same directory
+/// @param config the settings file of all processes; empty for none
+/// @param firstNodes the initial node count
+/// @param tls whether connections use TLS, with the certificates in the same directory
 public record ClusterManifest(
     int shards, int firstNodes, String config, boolean tls, List<Member> members) {
   static final String HOST = "127.0.0.1";
@@ -35,7 +35,7 @@ public record ClusterManifest(
         : Optional.empty();
   }
 
-  /// Saves it, as a whole or not at all.
+  /// Saves the manifest atomically.
   void save(Path directory) throws IOException {
     DurableFiles.write(directory.resolve(FILE), JSON.writeValueAsBytes(this));
   }
@@ -69,7 +69,7 @@ public record ClusterManifest(
     return new ClusterManifest(shards, firstNodes, config, tls, changed);
   }
 
-  /// Returns where the certificates of a directory's cluster lie.
+  /// Returns the certificate directory of a cluster.
   static Path certificates(Path directory) {
     return directory.resolve("certificates");
   }

@@ -1,6 +1,6 @@
 package io.halcyon.cli.cluster;
 
-/// A command cannot do what it is asked to; the message says why and what to do.
+/// Thrown when a command fails. The message gives the cause and a remedy.
 final class CommandFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

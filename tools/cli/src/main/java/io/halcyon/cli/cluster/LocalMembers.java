@@ -18,7 +18,7 @@ public final class LocalMembers implements Members, AutoCloseable {
     this.control = control;
   }
 
-  /// Takes a directory's cluster.
+  /// Locks a directory and loads its existing cluster.
   public static LocalMembers open(Path directory) throws IOException {
     Terminal silent =
         Terminal.of(

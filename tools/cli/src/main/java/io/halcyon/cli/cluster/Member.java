@@ -3,10 +3,10 @@ package io.halcyon.cli.cluster;
 /// One process of a local cluster.
 ///
 /// @param name `n1`, `n2` ... for nodes, `r1`, `r2` ... for routers
-/// @param port of its gRPC server
-/// @param peerPort of its Raft transport; of a router that of the PostgreSQL protocol
-/// @param pid of the process that was started last; 0 if none was
-/// @param startedMillis when that process began, which tells it from a later one of the same number
+/// @param port the gRPC port
+/// @param peerPort a node's Raft port, or a router's PostgreSQL port
+/// @param pid the PID of the most recently started process; 0 if none was started
+/// @param startedMillis the start time of that process, which detects PID reuse
 public record Member(
     String name, int port, int peerPort, int httpPort, long pid, long startedMillis) {
   boolean isNode() {

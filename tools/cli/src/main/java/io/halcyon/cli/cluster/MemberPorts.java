@@ -5,7 +5,7 @@ import io.halcyon.testkit.ClusterPorts;
 import java.util.HashSet;
 import java.util.Set;
 
-/// Chooses the ports of new members: the usual ones, or free ones where these are taken.
+/// Chooses the ports of new members: the default ports, or free ones where the defaults are in use.
 ///
 /// Not thread-safe.
 final class MemberPorts {
@@ -40,7 +40,7 @@ final class MemberPorts {
 
   private int take(int usual) {
     int port = usual;
-    // Those of members that are stopped are free, and not to be had.
+    // The ports of stopped members appear free, but are reserved.
     for (int tries = 0; !claim(port); tries++) {
       if (tries > used.size()) {
         throw new IllegalStateException("no free port");

@@ -10,7 +10,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
-/// The options that name routers, and protect the connection with them: a picocli mixin of mixins.
+/// A picocli mixin with the router address and TLS options.
 public final class ConnectionOptions {
   @Option(
       names = "--router",
@@ -22,7 +22,7 @@ public final class ConnectionOptions {
 
   @Mixin private TlsOptions tls = new TlsOptions();
 
-  /// Returns defaults for commands that are given a connection like one that is open already.
+  /// Returns option defaults that match an already open connection.
   public static IDefaultValueProvider defaults(Endpoints open) {
     Map<String, String> values = new HashMap<>();
     values.put("--router", String.join(",", open.addresses()));
@@ -34,7 +34,7 @@ public final class ConnectionOptions {
         argument instanceof OptionSpec option ? values.get(option.longestName()) : null;
   }
 
-  /// Returns who the user says he is; empty if he does not.
+  /// Returns the user name given in the options; empty if there is none.
   public String user() {
     return tls.user();
   }
@@ -45,7 +45,7 @@ public final class ConnectionOptions {
 
   /// Returns the routers.
   ///
-  /// @throws picocli.CommandLine.ParameterException if files of the protection cannot be used
+  /// @throws picocli.CommandLine.ParameterException if the TLS files cannot be used
   public Endpoints routers() {
     return new Endpoints(routers, tls.open());
   }

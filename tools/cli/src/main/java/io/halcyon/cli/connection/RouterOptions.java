@@ -5,7 +5,7 @@ import io.halcyon.rpc.Endpoints;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// The options of a connection and the form of the output: a picocli mixin of mixins.
+/// A picocli mixin with the connection options and the output format.
 public final class RouterOptions {
   @Mixin private ConnectionOptions connection = new ConnectionOptions();
 
@@ -18,7 +18,7 @@ public final class RouterOptions {
 
   /// Returns the routers.
   ///
-  /// @throws picocli.CommandLine.ParameterException if files of the protection cannot be used
+  /// @throws picocli.CommandLine.ParameterException if the TLS files cannot be used
   public Endpoints routers() {
     return connection.routers();
   }

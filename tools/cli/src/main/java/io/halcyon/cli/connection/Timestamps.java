@@ -5,14 +5,15 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 
-/// Timestamps as people write them.
+/// Parses timestamps given on the command line.
 public final class Timestamps {
   private Timestamps() {}
 
-  /// Reads `1764000000000.3`, `2026-01-31T12:00:00Z`, or the packed number that servers' messages
-  /// and the gRPC interface use.
+  /// Parses `1764000000000.3`, `2026-01-31T12:00:00Z`, or the packed number that server messages
+  /// and the gRPC API use.
   ///
-  /// @throws IllegalArgumentException if it is neither; the message is for people
+  /// @throws IllegalArgumentException with a user-facing message if the text has none of these
+  ///   forms
   public static HlcTimestamp read(String typed) {
     try {
       if (typed.contains("T")) {

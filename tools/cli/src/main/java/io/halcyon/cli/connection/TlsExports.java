@@ -5,8 +5,8 @@ import io.halcyon.certificates.Subject;
 import java.nio.file.Path;
 import java.util.List;
 
-/// What to type in a terminal so that the commands in it, and psql, speak TLS with a cluster of
-/// this machine.
+/// Builds the shell `export` lines that make Halcyon's commands and psql use TLS with a local
+/// cluster.
 public final class TlsExports {
   private TlsExports() {}
 

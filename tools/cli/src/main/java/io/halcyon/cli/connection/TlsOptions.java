@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// The options that protect the connection with a router.
+/// The TLS and login options for connecting to a router.
 public final class TlsOptions {
   @Spec(Spec.Target.MIXEE)
   @SuppressWarnings("NullAway.Init") // set by picocli
@@ -57,7 +57,7 @@ public final class TlsOptions {
     return user;
   }
 
-  /// Returns what the options would be for files.
+  /// Returns the option values that correspond to the given PEM files.
   static Map<String, String> values(PemFiles files) {
     Map<String, String> values = new HashMap<>();
     values.put("--tls-ca", files.authorities().toString());
@@ -68,9 +68,9 @@ public final class TlsOptions {
     return values;
   }
 
-  /// Returns the protection; null if none is asked for.
+  /// Returns the TLS configuration; null if TLS is not requested.
   ///
-  /// @throws ParameterException if files cannot be used
+  /// @throws ParameterException if the files cannot be used
   public @Nullable Tls open() {
     if (ca.isEmpty()) {
       if (!cert.isEmpty() || !key.isEmpty()) {
@@ -92,7 +92,8 @@ public final class TlsOptions {
     }
   }
 
-  /// Never an option: others can read command lines.
+  /// Reads the password from the environment or the console. There is no option for it, because
+  /// other users can read command lines.
   private String password() {
     String given = System.getenv("HALCYON_PASSWORD");
     if (given != null) {

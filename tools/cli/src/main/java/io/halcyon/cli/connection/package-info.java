@@ -1,4 +1,4 @@
-/// What every command that talks to a cluster is told: which routers, and how to print.
+/// The options shared by all commands that connect to a cluster: routers, TLS and output format.
 @NullMarked
 package io.halcyon.cli.connection;
 

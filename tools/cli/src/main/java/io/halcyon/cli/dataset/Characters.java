@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The Unicode character database as the JDK knows it.
+/// A data set built from the JDK's Unicode character database.
 final class Characters {
   private Characters() {}
 

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Real data that every JDK carries.
+/// The sample data sets, built from data that every JDK includes.
 public enum DataSet {
   /// Countries, currencies, languages and time zones: some 1,500 records.
   WORLD("countries, currencies, languages and time zones"),
@@ -21,7 +21,7 @@ public enum DataSet {
     return description;
   }
 
-  /// Returns the records, made on the way, in the order of their keys as far as that is natural.
+  /// Returns the lazily generated records, in key order where the source allows it.
   public Stream<DataRecord> records() {
     return switch (this) {
       case WORLD -> WorldDataset.records();

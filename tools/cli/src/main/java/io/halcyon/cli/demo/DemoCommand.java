@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// A cluster in this process, a data set, a shell.
+/// Starts an in-process cluster, loads a sample data set and opens a shell.
 @Command(
     name = "demo",
     header =
@@ -125,7 +125,7 @@ public final class DemoCommand implements Callable<Integer> {
     return builder.start();
   }
 
-  /// Loads the world, unless it is there.
+  /// Loads the `WORLD` data set, unless it is already loaded.
   private long load(HalcyonClient client) throws IOException, InterruptedException {
     if (client.get("country/CH").isPresent()) {
       return 0;

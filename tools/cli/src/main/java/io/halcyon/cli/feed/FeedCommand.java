@@ -185,8 +185,8 @@ public final class FeedCommand implements Callable<Integer> {
     }
   }
 
-  /// Returns when a feed is to end; asked once it has had a batch, since only the cluster knows
-  /// what is now.
+  /// Returns a function that gives a feed's end timestamp. It is called after the first batch,
+  /// because `now` refers to the cluster's clock.
   private Function<Feed, HlcTimestamp> end() {
     String wanted = until;
     if ("now".equals(wanted)) {
@@ -270,7 +270,8 @@ public final class FeedCommand implements Callable<Integer> {
     }
   }
 
-  /// Tells apart the protections of feeds that write to equally named sinks on different machines.
+  /// Distinguishes the protected timestamps of feeds that write to sinks with the same name on
+  /// different machines.
   private static String fingerprint(FeedSpec spec) {
     return " #%08x".formatted(follows(spec).hashCode());
   }

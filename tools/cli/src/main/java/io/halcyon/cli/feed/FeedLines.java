@@ -8,7 +8,7 @@ import io.halcyon.client.FeedEvent;
 import io.halcyon.core.hlc.HlcTimestamp;
 import java.util.Locale;
 
-/// What a feed tells, one line for each event: as JSON, and for people. Stateless.
+/// Formats change feed events, one line each, as JSON or human-readable text. Stateless.
 final class FeedLines {
   private FeedLines() {}
 
@@ -33,7 +33,7 @@ final class FeedLines {
     return line.with("timestamp", event.timestamp());
   }
 
-  /// Adds what has changed: the table, if any, and the key.
+  /// Adds the event's table, if any, and its key.
   static Row subject(Row line, FeedEvent event) {
     if (event.table().isEmpty()) {
       Bytes.TEXT.add(line, "key", event.key());
@@ -43,7 +43,7 @@ final class FeedLines {
     return event.key().length == 0 ? line : line.with("key", new RawJson(event.keyText()));
   }
 
-  /// Returns the line that stands behind all changes up to a timestamp.
+  /// Returns the resolved timestamp line, which follows all changes up to that timestamp.
   static Row json(HlcTimestamp resolved, FeedBatch batch) {
     return Row.of("resolved", resolved).with("position", batch.position());
   }

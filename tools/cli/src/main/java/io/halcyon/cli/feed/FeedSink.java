@@ -4,25 +4,26 @@ import io.halcyon.cli.output.Row;
 import io.halcyon.client.FeedEvent;
 import java.io.IOException;
 
-/// Where a feed is kept together with its position, so that each change gets there exactly once.
+/// A change feed destination that stores the feed's position with the changes, for exactly-once
+/// delivery.
 ///
-/// What was written appears with the next {@link #advance}, or never. Owned by one thread.
+/// Writes become visible only with the next {@link #advance}. Not thread-safe.
 interface FeedSink extends AutoCloseable {
-  /// Returns where the feed goes on; empty at the beginning.
+  /// Returns the position from which the feed resumes; empty for a new feed.
   String position();
 
-  /// Returns how much was written since the last {@link #advance}.
+  /// Returns the number of bytes written since the last {@link #advance}.
   long bytes();
 
-  /// Takes the line of a change.
+  /// Writes the line of a change.
   default void write(FeedEvent event) throws IOException {
     write(FeedLines.json(event));
   }
 
-  /// Takes a line that is for every reader.
+  /// Writes a line that every consumer must receive.
   void write(Row line) throws IOException;
 
-  /// Lets what was written appear and moves the position behind it, both or neither.
+  /// Atomically commits the pending writes and the position that follows them.
   void advance(String behind) throws IOException;
 
   @Override

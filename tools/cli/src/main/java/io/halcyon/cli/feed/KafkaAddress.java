@@ -11,7 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// `kafka://HOST:PORT[,HOST:PORT]/TOPIC`. Needs nothing of Kafka's client, which may be missing.
+/// A sink address of the form `kafka://HOST:PORT[,HOST:PORT]/TOPIC`. This class does not depend on
+/// the Kafka client, which may be absent.
 record KafkaAddress(String brokers, String topic) {
   static final String SCHEME = "kafka://";
   private static final long CALL_MILLIS_MIN = 10_000;
@@ -26,12 +27,12 @@ record KafkaAddress(String brokers, String topic) {
         : Optional.empty();
   }
 
-  /// Returns what opens the topic for a feed, as {@link KafkaSink#open}.
+  /// Returns a factory that opens the topic for a feed with {@link KafkaSink#open}.
   ///
-  /// @param follows what the feed is of, as JSON
-  /// @param config file of properties for Kafka's clients; null for none
-  /// @param patience of the feed, which no single call should exceed by much
-  /// @throws IOException if there is no client, or the file cannot be read
+  /// @param follows the feed's definition, as JSON
+  /// @param config a properties file for the Kafka clients; null for none
+  /// @param patience the feed's retry timeout, which no single call should exceed by much
+  /// @throws IOException if the Kafka client is absent, or the file cannot be read
   RetryingDelivery.Opener opener(String follows, @Nullable Path config, Duration patience)
       throws IOException {
     if (KafkaAddress.class.getResource("/org/apache/kafka/clients/producer/KafkaProducer.class")

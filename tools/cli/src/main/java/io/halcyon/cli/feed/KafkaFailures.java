@@ -12,8 +12,8 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
-/// Explains the failures of Kafka's clients, and tells those that may pass from final ones. Being
-/// fenced is final: another process has taken the topic over.
+/// Translates Kafka client failures, and classifies them as transient or fatal. Being fenced is
+/// fatal, because another process has taken over the topic.
 ///
 /// Thread-safe.
 final class KafkaFailures {
@@ -43,16 +43,16 @@ final class KafkaFailures {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).toList();
   }
 
-  /// Explains a failure to open the topic.
+  /// Translates a failure to open the topic.
   ///
-  /// @param again whether the same settings have been accepted before. Then a client that rejects
-  ///   them cannot resolve the brokers' names, which may vanish with their brokers
+  /// @param again whether the same settings were accepted before. If so, a rejection means that the
+  ///   brokers' names do not resolve, which can happen while the brokers are down
   IOException ofOpening(RuntimeException failure, boolean again) {
     boolean unresolved =
         causes(failure).stream()
             .anyMatch(cause ->
                 cause instanceof ConfigException
-                    // By name: earlier clients do not have the class.
+                    // Match by name, because older clients do not have this class.
                     || cause.getClass().getSimpleName().equals("BootstrapResolutionException"));
     return again && unresolved ? unavailable(failure) : of(failure);
   }

@@ -28,16 +28,16 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/// Where a feed into Kafka stands: the last committed record of the compacted topic
+/// Stores the position of a Kafka feed as the last committed record of the compacted topic
 /// `TOPIC.position`.
 ///
-/// Methods throw `KafkaException`. Owned by one thread.
+/// Methods throw `KafkaException`. Not thread-safe.
 final class KafkaPositions {
   private static final Duration POLL = Duration.ofMillis(200);
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /// Only closed segments are compacted, and each start reads what is not.
+  /// Kafka compacts only closed segments, and each start reads all uncompacted records.
   private static final Map<String, String> COMPACTED =
       Map.of("cleanup.policy", "compact", "segment.ms", "3600000");
 
@@ -45,17 +45,17 @@ final class KafkaPositions {
   private final TopicPartition own;
   private final String follows;
 
-  /// @param follows what the feed is of, as JSON: a topic keeps one feed
+  /// @param follows the feed's definition, as JSON; a topic holds only one feed
   KafkaPositions(String topic, String follows) {
     this.topic = topic;
     this.own = new TopicPartition(topic + ".position", 0);
     this.follows = follows;
   }
 
-  /// Makes the two topics where they are missing, and returns the position; empty at the beginning.
+  /// Creates the two topics if they are missing, and returns the position; empty for a new feed.
   /// Earlier writers must have been fenced.
   ///
-  /// @throws IOException if the topic keeps another feed
+  /// @throws IOException if the topic holds another feed
   String recover(Properties settings) throws IOException {
     long end;
     try (Admin admin = Admin.create(settings)) {
@@ -67,7 +67,8 @@ final class KafkaPositions {
           new NewTopic(own.topic(), Optional.of(1), Optional.empty()).configs(COMPACTED))) {
         return "";
       }
-      // A consumer's own end stops short of a transaction whose commit has not arrived here yet.
+      // A read-committed consumer's end offset stops before a transaction whose commit marker has
+      // not arrived yet.
       end =
           await(admin.listOffsets(Map.of(own, OffsetSpec.latest())).partitionResult(own)).offset();
     }
@@ -131,7 +132,7 @@ final class KafkaPositions {
     return last;
   }
 
-  /// Returns the record that moves the position.
+  /// Returns the record that stores a new position.
   ProducerRecord<byte[], byte[]> at(String position) {
     Row state = Row.of("follows", new RawJson(follows)).with("position", position);
     return new ProducerRecord<>(

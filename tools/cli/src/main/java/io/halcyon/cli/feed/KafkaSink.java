@@ -17,20 +17,21 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A topic of Kafka with a feed's lines.
+/// A sink that writes a change feed to a Kafka topic.
 ///
-/// Lines and the position behind them are one transaction (KIP-98), so that consumers with
-/// `isolation.level=read_committed` see each change once. The transactional id is the topic's: a
-/// new process fences the one before, and what that had begun is aborted.
+/// The changes and the position that follows them are written in one transaction (KIP-98), so
+/// consumers with `isolation.level=read_committed` see each change exactly once. The transactional
+/// ID is derived from the topic. A new process therefore fences the previous one, whose open
+/// transaction is aborted.
 ///
-/// A row's partition follows from its key alone, so that its order outlasts a new name of the
-/// table. Lines that concern no single row go to every partition.
+/// A row's partition depends only on its key, so per-key order survives a table rename. Lines that
+/// are not about a single row go to every partition.
 ///
-/// Owned by one thread.
+/// Not thread-safe.
 final class KafkaSink implements FeedSink {
   private static final Logger log = LoggerFactory.getLogger(KafkaSink.class);
 
-  /// Just below what a broker takes as one request by default; the topic sets the real limit.
+  /// Just below a broker's default maximum request size. The topic sets the effective limit.
   private static final int RECORD_BYTES_MAX = 99 << 20;
 
   /// A transaction stays open while the cluster fails over. A batch in flight behind a rejected one
@@ -68,17 +69,17 @@ final class KafkaSink implements FeedSink {
     this.positions = new KafkaPositions(topic, follows);
     this.position = positions.recover(settings);
     this.partitions = producer.partitionsFor(topic).size();
-    // A signal is how a feed usually ends.
+    // A feed is usually stopped by a signal.
     Runtime.getRuntime().addShutdownHook(atExit);
   }
 
-  /// Takes a topic over, new or not.
+  /// Opens a new or existing topic, fencing any previous writer.
   ///
-  /// @param follows what the feed is of, as JSON
-  /// @param settings of Kafka's clients
+  /// @param follows the feed's definition, as JSON
+  /// @param settings the properties of the Kafka clients
   /// @param again whether these settings have been used before
-  /// @throws SinkBlockedException if Kafka does not answer
-  /// @throws IOException if Kafka refuses, or the topic keeps another feed
+  /// @throws SinkBlockedException if Kafka does not respond
+  /// @throws IOException if Kafka rejects the request, or the topic holds another feed
   static FeedSink open(String topic, String follows, Properties settings, boolean again)
       throws IOException {
     Properties own = new Properties();
@@ -139,15 +140,15 @@ final class KafkaSink implements FeedSink {
     bytes += recordBytes;
     try {
       begin();
-      // The commit fails if this does.
+      // If the send fails, the commit fails too.
       var _ = producer.send(record, failures.watch(subject, recordBytes));
     } catch (KafkaException e) {
       throw failures.of(e);
     }
   }
 
-  /// Only with the first record: closing a producer with an empty transaction waits out its
-  /// timeout.
+  /// Begins a transaction lazily, with the first record. Closing a producer with an empty
+  /// transaction would block until its timeout.
   private void begin() {
     if (!inTransaction) {
       producer.beginTransaction();
@@ -169,8 +170,8 @@ final class KafkaSink implements FeedSink {
     bytes = 0;
   }
 
-  /// Aborts an open transaction, which would hold up all `read_committed` consumers until it times
-  /// out. Any thread.
+  /// Aborts an open transaction, which would otherwise block all `read_committed` consumers until
+  /// it times out. May be called from any thread.
   private void abort() {
     boolean interrupted = Thread.interrupted();
     try {
@@ -192,7 +193,8 @@ final class KafkaSink implements FeedSink {
     try {
       producer.abortTransaction();
     } catch (KafkaException | IllegalStateException e) {
-      // Fenced, unreachable or committing: closing, the next process or the timeout ends it.
+      // The producer is fenced, disconnected or committing. Closing it, the next process or the
+      // timeout ends the transaction.
       log.atDebug().setCause(e).log("the Kafka transaction was not aborted");
     }
   }
@@ -203,7 +205,7 @@ final class KafkaSink implements FeedSink {
     try {
       var _ = Runtime.getRuntime().removeShutdownHook(atExit);
     } catch (IllegalStateException _) {
-      // The process is ending, and the hook has run or is running.
+      // The JVM is shutting down, and the hook has run or is running.
     }
   }
 }

@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the history after a sink's committed position from garbage collection while that position
-/// does not advance.
+/// Protects the MVCC history after a sink's committed position from garbage collection while that
+/// position is stalled.
 ///
-/// A router protects the timestamp of every message that it sends to a feed for ten minutes. So a
-/// thread opens a feed at the position from time to time, and takes one message.
+/// A router protects the timestamp of every feed message that it sends for ten minutes. A
+/// background thread therefore periodically opens a feed at the position and reads one message.
 ///
 /// Thread-safe.
 final class ProtectedHistory implements AutoCloseable {
@@ -30,7 +30,7 @@ final class ProtectedHistory implements AutoCloseable {
   private static final Duration RENEWAL_MAX = Duration.ofMinutes(1);
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(30);
 
-  /// @param position null until the sink has told its position
+  /// @param position null until the sink has reported its position
   private record Committed(@Nullable String position, long sinceNanos) {}
 
   private final HalcyonClient client;
@@ -56,14 +56,15 @@ final class ProtectedHistory implements AutoCloseable {
     return SystemClock.INSTANCE.monotonicNanos();
   }
 
-  /// Protects what follows a position, instead of what was protected so far.
+  /// Moves the protection to the history after a new position.
   void after(String position) {
     if (!position.equals(committed.position())) {
       committed = new Committed(position, now());
     }
   }
 
-  /// Renews each time the position's age has grown by half, which suits any gc window.
+  /// Renews the protection each time the position's age has grown by half, which works for any GC
+  /// window.
   private void run() {
     long normalNanos = spec.progress().plus(TICK).toNanos();
     long renewedNanos = now();
@@ -99,8 +100,8 @@ final class ProtectedHistory implements AutoCloseable {
     }
   }
 
-  /// The position is in a sink that has not answered yet, and may be anywhere in the history. Finds
-  /// the oldest timestamp at which a feed can start, by bisection.
+  /// Protects all remaining history, because the sink has not yet reported its position. Finds the
+  /// oldest timestamp at which a feed can start by binary search.
   private void protectAllThatIsLeft() {
     if (oldest > 0 && startsAt(oldest)) {
       return;
@@ -134,7 +135,7 @@ final class ProtectedHistory implements AutoCloseable {
     }
   }
 
-  /// Takes the first message of a feed, and returns the cluster's time.
+  /// Reads the first message of a feed, and returns the cluster's time.
   private HlcTimestamp open(FeedSpec at) {
     try (Feed feed = client.feed(at)) {
       var _ = feed.poll(ANSWER_TIMEOUT);

@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Delivers a feed to a remote sink, and waits while the sink is blocked. Every attempt opens the
-/// sink again and continues at the position that it has committed, like a new process would, so
-/// delivery stays exactly once. Meanwhile the history after that position is protected.
+/// Delivers a feed to a remote sink, and retries while the sink is blocked. Like a new process,
+/// each attempt reopens the sink and resumes at its committed position, so delivery stays
+/// exactly-once. The history after that position is protected between attempts.
 ///
-/// Owned by one thread.
+/// Not thread-safe.
 final class RetryingDelivery {
   private static final Logger log = LoggerFactory.getLogger(RetryingDelivery.class);
   private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
@@ -29,14 +29,15 @@ final class RetryingDelivery {
 
   /// Opens the sink.
   interface Opener {
-    /// @param again whether this is not the first attempt
+    /// @param again whether this attempt is a retry
     FeedSink open(boolean again) throws IOException;
   }
 
-  /// When to give up.
+  /// The retry limits.
   ///
   /// @param patience how long to retry, from the first failure after the last progress
-  /// @param awaitsOperator whether to wait for a limit to be raised, too; a job should fail instead
+  /// @param awaitsOperator whether to also wait for an operator to raise a size limit; a batch job
+  ///   should fail instead
   record Limits(Duration patience, boolean awaitsOperator) {}
 
   private final HalcyonClient client;
@@ -51,7 +52,7 @@ final class RetryingDelivery {
   private long deadlineNanos;
   private Duration pause = PAUSE_MIN;
 
-  /// @param messages takes lines for the operator
+  /// @param messages receives messages for the operator
   RetryingDelivery(
       HalcyonClient client,
       Opener sinks,
@@ -65,7 +66,7 @@ final class RetryingDelivery {
     this.messages = messages;
   }
 
-  /// Delivers until the feed ends or has gone far enough.
+  /// Delivers until the feed ends or `isOver` returns true.
   void run(FeedSpec asked, BiPredicate<Feed, FeedBatch> isOver) throws IOException {
     FeedSpec spec = pinned(asked);
     try (ProtectedHistory history = ProtectedHistory.start(client, spec)) {
@@ -81,12 +82,12 @@ final class RetryingDelivery {
     }
   }
 
-  /// Fixes what "now" means before any waiting, so that a new feed misses nothing.
+  /// Resolves "now" to a position before any retry, so that a new feed misses no changes.
   private FeedSpec pinned(FeedSpec spec) {
     try (Feed feed = client.feed(spec)) {
       return feed.next().map(first -> spec.from(first.position())).orElse(spec);
     } catch (HalcyonException e) {
-      // No error if the sink has a position, and raised again by the delivery if it has none.
+      // Harmless if the sink has a position. Otherwise the delivery raises the error again.
       log.atDebug().addKeyValue("problem", e.getMessage()).log("a new feed could not start here");
       return spec;
     }
@@ -114,9 +115,9 @@ final class RetryingDelivery {
     }
   }
 
-  /// Pauses before the next attempt.
+  /// Backs off before the next attempt.
   ///
-  /// @throws IOException if there is to be none
+  /// @throws IOException if the failure must not be retried, or the retry timeout has expired
   private void await(SinkBlockedException failure) throws IOException {
     long now = SystemClock.INSTANCE.monotonicNanos();
     if (blocked == null) {

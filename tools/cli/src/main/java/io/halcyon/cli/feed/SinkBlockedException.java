@@ -3,13 +3,14 @@ package io.halcyon.cli.feed;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// A sink cannot take the feed now, but may when it is opened again. Nothing was skipped.
+/// Thrown when a sink cannot accept writes now, but may after it is reopened. No change was
+/// skipped.
 final class SinkBlockedException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  /// What the feed would wait for.
+  /// The reason why the sink is blocked.
   enum Reason {
-    /// The sink does not answer.
+    /// The sink does not respond.
     UNAVAILABLE,
     /// An operator has to raise a limit of the sink.
     TOO_LARGE

@@ -8,12 +8,13 @@ import io.halcyon.core.hlc.SystemClock;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/// Keeps a named protection at a sink's committed position, so that the feed can resume long after
-/// the command has ended. The protection may trail the sink, which only keeps more history.
+/// Maintains a named protected timestamp at a sink's committed position, so that the feed can
+/// resume long after the command has exited. The protected timestamp may lag behind the sink, which
+/// only retains more history.
 ///
-/// Owned by one thread.
+/// Not thread-safe.
 final class SinkProtection implements AutoCloseable {
-  /// Each move changes the cluster state.
+  /// Updates are rate-limited, because each one changes the cluster state.
   private static final long INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
   private final HalcyonClient client;
@@ -23,14 +24,14 @@ final class SinkProtection implements AutoCloseable {
   private String unprotected = "";
   private boolean ended;
 
-  /// @param messages takes lines for the operator
+  /// @param messages receives messages for the operator
   SinkProtection(HalcyonClient client, String name, Consumer<String> messages) {
     this.client = client;
     this.name = name;
     this.messages = messages;
   }
 
-  /// The sink has committed a batch.
+  /// Called after the sink has committed a batch.
   void committed(FeedBatch batch) {
     unprotected = batch.position();
     ended = batch.ended();
@@ -50,7 +51,7 @@ final class SinkProtection implements AutoCloseable {
       }
       unprotected = "";
     } catch (HalcyonException e) {
-      // Before an upgrade is finalized, feeds work without protections.
+      // Until an upgrade is finalized, feeds run without protected timestamps.
       if (!(e.failure() instanceof Failure.Unsupported)) {
         messages.accept("warning: the feed's position was not protected: " + e.failure().message());
       }

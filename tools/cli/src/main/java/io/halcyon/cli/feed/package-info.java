@@ -1,5 +1,5 @@
-/// `halcyon feed`: change feeds on the screen, for scripts, and in files that are taken up where
-/// they ended. Start reading at {@link io.halcyon.cli.feed.FeedCommand}.
+/// `halcyon feed`: streams a change feed to standard output, or resumably to files or Kafka. Start
+/// reading at {@link io.halcyon.cli.feed.FeedCommand}.
 @NullMarked
 package io.halcyon.cli.feed;
 

@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
-/// Guards against text that Java has decoded in the locale's encoding, which replaces every byte it
-/// cannot decode by U+FFFD: all of `é` under `LC_ALL=C`.
+/// Detects and repairs text that Java has decoded lossily in the locale's encoding. Java replaces
+/// every undecodable byte with U+FFFD, for example both bytes of `é` under `LC_ALL=C`.
 public final class Arguments {
   private static final char REPLACEMENT = '\uFFFD';
   private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
@@ -19,10 +19,10 @@ public final class Arguments {
 
   private Arguments() {}
 
-  /// Returns the process's arguments, with damaged ones read again as UTF-8 where the system still
-  /// has their bytes.
+  /// Returns the process's arguments. Damaged arguments are decoded again as UTF-8 if the operating
+  /// system provides their raw bytes.
   ///
-  /// @throws IllegalArgumentException if one cannot be restored
+  /// @throws IllegalArgumentException if an argument cannot be restored
   public static String[] restored(String[] decoded) throws IOException {
     if (Arrays.stream(decoded).noneMatch(Arguments::isDamaged)) {
       return decoded;

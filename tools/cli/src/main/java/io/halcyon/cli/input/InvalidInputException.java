@@ -2,7 +2,7 @@ package io.halcyon.cli.input;
 
 import java.io.IOException;
 
-/// A line of the input cannot be understood. The message names the line and the cause.
+/// Thrown when a line of the input is invalid. The message gives the line number and the cause.
 public final class InvalidInputException extends IOException {
   private static final long serialVersionUID = 1L;
 

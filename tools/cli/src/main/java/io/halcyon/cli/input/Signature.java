@@ -6,16 +6,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/// What the first bytes of a file say about it.
+/// The encoding detected from the first bytes of a file.
 ///
 /// @param markBytes the length of the byte-order mark, which is not part of the text
 record Signature(Charset charset, int markBytes) {
-  /// How many bytes are looked at.
+  /// The number of bytes inspected.
   static final int BYTES = 6;
 
-  /// Returns the Unicode encoding that the bytes announce; they are not consumed.
+  /// Returns the Unicode encoding that the bytes indicate, without consuming them.
   ///
-  /// @throws InvalidInputException if they are those of a well-known format that is not text
+  /// @throws InvalidInputException if the bytes are the magic number of a well-known binary format
   static Optional<Signature> of(ByteBuffer start) throws InvalidInputException {
     byte[] first = new byte[Math.min(BYTES, start.remaining())];
     start.get(start.position(), first);
@@ -30,7 +30,7 @@ record Signature(Charset charset, int markBytes) {
       Charset wide = first[0] == 0 ? StandardCharsets.UTF_32BE : StandardCharsets.UTF_32LE;
       return Optional.of(new Signature(wide, 4));
     }
-    // Without a mark, UTF-16 shows in the zero bytes of its first two characters.
+    // Without a byte-order mark, detect UTF-16 by the zero bytes in the first two characters.
     if (hex.matches("fffe.*|((?!00)..00){2}.*")) {
       return Optional.of(new Signature(StandardCharsets.UTF_16LE, hex.startsWith("fffe") ? 2 : 0));
     }

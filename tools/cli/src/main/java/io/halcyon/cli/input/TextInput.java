@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// raise {@link InvalidInputException} with their line, but only after every character before them
 /// has been read. Not thread-safe.
 public final class TextInput extends Reader {
-  /// Bounds a line: a value of 1 MiB in which every byte is escaped, and its key.
+  /// The maximum line length: enough for a key and a 1 MiB value in which every byte is escaped.
   public static final int LINE_CHARS_MAX = 8 << 20;
 
   private static final int BUFFER_BYTES = 32 << 10;
@@ -55,7 +55,7 @@ public final class TextInput extends Reader {
     this.decoder = declared.newDecoder();
   }
 
-  /// Returns text that is already decoded; declared encodings do not apply to it.
+  /// Wraps text that is already decoded. Declared encodings do not apply to it.
   public static TextInput of(String text) {
     return new TextInput(
         new ByteArrayInputStream(('\uFEFF' + text).getBytes(StandardCharsets.UTF_8)));
@@ -139,7 +139,7 @@ public final class TextInput extends Reader {
     return text == null ? null : withoutLineEnd(text);
   }
 
-  /// Returns the next line as it is written; null at the end of the input.
+  /// Returns the next line including its terminator; null at the end of the input.
   public @Nullable String readLineWithEnd(int charsMax) throws IOException {
     long start = line;
     StringBuilder text = new StringBuilder();
@@ -165,7 +165,7 @@ public final class TextInput extends Reader {
     try {
       return peek() == '\n';
     } catch (InvalidInputException ofNextLine) {
-      // The bytes stay where they are, so reading the next line raises it again.
+      // The bytes are not consumed, so reading the next line throws again.
       return false;
     }
   }
@@ -203,7 +203,8 @@ public final class TextInput extends Reader {
   }
 
   private void start() throws IOException {
-    // A short first line must not wait for a second one: its writer may wait for the answer.
+    // Do not block for more input after a short first line, because the writer may be waiting for a
+    // response.
     boolean more = true;
     while (more && bytes.remaining() < Signature.BYTES && !endsWithLineFeed()) {
       more = readBytes();

@@ -1,5 +1,6 @@
-/// How commands read users' text: encodings, byte-order marks, line numbers, quoted words and the
-/// process's arguments. Knows no file format and no command. Start reading at TextInput.
+/// Text input for commands: encodings, byte-order marks, line numbers, quoted words and process
+/// arguments. The package does not depend on any file format or command. Start reading at
+/// TextInput.
 @NullMarked
 package io.halcyon.cli.input;
 

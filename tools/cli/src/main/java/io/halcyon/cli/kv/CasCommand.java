@@ -40,7 +40,7 @@ final class CasCommand implements Callable<Integer> {
   @ArgGroup(multiplicity = "1")
   private Expected expected = new Expected();
 
-  /// Exactly one of these.
+  /// The mutually exclusive conditions, of which one is required.
   static final class Expected {
     @Option(names = "--expect", paramLabel = "VALUE", description = "The key has this value.")
     @Nullable String value;

@@ -48,7 +48,8 @@ import picocli.CommandLine.Parameters;
       "  zcat pairs.jsonl.gz | halcyon kv import -"
     })
 final class ImportCommand implements Callable<Integer> {
-  // A record waits behind thousands of others, and then perhaps for an election.
+  // Generous, because a record may queue behind thousands of others and then wait for a leader
+  // election.
   private static final Duration RECORD_TIMEOUT = Duration.ofMinutes(1);
 
   @Mixin private final KvOptions options;

@@ -33,7 +33,7 @@ public final class KvCommand implements Runnable {
     return String.join(", ", spec.subcommands().keySet());
   }
 
-  /// Returns the commands by name, except for the shell, which is made of them.
+  /// Returns the commands by name, except for the shell, which is built from them.
   public static Map<String, CommandLine> commands(KvContext context) {
     Map<String, CommandLine> commands = new LinkedHashMap<>();
     for (Object command :

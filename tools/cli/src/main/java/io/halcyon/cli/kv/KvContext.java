@@ -2,5 +2,5 @@ package io.halcyon.cli.kv;
 
 import io.halcyon.cli.output.Terminal;
 
-/// What all kv commands are given.
+/// The dependencies shared by all kv commands.
 public record KvContext(Terminal terminal, Clients clients) {}

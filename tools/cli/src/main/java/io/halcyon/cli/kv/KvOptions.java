@@ -45,7 +45,7 @@ final class KvOptions {
     return connect(Duration.ofSeconds(10));
   }
 
-  /// @param usual the timeout where the command line names none
+  /// @param usual the default timeout, used if the command line sets none
   Clients.Lease connect(Duration usual) {
     try {
       return context.clients().lease(shared::routers, timeout == null ? usual : timeout);
@@ -65,7 +65,7 @@ final class KvOptions {
     return hex ? Bytes.HEX : base64 ? Bytes.BASE64 : Bytes.TEXT;
   }
 
-  /// Returns the bytes of a typed key or value.
+  /// Decodes a key or value given on the command line.
   byte[] read(String typed) {
     try {
       return bytes().read(typed);
@@ -74,7 +74,7 @@ final class KvOptions {
     }
   }
 
-  /// Says that the command line is wrong; the process ends with 2.
+  /// Returns a usage error, which makes the process exit with code 2.
   ParameterException wrong(String message) {
     return new ParameterException(spec.commandLine(), message);
   }
@@ -87,7 +87,7 @@ final class KvOptions {
     }
   }
 
-  /// Returns a pair as a row; for people the value is left out if there are only keys.
+  /// Returns a key-value pair as an output row, omitting the value if `keysOnly` is set.
   Row row(Entry entry, boolean keysOnly) {
     Bytes form = bytes();
     Row row = new Row();

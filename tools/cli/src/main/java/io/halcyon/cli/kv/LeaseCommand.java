@@ -57,7 +57,7 @@ final class LeaseCommand implements Runnable {
     try {
       throw new HalcyonException(lease.lost().get());
     } catch (InterruptedException e) {
-      return 0; // the interrupt has done its work; kept, it would cancel the revocation
+      return 0; // Do not restore the interrupt flag: it would cancel the revocation.
     } catch (ExecutionException e) {
       throw new IllegalStateException("the loss of a lease is told as a value", e);
     }

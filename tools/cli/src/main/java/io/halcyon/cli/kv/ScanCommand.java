@@ -58,7 +58,7 @@ final class ScanCommand implements Callable<Integer> {
     scan = keysOnly ? scan.keysOnly() : scan;
     try (var lease = options.connect()) {
       Printer printer = options.printer();
-      // One pair more than asked for tells whether there is more.
+      // Fetch one extra pair to detect whether more remain.
       Iterator<Entry> pairs =
           lease
               .client()

@@ -2,7 +2,7 @@ package io.halcyon.cli.output;
 
 import java.util.Locale;
 
-/// Shows sizes for people.
+/// Formats byte sizes in human-readable form.
 public final class ByteCount {
   private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB"};
 

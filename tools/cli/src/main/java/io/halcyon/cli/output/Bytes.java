@@ -8,16 +8,16 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/// How people write and read keys and values.
+/// The encodings of keys and values on the command line and in output.
 public enum Bytes {
-  /// UTF-8; what is not printable is shown as `\xNN`, which is not read back.
+  /// UTF-8. Unprintable bytes are shown as `\xNN`, which is not accepted as input.
   TEXT,
   HEX,
   BASE64;
 
-  /// Returns the bytes of what someone typed.
+  /// Decodes user input.
   ///
-  /// @throws IllegalArgumentException if it is not of this form
+  /// @throws IllegalArgumentException if the input is not valid in this encoding
   public byte[] read(String typed) {
     try {
       return switch (this) {
@@ -31,7 +31,7 @@ public enum Bytes {
     }
   }
 
-  /// Returns bytes as one line for people.
+  /// Formats bytes as one human-readable line.
   public String show(byte[] bytes) {
     return switch (this) {
       case TEXT -> utf8(bytes).filter(Bytes::printable).orElseGet(() -> escaped(bytes));
@@ -53,7 +53,7 @@ public enum Bytes {
     }
   }
 
-  /// Returns the text that bytes are the UTF-8 of, if they are.
+  /// Decodes bytes as UTF-8; returns empty if they are not valid UTF-8.
   public static Optional<String> utf8(byte[] bytes) {
     try {
       return Optional.of(

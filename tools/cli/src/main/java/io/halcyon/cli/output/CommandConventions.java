@@ -10,8 +10,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.ParameterException;
 
-/// What all commands have in common, on the command line and in the shell: how arguments are
-/// parsed, where help goes, and how failures become messages and exit codes. Stateless.
+/// The behavior shared by all commands, on the command line and in the shell: argument parsing,
+/// help output, and the mapping of failures to messages and exit codes. Stateless.
 public final class CommandConventions {
   private CommandConventions() {}
 

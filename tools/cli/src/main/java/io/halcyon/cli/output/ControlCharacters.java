@@ -2,7 +2,8 @@ package io.halcyon.cli.output;
 
 import java.util.function.IntPredicate;
 
-/// Makes control characters visible, so that users' text cannot split a line or command a terminal.
+/// Escapes control characters, so that user-supplied text cannot split a line or inject terminal
+/// escape sequences.
 public final class ControlCharacters {
   private ControlCharacters() {}
 
@@ -12,8 +13,8 @@ public final class ControlCharacters {
     return escaped(text, ControlCharacters::isControl, false);
   }
 
-  /// Returns a message that may have several lines. Those after the first are indented, so that
-  /// none passes for a message of its own.
+  /// Escapes a message that may have several lines. Continuation lines are indented, so that they
+  /// cannot be mistaken for separate messages.
   public static String indented(String text) {
     return escaped(text, c -> c != '\n' && isControl(c), false).replace("\n", "\n    ");
   }

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// Writes CSV (RFC 4180, with LF line ends). Null is an empty field and empty text is `""`. Not
 /// thread-safe.
 public final class CsvOutput {
-  // The library's own choice would also quote a field for its blanks or a leading #.
+  // Quoting is chosen per field, because the library would also quote fields for whitespace or a
+  // leading #.
   private static final CSVFormat QUOTED =
       CSVFormat.RFC4180.builder().setQuoteMode(QuoteMode.ALL).get();
   private static final CSVFormat PLAIN = CSVFormat.RFC4180.builder().setQuote(null).get();

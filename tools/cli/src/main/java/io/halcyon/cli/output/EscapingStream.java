@@ -4,7 +4,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
-/// Passes UTF-8 on with every control character but line feed and tab escaped. Not thread-safe.
+/// A UTF-8 output filter that escapes every control character except line feed and tab. Not
+/// thread-safe.
 final class EscapingStream extends OutputStream {
   /// The first byte of U+0080 to U+00BF, of which those below U+00A0 are control characters.
   private static final int LEAD = 0xC2;

@@ -8,9 +8,10 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import org.slf4j.event.KeyValuePair;
 
-/// Writes an event as one flat object on a line, as log collectors index it without being told how:
-/// `time`, `level`, `message`, the event's own fields, `logger`, `thread`, and `error` with a stack
-/// trace. Logback's own JSON has the fields in a list, and times as numbers. Thread-safe.
+/// Writes a log event as one flat JSON object per line, which log collectors index without
+/// configuration: `time`, `level`, `message`, the event's own fields, `logger`, `thread`, and
+/// `error` with a stack trace. Logback's own JSON encoder puts the fields in a list and writes
+/// times as numbers. Thread-safe.
 public final class JsonLogEncoder extends EncoderBase<ILoggingEvent> {
   static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSX").withZone(ZoneOffset.UTC);

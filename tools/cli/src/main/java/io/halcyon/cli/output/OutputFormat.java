@@ -2,8 +2,8 @@ package io.halcyon.cli.output;
 
 /// How results are printed.
 public enum OutputFormat {
-  /// For people: aligned columns.
+  /// Human-readable aligned columns.
   TABLE,
-  /// For programs: one JSON object a line.
+  /// One JSON object per line.
   JSON
 }

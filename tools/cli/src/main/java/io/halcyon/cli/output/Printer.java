@@ -14,13 +14,12 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Prints rows as a table or as JSON, some at a time, so that memory stays bounded. Not
-/// thread-safe.
+/// Prints rows as a table or as JSON, in batches, so that memory stays bounded. Not thread-safe.
 public final class Printer {
   private static final JsonFactory JSON = new JsonFactory();
   private static final int ROWS_AT_A_TIME = 1_000;
 
-  /// One long cell sticks out, and does not pull all other rows apart.
+  /// Limits the padding, so that one long cell overflows its column instead of widening all rows.
   private static final int PADDING_MAX = 60;
 
   private final Terminal terminal;
@@ -37,7 +36,7 @@ public final class Printer {
     return format == OutputFormat.JSON;
   }
 
-  /// Prints one object, or for people `text` in its place.
+  /// Prints the row in JSON format, or `text` in table format.
   public void single(Row row, String text) {
     switch (format) {
       case TABLE -> terminal.out().println(text);
@@ -59,13 +58,13 @@ public final class Printer {
     }
   }
 
-  /// Prints rows at once.
+  /// Prints the rows as a complete table.
   public void rows(List<Row> rows) {
     rows.forEach(this::row);
     end();
   }
 
-  /// Prints what is pending; the next row begins another table.
+  /// Prints the pending rows. The next row begins a new table.
   public void end() {
     printPending();
     widths = List.of();

@@ -1,6 +1,6 @@
 package io.halcyon.cli.output;
 
-/// A value of a row that is JSON already.
+/// A row value that is already serialized as JSON.
 public record RawJson(String text) {
   @Override
   public String toString() {

@@ -13,9 +13,9 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import picocli.CommandLine;
 
-/// Where a command reads and writes: the process's streams, or a test's. Output is UTF-8 in every
-/// locale. Control characters are escaped here, so no command can send users' escape codes to a
-/// terminal.
+/// The input and output streams of a command, either the process's or a test's. Output is UTF-8 in
+/// every locale. Control characters are escaped here, so no command can send user-supplied escape
+/// sequences to a terminal.
 public final class Terminal implements AutoCloseable {
   private static final int BUFFER_BYTES = 64 * 1024;
 
@@ -42,8 +42,7 @@ public final class Terminal implements AutoCloseable {
     this.interactive = interactive;
   }
 
-  /// Returns the process's streams. Output is buffered until a line is meant to be seen: see {@link
-  /// #flush}.
+  /// Returns a terminal on the process's streams. Output is buffered until {@link #flush}.
   public static Terminal system() {
     return new Terminal(
         System.in,
@@ -53,7 +52,7 @@ public final class Terminal implements AutoCloseable {
         Boolean.getBoolean("halcyon.stderr.tty"));
   }
 
-  /// Returns given streams.
+  /// Returns a terminal on the given streams.
   public static Terminal of(
       InputStream in, OutputStream out, OutputStream err, boolean interactive) {
     return new Terminal(in, out, err, false, interactive);
@@ -63,12 +62,12 @@ public final class Terminal implements AutoCloseable {
     return in;
   }
 
-  /// Returns standard output for text that people read: control characters are escaped.
+  /// Returns standard output for human-readable text. Control characters are escaped.
   public PrintStream out() {
     return out;
   }
 
-  /// Returns standard output for CSV, JSON and exports: exact, unless it is a terminal.
+  /// Returns standard output for CSV, JSON and exports. It is not escaped unless it is a terminal.
   public PrintStream data() {
     return outIsScreen ? out : rawOut;
   }
@@ -98,7 +97,7 @@ public final class Terminal implements AutoCloseable {
     return err;
   }
 
-  /// Returns whether a person watches standard error, so that progress may be drawn there.
+  /// Returns whether standard error is interactive, so that progress may be drawn there.
   public boolean interactive() {
     return interactive;
   }
@@ -125,9 +124,9 @@ public final class Terminal implements AutoCloseable {
         .setErr(new PrintWriter(rawErr, true, StandardCharsets.UTF_8));
   }
 
-  /// Flushes, for who must not go on if anything has been lost.
+  /// Flushes the output and checks it for write errors.
   ///
-  /// @throws UncheckedIOException if it has
+  /// @throws UncheckedIOException if any output was lost
   public void deliver() {
     if (rawOut.checkError()) {
       throw new UncheckedIOException(
@@ -136,7 +135,7 @@ public final class Terminal implements AutoCloseable {
     }
   }
 
-  /// Shows what was printed so far.
+  /// Flushes the output.
   public void flush() {
     out.flush();
   }

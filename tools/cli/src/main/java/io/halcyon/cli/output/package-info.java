@@ -1,4 +1,4 @@
-/// How commands print: tables, JSON, progress, failures. Knows nothing of what is printed.
+/// Command output: tables, JSON, progress and failures. The package does not depend on any command.
 @NullMarked
 package io.halcyon.cli.output;
 

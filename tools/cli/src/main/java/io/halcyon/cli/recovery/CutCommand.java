@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Cuts damaged logs of a stopped node after their last good entry.
+/// Truncates the damaged Raft logs of a stopped node after their last valid entry.
 @Command(
     name = "cut",
     header =

@@ -26,7 +26,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// The last resort when shards have lost their majority.
+/// The last-resort recovery commands for shards that have lost their quorum.
 @Command(
     name = "recover",
     header = "Recovers a cluster in which a shard has permanently lost its quorum.",

@@ -1,4 +1,5 @@
-/// `halcyon recover`: the command around `io.halcyon.node.recovery`, which decides everything.
+/// `halcyon recover`: the command-line front end of `io.halcyon.node.recovery`, which contains the
+/// recovery logic.
 @NullMarked
 package io.halcyon.cli.recovery;
 

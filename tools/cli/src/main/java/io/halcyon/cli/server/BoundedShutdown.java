@@ -19,12 +19,12 @@ record BoundedShutdown(Runnable close, Duration deadline) {
   /// The time for closing stores and listeners, beyond the configured grace periods.
   private static final Duration CLOSING = Duration.ofSeconds(30);
 
-  /// @param grace how long `close` may wait by configuration
+  /// @param grace the configured time that `close` may wait
   static BoundedShutdown after(Duration grace, Runnable close) {
     return new BoundedShutdown(close, grace.plus(CLOSING));
   }
 
-  /// Returns whether everything was closed; otherwise logs where closing failed or waits.
+  /// Returns whether everything was closed. Otherwise logs where closing failed or is blocked.
   boolean run() {
     var closed = new FutureTask<>(close, true);
     Thread closing = Thread.ofPlatform().daemon().name("halcyon-close").start(closed);

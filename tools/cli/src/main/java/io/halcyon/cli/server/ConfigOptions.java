@@ -18,9 +18,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// Where a server's settings come from: defaults, a file, the environment, flags.
+/// Loads a server's settings from defaults, a file, the environment and flags.
 final class ConfigOptions {
-  /// Variables of ours that are no settings.
+  /// The Halcyon environment variables that are not settings.
   private static final Set<String> OTHER_VARIABLES =
       Set.of(
           "HALCYON_CONFIG",

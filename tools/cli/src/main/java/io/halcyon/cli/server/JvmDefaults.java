@@ -77,7 +77,7 @@ public final class JvmDefaults {
     return heapAndCollector(memory / (limited && memory >= GIB ? 2 : 4), cores(machine.cores()));
   }
 
-  /// Returns the options of one of so many processes that share this machine. They are seldom all
+  /// Returns the options of one of several processes that share this machine. They are rarely all
   /// busy at once, so each may use twice its share of the cores.
   public List<String> ofLocalMember(int processes) {
     int cores = cores(Math.min(machine.cores(), Math.max(2, 2 * machine.cores() / processes)));
@@ -87,8 +87,8 @@ public final class JvmDefaults {
     options.add(
         "-XX:MaxDirectMemorySize=" + mebibytes(Math.max(128 * MIB, givenHeap().orElse(heap) / 8)));
     if (options.contains(SERIAL) || given.contains(SERIAL)) {
-      // The young generation grows only with a full collection. A router would keep one of 10 MiB,
-      // and spend a twentieth of its time collecting it.
+      // The young generation grows only with a full collection. Without these options, a router
+      // would keep a 10 MiB young generation and collect it too often.
       options.addAll(List.of("-Xms64m", "-XX:NewSize=40m"));
     }
     return List.copyOf(options);

@@ -2,9 +2,9 @@ package io.halcyon.cli.server;
 
 import picocli.CommandLine.Option;
 
-/// How a server logs.
+/// The option that selects a server's log format.
 final class LogOption {
-  /// The form of a line.
+  /// The format of a log line.
   enum Form {
     TEXT,
     JSON

@@ -6,8 +6,9 @@ import io.halcyon.raftstorage.engine.StorageConfig;
 
 /// Derives the defaults of a server's settings from its machine (docs/operate/sizing.md).
 ///
-/// No derived value is below the record's `DEFAULT`, and {@link Machine#SMALL} gets exactly those.
-/// Memory follows the heap, because the heap says how much of a shared machine the process has.
+/// No derived value is below the record's `DEFAULT`, and {@link Machine#SMALL} gets exactly those
+/// defaults. Memory settings scale with the heap size, which indicates the process's share of a
+/// shared machine.
 final class MachineDefaults {
   private static final long MIB = 1L << 20;
   private static final long GIB = 1L << 30;
@@ -33,7 +34,7 @@ final class MachineDefaults {
     return loader;
   }
 
-  /// More streams and entries make batches smaller, which pays only with cores to spare.
+  /// More streams and in-flight entries make batches smaller, which helps only with spare cores.
   private static void parallelism(ConfigLoader<ServerConfig> loader, long cores) {
     loader.derive("router.connections-per-node", Math.clamp(cores / 4, 1, 8));
     loader.derive("node.peer.event-loops", Math.clamp(cores / 4, 1, 8));

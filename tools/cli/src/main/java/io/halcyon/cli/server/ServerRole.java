@@ -7,7 +7,7 @@ enum ServerRole {
   NODE,
   ROUTER;
 
-  /// Returns the first part of the keys of its settings.
+  /// Returns the key prefix of this role's settings.
   String group() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -52,7 +52,7 @@ public final class Shell {
   private final TxnInterpreter transaction;
   private final EmbeddedSql sql;
 
-  /// What `help` shows above the list of commands.
+  /// Defines the text that `help` shows with the list of commands.
   @Command(
       name = "",
       synopsisHeading = "",
@@ -109,10 +109,10 @@ public final class Shell {
 
   /// Runs until the input ends.
   ///
-  /// @return 0, or when commands were piped in 1 if one of them failed; nothing is read after one
-  ///   that fails in a transaction, nor after failed SQL unless `ON_ERROR_STOP` is off
+  /// @return 1 if a piped command failed, otherwise 0. Reading stops after a failure in a
+  ///   transaction, and after failed SQL unless `ON_ERROR_STOP` is off
   public int run() throws IOException {
-    // Null where neither end is a terminal.
+    // The console is null if neither input nor output is a terminal.
     boolean person = Optional.ofNullable(System.console()).map(Console::isTerminal).orElse(false);
     try (sql) {
       return person ? interactive() : piped();
@@ -172,7 +172,7 @@ public final class Shell {
     return !transaction.isOpen();
   }
 
-  /// @param check refuses a line that cannot be used
+  /// @param check validates the line, and throws if it is invalid
   private boolean worked(String line, UnaryOperator<String> check) {
     List<String> words;
     try {
@@ -210,7 +210,7 @@ public final class Shell {
               .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
               .build();
       while (prompt(reader)) {
-        // Ctrl-C while a command ran has ended that command, not the shell.
+        // Clear the interrupt flag: Ctrl-C during a command cancels that command, not the shell.
         var _ = Thread.interrupted();
         terminal.flush();
       }

@@ -63,7 +63,7 @@ final class ShellCompleter implements Completer {
     return header.length == 0 ? "" : header[0];
   }
 
-  /// Offers the first keys that begin with what was typed.
+  /// Suggests the first keys that have the typed prefix.
   private void keys(String typed, List<Candidate> candidates) {
     try {
       Scan scan = Scan.prefix(typed).keysOnly().limit(KEYS_MAX).pageSize(KEYS_MAX);
@@ -73,7 +73,7 @@ final class ShellCompleter implements Completer {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException unreachable) {
-      // No keys to offer; the command itself will say why.
+      // Suggest no keys. Running the command will report the error.
       return;
     }
   }

@@ -5,9 +5,9 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Tells SQL from key-value commands by the first line of an entry. A line that is a valid
-/// key-value command is never SQL, except that an open SQL transaction claims the words that both
-/// languages have. Stateless.
+/// Distinguishes SQL from key-value commands by the first line of an entry. A valid key-value
+/// command is never treated as SQL, except in an open SQL transaction, where the keywords common to
+/// both languages are SQL. Stateless.
 final class SqlRecognizer {
   private static final Pattern FIRST_WORD = Pattern.compile("([\\w-]*)(.*)", Pattern.DOTALL);
   private static final Pattern SQL_START = Pattern.compile("[\\\\(;]|--(?!help|version)|/\\*");

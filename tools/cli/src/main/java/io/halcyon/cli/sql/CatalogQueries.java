@@ -1,6 +1,6 @@
 package io.halcyon.cli.sql;
 
-/// What the shell asks the catalog, in PostgreSQL's own terms.
+/// The shell's queries against the PostgreSQL-compatible system catalogs.
 final class CatalogQueries {
   private static final String USER_SCHEMAS =
       "n.nspname NOT IN ('pg_catalog', 'information_schema', 'pg_toast')";
@@ -80,7 +80,7 @@ final class CatalogQueries {
         + " ORDER BY c.conname";
   }
 
-  /// Returns the query of relations of some kinds, by the letters of `pg_class.relkind`.
+  /// Returns the query that lists relations of the given `pg_class.relkind` letters.
   static String relations(String kinds) {
     StringBuilder list = new StringBuilder();
     kinds

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.jline.utils.WCWidth;
 import org.jspecify.annotations.Nullable;
 
-/// Values as cells of a table. Stateless.
+/// Formats values as table cells. Stateless.
 final class Cells {
   /// int8, int2, int4, oid, float4, float8, money, numeric.
   private static final Set<Integer> NUMBERS = Set.of(20, 21, 23, 26, 700, 701, 790, 1700);
@@ -36,7 +36,7 @@ final class Cells {
     return ControlCharacters.oneLine(column.name());
   }
 
-  /// Returns how many columns of the terminal a text takes.
+  /// Returns the display width of a text in terminal columns.
   static int width(String text) {
     return text.codePoints().map(each -> Math.max(0, WCWidth.wcwidth(each))).sum();
   }

@@ -6,8 +6,8 @@ import io.halcyon.client.SqlOptions;
 import io.halcyon.client.SqlSession;
 import java.util.function.Consumer;
 
-/// The command's session, which `\connect` replaces. Owned by one thread; {@link #session} is for
-/// any.
+/// The command's SQL session, which `\connect` replaces. Not thread-safe, except for {@link
+/// #session}.
 final class Connection implements AutoCloseable {
   private final Consumer<SqlNotice> notices;
   private SqlClient client;
@@ -26,7 +26,7 @@ final class Connection implements AutoCloseable {
     return session;
   }
 
-  /// Returns what opens further sessions in the same database.
+  /// Returns a client that opens further sessions in the same database.
   SqlClient client() {
     return client;
   }
@@ -35,7 +35,8 @@ final class Connection implements AutoCloseable {
     return options;
   }
 
-  /// Opens a session in a database and closes the old one, which stays if that fails.
+  /// Opens a session in a database and closes the old session. If opening fails, the old session
+  /// stays open.
   void connect(String database) {
     SqlOptions changed = options.in(database);
     SqlClient other = client.with(changed);

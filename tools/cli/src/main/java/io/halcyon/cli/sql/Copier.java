@@ -13,10 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/// Moves the data of a copy between the session and a file, a script or standard output, and
-/// converts its encoding. Owned by one thread.
+/// Transfers `COPY` data between the session and a file, a script or standard output, and converts
+/// its encoding. Not thread-safe.
 final class Copier {
-  /// Where the data of a `COPY FROM STDIN` is.
+  /// The source of the data of a `COPY FROM STDIN`.
   interface InlineData {
     /// @param encoding of this data
     CopyLines open(Charset encoding) throws IOException;

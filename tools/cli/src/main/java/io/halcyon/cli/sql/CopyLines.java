@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The data of a `COPY FROM STDIN` as UTF-8, with its line ends unchanged. Owned by one thread.
 final class CopyLines extends InputStream {
-  /// Where lines come from.
+  /// A source of lines.
   interface Source {
     /// Returns the next line with its end; null if there are no more.
     @Nullable String next() throws IOException;
@@ -37,7 +37,7 @@ final class CopyLines extends InputStream {
   private static @Nullable String line(TextInput input, boolean endsAtMark) throws IOException {
     long number = input.line();
     String text = input.readLineWithEnd(SqlLexer.CHARS_MAX);
-    // As data, it would turn the rest of the script into rows.
+    // If the padded marker were treated as data, the rest of the script would become rows.
     if (endsAtMark && text != null && PADDED_MARK.matcher(text).matches()) {
       throw new InvalidInputException(
           number, "the end-of-data marker \\. must stand alone, without blanks");
@@ -45,7 +45,7 @@ final class CopyLines extends InputStream {
     return text;
   }
 
-  /// Passes over what is left of the data.
+  /// Skips the remaining data.
   void skipRest() throws IOException {
     while (!over) {
       nextLine();
@@ -73,7 +73,7 @@ final class CopyLines extends InputStream {
   }
 
   private void nextLine() throws IOException {
-    // A source that fails is not asked again.
+    // Set first, so that a source that throws is not read again.
     over = true;
     String next = source.next();
     if (next != null && !(endsAtMark && TextInput.withoutLineEnd(next).equals("\\."))) {

@@ -9,20 +9,20 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A `COPY` statement or `\copy` command, as far as the client must understand it.
+/// The parts of a `COPY` statement or `\copy` command that the client needs.
 ///
-/// @param sql what the router gets: a copy of UTF-8 from `STDIN` or to `STDOUT`
+/// @param sql the statement sent to the router: a UTF-8 copy from `STDIN` or to `STDOUT`
 /// @param in whether data goes into a table
-/// @param target the file's name as it is written, with its quotes, or a word such as `stdin`
-/// @param encoding that the options declare; null if they do not
-/// @param binary whether the data is not text
+/// @param target the file name as written, including its quotes, or a keyword such as `stdin`
+/// @param encoding the encoding that the options declare; null if there is none
+/// @param binary whether the data is in binary format
 record CopyStatement(
     String sql, boolean in, Token target, @Nullable Charset encoding, boolean binary) {
   private static final Pattern MAY_BE = Pattern.compile("(?i)copy\\b|/\\*");
 
-  /// Returns the copy that a text is, if it is one.
+  /// Parses a `COPY` statement; returns empty for any other text.
   ///
-  /// @throws IllegalArgumentException if it declares an unknown encoding
+  /// @throws IllegalArgumentException if the statement declares an unknown encoding
   static Optional<CopyStatement> of(String text) {
     if (!MAY_BE.matcher(text).lookingAt()) {
       return Optional.empty();
@@ -52,7 +52,7 @@ record CopyStatement(
   }
 
   private static CopyStatement parse(List<Token> tokens, boolean in, int target) {
-    // A file's name needs no quotes, and is then several tokens.
+    // An unquoted file name may span several tokens.
     int end = target + 1;
     while (tokens.get(target).kind() != Kind.QUOTED
         && end < tokens.size()

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A line of names, then a line for each row. Not thread-safe.
+/// Prints a CSV header line, then one line per row. Not thread-safe.
 final class CsvPrinter implements RowPrinter {
   private final int columns;
   private final CsvOutput out;
@@ -30,6 +30,6 @@ final class CsvPrinter implements RowPrinter {
 
   @Override
   public void end() {
-    // There is nothing more to say.
+    // CSV has no footer.
   }
 }

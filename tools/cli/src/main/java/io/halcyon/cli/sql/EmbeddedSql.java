@@ -17,8 +17,8 @@ import org.jline.reader.LineReader;
 import org.jline.reader.Parser;
 import org.jspecify.annotations.Nullable;
 
-/// The interpreter of `halcyon sql`, for a shell that has other commands too. The session opens
-/// with the first statement. Owned by one thread; {@link #cancel} is for any.
+/// Embeds the interpreter of `halcyon sql` in a shell that also has other commands. The session
+/// opens with the first statement. Not thread-safe, except for {@link #cancel}.
 public final class EmbeddedSql implements AutoCloseable {
   private record Open(Connection connection, Interpreter interpreter) {}
 
@@ -52,15 +52,16 @@ public final class EmbeddedSql implements AutoCloseable {
         () -> open == null ? client.sql().with(options) : open.connection().client());
   }
 
-  /// Runs what was typed, and returns whether it all succeeded.
+  /// Runs interactive input, and returns whether all of it succeeded.
   ///
-  /// @param editor from whose terminal the data of a `COPY FROM STDIN` is read
+  /// @param editor the line editor whose terminal supplies the data of a `COPY FROM STDIN`
   public boolean runTyped(String text, LineReader editor) throws IOException {
     return run(interpreter ->
         interpreter.runTyped(Arguments.typed(text), _ -> SqlShell.typedData(editor)));
   }
 
-  /// Runs what begins on the next line of piped input, and returns whether it all succeeded.
+  /// Runs the statements that begin on the next line of piped input, and returns whether all
+  /// succeeded.
   public boolean runNextLine(TextInput input) throws IOException {
     return run(interpreter -> interpreter.runNextLine(input));
   }

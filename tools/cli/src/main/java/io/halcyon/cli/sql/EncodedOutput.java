@@ -10,8 +10,8 @@ import java.nio.charset.Charset;
 import java.nio.charset.CharsetEncoder;
 import java.nio.charset.StandardCharsets;
 
-/// Takes lines of UTF-8 and writes them in another encoding. A character that the encoding lacks is
-/// an error. Not thread-safe.
+/// Transcodes lines of UTF-8 to another encoding. An unmappable character is an error. Not
+/// thread-safe.
 final class EncodedOutput extends OutputStream {
   private final Writer out;
   private final CharsetEncoder encoder;

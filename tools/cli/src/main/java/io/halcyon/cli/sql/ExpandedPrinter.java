@@ -5,7 +5,7 @@ import io.halcyon.client.SqlRow;
 import java.io.PrintStream;
 import java.util.List;
 
-/// A line for each column of each row, as psql prints with `\x`. Not thread-safe.
+/// Prints one line per column of each row, like psql with `\x`. Not thread-safe.
 final class ExpandedPrinter implements RowPrinter {
   private final List<SqlColumn> columns;
   private final PrintStream out;

@@ -11,8 +11,9 @@ import java.io.UncheckedIOException;
 import java.util.HexFormat;
 import java.util.List;
 
-/// One JSON object a line: numbers, truth values, json and jsonb as such, anything else as
-/// PostgreSQL's text. What JSON has no number for (NaN, Infinity) is text, too. Not thread-safe.
+/// Prints one JSON object per row. Numbers, booleans, json and jsonb are native JSON values. All
+/// other values, including NaN and Infinity, are strings in PostgreSQL's text format. Not
+/// thread-safe.
 final class JsonPrinter implements RowPrinter {
   private static final JsonFactory JSON = new JsonFactory();
 
@@ -68,6 +69,6 @@ final class JsonPrinter implements RowPrinter {
 
   @Override
   public void end() {
-    // There is nothing more to say.
+    // JSON lines have no footer.
   }
 }

@@ -55,8 +55,8 @@ final class MetaCommands {
 
   /// Runs a command that neither includes nor copies a file.
   ///
-  /// @param command with its backslash
-  /// @return whether it worked; if not, why has been printed
+  /// @param command the command, including its backslash
+  /// @return whether the command succeeded; on failure the error has been printed
   boolean run(String command, String argument) throws IOException {
     if (SessionCommands.NAMES.contains(command)) {
       sessionCommands.run(command, argument);

@@ -3,16 +3,16 @@ package io.halcyon.cli.sql;
 import io.halcyon.client.SqlRow;
 import java.io.IOException;
 
-/// Prints the rows of one result, some at a time, so that memory stays bounded.
+/// Prints the rows of one result incrementally, so that memory stays bounded.
 interface RowPrinter {
-  /// Takes a row.
+  /// Prints or buffers a row.
   void row(SqlRow row) throws IOException;
 
-  /// All rows have been taken.
+  /// Finishes the output after the last row.
   void end();
 
-  /// Returns whether it wants PostgreSQL's text of all values, rather than numbers and truth
-  /// values.
+  /// Returns whether a format needs all values in PostgreSQL's text format, rather than as typed
+  /// numbers and booleans.
   static boolean wantsText(SqlFormat format) {
     return format != SqlFormat.JSON;
   }

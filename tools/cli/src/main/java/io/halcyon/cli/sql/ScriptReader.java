@@ -7,14 +7,14 @@ import io.halcyon.cli.sql.SqlLexer.Token;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Takes a script apart in one pass: statements, commands that begin with a backslash, and the data
-/// of a `COPY FROM STDIN`, which begins on the next line. Nothing is read ahead, so a statement can
-/// change the encoding of what follows it. Owned by one thread.
+/// Splits a script in one pass into statements, backslash commands, and the data of a `COPY FROM
+/// STDIN`, which begins on the next line. There is no read-ahead, so a statement can change the
+/// encoding of the text that follows it. Not thread-safe.
 final class ScriptReader {
   /// A statement without its semicolon, or a command with its backslash.
   ///
-  /// @param line on which it begins
-  /// @param terminated false for a statement within which the script ends
+  /// @param line the line on which the item begins
+  /// @param terminated false if the script ends in the middle of the statement
   record Item(String text, long line, boolean terminated) {
     boolean isCommand() {
       return text.startsWith("\\");
@@ -25,7 +25,7 @@ final class ScriptReader {
   private final Variables variables;
   private final SqlLexer lexer;
 
-  /// What followed a `COPY` on its line; it is run after the data.
+  /// The rest of the line after a `COPY` statement, which runs after the data.
   private @Nullable ScriptReader deferred;
 
   private long deferredLine;

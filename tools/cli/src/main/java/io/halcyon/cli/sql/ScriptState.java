@@ -3,7 +3,7 @@ package io.halcyon.cli.sql;
 import java.nio.charset.Charset;
 import org.jspecify.annotations.Nullable;
 
-/// What the commands of a script leave in effect for the rest of the run. Not thread-safe.
+/// The state that a script's commands set for the rest of the run. Not thread-safe.
 final class ScriptState {
   private final Variables variables = new Variables();
   private final ClientEncoding encoding;

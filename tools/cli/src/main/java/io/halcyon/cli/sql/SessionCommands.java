@@ -21,7 +21,7 @@ final class SessionCommands {
           "\\unrestrict",
           "\\unset");
 
-  /// How a dump names a database whose name is not plain.
+  /// Matches the connection string that a dump uses for a database name with special characters.
   private static final Pattern DATABASE_PARAMETER =
       Pattern.compile("dbname=(?:'((?:[^'\\\\]++|\\\\.)*+)'|([^\\s']+))", Pattern.DOTALL);
 

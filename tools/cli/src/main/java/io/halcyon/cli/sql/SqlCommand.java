@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Runs SQL: a shell for people, and statements for scripts.
+/// Runs SQL interactively or from scripts.
 @Command(
     name = "sql",
     header = "Runs SQL: an interactive shell, or statements and files.",
@@ -101,7 +101,7 @@ public final class SqlCommand implements Callable<Integer> {
     Interpreter interpreter =
         new Interpreter(open, state, terminal, format, timing, connection.addresses());
     if (statements.isEmpty() && files.isEmpty()) {
-      // Null where neither end is a terminal.
+      // The console is null if neither input nor output is a terminal.
       boolean person = Optional.ofNullable(System.console()).map(Console::isTerminal).orElse(false);
       if (person) {
         greet(open.session());

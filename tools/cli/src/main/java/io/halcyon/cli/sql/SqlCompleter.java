@@ -11,7 +11,7 @@ import org.jline.reader.Completer;
 import org.jline.reader.LineReader;
 import org.jline.reader.ParsedLine;
 
-/// Completes words of SQL, commands with a backslash, and names of tables and columns.
+/// Completes SQL keywords, backslash commands, and table and column names.
 final class SqlCompleter implements Completer {
   private static final List<String> WORDS =
       List.of(
@@ -91,7 +91,8 @@ final class SqlCompleter implements Completer {
 
   private final Supplier<SqlClient> client;
 
-  /// @param client has sessions of its own, so that the person's transaction is left alone
+  /// @param client supplies a client with separate sessions, so that the user's transaction is not
+  ///   affected
   SqlCompleter(Supplier<SqlClient> client) {
     this.client = client;
   }
@@ -117,7 +118,7 @@ final class SqlCompleter implements Completer {
           .query(CatalogQueries.NAMES)
           .forEach(row -> candidates.add(new Candidate(String.valueOf(row.getString(0)))));
     } catch (SqlException | HalcyonException unreachable) {
-      // No names to offer; the statement itself will say why.
+      // Suggest no names. Running the statement will report the error.
       return;
     }
   }

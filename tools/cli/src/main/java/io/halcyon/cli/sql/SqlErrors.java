@@ -8,7 +8,7 @@ import java.io.PrintStream;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Errors of statements, as psql shows them. Stateless.
+/// Prints statement errors in psql's format. Stateless.
 final class SqlErrors {
   private static final int LINE_WIDTH_MAX = 70;
   private static final int BEFORE_MAX = 40;
@@ -37,10 +37,10 @@ final class SqlErrors {
     terminal.report(notice.severity() + ":  " + notice.message());
   }
 
-  /// Returns the line of the script at which an error is.
+  /// Returns the script line of an error.
   ///
-  /// @param firstLine on which the statement begins
-  /// @param dataLine on which its copy data begins; 0 if there is none in the script
+  /// @param firstLine the line on which the statement begins
+  /// @param dataLine the line on which its `COPY` data begins; 0 if the script has none
   static long line(SqlException error, String sql, long firstLine, long dataLine) {
     Matcher row = COPY_LINE.matcher(error.context().orElse(""));
     if (dataLine > 0 && row.find()) {

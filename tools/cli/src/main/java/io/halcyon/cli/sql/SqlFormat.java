@@ -2,12 +2,12 @@ package io.halcyon.cli.sql;
 
 /// How rows are printed.
 public enum SqlFormat {
-  /// For people: aligned columns, as psql prints them.
+  /// Aligned columns, as psql prints them.
   TABLE,
   /// Exact: a line of names, then comma-separated values; NULL is empty, and an empty text is `""`.
   CSV,
   /// CSV for opening in a spreadsheet: a value that would be a formula is text.
   SPREADSHEET,
-  /// For programs: one JSON object a line.
+  /// One JSON object per line.
   JSON
 }

@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Divides SQL into tokens, as far as a client must to find where statements end: quotes (`'…'`,
-/// `E'…'`, `"…"`, `$tag$…$tag$`), nested comments, words and single symbols. The tokens together
-/// are exactly the text. Reads each character once. Not thread-safe.
+/// Tokenizes SQL just enough to find where statements end: quotes (`'…'`, `E'…'`, `"…"`,
+/// `$tag$…$tag$`), nested comments, words and single symbols. The concatenated tokens equal the
+/// input. Reads each character once. Not thread-safe.
 final class SqlLexer {
-  /// The longest statement that a router takes.
+  /// The longest statement that a router accepts.
   static final int CHARS_MAX = 64 << 20;
 
   enum Kind {
@@ -21,7 +21,7 @@ final class SqlLexer {
     WORD,
     /// A string or a name in quotes.
     QUOTED,
-    /// A quote or a comment within which the text ends.
+    /// A quote or comment that is still open at the end of the input.
     UNCLOSED,
     SYMBOL
   }
@@ -45,7 +45,8 @@ final class SqlLexer {
   private StringBuilder text = new StringBuilder();
   private long line;
 
-  /// Whether an `E'…'` came last but for blanks: a string on a later line continues it.
+  /// Whether the last non-blank token was an `E'…'` string, which a string on a later line
+  /// continues.
   private boolean afterEscapeString;
 
   SqlLexer(TextInput input) {

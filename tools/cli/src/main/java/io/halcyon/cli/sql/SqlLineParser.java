@@ -10,7 +10,8 @@ import org.jline.reader.EOFError;
 import org.jline.reader.ParsedLine;
 import org.jline.reader.Parser;
 
-/// Tells the line editor when what was typed is whole: at a semicolon, or when it is a command.
+/// Decides for the line editor whether the input is complete: terminated by a semicolon, or a
+/// backslash command.
 final class SqlLineParser implements Parser {
   @Override
   public ParsedLine parse(String line, int cursor, ParseContext context) {
@@ -24,8 +25,7 @@ final class SqlLineParser implements Parser {
     return new Typed(line, line.substring(start, cursor), cursor);
   }
 
-  /// What was typed, with the word that ends at the cursor, to be completed as it is: nothing is
-  /// escaped.
+  /// The input line and the word that ends at the cursor. Completions are not escaped.
   private record Typed(String line, String word, int cursor) implements CompletingParsedLine {
     @Override
     public int wordCursor() {

@@ -45,16 +45,16 @@ final class SqlRunner {
     format = newFormat;
   }
 
-  /// @param argument `on`, `off`, or empty for the opposite of now
-  /// @return whether rows are printed expanded from now on
+  /// @param argument `on`, `off`, or empty to toggle
+  /// @return whether expanded display is now on
   boolean switchExpanded(String argument) {
     boolean toggles = argument.isEmpty() || argument.equals("auto");
     expanded = toggles ? !expanded : Variables.isOn("the argument", argument);
     return expanded;
   }
 
-  /// @param argument `on`, `off`, or empty for the opposite of now
-  /// @return whether times are printed from now on
+  /// @param argument `on`, `off`, or empty to toggle
+  /// @return whether timing is now on
   boolean switchTiming(String argument) {
     timing = argument.isEmpty() ? !timing : Variables.isOn("the argument", argument);
     return timing;
@@ -93,7 +93,7 @@ final class SqlRunner {
     });
   }
 
-  /// Prints a command tag or the like, where the output is for people.
+  /// Prints a command tag or similar status, in table format only.
   void tell(String status) {
     if (format == SqlFormat.TABLE && !isQuiet()) {
       terminal.out().println(status);
@@ -104,8 +104,8 @@ final class SqlRunner {
     return state.variables().isOn(Variables.QUIET);
   }
 
-  /// Takes over a `client_encoding` that `set_config` or `SET LOCAL` has set on the router, which
-  /// would otherwise misread the UTF-8 of a later copy.
+  /// Adopts a `client_encoding` that `set_config` or `SET LOCAL` has set on the router, and resets
+  /// the session to UTF-8. The router would otherwise misread the UTF-8 data of a later `COPY`.
   private void adoptSessionEncoding() {
     String reported = session().settings().getOrDefault("client_encoding", "UTF8");
     if (!reported.equals("UTF8")) {

@@ -27,7 +27,7 @@ final class SqlShell {
     this.interpreter = interpreter;
   }
 
-  /// Runs until the person ends it.
+  /// Runs until the user exits.
   void run() throws IOException {
     try (org.jline.terminal.Terminal screen = TerminalBuilder.builder().system(true).build()) {
       screen.handle(org.jline.terminal.Terminal.Signal.INT, _ -> connection.session().cancel());
@@ -52,9 +52,9 @@ final class SqlShell {
     }
   }
 
-  /// Reads and runs one line, or what more of them it takes to end a statement.
+  /// Reads and runs one line, or as many lines as complete a statement.
   ///
-  /// @return false at the end
+  /// @return false if the shell must exit
   private boolean prompt(LineReader reader) throws IOException {
     String text;
     try {
@@ -75,13 +75,14 @@ final class SqlShell {
     return true;
   }
 
-  /// Returns what the person types for a `COPY FROM STDIN`, up to `\.` or Ctrl-D.
+  /// Returns the data that the user types for a `COPY FROM STDIN`, up to `\.` or Ctrl-D.
   static CopyLines typedData(LineReader editor) {
-    // Another editor: lines of data are no statements, and no part of the history.
+    // Use a separate editor, so that data lines are neither parsed as statements nor added to the
+    // history.
     LineReader lines =
         LineReaderBuilder.builder()
             .terminal(editor.getTerminal())
-            .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true) // it takes backslashes away
+            .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true) // expansion strips backslashes
             .build();
     return new CopyLines(() -> typedLine(lines), true);
   }

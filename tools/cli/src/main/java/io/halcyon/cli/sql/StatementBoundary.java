@@ -2,8 +2,8 @@ package io.halcyon.cli.sql;
 
 import io.halcyon.cli.sql.SqlLexer.Token;
 
-/// Follows the tokens of one statement to tell which semicolon ends it: the first that is neither
-/// within parentheses nor within the `BEGIN ATOMIC … END` of a routine. Not thread-safe.
+/// Finds the semicolon that ends a statement: the first one outside parentheses and outside the
+/// `BEGIN ATOMIC … END` of a routine. Not thread-safe.
 final class StatementBoundary {
   private boolean first = true;
   private boolean creates;

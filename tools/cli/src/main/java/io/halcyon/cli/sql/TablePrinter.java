@@ -6,8 +6,8 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Aligned columns, as psql prints them. Widths are those of the first rows; a later value that is
-/// wider moves what is right of it. Not thread-safe.
+/// Prints aligned columns, as psql does. Column widths are measured on the first rows, so a wider
+/// value in a later row shifts the columns to its right. Not thread-safe.
 final class TablePrinter implements RowPrinter {
   private static final int ROWS_MEASURED = 1_000;
 

@@ -9,8 +9,8 @@ import java.util.stream.IntStream;
 
 /// The columns of a CSV file.
 ///
-/// @param names without blanks around them; empty for a column that has no name
-/// @param valueIndex the column that is the value; -1 if the other columns together are
+/// @param names the trimmed column names; empty for an unnamed column
+/// @param valueIndex the value column; -1 if all non-key columns together form the value
 record CsvHeader(List<String> names, int keyIndex, int valueIndex) {
   private static final Pattern OUTER_BLANKS =
       Pattern.compile("^[\\s\\h]++|(?<![\\s\\h])[\\s\\h]++$");

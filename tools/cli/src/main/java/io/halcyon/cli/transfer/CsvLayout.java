@@ -78,7 +78,8 @@ final class CsvLayout {
   private @Nullable String row() throws IOException {
     long line = input.line();
     String text = physicalLine();
-    // An odd quote may as well be an inch sign; then some delimiter makes a row of the line.
+    // An unmatched quote may be an inch sign. In that case the line parses as a row with some
+    // delimiter.
     if (text == null || quotes(text) % 2 == 0 || !endsWithinQuotes(line, text)) {
       return text;
     }
@@ -102,7 +103,7 @@ final class CsvLayout {
     return text.chars().filter(c -> c == '"').count();
   }
 
-  /// Returns a row as each delimiter divides it, without those for which it is malformed.
+  /// Parses a row with each delimiter, omitting the delimiters for which it is malformed.
   private static List<Found> readings(long line, String text, List<Character> delimiters)
       throws IOException {
     List<Found> readings = new ArrayList<>();

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Makes pairs of the rows of a CSV file: of its columns `key` and `value`, or of any columns, of
-/// which one is the key and the others become a JSON object. Empty rows are skipped.
+/// Converts the rows of a CSV file to key-value pairs. Either the columns `key` and `value` are
+/// used, or one column is the key and the others become a JSON object. Empty rows are skipped.
 final class CsvRecords implements Records {
   private static final JsonFactory JSON = new JsonFactory();
   private static final Pattern TOTAL = Pattern.compile("(?i)(grand |sub)?totals?:?|sum:?");

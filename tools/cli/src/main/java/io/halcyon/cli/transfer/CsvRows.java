@@ -25,7 +25,7 @@ final class CsvRows {
   private final long firstLine;
   private long line;
 
-  /// How much the parser has taken for the current row, which includes what it reads ahead.
+  /// The number of characters that the parser has read for the current row, including read-ahead.
   private long rowChars;
 
   /// @param text is not closed
@@ -43,7 +43,7 @@ final class CsvRows {
     this.records = parser.iterator();
   }
 
-  /// Returns the line on which the row that was asked for last begins.
+  /// Returns the line on which the most recently requested row begins.
   long line() {
     return line;
   }
@@ -73,7 +73,7 @@ final class CsvRows {
         : "text after a quoted field; write a quote within quotes as \"\"";
   }
 
-  /// Keeps a quote that is not closed from filling the memory.
+  /// Limits the length of a row, so that an unclosed quote cannot exhaust memory.
   private final class Bounded extends Reader {
     private final Reader text;
 

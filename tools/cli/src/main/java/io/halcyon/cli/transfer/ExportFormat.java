@@ -11,7 +11,7 @@ public enum ExportFormat {
   /// CSV in which formulas are text; not for importing again.
   SPREADSHEET;
 
-  /// Guesses by a file's name: CSV if it ends so, else JSONL.
+  /// Infers the format from a file name: CSV for `.csv`, otherwise JSONL.
   public static ExportFormat of(String fileName) {
     return fileName.toLowerCase(Locale.ROOT).endsWith(".csv") ? CSV : JSONL;
   }

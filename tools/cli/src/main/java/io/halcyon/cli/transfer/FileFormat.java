@@ -10,7 +10,7 @@ public enum FileFormat {
   /// RFC 4180 with a header, separated by commas or another delimiter.
   CSV;
 
-  /// Returns the format that a file's name tells, if it does.
+  /// Infers the format from a file name's extension; empty if the extension is unknown.
   public static Optional<FileFormat> of(String fileName) {
     return switch (fileName.substring(fileName.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT)) {
       case "csv", "tsv" -> Optional.of(CSV);

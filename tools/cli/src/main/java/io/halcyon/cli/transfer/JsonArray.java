@@ -12,8 +12,8 @@ import java.io.IOException;
 import java.io.StringWriter;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the objects of a JSON array, one at a time. Each is written again without its layout, and
-/// with its numbers as they are spelled.
+/// Reads the objects of a JSON array, one at a time. Each object is serialized again without
+/// whitespace, and numbers keep their original spelling.
 final class JsonArray implements Records {
   private static final JsonFactory JSON =
       JsonFactory.builder()

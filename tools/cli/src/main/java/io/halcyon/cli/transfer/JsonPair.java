@@ -12,8 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a pair of one JSON object: `{"key": …, "value": …}` as the export writes it (binary ones
-/// as `keyBase64` and `valueBase64`), or any object, of which one field is the key.
+/// Converts one JSON object to a key-value pair. The object is either `{"key": …, "value": …}` as
+/// an export writes it (with `keyBase64` and `valueBase64` for binary data), or any object with one
+/// field as the key.
 final class JsonPair {
   private static final JsonFactory JSON = new JsonFactory();
 
@@ -95,7 +96,7 @@ final class JsonPair {
     return parser.getText();
   }
 
-  /// Returns a text as it is, and any other value as the JSON it is written as.
+  /// Returns the content of a string, or the source JSON of any other value.
   private static String valueText(JsonParser parser, JsonToken token, String object)
       throws IOException {
     if (!token.isStructStart()) {
@@ -115,7 +116,7 @@ final class JsonPair {
   }
 
   private byte[] bytes(String text) throws InvalidInputException {
-    // Encoding would turn it into a question mark.
+    // Encoding would turn an unpaired surrogate into a question mark.
     if (text.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
       throw invalid("an escape is half of a surrogate pair, which UTF-8 cannot hold");
     }

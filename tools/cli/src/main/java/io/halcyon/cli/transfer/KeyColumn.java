@@ -2,11 +2,11 @@ package io.halcyon.cli.transfer;
 
 import org.jspecify.annotations.Nullable;
 
-/// How an import makes keys of records.
+/// Defines how an import derives keys from records.
 ///
-/// @param name the field or column whose text becomes the key, and the record its value; null: the
-///   record is a pair, with the fields `key` and `value`
-/// @param prefix put before each key
+/// @param name the field or column that becomes the key, with the record as the value; null if each
+///   record has the fields `key` and `value`
+/// @param prefix prepended to each key
 public record KeyColumn(@Nullable String name, String prefix) {
   /// Returns the field or column that holds the key.
   String field() {

@@ -1,6 +1,6 @@
 package io.halcyon.cli.transfer;
 
-/// A key with its value, on the way between a file and the cluster.
+/// A key-value pair that is being imported or exported.
 public record Pair(byte[] key, byte[] value) {
   int bytes() {
     return key.length + value.length;

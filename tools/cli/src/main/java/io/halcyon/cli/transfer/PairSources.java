@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
-/// Opens what can be imported.
+/// Opens import sources.
 public final class PairSources {
   private PairSources() {}
 
@@ -69,9 +69,9 @@ public final class PairSources {
     return input.peek() < 0 || input.peek() == '{' || input.peek() == '[';
   }
 
-  /// Returns pairs that are made on the way; their lines are their numbers.
+  /// Returns a source of lazily generated pairs, whose line numbers are their ordinals.
   ///
-  /// @param count how many there are; negative if that is not known
+  /// @param count the number of pairs; negative if unknown
   public static PairSource of(Iterator<Pair> pairs, long count) {
     return new PairSource() {
       private long made;

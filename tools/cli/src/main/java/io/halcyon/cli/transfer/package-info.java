@@ -1,4 +1,5 @@
-/// Import and export of JSON and CSV, with bounded memory. Knows the client, not the commands.
+/// Import and export of JSON and CSV, with bounded memory. The package depends on the client, but
+/// not on the commands.
 @NullMarked
 package io.halcyon.cli.transfer;
 

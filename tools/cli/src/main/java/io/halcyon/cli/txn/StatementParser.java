@@ -23,7 +23,7 @@ import java.util.Locale;
 /// rollback
 /// ```
 final class StatementParser {
-  /// Most pairs of a scan that says nothing of it.
+  /// The default limit of a scan.
   static final long LIMIT = 100;
 
   private final List<String> words;
@@ -32,8 +32,8 @@ final class StatementParser {
     this.words = new ArrayList<>(words);
   }
 
-  /// @param words of the line, quotes taken away; at least one
-  /// @throws IllegalArgumentException saying how the statement is written
+  /// @param words the unquoted words of the line; at least one
+  /// @throws IllegalArgumentException with the statement's syntax in the message
   static Statement parse(List<String> words) {
     StatementParser parser = new StatementParser(words.subList(1, words.size()));
     return switch (words.getFirst().toLowerCase(Locale.ROOT)) {
@@ -147,7 +147,7 @@ final class StatementParser {
     return words.get(index).equalsIgnoreCase(keyword);
   }
 
-  /// Takes keywords away if the line ends with them.
+  /// Removes the keywords if the line ends with them, and returns whether it did.
   private boolean takeLast(String... keywords) {
     int from = words.size() - keywords.length;
     if (from < 0) {

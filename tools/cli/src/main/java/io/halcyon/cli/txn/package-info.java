@@ -1,5 +1,5 @@
-/// Transactions typed line by line: how statements are written, said and shown. Knows neither files
-/// nor shells. Start at {@link io.halcyon.cli.txn.TxnInterpreter}.
+/// Parses and runs key-value transactions entered line by line, and prints their results. The
+/// package does not depend on files or shells. Start at {@link io.halcyon.cli.txn.TxnInterpreter}.
 @NullMarked
 package io.halcyon.cli.txn;
 

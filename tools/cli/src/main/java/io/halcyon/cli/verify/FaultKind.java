@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// What can be done to a local cluster.
+/// The faults that can be injected into a local cluster.
 enum FaultKind {
   KILL_NODE("kill-node", Means.KILL, true),
   PAUSE_NODE("pause-node", Means.PAUSE, true),
@@ -13,7 +13,7 @@ enum FaultKind {
   PAUSE_ROUTER("pause-router", Means.PAUSE, false),
   RESTART_ROUTER("restart-router", Means.RESTART, false);
 
-  /// How a process is disturbed; what is over soonest first.
+  /// The ways to disrupt a process, ordered from the fastest recovery to the slowest.
   enum Means {
     /// SIGSTOP, and SIGCONT.
     PAUSE("pause"),
@@ -51,7 +51,7 @@ enum FaultKind {
     return means;
   }
 
-  /// Returns whether it hits nodes; else routers.
+  /// Returns whether the fault targets nodes rather than routers.
   boolean ofNode() {
     return ofNode;
   }

@@ -6,8 +6,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/// Shows a run on standard error: for a person a line that changes every second, else a plain line
-/// every ten seconds; and a line for each thing that happens. Thread-safe; the lock is this object.
+/// Shows the progress of a run on standard error, with a line for each event. An interactive
+/// terminal gets a status line that is redrawn every second; otherwise a plain line is printed
+/// every ten seconds. Thread-safe; the lock is this object.
 public final class LiveView implements Watcher {
   private static final long PLAIN_SECONDS = 10;
 

@@ -20,20 +20,21 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.random.RandomGenerator;
 
-/// Disturbs the processes of a local cluster: of the nodes one at a time, and of the routers one at
-/// a time, each kind of fault once a round. Which process is hit, when and for how long follows
-/// from the seed.
+/// Injects faults into the processes of a local cluster, into at most one node and one router at a
+/// time. Each kind of fault occurs once per round. The seed determines the target, the start and
+/// the duration.
 ///
-/// Owned by the thread that runs it, but for {@link #release}.
+/// Not thread-safe, except for {@link #release}.
 final class LocalFaults implements FaultInjector {
-  /// Of the time of one fault: how much is calm before it, and how much it lasts.
+  /// The fractions of a fault's time slot for the quiet period before the fault and for the fault
+  /// itself.
   private static final double CALM_SHARE = 0.3;
 
   private static final double HELD_SHARE = 0.35;
   private static final Duration SHORTEST = Duration.ofMillis(700);
   private static final Duration LONGEST = Duration.ofSeconds(10);
 
-  /// The end of a run is left calm, so that it is seen that the cluster recovers.
+  /// The end of a run is left free of faults, to show that the cluster recovers.
   private static final double USED_SHARE = 0.9;
 
   private final Members members;
@@ -44,8 +45,8 @@ final class LocalFaults implements FaultInjector {
   private final Set<String> paused = ConcurrentHashMap.newKeySet();
 
   /// @param kinds at least one
-  /// @param length of the run
-  /// @param patience how long a process may take until it is ready again
+  /// @param length the duration of the run
+  /// @param patience how long a process may take to become ready again
   LocalFaults(
       Members members, List<FaultKind> kinds, long seed, Duration length, Duration patience) {
     this.members = members;
@@ -74,7 +75,7 @@ final class LocalFaults implements FaultInjector {
     }
   }
 
-  /// Faults one after the other.
+  /// A sequence of faults that do not overlap.
   private final class Sequence {
     private final List<FaultKind> own;
     private final Stop stop;
@@ -92,8 +93,7 @@ final class LocalFaults implements FaultInjector {
 
     /// @return always true
     boolean run() throws IOException, InterruptedException {
-      // A short run, or one on a slow machine, has seen the most if what is over soonest comes
-      // first.
+      // Run the quickest faults first, so that a short run or a slow machine covers the most kinds.
       List<FaultKind> round = new ArrayList<>(own);
       round.sort(Comparator.comparing(FaultKind::means));
       while (!stop.await(time(CALM_SHARE))) {
@@ -113,7 +113,7 @@ final class LocalFaults implements FaultInjector {
       return true;
     }
 
-    /// Returns a share of a fault's time, give or take a third.
+    /// Returns a fraction of a fault's time slot, with a jitter of one third.
     private Duration time(double share) {
       double factor = share * (2 + random.nextDouble() * 2) / 3;
       Duration time = Duration.ofMillis((long) (slot.toMillis() * factor));
@@ -150,7 +150,7 @@ final class LocalFaults implements FaultInjector {
     }
   }
 
-  /// Lets go on what is frozen, when the process ends in the middle.
+  /// Resumes all paused processes. Called when this process exits during a run.
   void release() {
     for (String victim : paused) {
       try {

@@ -16,9 +16,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Prints what came of a run.
+/// Prints the results of a run.
 public final class Summary {
-  /// Of an argument, which may be long: the report has all of it.
+  /// The maximum number of lines printed of an anomaly's explanation. The report has the full text.
   private static final int LINES_MAX = 40;
 
   private final Terminal terminal;

@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// Runs workloads against a cluster, and tells whether it kept its promises.
+/// Runs workloads against a cluster, and reports whether its consistency guarantees held.
 @Command(
     name = "verify",
     header = "Checks a running cluster's guarantees with workloads.",
@@ -168,7 +168,7 @@ public final class VerifyCommand implements Callable<Integer> {
     return line;
   }
 
-  /// Returns a judge that may use most of this process's memory.
+  /// Returns a history checker that may use half of this process's heap.
   static HistoryChecker checker() {
     return new HistoryChecker(Runtime.getRuntime().maxMemory() / 2);
   }
@@ -268,7 +268,7 @@ public final class VerifyCommand implements Callable<Integer> {
     return facts;
   }
 
-  /// The verdict stands, whether or not the keys can be deleted.
+  /// Deletes the test keys. A failure to do so does not affect the verdict.
   private void erase(ClientDatabase database, String range) {
     if (keep) {
       return;
@@ -288,7 +288,7 @@ public final class VerifyCommand implements Callable<Integer> {
     }
   }
 
-  /// Returns what names stand for, each once.
+  /// Resolves names to their values, without duplicates.
   private <T> List<T> named(
       String option,
       List<String> names,

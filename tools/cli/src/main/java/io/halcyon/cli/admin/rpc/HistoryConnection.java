@@ -13,7 +13,7 @@ import io.halcyon.proto.v1.ReleaseHistoryRequest;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Calls the History service of the first of several routers that answers.
+/// Calls the History service on the first available router.
 ///
 /// Every method may throw `HalcyonException`. Thread-safe.
 public final class HistoryConnection {
@@ -35,7 +35,8 @@ public final class HistoryConnection {
     call(stub -> stub.forgetBackup(ForgetBackupRequest.newBuilder().setPlace(place).build()));
   }
 
-  /// Runs an erasure, without a deadline. If a router is lost, the next one starts it again.
+  /// Runs an erasure without a deadline. If a router fails, the erasure restarts on the next
+  /// router.
   public ErasureResult erase(EraseRequest request, Consumer<String> progress) {
     return call(stub -> {
       for (var responses = stub.withDeadline(null).erase(request); responses.hasNext(); ) {

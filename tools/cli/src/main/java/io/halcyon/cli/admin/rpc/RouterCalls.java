@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/// Calls the first of several routers that answers. Thread-safe.
+/// Sends each call to the first available router. Thread-safe.
 final class RouterCalls implements AutoCloseable {
   private final EventLoops loops;
   private final List<ManagedChannel> channels;
@@ -36,7 +36,8 @@ final class RouterCalls implements AutoCloseable {
         routers.addresses().stream().map(router -> Channels.open(router, loops)).toList();
   }
 
-  /// @throws HalcyonException with the failure of the router that answered, or of the last
+  /// @throws HalcyonException with the failure of the router that responded, or of the last router
+  ///   if none did
   <S extends AbstractBlockingStub<S>, T> T call(Function<Channel, S> stub, Function<S, T> call) {
     Failure last = new Failure.Unavailable("no router given");
     for (ManagedChannel channel : channels) {
@@ -58,7 +59,7 @@ final class RouterCalls implements AutoCloseable {
     return usesTls;
   }
 
-  /// Asks the nodes of a cluster, not a router, for the routers.
+  /// Discovers the routers by querying the cluster's nodes directly.
   RouterList routersFromNodes(ClusterState state) {
     Map<String, ManagedChannel> nodes = new HashMap<>();
     try {
