@@ -63,7 +63,7 @@ public final class BenchCommand implements Runnable {
     return bench;
   }
 
-  /// Runs the command by itself.
+  /// Runs the command standalone.
   public static void main(String[] arguments) {
     System.exit(new CommandLine(new BenchCommand()).setExpandAtFiles(false).execute(arguments));
   }

@@ -15,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// What all commands that put load on a system have in common: times, whose usage is reported, and
-/// where results go.
+/// The options shared by all load commands: durations, the processes whose resource usage is
+/// reported, and the output.
 final class MeasureOptions {
   @Option(names = "--warm-up", description = "Seconds before measuring, for each step.")
   private double warmUpSeconds = 5;
@@ -65,7 +65,7 @@ final class MeasureOptions {
     return new ProcessUsage(serverPids);
   }
 
-  /// Writes a result as soon as there is one.
+  /// Writes one step's result as soon as it is available.
   void write(LoadResult result, PrintWriter out) throws IOException {
     if (output == OutputFormat.JSON) {
       out.println(LoadReport.json(result));
@@ -81,7 +81,7 @@ final class MeasureOptions {
     }
   }
 
-  /// Writes what people read at the end of all steps.
+  /// Prints the summary table after the last step.
   void conclude(List<LoadResult> results, PrintWriter out) {
     if (output == OutputFormat.TABLE) {
       out.print(LoadReport.table(results));

@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `bench raw`: what the disk and the libraries below Halcyon can do on this machine.
+/// `bench raw`: measures the limits of the disk, RocksDB and Ratis on this machine.
 @Command(
     name = "raw",
     mixinStandardHelpOptions = true,

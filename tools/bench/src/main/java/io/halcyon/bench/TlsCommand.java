@@ -16,8 +16,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `bench tls`: what encryption costs. Two clusters in this process take turns, one with TLS; what
-/// counts is the process's CPU time for each operation, which a busy machine does not falsify.
+/// `bench tls`: measures the cost of encryption. The load alternates between two clusters in this
+/// process, one with TLS. The metric is the process's CPU time per operation, which a busy machine
+/// does not distort.
 @Command(
     name = "tls",
     mixinStandardHelpOptions = true,

@@ -1,6 +1,6 @@
-/// Workloads that find out whether a running cluster keeps its promises. Sees Halcyon only through
-/// its Java client, and judges with the checkers; `halcyon verify` and the chaos tests run them.
-/// Start at {@link io.halcyon.verify.run.Runner}.
+/// Workloads that test whether a running cluster upholds its guarantees. They access Halcyon only
+/// through its Java client, and the checkers analyze their histories. `halcyon verify` and the
+/// chaos tests run them. Start at {@link io.halcyon.verify.run.Runner}.
 @NullMarked
 package io.halcyon.verify;
 

@@ -38,7 +38,7 @@ public final class Cluster implements AutoCloseable {
           "node.placement.load-after=0s",
           "node.liveness.slow-after=0s");
 
-  /// What distinguishes one cluster from another.
+  /// The configuration of a cluster.
   ///
   /// @param settings `node.KEY=VALUE` or `router.KEY=VALUE`
   public record Profile(

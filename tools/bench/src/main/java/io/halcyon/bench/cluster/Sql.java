@@ -32,7 +32,7 @@ public final class Sql implements AutoCloseable {
     return Waits.secondsSince(start) * 1e3;
   }
 
-  /// Runs a DML statement, and fails unless it changed exactly so many rows.
+  /// Runs a DML statement, and fails unless it changed exactly `rows` rows.
   public void change(String text, long rows) throws SQLException {
     check(text, execute(text), rows);
   }

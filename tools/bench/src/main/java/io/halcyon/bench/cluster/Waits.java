@@ -16,7 +16,7 @@ public final class Waits {
     new CountDownLatch(1).await(time.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /// Returns whether a condition came to hold within a time.
+  /// Polls a condition, and returns whether it became true within `limit`.
   public static boolean until(BooleanSupplier condition, Duration limit)
       throws InterruptedException {
     long deadline = System.nanoTime() + limit.toNanos();

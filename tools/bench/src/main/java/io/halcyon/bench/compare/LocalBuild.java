@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A build whose servers are processes on this machine. One thread at a time.
+/// A build whose servers are processes on this machine. Not thread-safe.
 final class LocalBuild implements Build, AutoCloseable {
   private static final int KEYS = 20_000;
   private static final int VALUE_BYTES = 100;
@@ -85,7 +85,7 @@ final class LocalBuild implements Build, AutoCloseable {
     double seconds = Waits.secondsSince(start);
     CpuTime used = cpuTime().minus(before);
     check(result, workload);
-    // Operations that are longer than the load all end after it.
+    // Operations that take longer than the load period all complete after it.
     double perSecond = Math.max(result.all().perSecond(), result.succeeded() / seconds);
     return new Sample(seconds, used, result.succeeded(), perSecond);
   }

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// A Halcyon cluster by its Java client. Clients are spread evenly over the routers; when one
-/// router is lost, its share goes to the others.
+/// A load target that uses a Halcyon cluster through the Java client. Clients are spread evenly
+/// over the routers, and fail over to the others when their router fails.
 public final class HalcyonTarget implements KvTarget {
   private static final byte[] FIRST_PAGE = new byte[0];
 
@@ -25,7 +25,8 @@ public final class HalcyonTarget implements KvTarget {
   /// @param connectionCount how many in all; at least one for each router is opened
   public HalcyonTarget(List<String> routers, int connectionCount, @Nullable Tls tls) {
     int perRouter = Math.max(1, connectionCount / routers.size());
-    // A client for each connection: they must share the cluster as those of many processes do.
+    // One client per connection, so that they share the cluster as the clients of separate
+    // processes would.
     for (int i = 0; i < perRouter * routers.size(); i++) {
       List<String> ownFirst = new ArrayList<>(routers);
       Collections.rotate(ownFirst, -i);
@@ -65,7 +66,8 @@ public final class HalcyonTarget implements KvTarget {
     tell(of(client).scanPage(page, FIRST_PAGE), found -> found.entries().size(), completion);
   }
 
-  /// By `handle`: `whenComplete` would wrap each failure in another exception, with a stack trace.
+  /// Uses `handle`, because `whenComplete` would wrap each failure in another exception with a
+  /// stack trace.
   private static <T> void tell(
       CompletableFuture<T> call, ToIntFunction<T> items, Completion completion) {
     var _ =

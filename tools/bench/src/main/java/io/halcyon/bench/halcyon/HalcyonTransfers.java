@@ -24,7 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Transfers in a Halcyon cluster, by its Java client. What is sent, each line a round trip:
+/// Runs transfers in a Halcyon cluster through the Java client. Each plan sends these messages:
 ///
 /// | plan | messages |
 /// |---|---|
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// | interactive, stepwise | begin; get; get; put; put; commit |
 /// | one-shot | `Execute` of get, get, increment, increment |
 ///
-/// A locking plan locks for update instead of getting. Balances are decimal texts.
+/// A locking plan locks for update instead of getting. Balances are stored as decimal text.
 public final class HalcyonTransfers implements TransferTarget {
   private static final int CHUNK = 1_000;
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -10,7 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Whether DDL costs only what it touches, and waits only for what it must.
+/// Measures whether the cost of DDL depends only on the objects that it touches, and whether DDL
+/// blocks unnecessarily.
 final class DdlCost {
   /// A cost may grow by half over the sizes and still count as flat.
   private static final Report.Target FLAT = new Report.Target("<= 1.5", 0, 1.5);

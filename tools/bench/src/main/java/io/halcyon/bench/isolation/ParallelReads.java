@@ -21,7 +21,8 @@ import java.util.concurrent.Future;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
-/// Random point reads of one shard whose store is slow: the rate of many readers against one's.
+/// Measures random point reads of one shard whose store is slow, and compares the throughput of
+/// many readers with that of one.
 final class ParallelReads {
   /// Each data set is about ten times the block cache.
   static final List<String> SMALL_CACHES =

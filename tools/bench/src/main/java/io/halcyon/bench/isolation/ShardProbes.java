@@ -20,7 +20,7 @@ final class ShardProbes implements AutoCloseable {
 
   /// Latencies on some shards.
   ///
-  /// @param impatient of puts that are abandoned and sent again after a short timeout
+  /// @param impatient the latencies of puts that are abandoned and retried after a short timeout
   record Latencies(
       LatencyProbe.Window puts, LatencyProbe.Window updates, LatencyProbe.Window impatient) {
     Latencies plus(Latencies other) {

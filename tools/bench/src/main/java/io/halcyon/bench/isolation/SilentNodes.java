@@ -10,8 +10,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Commit latency while one node is silent. With two data shards on three nodes, the spare node
-/// leads either nothing or only the system shard, so each role can be silenced alone.
+/// Measures commit latency while one node is unresponsive. With two data shards on three nodes, the
+/// spare node leads either nothing or only the system shard, so the outage of each role can be
+/// tested separately.
 final class SilentNodes {
   static final int SHARDS = 2;
 
@@ -60,7 +61,7 @@ final class SilentNodes {
   void leaders(String variant) throws SQLException, InterruptedException {
     try (ShardProbes probes = new ShardProbes(cluster)) {
       probes.start();
-      // Each data shard has a turn, because SQL may depend on the one that holds its catalog.
+      // Each data shard is tested, because SQL may depend on the shard that stores its catalog.
       int shard = 1;
       for (NodeOutage outage : possible(NodeOutage.FROZEN, NodeOutage.CUT_OFF)) {
         dataLeader(probes, shard++, outage, variant);

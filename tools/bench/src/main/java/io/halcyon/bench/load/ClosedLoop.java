@@ -9,8 +9,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// Each client begins its next operation when the last one is done. A client whose operation failed
-/// pauses, so that a system that refuses at once is not flooded.
+/// A closed loop: each client starts its next operation when the previous one completes. A client
+/// pauses after a failure, so that a system that fails fast is not flooded.
 final class ClosedLoop implements Loop, LoadClient.CompletionListener {
   private static final int PAUSE_MILLIS = 20;
 

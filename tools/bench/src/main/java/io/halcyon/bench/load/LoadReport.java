@@ -8,7 +8,7 @@ import io.halcyon.bench.report.Table;
 import io.halcyon.bench.report.Table.Column;
 import java.util.List;
 
-/// Writes results for people and for programs.
+/// Formats results as a table or as JSON.
 public final class LoadReport {
   private static final ObjectMapper JSON =
       new ObjectMapper().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);

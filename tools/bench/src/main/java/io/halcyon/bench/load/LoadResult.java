@@ -5,16 +5,16 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 
-/// What one measurement found.
+/// The result of one measurement.
 ///
 /// @param perSecond operations in each measured second
-/// @param succeeded how many operations succeeded, those of the warm-up and those that were in
-///   flight at the end included
+/// @param succeeded how many operations succeeded, including the warm-up and those in flight at the
+///   end
 /// @param failures how many operations failed, by message, warm-up included
 /// @param absentReads gets that found nothing, warm-up included; many of them mean that the records
 ///   were not loaded
-/// @param lostAttempts while measuring: how many attempts lost to other transactions and were made
-///   again by the client, by cause
+/// @param lostAttempts how many attempts the client retried after a conflict during the
+///   measurement, by cause
 public record LoadResult(
     String system,
     LoadConfig config,
@@ -59,10 +59,10 @@ public record LoadResult(
     }
   }
 
-  /// @param serverCpuSeconds of the server processes named, while measuring
-  /// @param clientCpuSeconds of the load generator itself
+  /// @param serverCpuSeconds CPU time of the given server processes during the measurement
+  /// @param clientCpuSeconds CPU time of the load generator
   /// @param serverMemoryMib proportional set size of the servers
-  /// @param unfinished operations that had no answer long after the end
+  /// @param unfinished operations that still had no response long after the end
   public record Usage(
       double serverCpuSeconds, double clientCpuSeconds, long serverMemoryMib, int unfinished) {}
 
@@ -71,13 +71,13 @@ public record LoadResult(
     return failures.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  /// Returns how many attempts an operation took in the mean.
+  /// Returns the mean number of attempts per operation.
   public double attemptsEach() {
     long lost = lostAttempts.values().stream().mapToLong(Long::longValue).sum();
     return 1 + lost / (double) Math.max(1, all.count());
   }
 
-  /// Returns the median of the seconds' counts.
+  /// Returns the median number of operations per second.
   public long medianSecond() {
     List<Long> sorted = perSecond.stream().sorted().toList();
     return sorted.isEmpty() ? 0 : sorted.get(sorted.size() / 2);

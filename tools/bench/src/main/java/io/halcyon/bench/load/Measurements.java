@@ -11,14 +11,14 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
 
-/// Latencies by kind of operation, and failures. Recording is thread-safe, and wait-free but for
-/// lost attempts; one thread takes the intervals.
+/// Records latencies by kind of operation, and failures. Recording is thread-safe, and wait-free
+/// except for retried attempts. One thread takes the intervals.
 final class Measurements {
   private static final long NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
   private static final int DIGITS = 3;
   private static final int MESSAGE_KINDS_MAX = 32;
 
-  /// What happened in one interval.
+  /// The measurements of one interval.
   record Interval(long operations, long failures, Histogram latencies) {}
 
   private final Map<OperationKind, Recorder> recorders = new EnumMap<>(OperationKind.class);
@@ -27,7 +27,7 @@ final class Measurements {
   private final Map<String, LongAdder> failures = new ConcurrentHashMap<>();
   private final LongAdder succeeded = new LongAdder();
   private final LongAdder absent = new LongAdder();
-  // Guarded by this, so that they fall into the same interval as the operations they belong to.
+  // Guarded by this, so that retries are counted in the same interval as their operations.
   private final Map<String, Long> lostInInterval = new TreeMap<>();
   private final Map<String, Long> lost = new TreeMap<>();
   private long failuresSeen;
@@ -67,7 +67,7 @@ final class Measurements {
     failures.computeIfAbsent(kind, _ -> new LongAdder()).increment();
   }
 
-  /// An attempt has lost to another transaction, and the operation goes on with another.
+  /// Records that an attempt conflicted with another transaction and is retried.
   ///
   /// @param cause from a small set
   synchronized void lost(String cause) {
@@ -105,7 +105,7 @@ final class Measurements {
     return sums(failures);
   }
 
-  /// Returns those of the measured intervals, by cause.
+  /// Returns the number of retried attempts in the measured intervals, by cause.
   synchronized Map<String, Long> lostAttempts() {
     return new TreeMap<>(lost);
   }

@@ -2,7 +2,7 @@ package io.halcyon.bench.load;
 
 import java.util.Locale;
 
-/// What a client does in one turn.
+/// The kinds of operation that a client runs.
 public enum OperationKind {
   GET,
   PUT,

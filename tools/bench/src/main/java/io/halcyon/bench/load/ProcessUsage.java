@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// CPU time and memory of processes on this machine, with those that they have started: some
-/// systems serve each connection by a process of its own.
+/// Reads the CPU time and memory of processes on this machine, including their descendants, because
+/// some systems start a process per connection.
 public final class ProcessUsage {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessUsage.class);
 
@@ -34,7 +34,8 @@ public final class ProcessUsage {
     return new ProcessUsage(List.of(ProcessHandle.current().pid()));
   }
 
-  /// Returns the CPU time that the processes have used so far; ended ones count nothing.
+  /// Returns the CPU time that the processes have used so far. Processes that have exited are not
+  /// counted.
   public double cpuSeconds() {
     return processes()
         .map(process -> process.info().totalCpuDuration())
@@ -77,7 +78,7 @@ public final class ProcessUsage {
       if (Files.exists(thread)) {
         throw e;
       }
-      return 0; // it has exited, so it was no compiler thread
+      return 0; // The thread has exited, so it was not a compiler thread.
     }
   }
 
@@ -98,7 +99,7 @@ public final class ProcessUsage {
     return duration.toNanos() / 1e9;
   }
 
-  /// Returns the proportional set size of all together, 0 where the system does not tell it.
+  /// Returns the total proportional set size, or 0 if the operating system does not report it.
   long memoryMib() {
     return processes().mapToLong(process -> memoryKib(process.pid())).sum() / 1024;
   }

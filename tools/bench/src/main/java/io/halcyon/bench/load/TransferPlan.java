@@ -2,16 +2,16 @@ package io.halcyon.bench.load;
 
 import java.util.Locale;
 
-/// How a transfer is said to a system.
+/// How a transfer is sent to a system.
 ///
-/// @param pipelined whether statements that need not wait for one another are sent together
+/// @param pipelined whether independent statements are sent together
 /// @param locking whether the reads lock the accounts
 public record TransferPlan(Mode mode, boolean pipelined, Isolation isolation, boolean locking) {
-  /// Who computes the new balances.
+  /// Where the new balances are computed.
   public enum Mode {
     /// The client, in a transaction of several round trips.
     INTERACTIVE,
-    /// The system, told everything in one message.
+    /// The server, which receives the whole transaction in one request.
     ONE_SHOT;
 
     @Override

@@ -10,8 +10,8 @@ import io.halcyon.raftstorage.log.ReplicatedLog;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// A log that keeps nothing: each proposal is committed and applied before it returns. For one
-/// thread.
+/// A log that stores nothing: each proposal is committed and applied before the call returns. Not
+/// thread-safe.
 final class InstantLog implements ReplicatedLog {
   static final long TERM = 1;
 

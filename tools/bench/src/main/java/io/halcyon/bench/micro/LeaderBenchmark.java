@@ -67,8 +67,9 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/// A write's way through the leader without Raft and network: parsing, evaluation of an entry of 64
-/// writes, its application to the store, and the answers, on one thread. The log commits at once.
+/// Measures the leader's write path without Raft and the network, on one thread: parsing,
+/// evaluating an entry of 64 writes, applying it to the store, and responding. The log commits
+/// immediately.
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -78,7 +79,8 @@ public class LeaderBenchmark {
   private static final int DEADLINE_MILLIS = 10_000;
   private static final ShardId SHARD = new ShardId(1);
 
-  /// Whether a transaction takes part in the shard, so that the participant evaluates (ADR-0012).
+  /// Whether a transaction is active on the shard, so that the participant evaluates the writes
+  /// (ADR-0012).
   @Param({"false", "true"})
   private boolean hosted;
 
@@ -161,7 +163,7 @@ public class LeaderBenchmark {
     });
   }
 
-  /// Writes that read first, and travel as a message instead of a frame's fields.
+  /// Writes that read first, and are encoded as a protobuf message instead of frame fields.
   @Benchmark
   @OperationsPerInvocation(ENTRY_WRITES)
   public long increments() {

@@ -24,8 +24,9 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/// Planning a statement: all that a router does before it asks a shard. Queries are opened, and
-/// closed before their first row is read (docs/internals/optimizer.md#plan-cache).
+/// Measures statement planning: all the work of a router before it sends a request to a shard.
+/// Queries are opened, and closed before their first row is read
+/// (docs/internals/optimizer.md#plan-cache).
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -80,7 +81,7 @@ public class SqlPlanningBenchmark {
     now.session().execute(now.prepared(), new Object[] {4711}, CONTEXT).close();
   }
 
-  /// A text with literals, of which nothing is kept.
+  /// A statement with literals, for which nothing is cached.
   @Benchmark
   public void fromText() {
     Open now = Objects.requireNonNull(open);

@@ -1,4 +1,4 @@
-/// Microbenchmarks (JMH) of what every operation does. Run them by `bench jmh`.
+/// JMH microbenchmarks of the code on the path of every operation. Run them with `bench jmh`.
 @NullMarked
 package io.halcyon.bench.micro;
 

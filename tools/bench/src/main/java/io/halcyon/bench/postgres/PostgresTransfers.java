@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
-/// Transfers in PostgreSQL, by JDBC: one connection and one platform thread for each client,
-/// statements prepared. What is sent, each line a round trip:
+/// Runs transfers in PostgreSQL over JDBC, with prepared statements. Each client has one connection
+/// and one platform thread. Semicolons separate the round trips:
 ///
 /// | plan | messages |
 /// |---|---|
@@ -27,9 +27,9 @@ import java.util.random.RandomGenerator;
 /// | interactive, stepwise | BEGIN with SELECT; SELECT; UPDATE; UPDATE; COMMIT |
 /// | one-shot | SELECT of a PL/pgSQL function that selects both and updates both, autocommitted |
 ///
-/// A locking plan selects FOR UPDATE, in the order of the accounts. An attempt that fails to
-/// serialize, or is the victim of a deadlock, is rolled back and made again after the same pauses
-/// that Halcyon's client makes by default. Thread-safe.
+/// A locking plan selects FOR UPDATE, in the order of the accounts. After a serialization failure
+/// or deadlock, the attempt is rolled back and retried with the default backoff of Halcyon's
+/// client. Thread-safe.
 public final class PostgresTransfers implements TransferTarget {
   private static final String SERIALIZATION_FAILURE = "40001";
   private static final String DEADLOCK = "40P01";
@@ -113,7 +113,7 @@ public final class PostgresTransfers implements TransferTarget {
         });
   }
 
-  /// @return why it was given up; empty if it has committed
+  /// @return the error that ended the retries; empty if the transfer committed
   private static Optional<SQLException> attempts(
       Client client, int low, int high, long change, Completion completion) {
     long deadline = System.nanoTime() + GIVE_UP_NANOS;

@@ -100,7 +100,7 @@ public final class ScriptSessions implements AutoCloseable {
     }
   }
 
-  /// The driver keeps the prepared statements of a connection, by their text.
+  /// The driver caches a connection's prepared statements by their text.
   private static void execute(Connection connection, SqlScript script, Map<String, Long> values)
       throws SQLException {
     for (SqlScript.Statement statement : script.statements()) {

@@ -20,8 +20,8 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
-/// Bare Ratis: three servers in this process, one group, fsync on, a state machine that does
-/// nothing. What a Raft entry costs at least, and how many there can be.
+/// Measures bare Ratis: three servers in this process, one group, fsync on, and a no-op state
+/// machine. This gives the minimum cost and the maximum rate of Raft entries.
 public final class RatisProbe {
   private static final int WRITE_BYTES = 140;
   private static final int BATCH = 64;

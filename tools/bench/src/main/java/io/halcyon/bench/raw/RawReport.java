@@ -6,7 +6,7 @@ import io.halcyon.bench.report.Table;
 import io.halcyon.bench.report.Table.Column;
 import java.util.List;
 
-/// Writes raw results for people and for programs.
+/// Formats raw results as a table or as JSON.
 public final class RawReport {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final List<Column> COLUMNS =

@@ -2,11 +2,11 @@ package io.halcyon.bench.raw;
 
 import org.HdrHistogram.AbstractHistogram;
 
-/// One limit.
+/// One measured limit.
 ///
-/// @param perSecond how often the measured action was done
-/// @param writesPerSecond the same times the writes in each
-/// @param cpuMicrosEach CPU time of this process for each action
+/// @param perSecond the rate of the measured action
+/// @param writesPerSecond that rate times the writes per action
+/// @param cpuMicrosEach CPU time of this process per action
 public record RawResult(
     String name,
     double perSecond,

@@ -6,7 +6,7 @@ import org.HdrHistogram.Histogram;
 
 /// Repeats an action on one thread for a time, after a tenth of that as warm-up.
 final class Timing {
-  /// What is measured.
+  /// The measured action.
   interface Action<E extends Exception> {
     void run() throws E;
   }

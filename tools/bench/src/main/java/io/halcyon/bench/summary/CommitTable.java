@@ -8,8 +8,8 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// What a router's metrics say about its transactions. Percentiles are the upper bounds of
-/// histogram buckets.
+/// Summarizes a router's transaction metrics. Percentiles are the upper bounds of histogram
+/// buckets.
 final class CommitTable {
   private static final String PREFIX = "halcyon_router_transactions_";
   private static final List<Column> COLUMNS =
@@ -57,7 +57,7 @@ final class CommitTable {
     }
   }
 
-  /// Returns the bound of the first cumulative bucket that holds so many events.
+  /// Returns the upper bound of the first cumulative bucket that holds at least `events` events.
   private static double boundMillis(List<Sample> buckets, double events) {
     return buckets.stream()
         .filter(bucket -> bucket.value() >= events)

@@ -106,7 +106,8 @@ final class RatioTable {
                 .orElse(""));
   }
 
-  /// Returns the same system's run without locks among the most accounts, if those are more.
+  /// Returns the same system's non-locking run with the most accounts, if it has more accounts than
+  /// `contended`.
   private Optional<JsonNode> uncontended(Step contended, String system) {
     String workload = contended.workload().replace("-locking", "");
     return runs.keySet().stream()

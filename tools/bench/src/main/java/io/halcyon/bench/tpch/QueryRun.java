@@ -46,7 +46,7 @@ record QueryRun(List<String> rows, double millis) {
             TpchTable.class.getResourceAsStream("queries/q" + number + ".sql"))) {
       String text =
           new String(in.readAllBytes(), StandardCharsets.UTF_8).replaceAll("(?m)^--.*", "");
-      // Query 11 leaves the order of ties open.
+      // Query 11 does not specify the order of ties.
       text = text.replaceFirst("\\bvalue DESC", "value DESC, ps_partkey");
       return Arrays.stream(text.split(";", -1)).filter(each -> !each.isBlank()).toList();
     }
@@ -66,7 +66,7 @@ record QueryRun(List<String> rows, double millis) {
     return rows;
   }
 
-  /// Says where the answer first differs from another, digit for digit and in order.
+  /// Describes the first difference from the expected result. Rows are compared as text, in order.
   Optional<String> differenceFrom(QueryRun expected) {
     int row = Arrays.mismatch(rows.toArray(), expected.rows.toArray());
     return row < 0

@@ -8,14 +8,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.random.RandomGenerator;
 
-/// A file in the memory of two processes: the test writes, the server reads.
+/// A memory-mapped file through which the test controls the agent in a server process.
 ///
-/// Layout, numbers of 8 bytes each: `clock ahead, ms | clock too fast, ppm | since, ms | pause
-/// before each force, ns | delay of what arrives, ns | up to how much more, ns | heap left, bytes;
-/// 0: all | heap taken away, bytes | shard whose log entries are held up; 0: none | how many are |
-/// shard whose tables are unreadable, plus 1; 0: none | the same as the server has carried it out`.
-/// The server writes how much heap is taken away, how many entries are held up, and the last
-/// number. Then one byte for each host of the subnet: 1 if nothing from it is delayed.
+/// Layout, numbers of 8 bytes each: `clock offset, ms | clock drift, ppm | start of the drift, ms |
+/// pause before each fsync, ns | inbound delay, ns | maximum jitter, ns | heap to leave free,
+/// bytes; 0: all | heap filled, bytes | shard whose log entries are delayed; 0: none | number of
+/// delayed entries | shard whose SST files should be unreadable, plus 1; 0: none | the same, as
+/// applied by the server`. The server writes the filled heap, the number of delayed entries and the
+/// last number; the test writes the rest. One byte follows for each host of the subnet: 1 if
+/// traffic from that host is not delayed.
 final class Controls {
   private static final int AHEAD = 0;
   private static final int TOO_FAST = 8;
@@ -39,7 +40,7 @@ final class Controls {
     this.numbers = numbers;
   }
 
-  /// Opens the file, and makes it if it is not there: then everything is as it should be.
+  /// Opens the file, creating it if necessary. A new file injects no faults.
   static Controls open(Path file) {
     try (FileChannel channel =
         FileChannel.open(
@@ -50,7 +51,7 @@ final class Controls {
     }
   }
 
-  /// @param nowMillis from when on the clock is too fast
+  /// @param nowMillis when the drift starts
   void clock(long aheadMillis, long tooFastPpm, long nowMillis) {
     numbers.putLong(TOO_FAST, 0);
     numbers.putLong(SINCE, nowMillis);
@@ -58,7 +59,7 @@ final class Controls {
     numbers.putLong(TOO_FAST, tooFastPpm);
   }
 
-  /// Returns what the clock shows when it is really `millis`.
+  /// Returns the faulty clock's reading at the true time `millis`.
   long shown(long millis) {
     long drift = (millis - numbers.getLong(SINCE)) * numbers.getLong(TOO_FAST) / MILLION;
     return millis + numbers.getLong(AHEAD) + drift;
@@ -72,7 +73,7 @@ final class Controls {
     return numbers.getLong(FORCE_PAUSE);
   }
 
-  /// @param bytes of the heap that the server may have; 0: all
+  /// @param bytes the heap to leave free for the server; 0: no limit
   void heapLeft(long bytes) {
     numbers.putLong(HEAP_LEFT, bytes);
   }
@@ -89,7 +90,7 @@ final class Controls {
     return numbers.getLong(HEAP_HELD);
   }
 
-  /// @param shard of data, whose entries are held up from now on; 0: none
+  /// @param shard the data shard whose log entries are delayed from now on; 0: none
   void holdEntriesOf(long shard) {
     numbers.putLong(HELD_SHARD, shard);
   }
@@ -106,7 +107,7 @@ final class Controls {
     return numbers.getLong(ENTRIES_HELD);
   }
 
-  /// @param shard whose tables shall be unreadable; -1: none
+  /// @param shard the shard whose SST files should be unreadable; -1: none
   void wantUnreadable(long shard) {
     numbers.putLong(UNREADABLE_WANTED, shard + 1);
   }
@@ -123,8 +124,8 @@ final class Controls {
     return numbers.getLong(UNREADABLE_DONE) - 1;
   }
 
-  /// @param leastNanos of everything that arrives
-  /// @param jitterNanos how much more it may be
+  /// @param leastNanos the minimum delay of all inbound traffic
+  /// @param jitterNanos the maximum additional delay
   void delay(long leastNanos, long jitterNanos) {
     numbers.putLong(JITTER, jitterNanos);
     numbers.putLong(DELAY, leastNanos);
@@ -139,7 +140,7 @@ final class Controls {
     return numbers.get(NEAR + host) != 0;
   }
 
-  /// Returns how much later something arrives.
+  /// Returns a random delay for inbound data.
   long delayNanos(RandomGenerator random) {
     long least = numbers.getLong(DELAY);
     return least == 0 ? 0 : least + random.nextLong(numbers.getLong(JITTER) + 1);

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// Takes the memory of a server away, as a leak in it would, and gives it back. Looks every now and
-/// then, because what the server no longer needs becomes free only when it is collected.
+/// Fills a server's heap to simulate a memory leak, and releases it again. It polls, because the
+/// server's garbage becomes free memory only after a collection.
 final class HeapFiller implements Runnable {
   private static final int PIECE_BYTES = 1 << 20;
   private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -27,13 +27,14 @@ final class HeapFiller implements Runnable {
     }
   }
 
-  /// Holds so much that the server has what it may have, or nothing if it may have all.
+  /// Allocates until only the requested amount of heap is free, or releases everything if there is
+  /// no limit.
   void turn() {
     if (controls.heapLeftBytes() == 0) {
       held.clear();
     } else {
-      // Said first: filling takes long, and the server may end of it after the fault's time is
-      // over.
+      // Reported first: filling is slow, and the server may run out of memory after the fault's
+      // duration has elapsed.
       controls.heapHeld((held.size() + 1L) * PIECE_BYTES);
       while (tooMuchIsFree()) {
         held.add(new byte[PIECE_BYTES]);

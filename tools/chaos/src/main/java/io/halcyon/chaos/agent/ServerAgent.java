@@ -5,11 +5,11 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// The server's side: runs before its `main`.
+/// The Java agent in a server process. It runs before the server's `main`.
 public final class ServerAgent {
   private ServerAgent() {}
 
-  /// @param arguments the defects with `+` between them, a comma, and the machine's directory
+  /// @param arguments the defects separated by `+`, a comma, and the machine's directory
   public static void premain(String arguments, Instrumentation instrumentation)
       throws ClassNotFoundException {
     int comma = arguments.indexOf(',');

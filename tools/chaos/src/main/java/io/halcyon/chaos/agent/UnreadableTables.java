@@ -33,7 +33,7 @@ final class UnreadableTables implements Runnable {
 
   private final Controls controls;
 
-  /// For each redirected descriptor, a duplicate of what it was.
+  /// For each redirected descriptor, a duplicate of the original.
   private final Map<Integer, Integer> originals = new HashMap<>();
 
   UnreadableTables(Controls controls) {
@@ -48,7 +48,7 @@ final class UnreadableTables implements Runnable {
     }
   }
 
-  /// Carries out what the controls ask for.
+  /// Applies the state that the controls request.
   void turn() {
     long shard = controls.wantedUnreadable();
     if (shard != controls.unreadable()) {
@@ -69,7 +69,8 @@ final class UnreadableTables implements Runnable {
       String unreadable = Machine.UNREADABLE.toRealPath().toString();
       int source =
           descriptors().filter(each -> target(each).equals(unreadable)).findFirst().orElseThrow();
-      // Chosen before any is duplicated, or a duplicate could be taken for a table.
+      // Select the descriptors before duplicating any, or a duplicate could be mistaken for an open
+      // table.
       int[] chosen = descriptors().filter(each -> tables.matcher(target(each)).matches()).toArray();
       for (int descriptor : chosen) {
         // A compaction may have closed it since, and another file may have its number.
@@ -86,7 +87,7 @@ final class UnreadableTables implements Runnable {
     return (libc("fcntl", descriptor, F_GETFL) & O_ACCMODE) == O_RDONLY;
   }
 
-  /// A descriptor that the store has closed meanwhile may be another file's by now.
+  /// A descriptor that the store has closed meanwhile may now belong to another file.
   private void restore() throws IOException {
     String unreadable = Machine.UNREADABLE.toRealPath().toString();
     originals.forEach((descriptor, original) -> {

@@ -1,9 +1,10 @@
-/// What makes a server process suffer from its machine: a wrong clock, a slow disk, writes that a
-/// loss of power undoes; or lack one of its safeguards, so that it is seen whether a run notices.
+/// Injects machine faults into a server process: a wrong clock, a slow disk, or writes lost in a
+/// power failure. It can also disable one of the server's safeguards, to show that a run detects
+/// the defect.
 ///
-/// Servers have no switches for that. `ServerAgent` is a Java agent that changes their classes
-/// while they are loaded, in processes that a test has started with it and nowhere else. Start
-/// reading at `Machine`, which is the test's side.
+/// Servers have no switches for this. `ServerAgent` is a Java agent that patches their classes at
+/// load time, only in processes that a test starts with it. Start reading at `Machine`, which is
+/// the test's side.
 @NullMarked
 package io.halcyon.chaos.agent;
 

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// How a cluster's servers are kept apart.
+/// How a cluster's servers are isolated from each other.
 public enum Backend {
   /// Containers of the project's image.
   CONTAINERS("containers", true),
@@ -29,18 +29,18 @@ public enum Backend {
     return Arrays.stream(values()).filter(each -> each.title.equals(name)).findFirst();
   }
 
-  /// Returns the names of all.
+  /// Returns the names of all backends.
   public static List<String> titles() {
     return Arrays.stream(values()).map(Backend::title).toList();
   }
 
-  /// Returns whether its clusters have a network that can be disturbed.
+  /// Returns whether this backend supports network faults.
   public boolean disturbsNetwork() {
     return disturbsNetwork;
   }
 
-  /// Returns why it is not to be had on this machine, and what to do; empty if it is. That a
-  /// machine has no image to run is found out later.
+  /// Returns why this backend is unavailable on this machine, and the remedy; empty if it is
+  /// available. A missing container image is detected only later.
   public Optional<String> obstacle() {
     return switch (this) {
       case CONTAINERS -> ContainerEngine.obstacle();

@@ -2,8 +2,8 @@ package io.halcyon.chaos.cluster;
 
 /// Runs the `halcyon` command as an operator would. Thread-safe.
 public interface Commands {
-  /// @param routers what `--router` is, for a command that has it
-  /// @return what it printed
-  /// @throws IllegalStateException with that, if it failed
+  /// @param routers the value of `--router`, if the command has that option
+  /// @return the command's output
+  /// @throws IllegalStateException with the output, if the command failed
   String run(String routers, String... arguments);
 }

@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// This machine's container engine, by its own command. What it makes for a run has a label that
-/// tells the run, so that all of it can be removed, also if the run was killed.
+/// Drives this machine's container engine through its CLI. Every resource is labelled with the run
+/// that created it, so that it can be removed even if the run was killed.
 ///
 /// Thread-safe.
 final class ContainerEngine {
   private static final String LABEL = "halcyon.chaos";
 
-  /// Something that the engine keeps: the commands that list and remove it.
+  /// A kind of engine resource, with the commands that list and remove it.
   private record ResourceKind(List<String> list, List<String> remove) {
     ResourceKind(String list, String remove) {
       this(List.of(list.split(" ")), List.of(remove.split(" ")));
@@ -34,10 +34,10 @@ final class ContainerEngine {
 
   private final String docker = Shell.find("docker").orElseThrow();
 
-  /// A process id means something until the machine starts again.
+  /// A process id is meaningful only until the next reboot.
   private final String run = ProcessHandle.current().pid() + "@" + boot();
 
-  /// Returns why there is none to be had here, and what to do; empty if there is.
+  /// Returns why no container engine is available, and the remedy; empty if one is.
   static Optional<String> obstacle() {
     Optional<String> missing =
         Shell.obstacle(
@@ -48,7 +48,7 @@ final class ContainerEngine {
     }
     try {
       String machine = new ContainerEngine().run("info", "--format", "{{.Name}}");
-      // Its processes, directories and networks must be ours to spoil.
+      // Fault injection needs direct access to the engine's processes, directories and networks.
       return machine.equals(Shell.run("uname", "-n").strip())
           ? Optional.empty()
           : Optional.of("the container engine is on another machine, or a virtual one: " + machine);
@@ -67,32 +67,32 @@ final class ContainerEngine {
     }
   }
 
-  /// Runs a command of the engine's.
+  /// Runs an engine command.
   ///
-  /// @return what it printed
-  /// @throws IllegalStateException with what it printed, if it failed
+  /// @return the command's output
+  /// @throws IllegalStateException with the output, if the command failed
   String run(String... arguments) {
     List<String> command = new ArrayList<>(List.of(docker));
     command.addAll(Arrays.asList(arguments));
     return Shell.run(command.toArray(String[]::new)).strip();
   }
 
-  /// Returns what marks a container as this run's.
+  /// Returns the labels that mark a container as belonging to this run.
   Map<String, String> labels() {
     return Map.of(LABEL, run);
   }
 
-  /// Returns the option that marks what a command makes as this run's.
+  /// Returns the option that labels a new resource as belonging to this run.
   String label() {
     return "--label=" + LABEL + "=" + run;
   }
 
-  /// Removes all that this run has.
+  /// Removes all resources of this run.
   void removeOwn() {
     remove(run::equals);
   }
 
-  /// Removes all that runs have left whose process is no more.
+  /// Removes the resources of runs whose process has exited.
   void removeAbandoned() {
     remove(other -> {
       int at = other.indexOf('@');

@@ -1,14 +1,14 @@
 package io.halcyon.chaos.cluster;
 
-/// A disk for each node of a cluster, which can be full, and lose its power.
+/// The dedicated disks of a cluster's nodes, which can run out of space or lose power.
 public interface Disks {
-  /// Leaves a node's disk without space, whatever the node has deleted meanwhile.
+  /// Fills a node's disk, including any space that the node has freed meanwhile.
   void fill(ServerId node);
 
-  /// Gives a node's disk space again.
+  /// Frees the space on a node's disk again.
   void free(ServerId node);
 
-  /// Takes what the file system has not put on a node's disk, if it [loses
+  /// Discards the data that the file system has not flushed to a node's disk, if it [loses
   /// power][FileSystem#losesPower]. The node must be down.
   void cutPower(ServerId node);
 }

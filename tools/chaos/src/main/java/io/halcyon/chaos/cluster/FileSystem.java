@@ -8,9 +8,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/// What is on the disks that nodes have of their own.
+/// The file system on the nodes' dedicated disks.
 public enum FileSystem {
-  /// This machine's memory, which loses nothing with the power.
+  /// An in-memory file system, which loses no data in a simulated power cut.
   TMPFS(Map.of()),
   EXT4(Map.of("mkfs.ext4", "e2fsprogs", "xfs_io", "xfsprogs")),
   XFS(Map.of("mkfs.xfs", "xfsprogs")),
@@ -23,7 +23,7 @@ public enum FileSystem {
     this.packages = packages;
   }
 
-  /// Returns what the kernel calls it.
+  /// Returns the kernel's name for the file system.
   public String title() {
     return name().toLowerCase(Locale.ROOT);
   }
@@ -32,26 +32,26 @@ public enum FileSystem {
     return Arrays.stream(values()).filter(each -> each.title().equals(name)).findFirst();
   }
 
-  /// Returns the names of all.
+  /// Returns the names of all file systems.
   public static List<String> titles() {
     return Arrays.stream(values()).map(FileSystem::title).toList();
   }
 
-  /// Returns whether a cut of the power takes what the file system has not put on its disk.
+  /// Returns whether a power cut discards the data that the file system has not flushed.
   public boolean losesPower() {
     return this != TMPFS;
   }
 
-  /// Returns why this machine cannot give nodes such disks, and what to do; empty if it can.
+  /// Returns why this machine cannot provide such disks, and the remedy; empty if it can.
   public Optional<String> obstacle() {
     Map<String, String> needed = new HashMap<>(packages);
     needed.putAll(Map.of("mount", "mount", "umount", "mount"));
     return Shell.obstacle("disks of their own", needed).or(() -> MountedDisks.obstacle(this));
   }
 
-  /// Makes an empty disk and mounts it.
+  /// Creates an empty disk and mounts it.
   ///
-  /// @param name by which it is known as left behind
+  /// @param name identifies the disk for cleanup if the run abandons it
   Disk mount(String name, Path directory) {
     return losesPower() ? new ImageDisk(this, name, directory) : new MemoryDisk(name, directory);
   }

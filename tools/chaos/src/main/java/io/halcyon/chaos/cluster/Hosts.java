@@ -8,7 +8,7 @@ import java.util.Optional;
 ///
 /// Owned by the thread that drives the cluster; {@link #close} may be called by any other.
 interface Hosts extends AutoCloseable {
-  /// What a server listens for.
+  /// The listeners of a server.
   enum Listener {
     RPC,
     PEERS,
@@ -19,20 +19,20 @@ interface Hosts extends AutoCloseable {
   /// Returns the address that a server listens on and others reach it at.
   String host(ServerId server);
 
-  /// Returns a port of the server's, the same at each call.
+  /// Returns the port of one of a server's listeners, the same on each call.
   int port(ServerId server, Listener listener);
 
-  /// Makes a server's host ready to run it. Called once for each server.
+  /// Prepares a server's host to run it. Called once for each server.
   ///
   /// @param arguments of the `halcyon` command
-  /// @param directories that are there for the server as they are here, at the same paths
+  /// @param directories local directories that the server sees at the same paths
   ServerIncarnation.Starter prepare(
       ServerId server, ServerLaunch launch, List<String> arguments, List<Path> directories);
 
-  /// Returns the network between the hosts; empty if it cannot be disturbed.
+  /// Returns the network between the hosts; empty if it does not support faults.
   Optional<Network> network();
 
-  /// Takes the hosts away; the processes must have ended. Harmless when repeated.
+  /// Removes the hosts. The processes must have exited. Idempotent.
   @Override
   void close();
 

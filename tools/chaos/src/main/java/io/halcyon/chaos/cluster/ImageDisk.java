@@ -8,12 +8,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 
-/// A real file system in a file beside the directory where it is mounted.
+/// A real file system in an image file beside its mount point.
 ///
-/// It loses its power as in the kernel's own tests (fstests): it is told to shut down without
-/// writing anything, and recovers when it is mounted again. What it has handed to the device stays,
-/// so no cache of a device is lost, and no write is torn. Where the kernel cannot shut the file
-/// system down, as many cannot btrfs, a copy of the mounted image takes the image's place.
+/// A power cut is simulated as in the kernel's own tests (fstests): the file system is shut down
+/// without flushing, and recovers at the next mount. Data already submitted to the device survives,
+/// so lost device caches and torn writes are not modelled. If the kernel cannot shut the file
+/// system down, which is common for btrfs, a copy of the mounted image replaces the image.
 final class ImageDisk implements Disk {
   private static final String BALLAST = "ballast";
   private static final long BLOCK_BYTES = 4096;
@@ -43,7 +43,7 @@ final class ImageDisk implements Disk {
     Shell.system("mount", "-t", type.title(), "-o", "loop", image.toString(), directory.toString());
   }
 
-  /// Space is taken without being written, in ever smaller pieces.
+  /// Allocates space without writing it, in successively smaller pieces.
   @Override
   public void fill() {
     Path ballast = directory.resolve(BALLAST);
@@ -71,7 +71,7 @@ final class ImageDisk implements Disk {
   @Override
   public void free() {
     delete(directory.resolve(BALLAST));
-    // Or the ballast could be back after a cut of the power.
+    // Without the sync, the ballast file could reappear after a power cut.
     Shell.system("sync", directory.toString());
   }
 
@@ -82,7 +82,8 @@ final class ImageDisk implements Disk {
         replaceImageByCopy();
       }
       Shell.system("umount", directory.toString());
-      // Servers in namespaces have copies of every mount, which end with the directory only.
+      // Servers in namespaces have copies of every mount, which only deleting the directory
+      // removes.
       Files.delete(directory);
       Files.createDirectory(directory);
     } catch (IOException e) {
@@ -91,7 +92,7 @@ final class ImageDisk implements Disk {
     mount();
   }
 
-  /// Returns false if the kernel cannot do it for this file system.
+  /// Returns false if the kernel cannot shut down this file system.
   private boolean shutDown() {
     try {
       Shell.system("xfs_io", "-x", "-c", "shutdown", directory.toString());
@@ -104,8 +105,8 @@ final class ImageDisk implements Disk {
     }
   }
 
-  /// What the unmount flushes then goes to the unlinked original. A copy counts only if no
-  /// background write began meanwhile.
+  /// The unmount then flushes to the unlinked original. A copy is valid only if no background write
+  /// began during it.
   private void replaceImageByCopy() throws IOException {
     Path copy = image.resolveSibling(image.getFileName() + ".copy");
     try {

@@ -35,9 +35,9 @@ public record JvmLaunch(JvmCommand jvm) implements ServerLaunch {
     }
   }
 
-  /// Launches what this process was launched from.
+  /// Launches with the JVM and class path of this process.
   public static JvmLaunch ofThisProcess() {
-    // The class data archive halves the time until a server serves.
+    // The class data archive halves a server's startup time.
     return new JvmLaunch(
         JvmCommand.ofThisProcess().with(SMALL_JVM).inheriting(JvmLaunch::isOfArchive));
   }
@@ -59,7 +59,7 @@ public record JvmLaunch(JvmCommand jvm) implements ServerLaunch {
         .collect(Collectors.joining(" "));
   }
 
-  /// Returns the same with more flags for the JVM.
+  /// Returns a copy with additional JVM flags.
   public JvmLaunch with(List<String> moreFlags) {
     return new JvmLaunch(jvm.with(moreFlags));
   }

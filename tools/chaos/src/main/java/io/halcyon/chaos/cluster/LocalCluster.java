@@ -32,9 +32,9 @@ public final class LocalCluster implements ClusterDriver {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final int REPLICATION = 3;
 
-  /// Logs and stores that need new space every few moments: a full disk would not be felt for
-  /// minutes otherwise, because the space of a log is taken beforehand, and the power would seldom
-  /// go just after files have come and gone.
+  /// Makes logs and stores allocate new files frequently. Otherwise a full disk would have no
+  /// effect for minutes, because log space is preallocated, and a power cut would rarely follow the
+  /// creation or deletion of a file.
   private static final List<String> SMALL_FILES =
       List.of("--node.raft.segment-bytes=32768", "--node.raft.flush-entries=50");
 
@@ -52,9 +52,9 @@ public final class LocalCluster implements ClusterDriver {
   /// Guarded by this object, because the shutdown hook may run while servers are being started.
   private boolean ended;
 
-  /// Prepares a cluster; nothing runs yet.
+  /// Prepares a cluster without starting it.
   ///
-  /// @throws IllegalStateException if the backend is not to be had here
+  /// @throws IllegalStateException if the backend is unavailable on this machine
   public LocalCluster(LocalSpec spec, Commands commands) {
     this(spec, commands, spec.nodes());
   }
@@ -191,7 +191,7 @@ public final class LocalCluster implements ClusterDriver {
     return server(server).pid();
   }
 
-  /// Returns the shards that a node says it leads; none if it does not answer.
+  /// Returns the shards that a node reports leading; empty if it does not respond.
   public List<Integer> ledShards(ServerId node) {
     return server(node).ledShards();
   }
@@ -273,7 +273,7 @@ public final class LocalCluster implements ClusterDriver {
       throw new IllegalStateException(server + " is " + state(server));
     }
     try (Stream<Path> files = Files.walk(data(server))) {
-      // The directory itself stays: it may be known to the server's host.
+      // Keep the directory itself, because the server's host may refer to it.
       for (Path file : files.skip(1).sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);
       }

@@ -31,7 +31,7 @@ final class LocalServer {
   private final Hosts hosts;
   private final Path log;
 
-  /// Null before the first start and after each end that was asked for.
+  /// Null before the first start and after each requested stop.
   private @Nullable ServerIncarnation running;
 
   private boolean paused;
@@ -59,7 +59,7 @@ final class LocalServer {
     return paused ? ClusterDriver.State.PAUSED : ClusterDriver.State.RUNNING;
   }
 
-  /// Returns the exit code of a process that ended although it was not asked to.
+  /// Returns the exit code if the process exited unexpectedly.
   Optional<Integer> unexpectedExit() {
     ServerIncarnation current = running;
     return current == null || !current.hasExited()
@@ -79,7 +79,7 @@ final class LocalServer {
     }
   }
 
-  /// Starts it again if it has ended by itself, or is about to.
+  /// Restarts the server if it has exited unexpectedly, or is about to.
   void revive() {
     long deadline = SystemClock.INSTANCE.monotonicNanos() + ENDING_MAX.toNanos();
     while (state() == ClusterDriver.State.RUNNING
@@ -100,7 +100,7 @@ final class LocalServer {
     }
   }
 
-  /// @return whether it ended by itself
+  /// @return whether the process exited without being killed
   boolean stop(Duration timeout) {
     ServerIncarnation current = running;
     if (current == null) {
@@ -140,7 +140,7 @@ final class LocalServer {
     }
   }
 
-  /// Returns the numbers of the shards whose leader it says it is; none if it does not answer.
+  /// Returns the ids of the shards that the server reports leading; empty if it does not respond.
   List<Integer> ledShards() {
     try {
       return metrics()

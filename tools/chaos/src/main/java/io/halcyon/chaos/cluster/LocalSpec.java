@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// A cluster of processes on this machine.
+/// The specification of a cluster on this machine.
 ///
-/// @param backend how they are kept apart
+/// @param backend how the servers are isolated from each other
 /// @param shards data shards
-/// @param directory where data and logs go; created if it is not there
+/// @param directory for data and logs; created if missing
 /// @param launch runs the servers if they are processes
 /// @param image runs the servers if they are containers
 /// @param nodeFlags more settings for each node, as `--node.KEY=VALUE`
 /// @param routerFlags more settings for each router
-/// @param disks what is on the disk that each node has of its own; empty: they have none
-/// @param defects safeguards that the servers lack
+/// @param disks the file system of each node's dedicated disk; empty for no dedicated disks
+/// @param defects safeguards that are disabled in the servers
 public record LocalSpec(
     Backend backend,
     int nodes,
@@ -29,7 +29,7 @@ public record LocalSpec(
     List<String> routerFlags,
     Optional<FileSystem> disks,
     Set<InjectedDefect> defects) {
-  /// The name that the documents give the project's image.
+  /// The name of the project's image in the documentation.
   public static final String IMAGE = "halcyon";
 
   public LocalSpec {
@@ -82,9 +82,9 @@ public record LocalSpec(
         .toList();
   }
 
-  /// Returns the flags of nodes that keep about so many entries of each log.
+  /// Returns the flags that make nodes retain about `entries` entries of each log.
   ///
-  /// @throws IllegalArgumentException if that is less than one
+  /// @throws IllegalArgumentException if `entries` is less than one
   public static List<String> shortLogs(int entries) {
     if (entries < 1) {
       throw new IllegalArgumentException("a log keeps one entry at least");

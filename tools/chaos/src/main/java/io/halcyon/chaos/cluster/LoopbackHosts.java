@@ -21,7 +21,8 @@ final class LoopbackHosts implements Hosts {
         ports.put(new Key(server, listener), FreePorts.take());
       }
     }
-    // A new cluster numbers its nodes in the order of their addresses: so their ids are ours.
+    // A new cluster numbers its nodes in address order, so sorting the ports makes its node ids
+    // match ours.
     List<ServerId> nodes = servers.stream().filter(ServerId::isNode).toList();
     List<Integer> sorted = nodes.stream().map(node -> port(node, Listener.RPC)).sorted().toList();
     for (int i = 0; i < nodes.size(); i++) {

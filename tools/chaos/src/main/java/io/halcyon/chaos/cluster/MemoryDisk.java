@@ -6,8 +6,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// A disk in this machine's memory. It is full when its size has become what is in it: nothing has
-/// to be written for that.
+/// A tmpfs disk. It is filled by shrinking it to its used size, which needs no writes.
 final class MemoryDisk implements Disk {
   private static final int ATTEMPTS = 10;
 
@@ -25,7 +24,7 @@ final class MemoryDisk implements Disk {
         resize(used());
         return;
       } catch (IllegalStateException e) {
-        // The node has written since its disk was looked at.
+        // The node has written more since the usage was read.
         if (i == ATTEMPTS) {
           throw e;
         }

@@ -8,11 +8,12 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Each server in a network namespace of its own, joined by a bridge that has one too (so that no
-/// firewall of the machine meddles); the machine itself is joined at address 254.
+/// Runs each server in its own network namespace. A bridge connects them, and has its own namespace
+/// so that the machine's firewall does not interfere. The machine itself is attached at address
+/// 254.
 ///
-/// All names hold the id of this process. What a process that is no more has left behind, it may
-/// have been killed, the next one removes.
+/// All names contain the id of this process. If a process exits without cleaning up, for example
+/// because it was killed, the next run removes its namespaces.
 final class NamespaceHosts implements Hosts {
   private static final String NAME = "halcyon-chaos-";
   private static final Pattern NAMED = Pattern.compile(NAME + "(\\d+)-\\S+");
@@ -25,7 +26,7 @@ final class NamespaceHosts implements Hosts {
   private final Subnet subnet;
   private final Firewalls firewalls;
 
-  /// @throws IllegalStateException if the machine cannot do it: {@link #obstacle}
+  /// @throws IllegalStateException if network namespaces are unavailable: {@link #obstacle}
   NamespaceHosts(List<ServerId> servers) {
     obstacle()
         .ifPresent(reason -> {
@@ -43,7 +44,7 @@ final class NamespaceHosts implements Hosts {
     }
   }
 
-  /// Returns why hosts in namespaces are not to be had here, and what to do; empty if they are.
+  /// Returns why network namespaces are unavailable, and the remedy; empty if they are available.
   static Optional<String> obstacle() {
     Optional<String> missing =
         Shell.obstacle(
@@ -68,7 +69,7 @@ final class NamespaceHosts implements Hosts {
     }
   }
 
-  /// Removes what runs of processes that are no more have left.
+  /// Removes the namespaces of runs whose process has exited.
   private void sweep() {
     for (String line : Shell.run(ip, "netns", "list").lines().toList()) {
       String name = line.strip().split(" ", 2)[0];
@@ -123,8 +124,8 @@ final class NamespaceHosts implements Hosts {
   public ServerIncarnation.Starter prepare(
       ServerId server, ServerLaunch launch, List<String> arguments, List<Path> directories) {
     List<String> command = new ArrayList<>(entry(server));
-    // Linux shares processors out by session: a server that starts, with one busy thread, gets as
-    // much as one with twenty, as if each had a machine or a container.
+    // Linux shares CPU time by session. A starting server with one busy thread then gets as much as
+    // a server with twenty, as if each had its own machine or container.
     command.add("setsid");
     command.addAll(launch.command(arguments));
     return ServerIncarnation.ofCommand(command);

@@ -14,10 +14,10 @@ import org.testcontainers.containers.startupcheck.StartupCheckStrategy;
 import org.testcontainers.containers.wait.strategy.AbstractWaitStrategy;
 import org.testcontainers.utility.DockerImageName;
 
-/// The container of one {@link ServerIncarnation} of a server, of an image that is here already.
+/// The container of one {@link ServerIncarnation} of a server. Its image must exist locally.
 ///
-/// Its start waits for nothing and takes no offence at an early end: servers are killed while they
-/// start, and whether they get ready is for the run to judge.
+/// Starting it does not wait for readiness and tolerates an early exit: servers are killed during
+/// startup, and the run itself checks their readiness.
 final class ServerContainer extends GenericContainer<ServerContainer> {
   private final CompletableFuture<Void> printed = new CompletableFuture<>();
 
@@ -38,7 +38,7 @@ final class ServerContainer extends GenericContainer<ServerContainer> {
         });
   }
 
-  /// Starts it; what it prints is added to `log`.
+  /// Starts the container, and appends its output to `log`.
   ServerIncarnation live(Path log) throws IOException {
     Files.write(log, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     withLogConsumer(frame -> print(frame, log)).start();

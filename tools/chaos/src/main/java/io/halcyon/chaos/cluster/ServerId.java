@@ -4,7 +4,7 @@ package io.halcyon.chaos.cluster;
 ///
 /// @param number counted from 1 within its kind
 public record ServerId(Kind kind, int number) {
-  /// What the process is.
+  /// The kind of server.
   public enum Kind {
     NODE,
     ROUTER

@@ -12,17 +12,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Runs the machine's own commands.
+/// Runs system commands.
 final class Shell {
   private static final List<String> DIRECTORIES =
       List.of("/usr/sbin", "/sbin", "/usr/bin", "/bin", "/usr/local/sbin", "/usr/local/bin");
 
-  /// After a command has closed its output.
+  /// How long to wait for a command to exit after it has closed its output.
   private static final long SECONDS_MAX = 20;
 
   private Shell() {}
 
-  /// Returns where a command is; empty if it is not installed.
+  /// Returns the path of a command; empty if it is not installed.
   static Optional<String> find(String command) {
     return DIRECTORIES.stream()
         .map(directory -> Path.of(directory, command))
@@ -31,11 +31,10 @@ final class Shell {
         .findFirst();
   }
 
-  /// Returns why this process could not use some of the machine's commands as root; empty if it
-  /// can.
+  /// Returns why this process cannot run the given commands as root; empty if it can.
   ///
-  /// @param purpose what they are needed for
-  /// @param packages Debian's package of each command
+  /// @param purpose the feature that needs the commands
+  /// @param packages the Debian package of each command
   static Optional<String> obstacle(String purpose, Map<String, String> packages) {
     String missing =
         packages.entrySet().stream()
@@ -53,15 +52,15 @@ final class Shell {
         : Optional.of(purpose + " need root: run it with sudo, or in a container as root");
   }
 
-  /// Runs a command to its end.
+  /// Runs a command and waits for it to exit.
   ///
-  /// @return what it printed
-  /// @throws IllegalStateException with what it printed, if it failed
+  /// @return the command's output
+  /// @throws IllegalStateException with the output, if the command failed
   static String run(String... command) {
     return feed("", command);
   }
 
-  /// Runs a command that may be outside the search path, as those for root are.
+  /// Runs a command that may be outside the search path, such as an administrative command.
   static String system(String command, String... arguments) {
     return run(
         Stream.concat(Stream.of(find(command).orElse(command)), Stream.of(arguments))
@@ -73,7 +72,7 @@ final class Shell {
     return run(new ProcessBuilder(command), input, String.join(" ", command));
   }
 
-  /// @param line what the command is called if it fails
+  /// @param line the command's name in error messages
   static String run(ProcessBuilder builder, String input, String line) {
     try {
       Process process = builder.redirectErrorStream(true).start();

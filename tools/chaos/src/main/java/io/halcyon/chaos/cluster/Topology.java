@@ -47,7 +47,7 @@ public record Topology(Ring ring, List<Shard> shards) {
     return shards.stream().filter(shard -> shard.id() != SYSTEM_SHARD).toList();
   }
 
-  /// Returns the shards that own keys of the key-value API, which pinned ones do not.
+  /// Returns the shards that own keys of the key-value API. Pinned shards own none.
   public List<Integer> keyValueShards() {
     return ring.ofGroup(PlacementGroups.UNPINNED).counts().keySet().stream().sorted().toList();
   }

@@ -36,14 +36,14 @@ public record JvmCommand(Path java, List<String> flags, String classPath) {
     return of(System.getProperty("java.class.path"));
   }
 
-  /// Returns the same with more flags at the end.
+  /// Returns a copy with more flags appended.
   public JvmCommand with(List<String> moreFlags) {
     List<String> all = new ArrayList<>(flags);
     all.addAll(moreFlags);
     return new JvmCommand(java, all, classPath);
   }
 
-  /// Returns the same with some of the flags that this process was started with.
+  /// Returns a copy that also has this process's JVM flags that match the predicate.
   public JvmCommand inheriting(Predicate<String> inherited) {
     return with(
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()

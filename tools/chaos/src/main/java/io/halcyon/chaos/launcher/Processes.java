@@ -34,8 +34,8 @@ public final class Processes {
     return process.info().startInstant().map(Instant::toEpochMilli).orElse(0L);
   }
 
-  /// Returns a process if it still runs. Its [start time][#startMillis] tells it from a later
-  /// process with the same id.
+  /// Returns a process if it is still running. Its [start time][#startMillis] distinguishes it from
+  /// a later process with the same id.
   public static Optional<ProcessHandle> find(long pid, long startMillis) {
     return ProcessHandle.of(pid)
         .filter(ProcessHandle::isAlive)

@@ -11,15 +11,15 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The files in which a node keeps data: tables and logs.
+/// Finds and corrupts a node's data files: SST files and Raft logs.
 final class DataFiles {
   private static final Logger log = LoggerFactory.getLogger(DataFiles.class);
 
   private DataFiles() {}
 
-  /// Flips all bits of one byte in one file that has any.
+  /// Flips all bits of one byte in one non-empty file.
   ///
-  /// @param choice which file and which byte
+  /// @param choice selects the file and the byte
   static void flipByte(Path data, long choice) {
     try {
       List<Path> files = files(data);
@@ -44,7 +44,7 @@ final class DataFiles {
     return named(data, name -> name.endsWith(".sst") || name.startsWith("log_"));
   }
 
-  /// Returns the files below a directory that have such a name and are not empty, in order.
+  /// Returns the non-empty files below a directory whose names match, sorted.
   static List<Path> named(Path directory, Predicate<String> name) throws IOException {
     try (Stream<Path> all = Files.walk(directory)) {
       return all.filter(Files::isRegularFile)
@@ -55,7 +55,7 @@ final class DataFiles {
     }
   }
 
-  /// Returns how long a file is without the zeros at its end, which are space for what is to come.
+  /// Returns a file's length without its trailing zeros, which are preallocated space.
   private static long written(RandomAccessFile file) throws IOException {
     byte[] bytes = new byte[(int) file.length()];
     file.readFully(bytes);

@@ -6,31 +6,30 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// Something bad that happens to servers or to the network between them.
+/// A fault that is injected into servers or the network between them.
 ///
-/// Every fault is over when {@link Nemesis} has healed it: the processes run again, and every
-/// packet arrives.
+/// A fault ends when {@link Nemesis} heals it: the processes run again, and every packet arrives.
 public sealed interface Fault {
   /// Kills one process (SIGKILL), and starts it again after a while.
   record Kill(ServerId server, Duration down) implements Fault {}
 
-  /// Kills the node that leads some shard, and starts it again after a while.
+  /// Kills the leader of a shard, and restarts it after a while.
   ///
-  /// @param choice which shard: a number of any size
+  /// @param choice selects the shard; may be arbitrarily large
   record KillLeader(int choice, Duration down) implements Fault {}
 
-  /// Silences the node that has a role at that moment.
+  /// Makes the node that currently has a role unresponsive.
   ///
-  /// @param choice which node, if several have the role: a number of any size
+  /// @param choice selects the node if several have the role; may be arbitrarily large
   record Silence(Role role, Means means, int choice, Duration length) implements Fault {
-    /// Which node is silenced.
+    /// The role of the affected node.
     public enum Role {
       /// A node that leads no shard, or else the fewest.
       FOLLOWER,
       SYSTEM_LEADER
     }
 
-    /// How it is silenced.
+    /// How the node is made unresponsive.
     public enum Means {
       KILL,
       PAUSE,
@@ -48,66 +47,68 @@ public sealed interface Fault {
   /// Kills all processes at once, routers too, and starts them again after a while.
   record KillAll(Duration down) implements Fault {}
 
-  /// Kills a node, deletes all it has, and starts it again as a new one; then says that the old one
-  /// is lost. Over when the others have given the new one its replicas.
+  /// Kills a node, deletes its data, restarts it as a new node, and declares the old node lost. The
+  /// fault ends when the new node has received its replicas.
   record Wipe(ServerId server, Duration down) implements Fault {}
 
-  /// Cuts servers' power: they are killed at once, and what they had not forced to disk is lost.
+  /// Cuts servers' power: they are killed simultaneously, and lose all data that they had not
+  /// synced.
   record PowerCut(List<ServerId> servers, Duration down) implements Fault {
     public PowerCut {
       servers = List.copyOf(servers);
     }
   }
 
-  /// Sets a node's clock wrong for a while.
+  /// Skews a node's clock for a while.
   ///
-  /// @param ahead negative: behind
-  /// @param tooFastPercent negative: too slow
+  /// @param ahead the offset; negative for a clock that is behind
+  /// @param tooFastPercent the drift; negative for a slow clock
   record Clock(ServerId server, Duration ahead, int tooFastPercent, Duration length)
       implements Fault {}
 
-  /// Sets a server's clock hours or days wrong for a while.
+  /// Offsets a server's clock by hours or days for a while.
   ///
-  /// @param restart whether the server is then killed, and runs as long again with the wrong clock
+  /// @param restart whether the server is then killed, and runs for `length` again with the wrong
+  ///   clock
   record ClockLeap(ServerId server, Duration ahead, boolean restart, Duration length)
       implements Fault {}
 
-  /// Sets a node's clock wrong and right again, several times.
+  /// Offsets and restores a node's clock several times.
   ///
-  /// @param period of one time, half of it wrong
+  /// @param period the length of one cycle; the clock is wrong for half of it
   record Strobe(ServerId server, Duration ahead, int times, Duration period) implements Fault {}
 
-  /// Makes a node's disk slow for a while.
+  /// Slows a node's disk for a while.
   ///
-  /// @param each how much longer it takes to force something to it
+  /// @param each the latency added to each fsync
   record SlowDisk(ServerId server, Duration each, Duration length) implements Fault {}
 
-  /// Leaves a node's disk without space for a while.
+  /// Fills a node's disk for a while.
   record FullDisk(ServerId server, Duration length) implements Fault {}
 
-  /// Leaves a node little of its heap for a while.
+  /// Fills most of a node's heap for a while.
   ///
-  /// @param megabytes that are left for all that it holds
+  /// @param megabytes the heap that is left to the node
   record Memory(ServerId server, int megabytes, Duration length) implements Fault {}
 
-  /// Flips a byte in one of the files in which a node keeps data, while it is down.
+  /// Flips a byte in one of a node's data files, while the node is down.
   ///
-  /// @param choice which file and which byte: a number of any size
+  /// @param choice selects the file and the byte; may be arbitrarily large
   record Damage(ServerId server, long choice) implements Fault {}
 
-  /// Makes the tables of a shard's leader unreadable (`EIO`).
+  /// Makes the SST files of a shard's leader unreadable (`EIO`).
   ///
-  /// @param choice which shard: a number of any size
+  /// @param choice selects the shard; may be arbitrarily large
   record ReadError(int choice) implements Fault {}
 
-  /// Makes one of a node's log files unreadable (`EIO`), while it is down.
+  /// Makes one of a node's log files unreadable (`EIO`), while the node is down.
   ///
-  /// @param choice which file: a number of any size
+  /// @param choice selects the file; may be arbitrarily large
   record LogReadError(ServerId server, int choice) implements Fault {}
 
   /// Cuts nodes' power in the middle of a write to each of their logs.
   ///
-  /// @param seed of what reaches the disks
+  /// @param seed determines which parts of the writes reach the disks
   record TornTail(List<ServerId> servers, long seed) implements Fault {
     public TornTail {
       servers = List.copyOf(servers);
@@ -117,17 +118,17 @@ public sealed interface Fault {
   /// Freezes one process (SIGSTOP) for a while.
   record Pause(ServerId server, Duration length) implements Fault {}
 
-  /// Holds up what a shard's leader has evaluated before it is in the log, while the routers are
-  /// killed, and another node leads the shard and gives it back.
+  /// Delays an entry that a shard's leader has evaluated before it is appended to the log.
+  /// Meanwhile the routers are killed, and leadership moves to another node and back.
   ///
-  /// @param choice which shard: a number of any size, by which one is picked of those there are
-  /// @param away for how long the other one leads, at least
+  /// @param choice selects the shard; may be arbitrarily large
+  /// @param away the minimum time for which the other node leads
   record LateEntry(int choice, Duration away) implements Fault {}
 
-  /// Ends one process gracefully (SIGTERM) and starts it again.
+  /// Stops one process gracefully (SIGTERM) and restarts it.
   record Restart(ServerId server) implements Fault {}
 
-  /// Restarts a node as an operator should: its leaders move away first, and come back afterwards.
+  /// Drains and restarts a node, as an operator should. Its leaders move back afterwards.
   record DrainedRestart(ServerId server) implements Fault {}
 
   /// Makes one node the leader of all data shards, by command.
@@ -136,7 +137,7 @@ public sealed interface Fault {
   /// Takes a backup of everything, and verifies it.
   record Backup() implements Fault {}
 
-  /// Adds a data shard, or ends the one added last, by command; a node is killed meanwhile.
+  /// Adds a data shard, or removes the one added last, by command; a node is killed meanwhile.
   record Reshard(ServerId killed, Duration after, Duration down) implements Fault {}
 
   /// Changes the replication factor and then restores it; a node is killed during each change.
@@ -149,8 +150,8 @@ public sealed interface Fault {
 
   /// Splits a data shard, and kills nodes once the split has begun.
   ///
-  /// @param choice which shard: a number of any size
-  /// @param after from the begin of the split to the kill
+  /// @param choice selects the shard; may be arbitrarily large
+  /// @param after the time from the start of the split to the kill
   record Split(int choice, Victim victim, Duration after, Duration down) implements Fault {
     /// Which nodes are killed: replicas of the shard, or the node that drives the split.
     public enum Victim {
@@ -161,48 +162,49 @@ public sealed interface Fault {
     }
   }
 
-  /// Kills one process after the other, each started again before the next dies, without waiting
-  /// until it serves.
+  /// Kills and restarts one process after the other, without waiting for a process to become ready
+  /// before killing the next.
   record Roll(List<ServerId> servers, Duration down) implements Fault {
     public Roll {
       servers = List.copyOf(servers);
     }
   }
 
-  /// Freezes one process, kills another meanwhile, and starts that again before the first goes on.
+  /// Freezes one process, and kills and restarts another before the first resumes.
   record PauseAndKill(ServerId paused, ServerId killed, Duration length) implements Fault {}
 
   /// Cuts links for a while.
   record Cut(Partition partition, Duration length) implements Fault {}
 
-  /// Cuts the leader of a shard off from the other nodes for a while; routers still reach it.
+  /// Partitions a shard's leader from the other nodes for a while; routers still reach it.
   ///
-  /// @param choice which shard: a number of any size, by which one is picked of those there are
+  /// @param choice selects the shard; may be arbitrarily large
   record CutLeader(int choice, Duration length) implements Fault {}
 
-  /// Cuts the leader of the first data shard, which gives scans their timestamp, off with a router,
-  /// while the clock of another leader is ahead: of what that one writes, they know nothing.
+  /// Partitions a router and the leader of the first data shard, which assigns scan timestamps,
+  /// from the other servers, while another leader's clock is ahead. The partitioned pair learns
+  /// nothing of that leader's writes.
   record CutAhead(Duration ahead, Duration length) implements Fault {}
 
   /// Sets a node's clock ahead and cuts links, for a while.
   record ClockAndCut(ServerId fast, Duration ahead, Partition partition, Duration length)
       implements Fault {}
 
-  /// Cuts links and joins them again, several times.
+  /// Cuts and restores links several times.
   ///
-  /// @param period of one time, half of it cut
+  /// @param period the length of one cycle; the links are cut for half of it
   record Flap(Partition partition, int times, Duration period) implements Fault {}
 
-  /// Loses packets that servers get from each other.
+  /// Drops a share of the packets that servers receive from each other.
   record Loss(Map<ServerId, Integer> percent, Duration length) implements Fault {
     public Loss {
       percent = Map.copyOf(percent);
     }
   }
 
-  /// Makes everything that nodes receive arrive later for a while.
+  /// Delays the inbound traffic of nodes for a while.
   ///
-  /// @param jitter up to how much more than `least` each piece is delayed
+  /// @param jitter the maximum random delay in addition to `least`
   record Delay(List<ServerId> nodes, Duration least, Duration jitter, Duration length)
       implements Fault {
     public Delay {
@@ -210,7 +212,7 @@ public sealed interface Fault {
     }
   }
 
-  /// Returns the fault in words.
+  /// Returns a description of the fault.
   default String describe() {
     return switch (this) {
       case Kill f -> "kill -9 " + f.server() + ", down " + seconds(f.down());

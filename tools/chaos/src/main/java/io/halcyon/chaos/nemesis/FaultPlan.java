@@ -13,24 +13,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/// An endless sequence of faults, the same for the same seed: rounds in which each kind happens
-/// once, in an order of its own, to servers chosen at random.
+/// An endless sequence of faults, determined by a seed. In each round, every kind of fault occurs
+/// once, in random order and on random servers.
 ///
-/// Shards live on three nodes, so of five a split may stop a shard while it lasts.
+/// Each shard has three replicas, so a partition of five nodes may make a shard unavailable while
+/// it lasts.
 public final class FaultPlan implements Iterator<FaultPlan.Planned> {
-  /// Longer than the liveness lease: who was frozen must not answer as if nothing had been.
+  /// Longer than the liveness lease: a resumed process must not respond as if it had never been
+  /// paused.
   private static final int PAUSE_MILLIS_MIN = 2_000;
 
   private static final int PAUSE_MILLIS_MAX = 4_000;
   private static final int DOWN_MILLIS_MAX = 2_500;
 
-  /// Longer than a failover may take: the others must manage alone.
+  /// Longer than a failover may take, so that the other nodes must recover without this one.
   private static final Duration LEADER_DOWN = Duration.ofSeconds(5);
 
-  /// Long enough for the rest to lose their leases and their office.
+  /// Long enough for the surviving nodes to lose their leases and leaderships.
   private static final Duration MAJORITY_DOWN = Duration.ofSeconds(3);
 
-  /// From before a lease ends to after it has.
+  /// The range covers partitions both shorter and longer than a lease.
   private static final int CUT_MILLIS_MIN = 1_500;
 
   private static final int CUT_MILLIS_MAX = 7_000;
@@ -46,10 +48,10 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
   /// Less than `node.clock.max-offset`.
   private static final int SKEW_MILLIS_MAX = 400;
 
-  /// As long as a lease: then the leader that is cut off answers no more.
+  /// As long as a lease. After that, the partitioned leader stops serving.
   private static final Duration AHEAD_LENGTH = Duration.ofMillis(1_500);
 
-  /// Long enough for others to end the transactions of a router that died.
+  /// Long enough for other servers to resolve the transactions of a dead router.
   private static final Duration FORGOTTEN = Duration.ofSeconds(6);
 
   private static final int JUMP_MILLIS_MAX = 20_000;
@@ -67,13 +69,13 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
 
   private static final int FULL_MILLIS_MAX = 15_000;
 
-  /// From 1 MB, of which a node ends, to 32 MB, with which it is slow.
+  /// From 1 MB, at which a node exits, to 32 MB, at which it is slow.
   private static final int HEAP_DOUBLINGS_MAX = 6;
 
-  /// Long enough for the cluster to notice, and to show what it is like afterwards.
+  /// Long enough for the cluster to detect the fault, and to show its behaviour afterwards.
   private static final Duration LIMP_LENGTH = Duration.ofSeconds(30);
 
-  /// Long enough to tell whether the others go on without the node.
+  /// Long enough to show whether the other nodes make progress without this one.
   private static final Duration STALL_LENGTH = Duration.ofSeconds(15);
 
   private static final Duration LIMP_EACH = Duration.ofMillis(50);
@@ -81,10 +83,10 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
   /// About as long as a split takes, so that kills hit each of its steps.
   private static final int SPLIT_MILLIS = 600;
 
-  /// The same for the steps of an erasure that follow its grace period.
+  /// About as long as the steps of an erasure that follow its grace period.
   private static final int ERASURE_MILLIS = 8_000;
 
-  /// A fault that is to come.
+  /// A planned fault and its kind.
   public record Planned(NemesisKind kind, Fault fault) {}
 
   private final RandomGenerator random;
@@ -226,7 +228,8 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
     };
   }
 
-  /// Returns the next kill during a split, outside the rounds. Each kind of victim has its turn.
+  /// Returns the next kill during a split, outside the rounds. It cycles through all kinds of
+  /// victim.
   public Fault.Split split() {
     if (splitVictims.isEmpty()) {
       splitVictims.addAll(List.of(Fault.Split.Victim.values()));
@@ -242,7 +245,7 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
     return new Fault.Silence(role, means, random.nextInt(Integer.MAX_VALUE), length);
   }
 
-  /// Returns how far a clock is ahead, or behind.
+  /// Returns a random clock offset, positive or negative.
   private Duration wrong(int millisMax) {
     return Duration.ofMillis(random.nextInt(-millisMax, millisMax + 1));
   }
@@ -289,8 +292,8 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
         cut());
   }
 
-  /// One node at a time is down, and the one before may still be starting: with two of three nodes
-  /// out the cluster cannot write for a moment, but must lose nothing.
+  /// One node at a time is down, but the previous one may still be starting. With two of three
+  /// nodes out, the cluster briefly cannot write, but must lose no data.
   private Fault roll() {
     List<ServerId> order = shuffled(nodes);
     return new Fault.Roll(order, Duration.ofMillis(random.nextInt(DOWN_MILLIS_MAX / 2)));

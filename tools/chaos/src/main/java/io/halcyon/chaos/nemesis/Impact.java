@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// What a fault hits directly, judged from the topology just before it. Anything else that stalls
-/// meanwhile shows a lack of isolation.
+/// The shards and routers that a fault affects directly, derived from the topology just before it.
+/// Any other stall during the fault shows a lack of isolation.
 ///
-/// @param shards the affected ones: their leader is hit or cannot reach a quorum of healthy
-///   replicas, or they had no leader
-/// @param routers those that are hit, or cut off from the leader of an unaffected data shard
+/// @param shards the shards whose leader is hit or cannot reach a quorum of healthy replicas, or
+///   that had no leader
+/// @param routers the routers that are hit, or cut off from the leader of an unaffected data shard
 public record Impact(Set<Integer> shards, Set<ServerId> routers) {
   public Impact {
     shards = Set.copyOf(shards);

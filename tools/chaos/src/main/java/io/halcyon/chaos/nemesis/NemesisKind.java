@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// A kind of fault, by the name that users choose it with. Kinds of a family can be chosen
+/// A kind of fault, with the name by which users select it. The kinds of a family can be selected
 /// together.
 public enum NemesisKind {
   KILL_NODE("kill-node", "kill", 1, "kill -9 of a node, started again after up to 2.5 s"),
@@ -107,12 +107,12 @@ public enum NemesisKind {
     return family;
   }
 
-  /// Returns in words what it does.
+  /// Returns a description of the fault.
   public String description() {
     return description;
   }
 
-  /// Returns whether it disturbs the network, which not every cluster can.
+  /// Returns whether it needs network faults, which not every backend supports.
   public boolean needsNetwork() {
     return family.equals("partition") || family.equals("loss");
   }
@@ -127,7 +127,7 @@ public enum NemesisKind {
     return this == READ_ERROR || this == LOG_READ_ERROR;
   }
 
-  /// Returns how many nodes there must be for it to differ from another kind.
+  /// Returns the minimum number of nodes at which this kind differs from the others.
   public int nodesMin() {
     return nodesMin;
   }

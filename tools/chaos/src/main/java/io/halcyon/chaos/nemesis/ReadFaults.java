@@ -16,10 +16,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Has a node's disk fail to return stored data, and waits until the node has dealt with that.
+/// Injects read errors into a node's disk, and waits until the node has recovered.
 ///
-/// Each fault begins and ends with every server ready: another fault meanwhile could cost the only
-/// good copies. Driven by one thread.
+/// Each fault begins and ends with every server ready, because a concurrent fault could destroy the
+/// only intact copies. Driven by one thread.
 final class ReadFaults {
   private static final Logger log = LoggerFactory.getLogger(ReadFaults.class);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -58,7 +58,7 @@ final class ReadFaults {
     awaitAgent(node);
   }
 
-  /// The workloads' few rows may all be in caches; a comparison reads everything.
+  /// The workloads' few rows may all be cached, but a replica comparison reads everything.
   private void readWhole(int shard) {
     try {
       cluster.operate(
@@ -102,7 +102,8 @@ final class ReadFaults {
     }
   }
 
-  /// The node has kept the damaged log, and the link would fail a copy of the run's directory.
+  /// The node has retained the damaged log, and the link would make a copy of the run's directory
+  /// fail.
   private static void removeLinks(Path directory) throws IOException {
     if (Files.isDirectory(directory)) {
       try (Stream<Path> all = Files.walk(directory)) {

@@ -16,8 +16,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/// Watches for splits, kills nodes during them, and counts the kills that came in time. Driven by
-/// one thread.
+/// Watches for splits, kills nodes during them, and counts the kills that occurred before the split
+/// finished. Driven by one thread.
 public final class SplitKills {
   private static final long POLL_NANOS = Duration.ofMillis(25).toNanos();
 
@@ -79,10 +79,10 @@ public final class SplitKills {
     return Optional.empty();
   }
 
-  /// Kills the victims of a fault and starts them again.
+  /// Kills the victims of a fault and restarts them.
   ///
   /// @param state as {@link #awaitSplit} has just returned it
-  /// @return what happened, in words
+  /// @return a description of the kill
   public String kill(NodeViews views, ClusterState state, Fault.Split fault)
       throws InterruptedException {
     int parent = state.getSplit().getParent();

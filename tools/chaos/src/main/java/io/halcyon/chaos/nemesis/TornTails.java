@@ -12,7 +12,8 @@ import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Leaves in a stopped node's logs what a loss of power leaves of a write that was never synced.
+/// Appends torn writes to a stopped node's logs, as a power failure leaves them after an unsynced
+/// write.
 final class TornTails {
   private static final Logger log = LoggerFactory.getLogger(TornTails.class);
   private static final int HEADER_BYTES = 8;
@@ -21,15 +22,15 @@ final class TornTails {
   /// Lengths from here up to 2 MiB take three bytes.
   private static final int ENTRY_BYTES_MIN = 4 * PAGE;
 
-  /// What has reached the disk of two large entries.
+  /// The parts of two large entries that reached the disk.
   enum Shape {
-    /// The first pages of the first.
+    /// The first pages of the first entry.
     END_MISSING,
-    /// The same, of a value that is all zeros.
+    /// The first pages of a first entry whose value is all zeros.
     END_MISSING_INSIDE_ZEROS,
-    /// All but a page in the middle of the first.
+    /// Everything except a page in the middle of the first entry.
     PAGE_MISSING,
-    /// All but the page in which the first begins.
+    /// Everything except the page in which the first entry begins.
     FIRST_PAGE_MISSING
   }
 
@@ -52,7 +53,7 @@ final class TornTails {
     }
   }
 
-  /// Returns a log file with a torn write behind its whole entries.
+  /// Returns a log file with a torn write after its complete entries.
   static byte[] torn(byte[] file, Shape shape, RandomGenerator random) {
     int end = endOfEntries(file);
     byte[] first = frame(random, shape == Shape.END_MISSING_INSIDE_ZEROS);

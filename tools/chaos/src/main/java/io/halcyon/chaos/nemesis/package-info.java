@@ -1,5 +1,5 @@
-/// Faults: which, when and for how long (`FaultPlan`, a pure function of the seed), and doing them
-/// to a cluster (`Nemesis`). Knows nothing of the traffic.
+/// Fault injection. `FaultPlan` chooses the faults and their timing as a pure function of the seed,
+/// and `Nemesis` injects them into a cluster. Independent of the workloads.
 @NullMarked
 package io.halcyon.chaos.nemesis;
 

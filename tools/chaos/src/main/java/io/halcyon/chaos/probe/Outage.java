@@ -9,15 +9,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// What a fault cost. Computed from the samples alone.
+/// The unavailability that a fault caused, computed from the probe's samples alone.
 ///
 /// @param kind of fault, for grouping
-/// @param writes from the heal until every lane had written by a call made after it; empty if one
-///   had not until the end of `watched`
-/// @param reads the same of reads
-/// @param longestWriteGap the longest time that some lane went without a completed write, from the
-///   begin to the end of what was watched
-/// @param longestReadGap the same of reads
+/// @param writes the time from the heal until every lane had completed a write that began after it;
+///   empty if some lane never did
+/// @param reads the same for reads
+/// @param longestWriteGap the longest time that any lane went without a completed write, from the
+///   start of the fault to the end of the observation
+/// @param longestReadGap the same for reads
 /// @param failures how many calls failed, by kind of failure
 public record Outage(
     String kind,
@@ -32,8 +32,8 @@ public record Outage(
     failures = Map.copyOf(failures);
   }
 
-  /// @param lanes how many lanes there are
-  /// @param untilNanos when all had recovered, or one stopped to wait for it
+  /// @param lanes the number of lanes
+  /// @param untilNanos when all lanes had recovered, or the wait timed out
   public static Outage of(
       String kind,
       Fault fault,

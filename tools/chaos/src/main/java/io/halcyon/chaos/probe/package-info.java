@@ -1,6 +1,6 @@
-/// Availability: a small steady load that finds out when each part of the cluster can be written
-/// and read (`Probe`), and what a fault cost (`Outage`). Knows nothing of faults but when they were
-/// and what they hit.
+/// Measures availability. `Probe` is a small steady load that detects when each part of the cluster
+/// serves writes and reads, and `Outage` summarizes the effect of a fault. It knows only when
+/// faults occurred and which servers they hit.
 @NullMarked
 package io.halcyon.chaos.probe;
 

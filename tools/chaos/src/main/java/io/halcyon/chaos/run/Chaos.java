@@ -26,12 +26,12 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/// Faults one after the other; after each the cluster must be available again. Ends the run when it
-/// is not.
+/// Injects faults one after the other. The cluster must become available again after each, or the
+/// run ends.
 ///
-/// Owned by the thread that runs it; the results are for when the run is over.
+/// Owned by the thread that runs it. Read the results only after the run.
 final class Chaos implements FaultInjector {
-  /// The end of a run is left calm, so that it is seen that the cluster recovers.
+  /// The end of a run has no faults, to show that the cluster recovers.
   private static final long CALM_END_NANOS_MAX = Duration.ofSeconds(10).toNanos();
 
   /// How long the workloads run before nodes are added, and after the cluster has grown.
@@ -48,8 +48,8 @@ final class Chaos implements FaultInjector {
   private final FaultPlan plan;
   private final Nemesis nemesis;
 
-  /// Decides whether the next fault waits until every server is ready, or comes while some are
-  /// still recovering from the fault before.
+  /// Decides whether the next fault waits until every server is ready, or starts while some are
+  /// still recovering from the previous fault.
   private final RandomGenerator timing;
 
   private final List<Outage> outages = new ArrayList<>();
@@ -93,7 +93,8 @@ final class Chaos implements FaultInjector {
     int most = spec.rounds() == 0 ? Integer.MAX_VALUE : spec.rounds() * plan.roundLength();
     boolean available = available(probe, faults.nowNanos(), "at the start", faults);
     for (int i = 0; available && i < most; i++) {
-      // Not a wait for a condition: a fault shall find the cluster settled, and at work.
+      // A fixed pause, not a wait for a condition: the next fault should hit a settled cluster
+      // under load.
       if (stop.await(spec.calm()) || (spec.rounds() == 0 && faults.nowNanos() >= end)) {
         return;
       }
@@ -101,7 +102,7 @@ final class Chaos implements FaultInjector {
     }
   }
 
-  /// Adds nodes, and gives no command: the cluster must split its shards by itself.
+  /// Adds nodes without issuing a command: the cluster must split its shards automatically.
   private void grow(Probe probe, Stop stop, FaultLog faults) throws InterruptedException {
     if (!available(probe, faults.nowNanos(), "at the start", faults)) {
       return;
@@ -180,7 +181,7 @@ final class Chaos implements FaultInjector {
     return available && (impatient || ready("after: " + fault.describe()));
   }
 
-  /// Waits until the cluster is available after a fault, and records what the fault cost.
+  /// Waits until the cluster is available after a fault, and records the outage.
   private boolean recovered(Healed healed, Probe probe, FaultLog faults)
       throws InterruptedException {
     Fault fault = healed.fault();
@@ -230,7 +231,7 @@ final class Chaos implements FaultInjector {
             .formatted(spec.recoveryTimeout().toSeconds(), when, probe.stuck(sinceNanos));
     problems.add(problem);
     faults.report(problem);
-    // What the processes are waiting for is in their logs then.
+    // The thread dumps in the logs show where the processes are blocked.
     cluster.dumpThreads();
     return false;
   }

@@ -21,13 +21,14 @@ import java.util.stream.Collectors;
 
 /// The result of a run.
 ///
-/// @param verification what the checkers say of the workloads
-/// @param outages what each fault cost
+/// @param verification the checkers' verdicts on the workloads
+/// @param outages the outage of each fault
 /// @param samples of the probe
-/// @param replicas whether they were equal at the end; if not, that is among the problems
-/// @param growth how the cluster grew, in words; empty unless nodes were added
-/// @param problems what is wrong that no checker finds, in words: not available again, a process
-///   that ended by itself, an error in a log
+/// @param replicas whether the replicas were equal at the end; a difference is also listed in
+///   `problems`
+/// @param growth a description of how the cluster grew; empty unless nodes were added
+/// @param problems failures that no checker detects: a cluster that did not recover, an unexpected
+///   process exit, or an error in a log
 public record ChaosReport(
     Verification verification,
     List<Outage> outages,
@@ -42,12 +43,12 @@ public record ChaosReport(
     problems = List.copyOf(problems);
   }
 
-  /// Returns the worst of all; a problem is as bad as a broken promise.
+  /// Returns the overall verdict. Any problem counts as an anomaly.
   public Decision decision() {
     return problems.isEmpty() ? verification.decision() : Decision.ANOMALIES;
   }
 
-  /// Returns what there is to say about growth and splits, by name.
+  /// Returns the report's facts about growth and splits, by name.
   public Map<String, String> splitFacts() {
     Map<String, String> facts = new LinkedHashMap<>();
     growth.ifPresent(summary -> facts.put("growth", summary));
@@ -60,12 +61,13 @@ public record ChaosReport(
     return facts;
   }
 
-  /// What faults of one kind cost.
+  /// The outages of one kind of fault.
   ///
-  /// @param writes the longest time from a heal until everything could be written again; empty if
-  ///   once it could not
-  /// @param reads the same of reads
-  /// @param throughputPercent of the workloads while they lasted, compared with the time without
+  /// @param writes the longest time from a heal until all writes succeeded again; empty if they did
+  ///   not recover after some fault
+  /// @param reads the same for reads
+  /// @param throughputPercent the workloads' throughput during these faults, relative to the time
+  ///   without faults
   /// @param failures of the probe's calls, by kind
   public record OfKind(
       String kind,
@@ -124,7 +126,7 @@ public record ChaosReport(
           "throughput",
           "failures of the probe");
 
-  /// Returns what each kind of fault cost, the worst of its faults, in the order of first use.
+  /// Returns the worst outage figures of each kind of fault, in order of first occurrence.
   public List<OfKind> byKind() {
     Map<String, List<Outage>> byKind = new LinkedHashMap<>();
     outages.forEach(each -> byKind.computeIfAbsent(each.kind(), _ -> new ArrayList<>()).add(each));
@@ -135,7 +137,7 @@ public record ChaosReport(
         .toList();
   }
 
-  /// Returns the names of those kinds of fault that did not have their turn before the run ended.
+  /// Returns the names of the requested kinds of fault that were not injected before the run ended.
   public List<String> missed(List<NemesisKind> wanted) {
     return wanted.stream()
         .map(NemesisKind::title)
@@ -154,7 +156,7 @@ public record ChaosReport(
     return all == 0 ? 0 : 100.0 * verification.sum(OperationStats::ambiguous) / all;
   }
 
-  /// Adds to a page what the workloads' report does not have.
+  /// Adds the chaos-specific sections to the workloads' report.
   public void addTo(HtmlReport page) {
     if (!problems.isEmpty()) {
       page.problem("Problems", problems.size() + " that no checker finds", problems);

@@ -13,12 +13,12 @@ import java.util.stream.Collectors;
 
 /// Judges whether a cluster has spread over the nodes that were added to it.
 final class Growth {
-  /// The manual's promise: no shard owns more than this many fair shares of a node.
+  /// The documented guarantee: no shard owns more than this multiple of a node's fair share.
   private static final double FAIR_SHARES_MAX = 1.4;
 
   private Growth() {}
 
-  /// Returns what is still to happen; empty if the cluster has spread over so many nodes.
+  /// Returns the first unmet condition; empty if the cluster has spread over `nodes` nodes.
   static Optional<String> missing(ClusterState state, int nodes) {
     if (activeNodes(state) < nodes) {
       return Optional.of("only " + activeNodes(state) + " nodes are active");

@@ -5,10 +5,10 @@ import java.time.Duration;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/// The comparison of every shard's replicas with which a run ends.
+/// The comparison of every shard's replicas at the end of a run.
 ///
-/// @param equal false also if the comparison could not be made
-/// @param summary the result in words
+/// @param equal also false if the comparison failed
+/// @param summary a description of the result
 public record ReplicaCheck(boolean equal, String summary) {
   private static final Pattern EQUAL = Pattern.compile("\"result\":\"equal\"");
   private static final Pattern DIFFERENT = Pattern.compile("\"result\":\"different\"");
@@ -22,7 +22,7 @@ public record ReplicaCheck(boolean equal, String summary) {
     });
   }
 
-  /// @param command returns what the command has printed, or throws IllegalStateException with that
+  /// @param command returns the command's output, or throws IllegalStateException with that output
   static ReplicaCheck of(Supplier<String> command) {
     String printed;
     try {

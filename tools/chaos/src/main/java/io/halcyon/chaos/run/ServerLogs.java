@@ -11,22 +11,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// What the servers say of themselves.
+/// Finds errors in the servers' logs.
 final class ServerLogs {
   private static final int LINES_MAX = 20;
   private static final int LINE_CHARS_MAX = 400;
 
-  /// What Ratis calls an error although it is none: a request that comes while a replica starts.
+  /// Ratis logs this as an error, but it is harmless: a request that arrives while a replica
+  /// starts.
   private static final String HARMLESS = "Failed appendEntries";
 
-  /// Where an event ends: a stack trace, which names the cause, belongs to the line above it.
+  /// Matches the boundary between log events. A stack trace, which names the cause, belongs to the
+  /// line above it.
   private static final Pattern EVENT = Pattern.compile("\\n(?=[0-9]{4}-)");
 
   private static final Pattern CLOCK_BEHIND = Pattern.compile("physical clock is too far behind");
 
   private static final Pattern READ_ERROR = Pattern.compile("read error: |Input/output error");
 
-  /// What servers rightly complain about while a kind of fault happens.
+  /// The errors that servers are expected to log during each kind of fault.
   private static final Map<NemesisKind, Pattern> RIGHTLY =
       Map.of(
           NemesisKind.CLOCK_JUMP,

@@ -8,8 +8,8 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 
-/// How much clients got done while faults lasted, compared with the rest of the run. It tells
-/// something where clients work as fast as they can, and faults are long.
+/// Compares the clients' throughput during faults with the rest of the run. The figure is
+/// meaningful only if the clients are unthrottled and the faults are long.
 final class Throughput {
   private final long[] ends;
 
@@ -34,10 +34,10 @@ final class Throughput {
     return new Throughput(sorted);
   }
 
-  /// Returns the rate during some faults as a share of the rate while there was none, in percent; 0
-  /// if that cannot be said.
+  /// Returns the rate during some faults as a percentage of the rate without faults; 0 if it cannot
+  /// be computed.
   ///
-  /// @param all every fault of the run, one after the other
+  /// @param all every fault of the run; they must not overlap
   long percent(Collection<Fault> some, Collection<Fault> all) {
     if (ends.length == 0) {
       return 0;

@@ -1,4 +1,4 @@
-/// A whole run: cluster, traffic and faults together, the verdict, and what is kept of it. Start
+/// A complete chaos run: cluster, workloads and faults, the verdict, and the saved files. Start
 /// reading at `ChaosRun`.
 @NullMarked
 package io.halcyon.chaos.run;

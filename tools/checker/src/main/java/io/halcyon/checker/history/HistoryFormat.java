@@ -37,8 +37,8 @@ public final class HistoryFormat {
       events.add(new Event(operation.invokedNanos(), false, operation));
       events.add(new Event(closedNanos(operation), true, operation));
     }
-    // The sort is stable: within one nanosecond a process still ends what it began before it begins
-    // the next.
+    // The sort is stable, so even within one nanosecond a process's completion precedes its next
+    // invocation.
     events.sort(Comparator.comparingLong(Event::nanos));
     for (Event event : events) {
       out.append(event.completion() ? completion(event.operation()) : invocation(event.operation()))
@@ -112,7 +112,8 @@ public final class HistoryFormat {
     return new History(operations);
   }
 
-  /// Ambiguous operations have no completion; their process is free again at once.
+  /// An ambiguous operation has no completion time, so its process may invoke the next operation
+  /// immediately.
   private static long closedNanos(Operation operation) {
     return operation.outcome() instanceof Outcome.Ambiguous
         ? operation.invokedNanos()

@@ -83,7 +83,7 @@ public final class HistoryLine {
   }
 
   /// @throws IllegalArgumentException if the field is missing or not a string; the other accessors
-  ///   refuse alike
+  ///   fail likewise
   public String text(String name) {
     if (fields.get(name) instanceof String text) {
       return text;
@@ -121,7 +121,7 @@ public final class HistoryLine {
     return new IllegalArgumentException("field " + name + " must be " + expected);
   }
 
-  /// History files spell every control character by its number, line feeds and tabs too.
+  /// History files escape every control character numerically, including line feeds and tabs.
   private static final class NumericEscapes extends CharacterEscapes {
     private static final long serialVersionUID = 1L;
 

@@ -22,7 +22,7 @@ public final class HistoryRecorder {
     this.operationsMax = operationsMax;
   }
 
-  /// Notes that a call is about to be sent. Call it before sending, with a time read before that.
+  /// Records an invocation. Call it before sending the request, with a time read before sending.
   ///
   /// @return a ticket for {@link #completed}
   /// @throws IllegalStateException if the recorder is full
@@ -35,7 +35,7 @@ public final class HistoryRecorder {
     return ticket;
   }
 
-  /// Notes a call's outcome, with a time read after the answer was there.
+  /// Records a call's outcome, with a time read after the response arrived.
   ///
   /// @throws IllegalArgumentException if the ticket is not open
   public synchronized void completed(long ticket, Outcome outcome, long nowNanos) {

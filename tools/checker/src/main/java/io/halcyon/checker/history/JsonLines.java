@@ -5,7 +5,8 @@ import java.io.IOException;
 import java.io.Reader;
 import java.util.function.Consumer;
 
-/// Reads files of one flat JSON object a line, in bounded memory beside what the receiver keeps.
+/// Reads files with one flat JSON object per line. Memory use is bounded, apart from data that the
+/// receiver retains.
 public final class JsonLines {
   /// Longer lines are refused.
   public static final int LINE_CHARS_MAX = 8 << 20;

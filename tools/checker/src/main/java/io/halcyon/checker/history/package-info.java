@@ -1,5 +1,5 @@
-/// What clients asked for, what they were told, and when: the recorded history of a run, and its
-/// file format. Knows nothing of how it is judged.
+/// The recorded history of a run (the clients' requests, the responses and their times) and its
+/// file format. Independent of the checkers.
 @NullMarked
 package io.halcyon.checker.history;
 

@@ -9,19 +9,18 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Finds a small set of operations that contradicts itself, in a history known not to be
-/// linearizable.
+/// Finds a small contradictory set of operations in a history that is known not to be linearizable.
 ///
-/// An operation is *set free* when a read is left out, or a write may have happened at any time or
-/// never. What is still impossible after setting an operation free does not need it for the
-/// contradiction. The last operation is the one whose completion the search could not get past
-/// (what was invoked after that cannot matter). First the oldest are set free in bulk, then each
-/// that is left by itself (delta debugging, Zeller 1999).
+/// To *free* an operation is to relax it: a read is omitted, and a write may have taken effect at
+/// any time or never. If the history is still not linearizable, the contradiction does not need
+/// that operation. The last operation is the one whose completion the search could not pass;
+/// operations invoked after that completion are irrelevant. The oldest operations are freed in bulk
+/// first, then the remaining ones individually (delta debugging, Zeller 1999).
 final class Contradiction<S> {
   private static final int SEARCHES_MAX = 300;
   private static final long SEARCH_BYTES_MAX = 32L << 20;
 
-  /// For each operation: enough for a search that seldom goes back.
+  /// The memory budget per operation: enough for a search that rarely backtracks.
   private static final long OPERATION_BYTES = 2 << 10;
 
   private final Specification<S> specification;
@@ -35,7 +34,7 @@ final class Contradiction<S> {
     this.memoryBytesMax = memoryBytesMax;
   }
 
-  /// @param last the completed operation that cannot be got past
+  /// @param last the operation whose completion the search could not pass
   Verdict.Invalid explain(String key, Operation last) {
     List<Operation> optional = new ArrayList<>();
     List<Operation> fixed = new ArrayList<>();
@@ -53,8 +52,8 @@ final class Contradiction<S> {
     return new Verdict.Invalid(key, culprits, inWords(key, culprits));
   }
 
-  /// Sets chunks free, oldest first, of half the size in each round, as long as what is left stays
-  /// impossible.
+  /// Frees chunks of operations, oldest first, as long as the history stays non-linearizable. Each
+  /// round halves the chunk size.
   private List<Operation> shrink(List<Operation> operations, List<Operation> optional) {
     List<Operation> fixed = new ArrayList<>(operations);
     List<Operation> free = new ArrayList<>(optional);
@@ -84,8 +83,8 @@ final class Contradiction<S> {
     }
   }
 
-  /// The more operations are free, the more orders there are to try. Each search that gives up
-  /// leaves the next ones a quarter less, so that all together take seconds, not minutes.
+  /// The more operations are free, the more orders there are to try. Each search that gives up cuts
+  /// the spare memory budget by a quarter, so that all searches together take seconds, not minutes.
   private boolean impossible(List<Operation> all) {
     long bytesMax = Math.min(memoryBytesMax, spareBytes + OPERATION_BYTES * all.size());
     Search.Result result = new Search<>(specification, all, bytesMax).run();
@@ -95,7 +94,7 @@ final class Contradiction<S> {
     return result == Search.Result.IMPOSSIBLE;
   }
 
-  /// Returns the operation as it was before its completion: it may happen, with this answer.
+  /// Returns the operation as still pending: it may take effect, with its recorded result.
   private static Operation open(Operation operation) {
     return new Operation(
         operation.process(),
@@ -143,7 +142,7 @@ final class Contradiction<S> {
     return null;
   }
 
-  /// Tells where a value read comes from, when that is not among the culprits.
+  /// Describes the write that produced a value, unless that write is among the culprits.
   private String origin(String value, List<Operation> culprits) {
     Operation writer = null;
     boolean counted = false;

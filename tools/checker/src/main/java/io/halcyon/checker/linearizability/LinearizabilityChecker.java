@@ -7,17 +7,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Decides whether a history is linearizable: whether each operation can be given one moment
-/// between its invocation and its completion such that the operations, in the order of those
-/// moments, are what a correct object would have answered.
+/// Decides whether a history is linearizable: whether each operation can be assigned a point
+/// between its invocation and its completion, such that a correct object would return the same
+/// results in that order.
 ///
-/// Keys are independent objects, and a history is linearizable if and only if each object's part is
-/// (Herlihy & Wing 1990, section 3.3, locality), so each key is searched by itself. The problem is
-/// NP-complete (Gibbons & Korach 1997); the search is exact, and gives up with {@link
-/// Verdict.Unknown} at a memory bound.
+/// Keys are independent objects, and a history is linearizable if and only if each object's
+/// subhistory is (Herlihy & Wing 1990, section 3.3, locality), so each key is searched separately.
+/// The problem is NP-complete (Gibbons & Korach 1997). The search is exact, and gives up with
+/// {@link Verdict.Unknown} at a memory limit.
 ///
-/// Failed operations are left out, and ambiguous ones may have taken effect at any time after their
-/// invocation, or never. Stateless and thread-safe.
+/// Failed operations are ignored. Ambiguous operations may have taken effect at any time after
+/// their invocation, or never. Stateless and thread-safe.
 public final class LinearizabilityChecker {
   /// A bound for one key's search that suits a test's JVM.
   public static final long MEMORY_BYTES_MAX = 512L << 20;
@@ -39,8 +39,8 @@ public final class LinearizabilityChecker {
     return check(history, new Register());
   }
 
-  /// Checks a history in which every key is an object with this specification. The first key found
-  /// in the wrong decides, even if others ran into the bound.
+  /// Checks a history in which every key is an object with this specification. The first
+  /// non-linearizable key decides the verdict, even if other keys reached the memory limit.
   public <S> Verdict check(History history, Specification<S> specification) {
     Map<String, List<Operation>> keys = history.byKey();
     List<String> undecided = new ArrayList<>();
@@ -69,7 +69,8 @@ public final class LinearizabilityChecker {
         : new Verdict.Unknown(undecided, reason);
   }
 
-  /// Leaves out what says nothing: failed operations, and reads without an answer.
+  /// Drops the operations that carry no information: failed operations, and reads without a
+  /// response.
   private static List<Operation> relevant(List<Operation> operations) {
     List<Operation> kept = new ArrayList<>(operations.size());
     for (Operation operation : operations) {

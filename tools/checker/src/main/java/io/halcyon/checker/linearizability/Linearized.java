@@ -2,10 +2,10 @@ package io.halcyon.checker.linearizability;
 
 import java.util.Arrays;
 
-/// The set of linearized operations: bits in order of invocation, completed operations apart from
-/// ambiguous ones. The full words at the front, which all later configurations share, are not
-/// copied into its {@link #encoded} form, so that long histories need little memory for each
-/// configuration.
+/// The set of linearized operations, as bits in order of invocation, with separate bit sets for
+/// completed and ambiguous operations. The leading all-ones words, which all later configurations
+/// share, are not copied into its {@link #encoded} form, so that each configuration of a long
+/// history needs little memory.
 final class Linearized {
   private final long[] completed;
   private final long[] ambiguous;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One key: a value or its absence, with get, put, delete, compare-and-set and increment.
 public final class Register implements Specification<Register.Held> {
-  /// What the key holds; null when it is absent.
+  /// The key's value; null if the key is absent.
   public record Held(@Nullable String value) {}
 
   private static final Held ABSENT = new Held(null);

@@ -21,18 +21,18 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Algorithm: Wing & Gong 1993, "Testing and verifying concurrent objects", with the memoized
 /// configurations and the undo stack of Lowe 2017, "Testing for linearizability", section 4 (as in
-/// Knossos and Porcupine). A configuration is the set of linearized operations and the state they
-/// led to. The next operation may be any whose invocation comes before the first completion that is
-/// left. What differs:
+/// Knossos and Porcupine). A configuration is the set of linearized operations and the resulting
+/// state. The next operation may be any that was invoked before the first remaining completion. The
+/// search differs in three points:
 ///
-/// - An operation that changes nothing and is possible now is linearized at once and without
-///   alternative: moving it to the front of any linearization leaves that valid.
+/// - An operation that changes nothing and is possible now is linearized immediately, without
+///   backtracking: moving it to the front of any linearization keeps that linearization valid.
 /// - Ambiguous operations are tried last, and only where they matter. In a linearization with as
-///   few of them as possible, each is followed by an operation which, without it, would be
-///   impossible or lead to another state (else it could be left out); so a step that fails this is
-///   cut. The state before a trailing ambiguous operation is therefore part of the configuration.
-/// - Of several ambiguous operations with the same call the one invoked first is used first; they
-///   are interchangeable.
+///   few of them as possible, each is followed by an operation that would otherwise be impossible
+///   or lead to another state; if not, it could be omitted. A step that violates this is pruned.
+///   The state before a trailing ambiguous operation is therefore part of the configuration.
+/// - Ambiguous operations with the same call are interchangeable, so they are used in order of
+///   invocation.
 ///
 /// Single use, not thread-safe.
 ///
@@ -45,8 +45,8 @@ final class Search<S> {
     GAVE_UP
   }
 
-  /// What a visited configuration costs beside its words: objects, set entry, share of the table,
-  /// its step, and a state with a text of its own.
+  /// The memory of a visited configuration apart from its words: the objects, the set entry, a
+  /// share of the hash table, the step, and a state with its own string.
   private static final int CONFIGURATION_BYTES = 208;
 
   private record Configuration<S>(long[] linearized, S state, @Nullable S beforeAmbiguous) {
@@ -65,7 +65,8 @@ final class Search<S> {
     }
   }
 
-  /// A step taken: which operation, from where, and whether there is an alternative to it.
+  /// A step on the undo stack: the operation, the previous state, and whether the step has
+  /// alternatives.
   private record Step<S>(
       int operation, boolean ambiguous, boolean forced, S state, @Nullable S beforeAmbiguous) {}
 
@@ -89,8 +90,8 @@ final class Search<S> {
   /// not ambiguous.
   private @Nullable S beforeAmbiguous;
 
-  /// Whether nothing was tried yet from the current configuration; else the cursors say what is
-  /// next.
+  /// Whether no step has been tried from the current configuration. Otherwise the cursors point to
+  /// the next step.
   private boolean fresh = true;
 
   private int entryCursor;
@@ -135,8 +136,8 @@ final class Search<S> {
     return twins;
   }
 
-  /// Returns the completed operation whose completion no order of operations gets past; only after
-  /// an impossible search.
+  /// Returns the operation whose completion no order of operations can pass. Valid only after the
+  /// result `IMPOSSIBLE`.
   Operation furthest() {
     return completed.get(timeline.operationAt(furthestEntry));
   }

@@ -5,8 +5,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
-/// Draws what went on in a run: for each lane the successes of each second as bars, ambiguous and
-/// failed operations as marks below, and faults as bands over all lanes.
+/// Draws the activity of a run. Each lane shows the successes per second as bars, with ambiguous
+/// and failed operations as marks below. Faults are bands across all lanes.
 final class ActivityChart {
   private static final double WIDTH = 900;
   private static final double LEFT = 118;
@@ -95,7 +95,7 @@ final class ActivityChart {
         "<span class=\"key\" style=\"background:var(--fault)\"></span>fault, until healed</p>\n");
   }
 
-  /// A label hangs on a thin line from its row down to the band.
+  /// Draws a fault's label, with a thin line from its row down to the band.
   private void label(Markup out, Label label) {
     double y = 12 + label.row() * LINE;
     out.raw(

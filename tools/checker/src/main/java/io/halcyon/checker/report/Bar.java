@@ -5,13 +5,13 @@ import io.halcyon.checker.history.Outcome;
 import io.halcyon.checker.transactions.Transaction;
 import java.util.function.Supplier;
 
-/// One operation or transaction as a timeline shows it.
+/// One operation or transaction in a timeline.
 ///
 /// @param lane the process that ran it
-/// @param toNanos Long.MAX_VALUE if it never ended
-/// @param kind its style
-/// @param name empty if it is there for context only
-/// @param detail what a pointer over it shows; asked for only if it is drawn
+/// @param toNanos Long.MAX_VALUE if it never completed
+/// @param kind its CSS class
+/// @param name empty if it is shown only for context
+/// @param detail the tooltip; computed only if the bar is drawn
 record Bar(
     long lane, long fromNanos, long toNanos, String kind, String name, Supplier<String> detail) {
   static Bar of(Transaction transaction, boolean culprit) {

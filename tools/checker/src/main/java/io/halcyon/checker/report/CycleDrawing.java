@@ -26,7 +26,7 @@ final class CycleDrawing {
     }
   }
 
-  /// Longer cycles are told in words alone.
+  /// Longer cycles are described only in text.
   static final int DRAWN_MAX = 12;
 
   private final List<Dependency> cycle;
@@ -92,7 +92,8 @@ final class CycleDrawing {
     return 34 + lines * LINE;
   }
 
-  /// An arrow that bends to its left, so that the two arrows of a cycle of two lie apart.
+  /// Draws an arrow that bends to its left, so that the two arrows of a two-transaction cycle do
+  /// not overlap.
   private static void edge(Markup out, Box from, Box to, Dependency dependency) {
     double length = Math.hypot(to.x() - from.x(), to.y() - from.y());
     double cos = (to.x() - from.x()) / length;

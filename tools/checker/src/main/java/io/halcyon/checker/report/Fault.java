@@ -1,6 +1,6 @@
 package io.halcyon.checker.report;
 
-/// Something that was done to the cluster, by the clock of the history.
+/// A fault that was injected into the cluster, timed by the history's clock.
 ///
 /// @param toNanos when it was healed; Long.MAX_VALUE if never
 public record Fault(String name, long fromNanos, long toNanos) {

@@ -12,8 +12,8 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A page about one run: what was checked, what came out, and for each violation the argument, as a
-/// drawing and in words, with what ran around it.
+/// An HTML report of one run: the checks, their verdicts, and for each violation a diagram, an
+/// explanation and the concurrent operations.
 ///
 /// The methods return the report itself, for chaining. Not thread-safe.
 public final class HtmlReport {
@@ -29,7 +29,7 @@ public final class HtmlReport {
     this.title = title;
   }
 
-  /// Adds something to know about the run: its seed, version, length.
+  /// Adds a fact about the run, such as its seed, version or length.
   public HtmlReport fact(String name, String value) {
     facts.put(name, value);
     return this;
@@ -57,14 +57,14 @@ public final class HtmlReport {
     return this;
   }
 
-  /// Shows what went on by the second, with the faults.
+  /// Adds a chart of the operations per second, with the faults.
   public HtmlReport activity(Activity shown) {
     activity = shown;
     return this;
   }
 
-  /// Names the columns of a table of figures, which stands in the place of the list of checks. The
-  /// second is a verdict: `valid`, `anomalies` or `unknown`.
+  /// Names the columns of a table of figures, which replaces the list of checks. The second column
+  /// is a verdict: `valid`, `anomalies` or `unknown`.
   public HtmlReport figures(String... names) {
     columns = List.of(names);
     return this;
@@ -72,7 +72,7 @@ public final class HtmlReport {
 
   /// Adds a row to the table of figures.
   ///
-  /// @throws IllegalArgumentException if it has not one cell for each column
+  /// @throws IllegalArgumentException unless there is one cell for each column
   public HtmlReport row(String... cells) {
     if (cells.length != columns.size()) {
       throw new IllegalArgumentException(cells.length + " cells for " + columns.size());
@@ -81,8 +81,8 @@ public final class HtmlReport {
     return this;
   }
 
-  /// Adds a section with figures that are no checker's, and a chart of how long calls took, with
-  /// the faults. It says nothing of what is right or wrong.
+  /// Adds an informational section with a table, and a chart of latencies and faults. It does not
+  /// affect the verdict.
   public HtmlReport table(
       String name,
       String headline,
@@ -93,26 +93,26 @@ public final class HtmlReport {
     return this;
   }
 
-  /// Adds a section with a table of figures that are no checker's.
+  /// Adds an informational section with a table.
   public HtmlReport table(
       String name, String headline, List<String> names, List<List<String>> cells) {
     sections.add(new TableSection(name, Section.State.VALID, headline, names, cells, null));
     return this;
   }
 
-  /// Adds a section about something wrong that no checker finds.
+  /// Adds a section about a failure that no checker detects.
   public HtmlReport problem(String name, String headline, List<String> lines) {
     sections.add(new TextSection(name, Section.State.VIOLATED, headline, lines));
     return this;
   }
 
-  /// Adds a section about something to know, which is not wrong.
+  /// Adds an informational section of text.
   public HtmlReport remark(String name, String headline, List<String> lines) {
     sections.add(new TextSection(name, Section.State.VALID, headline, lines));
     return this;
   }
 
-  /// Adds a section about something that could not be decided.
+  /// Adds a section about an inconclusive check.
   public HtmlReport undecided(String name, String headline, List<String> lines) {
     sections.add(new TextSection(name, Section.State.UNKNOWN, headline, lines));
     return this;

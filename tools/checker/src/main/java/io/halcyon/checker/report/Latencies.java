@@ -2,7 +2,7 @@ package io.halcyon.checker.report;
 
 import java.util.List;
 
-/// How long calls took, by the histories' clock: a lane for each kind of call.
+/// Call latencies, timed by the histories' clock, with one lane for each kind of call.
 public record Latencies(List<Lane> lanes) {
   public Latencies {
     lanes = List.copyOf(lanes);
@@ -17,6 +17,6 @@ public record Latencies(List<Lane> lanes) {
 
   /// One call.
   ///
-  /// @param fromNanos when it was made
+  /// @param fromNanos when it started
   public record Point(long fromNanos, long tookNanos, boolean ok) {}
 }

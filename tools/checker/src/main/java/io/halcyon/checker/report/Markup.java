@@ -1,7 +1,7 @@
 package io.halcyon.checker.report;
 
-/// Builds HTML and SVG text. Whatever comes from outside goes through {@link #text} or {@link
-/// #escape}: keys and values are whatever clients stored.
+/// Builds HTML and SVG text. All external input must go through {@link #text} or {@link #escape},
+/// because clients can store arbitrary keys and values.
 final class Markup {
   private final StringBuilder out = new StringBuilder();
 
@@ -22,8 +22,8 @@ final class Markup {
     return raw("<" + name + ">").text(content).raw("</" + name + ">\n");
   }
 
-  /// Returns content as HTML shows it, usable also in quoted attributes. What is no character of
-  /// HTML is replaced.
+  /// Escapes content for HTML text and quoted attributes. Characters that are invalid in HTML are
+  /// replaced.
   static String escape(String content) {
     StringBuilder escaped = new StringBuilder(content.length() + 16);
     content
@@ -45,7 +45,7 @@ final class Markup {
     return escaped.toString();
   }
 
-  /// Returns the beginning of a text that is too long for its place.
+  /// Truncates a text to `charactersMax` characters, including an ellipsis.
   static String shortened(String content, int charactersMax) {
     return content.codePointCount(0, content.length()) <= charactersMax
         ? content

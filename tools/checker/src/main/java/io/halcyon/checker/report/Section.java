@@ -57,7 +57,7 @@ interface Section {
     out.raw("</div>\n");
   }
 
-  /// Draws the transactions of a history, those of the argument marked.
+  /// Draws the transactions of a history, and highlights the culprits.
   static void timeline(
       Markup out, TransactionHistory history, List<Transaction> culprits, List<Fault> faults) {
     Set<Long> marked = new HashSet<>();

@@ -3,7 +3,7 @@ package io.halcyon.checker.report;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Figures that are no checker's, with a chart of latencies above if there is one.
+/// A section with a table of figures that come from no checker, below an optional latency chart.
 record TableSection(
     String name,
     State state,

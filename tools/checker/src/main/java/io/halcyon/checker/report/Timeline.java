@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Draws what ran round an anomaly: a lane for each process, time to the right, faults as bands.
-/// Shows the culprits and, of the rest, what was nearest to them in time.
+/// Draws the operations around an anomaly, with a lane for each process, time on the x-axis, and
+/// faults as bands. It shows the culprits and the operations nearest to them in time.
 final class Timeline {
   private static final int CONTEXT_MAX = 70;
   private static final int LANES_MAX = 14;
@@ -154,8 +154,8 @@ final class Timeline {
             bottom + 33));
   }
 
-  /// What never ended is a block with a thin tail, so that it does not hide what its process did
-  /// next.
+  /// An operation that never completed is drawn as a block with a thin tail, so that it does not
+  /// hide its process's later operations.
   private void bar(Markup out, Bar bar, double top) {
     double from = x(bar.fromNanos());
     double to = Math.max(from + 3, x(bar.toNanos()));

@@ -10,7 +10,7 @@ import java.util.Locale;
 
 /// The part of a report about one history of transactions.
 final class TransactionSection implements Section {
-  /// How many anomalies are drawn; the rest is told in words.
+  /// How many anomalies are drawn. The rest are described only in text.
   private static final int DRAWN_MAX = 12;
 
   private final String name;

@@ -5,7 +5,7 @@ import io.halcyon.checker.workloads.WorkloadVerdict;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The part of a report about one workload's promise.
+/// The part of a report about one workload's invariant.
 final class WorkloadSection implements Section {
   private static final int DRAWN_MAX = 4;
 

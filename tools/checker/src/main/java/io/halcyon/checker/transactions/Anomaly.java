@@ -2,12 +2,12 @@ package io.halcyon.checker.transactions;
 
 import java.util.List;
 
-/// Something observed that some isolation level rules out.
+/// An observation that some isolation level forbids.
 ///
-/// @param transactions those involved, in the order of the cycle if there is one
-/// @param cycle each dependency leads to where the next one begins, the last one back to the first;
+/// @param transactions the transactions involved, in the order of the cycle if there is one
+/// @param cycle each dependency ends where the next begins, and the last leads back to the first;
 ///   empty if the anomaly is not a cycle
-/// @param summary what was observed, one line
+/// @param summary the observation, in one line
 public record Anomaly(
     AnomalyKind kind, List<Transaction> transactions, List<Dependency> cycle, String summary) {
   public Anomaly {
@@ -26,8 +26,8 @@ public record Anomaly(
     return new Anomaly(kind, transactions, cycle, names + ": " + kind.meaning());
   }
 
-  /// Returns the whole argument in words, several lines: what each transaction did, what follows
-  /// from each observation, and why that cannot be.
+  /// Returns a multi-line explanation: each transaction's actions, the inference from each
+  /// observation, and the contradiction.
   public String explanation() {
     StringBuilder text = new StringBuilder(kind.title()).append(": ").append(summary).append('\n');
     for (Transaction transaction : transactions) {
@@ -42,7 +42,7 @@ public record Anomaly(
     return text.toString();
   }
 
-  /// Returns the last line of the argument of a cycle.
+  /// Returns the last line of a cycle's explanation.
   public String conclusion() {
     return transactions.getFirst().name() + " would have to come before itself: a contradiction.";
   }

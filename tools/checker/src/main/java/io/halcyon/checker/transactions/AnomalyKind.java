@@ -1,12 +1,12 @@
 package io.halcyon.checker.transactions;
 
-/// What can be wrong with a history, after Adya 1999 (G0 to G2), Kingsbury & Alvaro 2020, and
+/// The kinds of anomaly in a history, after Adya 1999 (G0 to G2), Kingsbury & Alvaro 2020, and
 /// Cerone & Gotsman 2018 (long fork, non-adjacent cycles).
 ///
-/// Worst first: what a model proscribes is all up to some kind.
+/// The most severe kind is first. Each model forbids all kinds up to a certain one.
 ///
-/// A cycle is named by its dependencies: *ww* (overwrote), *wr* (was read by) and *rw* (read what
-/// the other then overwrote).
+/// A cycle is classified by its dependencies: *ww* (write-write), *wr* (write-read) and *rw* (an
+/// anti-dependency: one transaction read a version that the other then overwrote).
 public enum AnomalyKind {
   GARBAGE_READ("garbage read", "a value was read that nobody wrote"),
   DUPLICATE_ELEMENTS("duplicate elements", "an element is in a list twice: a write applied twice"),
@@ -49,7 +49,7 @@ public enum AnomalyKind {
     return title;
   }
 
-  /// Returns what it means, in one clause.
+  /// Returns a definition in one clause.
   public String meaning() {
     return meaning;
   }

@@ -47,8 +47,8 @@ final class CycleKinds {
     Dependency other = cycle.getLast();
     boolean sameKey = one.key().equals(other.key());
     if (kind == AnomalyKind.G2_ITEM) {
-      // If both wrote a third key, one of them replaced there what it had not seen, in either
-      // order.
+      // If both wrote a third key, one of them overwrote a version of it that it had not seen, in
+      // either order.
       return sameKey || replacedEachOther(one.from(), other.from())
           ? AnomalyKind.LOST_UPDATE
           : AnomalyKind.WRITE_SKEW;

@@ -2,10 +2,10 @@ package io.halcyon.checker.transactions;
 
 import io.halcyon.checker.transactions.graph.Relation;
 
-/// One transaction came before another, if the isolation level holds.
+/// An ordering of two transactions that follows if the isolation level holds.
 ///
-/// @param key what both touched; empty if only their times matter
-/// @param reason what was observed, in words, without the conclusion
+/// @param key the key that both accessed; empty if only their times matter
+/// @param reason a description of the observation, without the conclusion
 public record Dependency(
     Transaction from, Transaction to, Relation relation, String key, String reason) {
   /// Returns the relation as the literature writes it, with the key.

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/// The dependencies inferred so far, each with its reason; afterwards the orders of processes and
-/// of real time.
+/// The dependencies inferred so far, each with its reason. Process order and real-time order are
+/// added last.
 final class Edges {
   private final Observations observations;
   private final Dependencies graph;
@@ -27,7 +27,7 @@ final class Edges {
             all.stream().mapToLong(Transaction::completedNanos).toArray());
   }
 
-  /// Adds a dependency; one of a transaction on itself says nothing.
+  /// Adds a dependency. A dependency of a transaction on itself is ignored.
   void add(int from, int to, Relation relation, Reason reason) {
     if (from != to) {
       graph.add(from, to, relation);
@@ -47,12 +47,13 @@ final class Edges {
     return observations.transactions.get(index);
   }
 
-  /// Returns whether a node of the graph is a transaction, not a moment.
+  /// Returns whether a node of the graph is a transaction, rather than a point in time (a moment).
   boolean isTransaction(int node) {
     return node < observations.transactions.size();
   }
 
-  /// Adds the order of real time over all that took effect. No dependency can be added any more.
+  /// Adds the real-time order of all transactions that took effect. No dependency can be added
+  /// afterwards.
   void addRealTime() {
     graph.orderByRealTime(
         IntStream.range(0, observations.happened.length)
@@ -60,8 +61,8 @@ final class Edges {
             .toArray());
   }
 
-  /// Adds the order of each process over what it knows to have committed, reads of the past left
-  /// out. No dependency can be added any more.
+  /// Adds the order of each process's acknowledged commits, excluding stale reads. No dependency
+  /// can be added afterwards.
   void addProcesses() {
     TreeMap<Long, List<Integer>> processes = new TreeMap<>();
     for (int i = 0; i < observations.happened.length; i++) {
@@ -85,7 +86,7 @@ final class Edges {
     }
   }
 
-  /// Returns a step of a cycle as data for people.
+  /// Converts a step of a cycle to a dependency with a readable reason.
   Dependency dependency(Hop hop) {
     Transaction from = transaction(hop.from());
     Transaction to = transaction(hop.to());

@@ -34,7 +34,7 @@ public final class Elements {
     return indexOf(element) >= 0;
   }
 
-  /// Returns where the element is first; -1 if nowhere.
+  /// Returns the index of the element's first occurrence, or -1.
   public int indexOf(long element) {
     for (int i = 0; i < values.length; i++) {
       if (values[i] == element) {
@@ -61,7 +61,7 @@ public final class Elements {
     return Arrays.hashCode(values);
   }
 
-  /// Returns the elements in brackets; of a long list the beginning and the end.
+  /// Returns the elements in brackets. The middle of a long list is omitted.
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder("[");

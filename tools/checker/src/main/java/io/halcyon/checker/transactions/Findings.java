@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// Collects anomalies, a bounded number of each kind, and what limits the check.
+/// Collects a bounded number of anomalies of each kind, and notes on the limits of the check.
 final class Findings {
   private final int examplesMax;
   private final Map<AnomalyKind, List<Anomaly>> anomalies = new EnumMap<>(AnomalyKind.class);
@@ -34,7 +34,7 @@ final class Findings {
     }
   }
 
-  /// Returns whether a reported cycle passes the transaction.
+  /// Returns whether a reported cycle contains the transaction.
   boolean inCycle(Transaction transaction) {
     return cycles().stream().anyMatch(each -> each.transactions().contains(transaction));
   }

@@ -3,8 +3,9 @@ package io.halcyon.checker.transactions;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Pairs of transactions that read the same version of a key and both replaced it. Kept apart from
-/// the cycles, because a cycle search reports one cycle of a component and may report another.
+/// Pairs of transactions that read the same version of a key and both overwrote it. They are
+/// tracked separately from the cycles, because a cycle search reports only one cycle of a
+/// component, which may be a different one.
 final class LostUpdates {
   private record Pair(String key, String version, Transaction one, Transaction other) {}
 
@@ -21,7 +22,7 @@ final class LostUpdates {
     }
   }
 
-  /// Reports those that no reported cycle shows.
+  /// Reports the pairs that no reported cycle shows.
   void report(Findings findings) {
     for (Pair pair : pairs) {
       boolean shown =

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A history, indexed: which transactions took effect, and what happened to each key.
+/// An index of a history: the transactions that took effect, and the reads and writes of each key.
 ///
-/// An ambiguous transaction *took effect* if one that did saw something it wrote; else it is left
-/// out, because a history without it explains the same observations.
+/// An ambiguous transaction *took effect* if a transaction that took effect read one of its writes.
+/// Otherwise it is ignored, because a history without it explains the same observations.
 final class Observations {
   final List<Transaction> transactions;
   final boolean[] happened;
@@ -45,7 +45,7 @@ final class Observations {
     return write == null || !happened[write.transaction()] ? null : write;
   }
 
-  /// Returns how many ambiguous transactions took effect for all that is known.
+  /// Returns how many ambiguous transactions are known to have taken effect.
   int observedCount() {
     int count = 0;
     for (int i = 0; i < happened.length; i++) {
@@ -115,8 +115,8 @@ final class Observations {
     }
   }
 
-  /// Sorts the reads of what took effect to their keys, and reports transactions that contradict
-  /// themselves.
+  /// Indexes by key the reads of the transactions that took effect, and reports internally
+  /// inconsistent transactions.
   void addReads(Findings findings) {
     for (Trace trace : traces.values()) {
       for (long value : trace.untraceable()) {
@@ -131,7 +131,7 @@ final class Observations {
     }
   }
 
-  /// One transaction's reads against its own writes.
+  /// Checks one transaction's reads against its own writes.
   private final class OwnWrites {
     private final int index;
     private final Transaction transaction;

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Infers what is known of the order of one register's versions, and what follows from it (Elle,
-/// section 4.3 and 5.2): the absent value comes first; what a transaction wrote comes after what it
-/// had read; and, if the model is about real time, after every version that had been there before
-/// it began.
+/// Infers a partial order of one register's versions, and the dependencies that follow from it
+/// (Elle, sections 4.3 and 5.2). The absent value is first. A version that a transaction wrote
+/// follows the version that it had read. If the model includes real time, it also follows every
+/// version that existed before the transaction began.
 final class RegisterInference {
   private final Trace trace;
   private final Observations observations;
@@ -20,10 +20,10 @@ final class RegisterInference {
   private final Findings findings;
   private final Map<Integer, Trace.ValueSeen> readBeforeWriting = new HashMap<>();
 
-  /// Who read each version; null stands for the absent value.
+  /// The readers of each version; null stands for the absent value.
   private final Map<@Nullable Long, List<Trace.ValueSeen>> readers = new LinkedHashMap<>();
 
-  /// The last writes of what took effect, in the order in which it ended.
+  /// The final write of each transaction that took effect, in order of completion.
   private final List<Trace.Write> written = new ArrayList<>();
 
   RegisterInference(Trace trace, Observations observations, Edges edges, Findings findings) {
@@ -135,7 +135,8 @@ final class RegisterInference {
     findings.add(kind, () -> Anomaly.plain(kind, summary, transactions));
   }
 
-  /// @param before null for the absent value, which all versions of unknown origin replace, too
+  /// @param before null for the absent value, which every version with an unknown predecessor also
+  ///   replaces
   private void addReplacements(@Nullable Long before, List<Trace.Write> replacements) {
     if (replacements.size() > TransactionChecker.LATER_WRITERS_MAX) {
       findings.note(
@@ -177,8 +178,8 @@ final class RegisterInference {
     }
   }
 
-  /// Adds that a version which was there before a transaction began is older than what that wrote.
-  /// Of the many such pairs those are enough between which no other write fits.
+  /// Orders each version that existed before a transaction began before that transaction's write.
+  /// It suffices to add the pairs between which no other write fits.
   private void addRealTime() {
     List<Trace.Write> byBegin = new ArrayList<>(written);
     byBegin.sort(Comparator.comparingLong(write -> transaction(write).invokedNanos()));
@@ -204,7 +205,7 @@ final class RegisterInference {
     }
   }
 
-  /// Returns who was answered first of those that know the version to have been there.
+  /// Returns the first transaction to complete among the version's writer and readers.
   private @Nullable Transaction witness(Trace.Write write) {
     if (observations.effective(trace, write.value()) == null) {
       return null;
@@ -217,7 +218,8 @@ final class RegisterInference {
     return first.completedNanos() == Transaction.NEVER ? null : first;
   }
 
-  /// Adds what does not follow from the times of the two transactions alone.
+  /// Adds the dependencies that do not already follow from the real-time order of the two
+  /// transactions.
   private void addEarlier(Trace.Write write, Trace.Write later, Transaction witness) {
     Transaction after = transaction(later);
     if (!transaction(write).precedes(after)) {
@@ -238,7 +240,8 @@ final class RegisterInference {
     }
   }
 
-  /// Reports transactions that read two versions, unless a cycle through them says it better.
+  /// Reports transactions that read two different versions, unless they are already part of a
+  /// reported cycle.
   void reportChangedReads() {
     Map<Integer, Trace.ValueSeen> first = new HashMap<>();
     for (Trace.ValueSeen seen : trace.values) {

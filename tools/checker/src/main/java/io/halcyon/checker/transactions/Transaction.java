@@ -7,12 +7,11 @@ import java.util.List;
 /// @param id names it in explanations; unique in a history
 /// @param process the sequential client that ran it
 /// @param invokedNanos monotonic time before its first request was sent
-/// @param completedNanos monotonic time, by the same clock, after the answer to its commit was
-///   there; {@link #NEVER} if it is ambiguous
-/// @param actions in the order in which they were executed, only those that were answered or may
-///   have taken effect
-/// @param stale whether it read at a timestamp of the past on purpose: it owes nothing to what
-///   finished before it began
+/// @param completedNanos monotonic time, by the same clock, after the response to its commit
+///   arrived; {@link #NEVER} if it is ambiguous
+/// @param actions in order of execution; only those that got a response or may have taken effect
+/// @param stale whether it deliberately read at a past timestamp, and so need not see transactions
+///   that completed before it began
 public record Transaction(
     long id,
     long process,
@@ -21,7 +20,7 @@ public record Transaction(
     List<Action> actions,
     ClientOutcome outcome,
     boolean stale) {
-  /// The end of what never ended.
+  /// The completion time of a transaction that never completed.
   public static final long NEVER = Long.MAX_VALUE;
 
   /// @throws IllegalArgumentException if it ends before it begins, or is stale and writes
@@ -48,7 +47,7 @@ public record Transaction(
     return completedNanos < other.invokedNanos;
   }
 
-  /// Returns the transaction in words, times in milliseconds.
+  /// Returns a description of the transaction, with times in milliseconds.
   public String describe() {
     StringBuilder text = new StringBuilder(name());
     text.append(" (process ").append(process).append(", ").append(millis(invokedNanos));

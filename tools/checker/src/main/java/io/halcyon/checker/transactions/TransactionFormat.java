@@ -93,7 +93,7 @@ public final class TransactionFormat {
     return text.toString();
   }
 
-  /// Reads a history, in the order of the begins.
+  /// Reads a history, in the order of its `begin` lines.
   ///
   /// @throws IOException if a line is malformed (its number is in the message) or reading fails
   public static TransactionHistory read(Reader in) throws IOException {
@@ -165,7 +165,7 @@ public final class TransactionFormat {
       stale = begin.has("stale") && begin.flag("stale");
     }
 
-    /// Checks the transaction while its line is known.
+    /// Validates the transaction now, so that an error reports the current line number.
     void end(ClientOutcome how, long nanos) {
       outcome = how;
       completedNanos = nanos;

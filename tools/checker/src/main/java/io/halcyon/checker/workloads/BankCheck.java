@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Money is moved between accounts, one register each: every transaction that reads all accounts
-/// sees the same sum, and no balance is negative. Only what a transaction read before it wrote
-/// counts.
+/// Checks transfers between accounts, one register each: every transaction that reads all accounts
+/// sees the same sum, and no balance is negative. A read counts only if the transaction has not yet
+/// written that account.
 ///
-/// @param total what all accounts held together after they were set up
+/// @param total the initial sum of all balances
 public record BankCheck(Set<String> accounts, long total) implements WorkloadCheck {
   public BankCheck {
     accounts = Set.copyOf(accounts);

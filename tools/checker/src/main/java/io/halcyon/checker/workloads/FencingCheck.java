@@ -28,23 +28,23 @@ public record FencingCheck() implements WorkloadCheck {
 
   private record Event(long token, Transaction transaction) {}
 
-  /// Returns how a grant is recorded.
+  /// Returns the action that records a grant.
   public static Action granted(String lock, long token) {
     return new Action.Write(GRANTED + lock, token);
   }
 
-  /// Returns how the revocation of a holder's lease is recorded.
+  /// Returns the action that records the revocation of a holder's lease.
   public static Action revoked(String lock, long token) {
     return new Action.Write(REVOKED + lock, token);
   }
 
-  /// Returns how a write is recorded that has set the lock's counter to `position`.
+  /// Returns the actions that record a write that set the lock's counter to `position`.
   public static List<Action> accepted(String lock, long token, long position) {
     return List.of(
         new Action.Write(ACCEPTED + lock, token), new Action.Write(COUNTER + lock, position));
   }
 
-  /// Returns how a refused write is recorded.
+  /// Returns the action that records a refused write.
   public static Action refused(String lock, long token) {
     return new Action.Write(REFUSED + lock, token);
   }
@@ -74,7 +74,7 @@ public record FencingCheck() implements WorkloadCheck {
     return violations.verdict();
   }
 
-  /// Returns for each token the grant of it, or of a greater one, that was answered first.
+  /// Returns for each token the first completed grant of that token or a greater one.
   private static NavigableMap<Long, Transaction> checkGrants(
       List<Event> grants, ViolationCollector violations) {
     NavigableMap<Long, Transaction> first = new TreeMap<>();

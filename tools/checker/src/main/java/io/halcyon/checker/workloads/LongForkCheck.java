@@ -13,14 +13,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Registers are written once each, and groups of them read together: of any two reads of the same
-/// registers one saw everything that the other saw. Parallel snapshot isolation breaks this,
-/// snapshot isolation does not (Cerone & Gotsman 2018, section 3).
+/// Checks for long forks. Each register is written once, and groups of registers are read together.
+/// Of any two reads of the same group, one must see every write that the other saw. Parallel
+/// snapshot isolation violates this, and snapshot isolation does not (Cerone & Gotsman 2018,
+/// section 3).
 public record LongForkCheck() implements WorkloadCheck {
   private record View(Transaction reader, Set<String> present) {}
 
-  /// @throws IllegalArgumentException if a register is written twice, which says nothing about
-  ///   forks
+  /// @throws IllegalArgumentException if a register is written twice, which makes the history
+  ///   unsuitable for this check
   @Override
   public WorkloadVerdict check(TransactionHistory history) {
     ViolationCollector violations = new ViolationCollector("long fork");

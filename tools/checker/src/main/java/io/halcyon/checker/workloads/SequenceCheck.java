@@ -9,11 +9,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A sequence hands out values, each recorded as appended to `key`: none twice, even if the
-/// transaction that took it aborted, and growing for each process.
+/// Checks the values of a sequence, each recorded as an append to `key`. No value is returned
+/// twice, even if its transaction aborted, and the values of each process increase.
 ///
-/// @param acrossProcesses whether a value taken after another one was answered must be greater also
-///   if another process took it; not so if processes reserve blocks
+/// @param acrossProcesses whether values must also increase in real-time order across processes;
+///   false if processes reserve blocks of values
 public record SequenceCheck(String key, boolean acrossProcesses) implements WorkloadCheck {
   private record Taken(Transaction by, long value, int index) {}
 

@@ -6,12 +6,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The answer of a workload's check.
+/// The result of a workload's check.
 ///
-/// @param workload its name
+/// @param workload the workload's name
 /// @param problems examples, at most {@link #EXAMPLES_MAX}
-/// @param problemCount how many there were
-/// @param figures what was counted, by name, in the order of the check
+/// @param problemCount the total number of problems
+/// @param figures counts by name, in the order of the check
 public record WorkloadVerdict(
     String workload, List<Problem> problems, long problemCount, Map<String, Long> figures) {
   /// How many problems a verdict shows at most.
@@ -22,9 +22,9 @@ public record WorkloadVerdict(
     figures = Collections.unmodifiableMap(new LinkedHashMap<>(figures));
   }
 
-  /// One broken promise.
+  /// One violation.
   ///
-  /// @param summary what was observed, one line
+  /// @param summary the observation, in one line
   public record Problem(String summary, List<Transaction> transactions) {
     public Problem {
       transactions = List.copyOf(transactions);
@@ -35,7 +35,7 @@ public record WorkloadVerdict(
     return problemCount == 0;
   }
 
-  /// Returns the verdict in words, several lines.
+  /// Returns a multi-line description of the verdict.
   public String explanation() {
     StringBuilder text = new StringBuilder(workload);
     text.append(valid() ? ": fine" : ": " + problemCount + " problems");

@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
-/// In each group of registers at most one may ever be written: a transaction reads the others, and
-/// writes its own only if they are all absent. Two that committed did not see each other.
+/// Checks for write skew. At most one register of each group may ever be written: a transaction
+/// reads the others, and writes its own only if they are all absent. If two such transactions
+/// commit, neither saw the other's write.
 ///
 /// @param groupOf names the group of a key
 public record WriteSkewCheck(UnaryOperator<String> groupOf) implements WorkloadCheck {

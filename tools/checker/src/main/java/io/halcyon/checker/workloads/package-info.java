@@ -1,7 +1,8 @@
-/// Checks of single workloads, each for one promise that users know by name: money is conserved,
-/// nothing added to a set is lost, a queue hands each element to one worker. Small pure classes
-/// over the history of {@link io.halcyon.checker.transactions}; they say less than the transaction
-/// checker and say it plainer. Start at {@link io.halcyon.checker.workloads.WorkloadCheck}.
+/// Checks of single workloads, each for one familiar invariant: money is conserved, nothing added
+/// to a set is lost, a queue delivers each element to one worker. They are small pure classes over
+/// the history of {@link io.halcyon.checker.transactions}. They detect less than the transaction
+/// checker, but their reports are easier to read. Start at {@link
+/// io.halcyon.checker.workloads.WorkloadCheck}.
 @NullMarked
 package io.halcyon.checker.workloads;
 

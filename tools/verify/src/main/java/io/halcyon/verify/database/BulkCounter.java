@@ -5,7 +5,7 @@ package io.halcyon.verify.database;
 /// Methods fail as those of {@link Tables} do. Rows that disagree are a {@link
 /// WrongAnswerException}.
 public interface BulkCounter {
-  /// Creates the rows with the value 0; harmless when repeated.
+  /// Creates the rows with the value 0. Idempotent.
   void create();
 
   /// Increments all rows in one transaction, and returns the new value.
@@ -16,6 +16,6 @@ public interface BulkCounter {
 
   /// Returns the value of one row.
   ///
-  /// @param choice which row: a number of any size
+  /// @param choice selects the row; may be arbitrarily large
   long readOne(int choice);
 }

@@ -19,7 +19,7 @@ record ClientLocking(HalcyonClient client, String prefix) implements Locking {
   @Override
   public Optional<Grant> tryLock(String lock) {
     if (client.locks().holder(prefix + lock).isPresent()) {
-      return Optional.empty(); // saves a lease
+      return Optional.empty(); // avoids creating a lease
     }
     long lease = client.leases().create(TTL);
     return client

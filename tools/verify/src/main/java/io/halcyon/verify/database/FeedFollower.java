@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Follows keys, or the rows that stand for them, by a change feed.
+/// Follows keys, or the rows that represent them, through a change feed.
 final class FeedFollower implements Follower {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final Duration PROGRESS = Duration.ofMillis(100);
@@ -42,14 +42,14 @@ final class FeedFollower implements Follower {
     this.feed = client.feed(spec.withInitialScan().withBefore().progress(PROGRESS));
   }
 
-  /// @param prefix of all keys, which are known without it
-  /// @param under what the keys begin with behind that
+  /// @param prefix the prefix of all keys, which is stripped from the reported keys
+  /// @param under the prefix of the followed keys, after `prefix`
   static Follower ofKeys(HalcyonClient client, String prefix, String under) {
     return new FeedFollower(
         client, prefix, FeedSpec.keys(prefix + under), event -> Optional.of(pair(event, prefix)));
   }
 
-  /// The same for the table of {@link SqlPairs}, which has other rows, too.
+  /// Follows the rows of the {@link SqlPairs} table whose keys begin with `under`.
   static Follower ofRows(HalcyonClient client, String prefix, String under) {
     FeedSpec table = FeedSpec.tables(SqlSchema.of(prefix).in("@pair"));
     return new FeedFollower(

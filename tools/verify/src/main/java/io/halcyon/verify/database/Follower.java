@@ -3,7 +3,7 @@ package io.halcyon.verify.database;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Learns of every change of some keys. One thread at a time.
+/// Receives every change to a set of keys. Not thread-safe.
 public interface Follower extends AutoCloseable {
   /// One change of one key.
   ///
@@ -11,11 +11,11 @@ public interface Follower extends AutoCloseable {
   /// @param after null if it is deleted
   record Change(String key, @Nullable String before, @Nullable String after) {}
 
-  /// Returns all that has changed since the last call, in order, up to now at least and with whole
-  /// transactions only. The first time, keys that there are count as changed.
+  /// Returns all changes since the last call, in order, at least up to now and only in whole
+  /// transactions. The first call reports the existing keys as changes.
   ///
-  /// @throws io.halcyon.core.failure.HalcyonException if that takes too long; the next call goes on
-  /// @throws WrongAnswerException if the order of what is told contradicts itself
+  /// @throws io.halcyon.core.failure.HalcyonException on a timeout; the next call resumes
+  /// @throws WrongAnswerException if the feed delivers events out of order
   List<Change> changes();
 
   @Override

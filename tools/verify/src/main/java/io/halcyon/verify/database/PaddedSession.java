@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A session whose values have mixed sizes and are checked when they are read. Increments are not
-/// for values of this kind, and refused.
+/// A session that pads values to mixed sizes and validates them on read. Padded values cannot be
+/// incremented.
 public final class PaddedSession implements Session {
   private final Session plain;
 

@@ -2,18 +2,18 @@ package io.halcyon.verify.database;
 
 import org.jspecify.annotations.Nullable;
 
-/// Gives values mixed sizes, and makes damage visible: the padding follows from the content, so
-/// that the same content is always the same value.
+/// Pads values to mixed sizes, and makes corruption detectable. The padding is derived from the
+/// content, so the same content always gives the same value.
 ///
-/// Layout: `content | ~ | letters`; of a hundred values about 74 have up to 64 letters, 25 up to
-/// 1,024 and one up to 8,192. Pure.
+/// Layout: `content | ~ | letters`. About 74% of values have up to 64 letters, 25% up to 1,024 and
+/// 1% up to 8,192. Pure.
 final class Padding {
   private static final char MARK = '~';
   private static final int LETTERS = 26;
 
   private Padding() {}
 
-  /// @throws IllegalArgumentException if the content has the mark in it
+  /// @throws IllegalArgumentException if the content contains the separator `~`
   static String wrap(String content) {
     if (content.indexOf(MARK) >= 0) {
       throw new IllegalArgumentException("content must not contain " + MARK);
@@ -31,7 +31,7 @@ final class Padding {
     return value.toString();
   }
 
-  /// @throws WrongAnswerException if the value is not one that {@link #wrap} makes
+  /// @throws WrongAnswerException if {@link #wrap} cannot have produced the value
   static @Nullable String unwrap(String key, @Nullable String value) {
     if (value == null) {
       return null;

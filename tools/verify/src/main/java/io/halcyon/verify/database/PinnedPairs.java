@@ -21,14 +21,14 @@ record PinnedPairs(SqlClient sql, SqlSchema schema) {
   /// because dropped rules still count towards the limit.
   private static final String RULE_REFUSED = "22023";
 
-  /// The user is no superuser, or the cluster is too old. Both partitions then stay unpinned, so
+  /// The user is not a superuser, or the cluster is too old. Both partitions then stay unpinned, so
   /// that all workloads still run there.
   private static final Set<String> NO_TABLESPACES = Set.of("42501", "55000", "0A000");
 
-  /// Shards have to start, which takes longer than an operation may.
+  /// Creating a tablespace starts shards, which takes longer than the timeout of an operation.
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-  /// Harmless when repeated.
+  /// Idempotent.
   void create() {
     translated(this::createTablespace);
     String partition =

@@ -15,12 +15,13 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Keys and values as rows of a table, so that whatever is asked of keys can be asked of SQL.
+/// Stores key-value pairs as rows of a table, so that the key-value workloads can also run over
+/// SQL.
 final class SqlPairs implements Session {
   private static final String PUT =
       "INSERT INTO @pair VALUES ($1, $2) ON CONFLICT (k) DO UPDATE SET v = excluded.v";
 
-  /// How the rows of several keys are found; that of one is always found by its key.
+  /// How the rows of several keys are found. A single key is always looked up by primary key.
   enum Lookup {
     BY_KEY,
     BY_SCAN
@@ -91,7 +92,7 @@ final class SqlPairs implements Session {
 
   @Override
   public <T> T transact(Function<Txn, T> body) {
-    // A statement's failure must reach the client, which then tries again.
+    // A statement's failure must reach the client, which then retries the transaction.
     return translated(
         () -> sql.transact(session -> body.apply(new Statements(session, schema, lookup))));
   }
@@ -115,7 +116,7 @@ final class SqlPairs implements Session {
     return new SqlTables(sql, schema);
   }
 
-  /// Reads rows by whatever runs queries.
+  /// Reads rows through the given query function.
   private record Rows(
       SqlSchema schema, Lookup lookup, BiFunction<String, Object[], List<SqlRow>> query) {
     private Map<String, String> pairs(String condition, Object... parameters) {
@@ -147,7 +148,7 @@ final class SqlPairs implements Session {
       return Collections.unmodifiableList(values);
     }
 
-    /// Keys are of ASCII, and have no tilde.
+    /// Keys are ASCII and contain no tilde.
     Map<String, String> scan(String prefix) {
       return pairs("k >= $1 AND k < $2 ORDER BY k", prefix, prefix + "~");
     }

@@ -3,7 +3,7 @@ package io.halcyon.verify.database;
 import java.util.List;
 import java.util.Locale;
 
-/// The schema of one run: whatever it makes is in it.
+/// The schema that contains all SQL objects of one run.
 ///
 /// @param pinned whether its pairs are {@link PinnedPairs}, in a tablespace of the same name
 record SqlSchema(String name, boolean pinned) {
@@ -17,12 +17,12 @@ record SqlSchema(String name, boolean pinned) {
     return new SqlSchema(name, true);
   }
 
-  /// Writes a statement: `@x` stands for the schema's `x`.
+  /// Qualifies the names in a statement: `@x` stands for the schema's `x`.
   String in(String sql) {
     return sql.replace("@", name + ".");
   }
 
-  /// Returns what makes everything, each statement harmless when repeated.
+  /// Returns the idempotent statements that create the schema and its objects.
   List<String> creation() {
     return List.of(
         "CREATE SCHEMA IF NOT EXISTS " + name,

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// A counter in a few indexed rows on all shards, read with bounded staleness. A row holds `counter
-/// * ROWS + id`.
+/// A counter in a few indexed rows on all shards, read with bounded staleness. A row holds
+/// `counter*ROWS + id`.
 final class SqlStaleCounter implements BulkCounter {
   private static final int ROWS = 16;
 

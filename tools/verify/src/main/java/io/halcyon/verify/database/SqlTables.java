@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// The tables of a cluster, by SQL.
+/// Accesses the workloads' tables through SQL.
 final class SqlTables implements Tables {
   private static final String UNIQUE_VIOLATION = "23505";
   private static final String FOREIGN_KEY_VIOLATION = "23503";
@@ -19,7 +19,7 @@ final class SqlTables implements Tables {
   private static final List<String> ISOLATIONS =
       List.of("SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED");
 
-  /// About as many for each of three shards as it keeps of a scan in one piece.
+  /// Gives each of three shards about as many rows as one piece of its scan cache holds.
   private static final int PADDING_ROWS = 3_000;
 
   private static final List<String> CHANGES =
@@ -141,7 +141,7 @@ final class SqlTables implements Tables {
         member.score());
   }
 
-  /// @param refusals the states that say that a constraint speaks against it
+  /// @param refusals the SQLSTATEs of the expected constraint violations
   private boolean allowed(String refusals, String statement, Object... parameters) {
     return allowed(refusals, () -> sql.update(schema.in(statement), parameters));
   }

@@ -1,5 +1,5 @@
-/// What a workload needs of a database: a port, and its implementation over the Java client. Knows
-/// nothing of workloads. Start at {@link io.halcyon.verify.database.Database}.
+/// The database interface that workloads use, and its implementation over the Java client.
+/// Independent of the workloads. Start at {@link io.halcyon.verify.database.Database}.
 @NullMarked
 package io.halcyon.verify.database;
 

@@ -7,10 +7,10 @@ import io.halcyon.verify.workload.OperationOutcome;
 import io.halcyon.verify.workload.Workload;
 import java.time.Duration;
 
-/// One client of a workload: makes one operation after the other until the end. Owned by its
+/// One client of a workload, which runs operations sequentially until the run ends. Owned by its
 /// thread.
 final class ClientLoop implements Runnable {
-  /// After a failure: what is down is not up again at once.
+  /// The backoff after a failure, because a failed server does not recover immediately.
   private static final Duration PAUSE = Duration.ofMillis(20);
 
   private final WorkloadRun workloadRun;
@@ -19,7 +19,7 @@ final class ClientLoop implements Runnable {
   private final Stop stop;
   private final long intervalNanos;
 
-  /// @param interval between the begins of two operations, if they take less
+  /// @param interval the target time between the starts of two operations
   ClientLoop(
       WorkloadRun workloadRun, Client client, PhysicalClock clock, Stop stop, Duration interval) {
     this.workloadRun = workloadRun;
@@ -61,10 +61,10 @@ final class ClientLoop implements Runnable {
     return outcome;
   }
 
-  /// Makes a step again until it succeeds.
+  /// Retries a step until it succeeds.
   ///
-  /// @param untilNanos when to give up
-  /// @return whether it succeeded
+  /// @param untilNanos the deadline
+  /// @return whether the step succeeded
   boolean insist(Workload.Step step, long untilNanos) throws InterruptedException {
     while (workloadRun.claimSpare()) {
       if (step(step) == OperationOutcome.OK) {

@@ -81,9 +81,9 @@ public final class HistoryFile {
     return head;
   }
 
-  /// Reads a file, and judges it again.
+  /// Reads a file, and checks its history again.
   ///
-  /// @throws IOException if it cannot be read, or is not such a file
+  /// @throws IOException if the file cannot be read, or is not a history file
   public static Verification check(Path file, HistoryChecker checker) throws IOException {
     try (BufferedReader in = Files.newBufferedReader(file)) {
       HistoryLine first = head(in);
@@ -128,7 +128,7 @@ public final class HistoryFile {
     return HistoryLine.read(line.toString());
   }
 
-  /// What stands before the history.
+  /// The header lines that precede the history.
   private static final class Heads {
     private final List<Fault> faults = new ArrayList<>();
     private final List<String> damaged = new ArrayList<>();

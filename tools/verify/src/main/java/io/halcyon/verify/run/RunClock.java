@@ -2,8 +2,8 @@ package io.halcyon.verify.run;
 
 import io.halcyon.core.hlc.PhysicalClock;
 
-/// A clock whose monotonic reading is 0 when a run begins, so that its times mean something to
-/// people. Thread-safe.
+/// A clock whose monotonic reading is 0 at the start of a run, so that recorded times are easy to
+/// read. Thread-safe.
 final class RunClock implements PhysicalClock {
   private final PhysicalClock clock;
   private final long startNanos;

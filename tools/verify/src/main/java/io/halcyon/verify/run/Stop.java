@@ -2,12 +2,12 @@ package io.halcyon.verify.run;
 
 import java.time.Duration;
 
-/// Whether a run is over.
+/// Signals the end of a run.
 public interface Stop {
   boolean isNow();
 
-  /// Waits for the end.
+  /// Waits for the run to end.
   ///
-  /// @return whether it has come
+  /// @return whether the run has ended
   boolean await(Duration atMost) throws InterruptedException;
 }

@@ -6,11 +6,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/// What came of a run.
+/// The result of a run.
 ///
 /// @param seed of its operations
-/// @param length from the begin to the last answer
-/// @param faults by the clock of the histories
+/// @param length from the start to the last response
+/// @param faults timed by the clock of the histories
 public record Verification(
     long seed, Duration length, List<WorkloadReport> workloads, List<Fault> faults) {
   public Verification {
@@ -18,7 +18,7 @@ public record Verification(
     faults = List.copyOf(faults);
   }
 
-  /// Returns the worst of what the workloads came to; a run of none decides nothing.
+  /// Returns the worst verdict of all workloads; `UNKNOWN` if there are none.
   public Decision decision() {
     return workloads.stream()
         .map(WorkloadReport::decision)

@@ -1,5 +1,5 @@
-/// Runs workloads against a database while faults happen, and keeps what came of it: tallies,
-/// histories, verdicts, the report. Start at {@link io.halcyon.verify.run.Runner}.
+/// Runs workloads against a database while faults are injected, and saves the results: counts,
+/// histories, verdicts and the report. Start at {@link io.halcyon.verify.run.Runner}.
 @NullMarked
 package io.halcyon.verify.run;
 

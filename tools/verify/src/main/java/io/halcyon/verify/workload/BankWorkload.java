@@ -42,7 +42,7 @@ final class BankWorkload implements Workload {
           List<@Nullable Long> balances = locking ? txn.lock(both) : txn.readAll(both);
           Long source = balances.get(0);
           Long target = balances.get(1);
-          // An absent account is for the check to find, and no reason to make one.
+          // Do not create a missing account: the check must report it.
           if (source != null && target != null && source >= amount) {
             txn.write(both.get(0), source - amount);
             txn.write(both.get(1), target + amount);

@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/// Clients acquire locks and write under their tokens. A holder pauses: it renews nothing, and now
-/// and then wakes to write again, also long after its lease has expired or was revoked.
+/// Clients acquire locks and write under their fencing tokens. Each holder simulates a paused
+/// process: it never renews its lease, and occasionally writes again, even long after the lease has
+/// expired or been revoked.
 final class FencingWorkload implements Workload {
   private static final int LOCKS = 4;
   private static final int REMEMBERED = 24;
@@ -36,7 +37,7 @@ final class FencingWorkload implements Workload {
     return client.chance(20) ? revoke(client, grant) : write(client, grant);
   }
 
-  /// Recent ones more often: some of those still hold their locks.
+  /// Prefers recent grants, because some of those still hold their locks.
   private @Nullable Grant anyGrant(Client client) {
     synchronized (grants) {
       return grants.isEmpty() ? null : grants.get(grants.size() - 1 - client.hot(grants.size()));

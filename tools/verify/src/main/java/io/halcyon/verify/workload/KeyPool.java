@@ -3,16 +3,17 @@ package io.halcyon.verify.workload;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// A few keys in use at a time, each retired after a number of uses: many clients meet on the same
-/// keys, and no key's history becomes too long to be judged. Thread-safe; the lock is this object.
+/// A pool of a few active keys, each retired after a number of uses. Many clients thus contend for
+/// the same keys, and no key's history becomes too long to check. Thread-safe; the lock is this
+/// object.
 final class KeyPool {
   private final String name;
   private final int usesMax;
   private final long[] uses;
   private final Set<String> keys = new TreeSet<>();
 
-  /// @param slots how many keys are in use at a time
-  /// @param usesMax how often a key is taken for use
+  /// @param slots how many keys are active at a time
+  /// @param usesMax how many uses retire a key
   KeyPool(String name, int slots, int usesMax) {
     this.name = name;
     this.usesMax = usesMax;
@@ -38,7 +39,7 @@ final class KeyPool {
     return new TreeSet<>(keys);
   }
 
-  /// Returns what all keys of a slot begin with; digits follow.
+  /// Returns the prefix of all keys of a slot; digits follow it.
   String prefix(int slot) {
     return name + "/" + slot + "/";
   }

@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/// Transactions over several lists, which they read and append to: lists keep the order of all
-/// writes, so the checker sees nearly every cycle there is. Some reads are single operations.
+/// Transactions that read and append to several lists. A list preserves the order of all its
+/// writes, so the checker detects nearly every cycle. Some reads are single operations.
 final class ListAppendWorkload implements Workload {
   private static final int LISTS = 6;
   private static final int APPENDS_MAX = 40;
@@ -22,7 +22,7 @@ final class ListAppendWorkload implements Workload {
     log = new TxnLog(context.operationsMax());
   }
 
-  /// Returns what keys begin with: of the lists that are in use at a time, each has its own.
+  /// Returns the key prefixes, one for each active list.
   List<String> prefixes() {
     return IntStream.range(0, LISTS).mapToObj(lists::prefix).toList();
   }
@@ -54,8 +54,8 @@ final class ListAppendWorkload implements Workload {
     return log.run(client, txn -> program.forEach(action -> action.accept(txn)));
   }
 
-  /// Reads all lists that are in use at once; or twice in a transaction, the second time at a
-  /// timestamp that others have passed.
+  /// Reads all active lists, either in one operation or twice in a transaction. The second read
+  /// uses a timestamp that other transactions have passed.
   OperationOutcome readAll(Client client) {
     List<String> all = IntStream.range(0, LISTS).mapToObj(lists::look).toList();
     if (client.chance(70)) {

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// One attempt at a transaction, which notes what it read and wrote: registers hold one integer,
-/// lists integers with blanks between them.
+/// One attempt of a transaction, which records its reads and writes. A register holds one integer,
+/// and a list holds integers separated by spaces.
 final class LoggedTxn {
   private final Txn txn;
   private final List<Action> actions = new ArrayList<>();
@@ -59,7 +59,7 @@ final class LoggedTxn {
     actions.addAll(Values.lists(keys, txn.getAll(keys)));
   }
 
-  /// A list is one value: adding to it reads it first, which is noted, too.
+  /// A list is stored as one value, so an append first reads it. That read is also recorded.
   void append(String key, long element) {
     String before = txn.get(key);
     Elements elements = Values.list(key, before);
@@ -68,7 +68,7 @@ final class LoggedTxn {
     txn.put(key, before == null ? Long.toString(element) : before + " " + element);
   }
 
-  /// Reads a set, each element of which is a pair below the set's key.
+  /// Reads a set. Each element is a key-value pair under the set's prefix.
   void readSet(String set) {
     Map<String, String> pairs = txn.scan(set + "/");
     actions.add(new Action.ReadList(set, Values.set(pairs)));

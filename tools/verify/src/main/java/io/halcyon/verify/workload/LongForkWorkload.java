@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
-/// Registers are written once each, in groups of four at about the same time, and groups are read
-/// together while they are: do two readers disagree on which write came first?
+/// Tests whether two readers disagree on the order of two writes. Each register is written once, in
+/// groups of four at about the same time, while readers read whole groups.
 final class LongForkWorkload implements Workload {
   private static final int GROUP = 4;
   private static final int LAST_GROUPS = 20;

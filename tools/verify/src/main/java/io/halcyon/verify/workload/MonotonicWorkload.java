@@ -4,8 +4,8 @@ import io.halcyon.checker.transactions.Action;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// Counters that only grow, by single increments and by transactions that read and write: no reader
-/// sees one go back, and no value is given to two.
+/// Increments counters, by single operations and by read-write transactions. No reader may see a
+/// counter decrease, and no two increments may return the same value.
 final class MonotonicWorkload implements Workload {
   static final List<String> COUNTERS = IntStream.range(0, 3).mapToObj(i -> "counter/" + i).toList();
 
@@ -17,7 +17,7 @@ final class MonotonicWorkload implements Workload {
     log = new TxnLog(context.operationsMax());
   }
 
-  /// Returns under which name it is noted who was given a counter's values.
+  /// Returns the history key under which the results of a counter's increments are recorded.
   static String givenOut(String counter) {
     return counter + "/given";
   }

@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Single keys that clients read, put, compare-and-set and delete: each key is to behave like one
-/// register in one place.
+/// Clients read, put, compare-and-set and delete single keys. Each key must behave as a
+/// linearizable register.
 final class RegisterWorkload implements Workload {
   private static final int REGISTERS = 5;
   private static final int CALLS_MAX = 100;
@@ -24,7 +24,7 @@ final class RegisterWorkload implements Workload {
   private final KeyPool registers = new KeyPool("register", REGISTERS, CALLS_MAX);
   private final AtomicLong values = new AtomicLong();
 
-  /// What was last read or written of each key, so that comparisons are often right.
+  /// The last value read or written for each key, so that compare-and-set often succeeds.
   private final Map<String, String> seen = new ConcurrentHashMap<>();
 
   RegisterWorkload(WorkloadContext context) {

@@ -3,11 +3,12 @@ package io.halcyon.verify.workload;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Lists among many other rows, which are also read all at once, by scanning the table: what the
-/// shards keep of earlier scans (docs/internals/mvcc-storage.md#scan-cache) must not show in the
+/// Runs list-append among many other rows, and also reads all lists with a table scan. The shards'
+/// scan cache (docs/internals/mvcc-storage.md#scan-cache) must have no visible effect on the
 /// history.
 ///
-/// The other rows lie between the lists, so that a write to one leaves the others in the cache.
+/// The other rows lie between the lists, so that a write to one list leaves the others in the
+/// cache.
 record ScansWorkload(ListAppendWorkload lists) implements Workload {
   private static final int SCANS_PERCENT = 50;
 

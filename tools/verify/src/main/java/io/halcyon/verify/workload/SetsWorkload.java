@@ -4,8 +4,8 @@ import io.halcyon.checker.transactions.Action;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Elements are added to sets by puts, each a key of its own on whatever shard, and sets are read
-/// by scans over all shards: nothing that was acknowledged may be missing.
+/// Adds elements to sets with puts, and reads the sets with scans over all shards. Each element is
+/// a separate key on any shard. No acknowledged element may be missing.
 final class SetsWorkload implements Workload {
   private static final int ELEMENTS_MAX = 150;
 

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads that are single operations, noted. Each object is for one operation.
+/// Runs and records a read outside a transaction. Each instance is for one operation.
 final class SingleReads {
   private final Session session;
   private final List<Action> actions = new ArrayList<>();

@@ -12,15 +12,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Runs transactions, and single operations as transactions of one action, and records them.
+/// Runs and records transactions. A single operation is recorded as a transaction of one action.
 /// Thread-safe.
 ///
-/// What a transaction writes must not depend on what it reads where the transaction checker judges
-/// it: of one that is ambiguous only the last attempt's writes are known.
+/// If the transaction checker analyzes the history, a transaction's writes must not depend on its
+/// reads, because only the last attempt's writes of an ambiguous transaction are known.
 final class TxnLog {
   private final TransactionRecorder recorder;
 
-  /// @param transactionsMax how many it holds; more are refused by an IllegalStateException
+  /// @param transactionsMax the capacity; recording more transactions throws IllegalStateException
   TxnLog(int transactionsMax) {
     recorder = new TransactionRecorder(transactionsMax);
   }
@@ -29,13 +29,14 @@ final class TxnLog {
     return recorder.history();
   }
 
-  /// Runs a transaction, one time in two with the client's retries and else in a single attempt.
+  /// Runs a transaction, half of the time with the client's retries and otherwise in a single
+  /// attempt.
   OperationOutcome run(Client client, Consumer<LoggedTxn> body) {
     return run(client, body, _ -> List.of());
   }
 
-  /// @param ifCommitted what is noted in addition, once it has committed, of the actions of the
-  ///   attempt that did
+  /// @param ifCommitted derives additional actions to record from the actions of the attempt that
+  ///   committed
   OperationOutcome run(
       Client client, Consumer<LoggedTxn> body, Function<List<Action>, List<Action>> ifCommitted) {
     return client.chance(50)
@@ -66,15 +67,16 @@ final class TxnLog {
     }
   }
 
-  /// Which of the attempts may have taken effect is not known, so no read can be relied upon.
+  /// Returns only the last attempt's writes. Any attempt may have taken effect, so no read is
+  /// reliable.
   private static List<Action> writes(List<LoggedTxn> attempts) {
     return attempts.isEmpty()
         ? List.of()
         : attempts.getLast().actions().stream().filter(each -> !each.readOnly()).toList();
   }
 
-  /// A transaction in which a damaged value was read was rolled back. Of other exceptions, which
-  /// are bugs, nothing can be said.
+  /// A transaction that read a corrupt value was rolled back. Any other exception is a bug, and
+  /// leaves the outcome unknown.
   private static OperationOutcome ofCrash(RuntimeException e) {
     return e instanceof WrongAnswerException ? OperationOutcome.FAILED : OperationOutcome.AMBIGUOUS;
   }
@@ -129,7 +131,7 @@ final class TxnLog {
     actions.forEach(open::add);
   }
 
-  /// Makes a read that is a single operation.
+  /// Runs a read that is a single operation.
   OperationOutcome read(Client client, Consumer<SingleReads> body) {
     TransactionRecorder.Open open = recorder.begin(client.process(), client.nowNanos());
     SingleReads reads = new SingleReads(client.session());
@@ -147,8 +149,8 @@ final class TxnLog {
     return OperationOutcome.OK;
   }
 
-  /// Makes an operation that says itself what it does, a write at the latest before it may take
-  /// effect.
+  /// Runs an operation that records its own actions. It must record a write before the write can
+  /// take effect.
   OperationOutcome tell(Client client, Consumer<List<Action>> operation) {
     TransactionRecorder.Open open = recorder.begin(client.process(), client.nowNanos());
     List<Action> actions = new ArrayList<>();
@@ -163,10 +165,10 @@ final class TxnLog {
     }
   }
 
-  /// Makes a write that is a single operation.
+  /// Runs a write that is a single operation.
   ///
-  /// @param known what it does, as far as that is known before its answer
-  /// @param write returns what the answer tells in addition
+  /// @param known the write's action, if it is known before the response
+  /// @param write returns the additional actions that the response reveals
   OperationOutcome write(
       Client client, @Nullable Action known, Function<Client, List<Action>> write) {
     TransactionRecorder.Open open = recorder.begin(client.process(), client.nowNanos());

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// How the values of workloads are written. Pure.
+/// Parses the values that workloads store. Pure.
 final class Values {
   private Values() {}
 
-  /// @throws WrongAnswerException if it is no integer; the others alike
+  /// @throws WrongAnswerException if the text is not an integer; the other methods fail likewise
   static @Nullable Long register(String key, @Nullable String text) {
     return text == null ? null : number(key, text);
   }
@@ -38,7 +38,7 @@ final class Values {
     return Elements.of(elements);
   }
 
-  /// Returns the elements of a set, each of which is a pair of its own.
+  /// Returns the elements of a set, each of which is a separate key-value pair.
   static Elements set(Map<String, String> pairs) {
     long[] elements = new long[pairs.size()];
     int count = 0;

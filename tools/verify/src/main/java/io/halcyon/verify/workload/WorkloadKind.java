@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// The workloads there are.
+/// The available workloads.
 public enum WorkloadKind {
   BANK("bank", "money is moved between accounts, and the sum never changes", true),
   LIST_APPEND("list-append", "transactions over lists are strictly serializable", true),
@@ -52,17 +52,17 @@ public enum WorkloadKind {
     this.needsTransactions = needsTransactions;
   }
 
-  /// Returns the name that people use.
+  /// Returns the name by which users select the workload.
   public String title() {
     return title;
   }
 
-  /// Returns what it finds out, in words.
+  /// Returns a description of the guarantee that the workload tests.
   public String promise() {
     return promise;
   }
 
-  /// Returns whether it cannot do with single operations.
+  /// Returns whether the workload needs transactions.
   public boolean needsTransactions() {
     return needsTransactions;
   }
@@ -111,7 +111,7 @@ public enum WorkloadKind {
     return this == REGISTER || this == SQL_REGISTER;
   }
 
-  /// Returns whether its clients speak SQL.
+  /// Returns whether the workload's clients use SQL.
   private boolean overSql() {
     return switch (this) {
       case BANK,
@@ -148,7 +148,7 @@ public enum WorkloadKind {
     };
   }
 
-  /// Returns what one of its clients speaks through.
+  /// Returns the session for one of the workload's clients.
   public Session session(Database database, int number) {
     Session plain =
         switch (this) {

@@ -4,8 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Of each pair of registers only one may ever be written: transactions read both, and write one if
-/// both are absent. Two that do not see each other break it.
+/// Tests for write skew. Only one register of each pair may ever be written: transactions read
+/// both, and write one if both are absent. Two transactions that do not see each other's writes
+/// violate this.
 final class WriteSkewWorkload implements Workload {
   private static final int TRIES = 6;
   private static final int LAST_PAIRS = 20;

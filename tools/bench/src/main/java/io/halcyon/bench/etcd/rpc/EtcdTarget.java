@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
 
-/// etcd by its gRPC service: one unary call an operation, which is all it offers, completed on the
-/// network thread. Clients are spread evenly over the members.
+/// A load target that uses etcd's gRPC service. Each operation is one unary call, the only kind
+/// that etcd offers for it, and completes on the network thread. Clients are spread evenly over the
+/// members.
 public final class EtcdTarget implements KvTarget {
   private static final int DEADLINE_SECONDS = 10;
 

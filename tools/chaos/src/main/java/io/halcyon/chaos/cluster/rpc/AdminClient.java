@@ -135,7 +135,7 @@ public final class AdminClient implements AutoCloseable {
     return call(stub -> stub.getCluster(GetClusterRequest.getDefaultInstance()));
   }
 
-  /// Connects for each call, because a kept channel would back off after a router's restart.
+  /// Connects for each call, because a cached channel would back off after a router's restart.
   private <T> T call(Function<AdminGrpc.AdminBlockingStub, T> call) {
     List<String> failures = new ArrayList<>();
     for (String router : routers) {

@@ -50,7 +50,7 @@ public final class NodeViews implements AutoCloseable {
               .getCluster(GetClusterRequest.getDefaultInstance()));
     } catch (StatusRuntimeException e) {
       log.atDebug().addKeyValue("node", node).setCause(e).log("no view of the cluster");
-      // A kept channel would back off after the node's restart.
+      // A cached channel would back off after the node's restart.
       channels.remove(node);
       channel.shutdownNow();
       return Optional.empty();

@@ -9,13 +9,14 @@ import java.util.Set;
 
 /// Finds a shortest cycle of a given shape within a component.
 ///
-/// Breadth-first from the end of each edge that such a cycle needs, back to that edge's beginning,
-/// over pairs of a node and what the path has had so far. A closed walk that passes a transaction
-/// twice is dropped: it is made of smaller cycles, which are found by themselves.
+/// For each edge that can start such a cycle, it searches breadth-first from the edge's target back
+/// to its source. The search visits pairs of a node and a path state, which summarizes the edges so
+/// far. A closed walk that passes a transaction twice is dropped, because it consists of smaller
+/// cycles, which are found separately.
 ///
-/// Edges whose source began long after their target come first, as those contradict real time; and
-/// the search is given up after a number of steps, because the component of one stale read can be
-/// as long as the history.
+/// Edges whose source began long after their target are tried first, because they contradict real
+/// time. The search gives up after a number of steps, because the component of one stale read can
+/// be as long as the history.
 ///
 /// Not thread-safe.
 public final class CycleSearch {
@@ -92,7 +93,7 @@ public final class CycleSearch {
       return bySpan != 0 ? bySpan : Integer.compare(one, other);
     });
     if (shape.allowed().contains(Relation.REALTIME)) {
-      // What real time closes at once needs no search.
+      // An edge that a single real-time edge closes into a cycle needs no search.
       for (int edge : edges) {
         if (graph.precedes(graph.to(edge), graph.from(edge)) && shape.antiDependenciesMin() < 2) {
           return new int[] {edge};
@@ -123,7 +124,8 @@ public final class CycleSearch {
     visit(end * STATES + first, -1, start, level);
     for (int length = 1; length <= lengthMax && !level.isEmpty(); length++) {
       List<Integer> next = new ArrayList<>();
-      // Moments first: an edge that leaves one completes a step, another begins the next.
+      // Expand moments first: an edge from a moment completes a step, whereas an edge from a
+      // transaction begins the next.
       int moment = closing(true, level, next, home, shape);
       int pair =
           moment >= 0 || length == lengthMax ? moment : closing(false, level, next, home, shape);
@@ -135,8 +137,8 @@ public final class CycleSearch {
     return List.of();
   }
 
-  /// Follows the edges of a level's moments, or of its transactions; returns the pair that an edge
-  /// leads home from, or -1.
+  /// Follows the edges of a level's moments, or of its transactions. Returns the pair whose edge
+  /// closes the cycle, or -1.
   private int closing(
       boolean moments, List<Integer> level, List<Integer> next, int home, Shape shape) {
     for (int i = 0; i < level.size() && steps <= stepsMax; i++) {
@@ -181,8 +183,8 @@ public final class CycleSearch {
     }
   }
 
-  /// Returns what a path has had after one more edge: rw count (0 to 2) | last was rw | ordered; -1
-  /// if the shape does not have it.
+  /// Returns the path state after one more edge: rw count (0 to 2) | last was rw | ordered. Returns
+  /// -1 if the shape does not allow the edge.
   private static int state(int before, Relation relation, Shape shape) {
     if (relation == Relation.PASSAGE) {
       return before;

@@ -2,17 +2,18 @@ package io.halcyon.checker.transactions.graph;
 
 import java.util.Arrays;
 
-/// A directed graph over transactions, numbered from 0, and *moments*.
+/// A directed graph whose nodes are transactions, numbered from 0, and *moments*, which are points
+/// in time.
 ///
-/// Real time orders a quadratic number of pairs. Instead of these (or of their transitive
-/// reduction, which has an edge for each pair of neighbours) the graph holds a chain of moments: an
-/// ending transaction has an edge to its moment, a moment to the next one, and the last moment
-/// before a transaction begins has an edge to that. This is linear in size whatever the
-/// concurrency, and one transaction still reaches another by way of moments alone exactly if it
-/// ended before the other began; so a shortest cycle has one edge of real time where a reduced
-/// graph would have a path of them. Orders of processes are kept alike.
+/// Real time orders a quadratic number of pairs, and their transitive reduction still has an edge
+/// for each pair of neighbours. The graph holds a chain of moments instead. A transaction has an
+/// edge to the moment of its completion, and each moment has an edge to the next. The last moment
+/// before a transaction begins has an edge to that transaction. The size is linear at any
+/// concurrency, and one transaction reaches another through moments alone if and only if it
+/// completed before the other began. A shortest cycle therefore has one real-time edge where a
+/// reduced graph would have a path of them. Process order is represented in the same way.
 ///
-/// Not thread-safe. Edges are added first; what reads them sorts them once.
+/// Not thread-safe. Edges are added first, and the first traversal sorts them.
 public final class Dependencies {
   private final int transactions;
   private int nodes;
@@ -21,7 +22,7 @@ public final class Dependencies {
   private int[] to = new int[1024];
   private Relation[] relation = new Relation[1024];
 
-  /// Edges by their source, once sorted: those of a node lie between its start and the next one's.
+  /// The edges sorted by source. A node's edges lie between its start and the next node's start.
   private int[] starts = new int[0];
 
   private int[] sorted = new int[0];
@@ -84,7 +85,7 @@ public final class Dependencies {
 
   /// Adds the order of one process.
   ///
-  /// @param members what it ran, in that order, leaving out what has no known place in it
+  /// @param members the process's transactions in order, without those whose position is unknown
   public void orderByProcess(int[] members) {
     for (int i = 0; i + 1 < members.length; i++) {
       int moment = nodes++;

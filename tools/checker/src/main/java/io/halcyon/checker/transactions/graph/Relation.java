@@ -8,9 +8,9 @@ public enum Relation {
   WR,
   /// The first read what the second then overwrote.
   RW,
-  /// As {@link #WW}, where only real time tells the order of the versions.
+  /// As {@link #WW}, where only real time determines the order of the versions.
   TIMED_WW,
-  /// As {@link #RW}, where only real time tells the order of the versions.
+  /// As {@link #RW}, where only real time determines the order of the versions.
   TIMED_RW,
   /// The same process ran the first to its end before it began the second.
   PROCESS,

@@ -5,12 +5,12 @@ import java.util.Set;
 
 /// A class of cycles.
 ///
-/// @param starts relations of which the cycle has one at least
-/// @param allowed relations that it may have
-/// @param antiDependenciesMin how many rw it has at least; 0 to 2
-/// @param antiDependenciesMax how many rw it has at most; 2 stands for any number
-/// @param apart whether no two rw may be adjacent
-/// @param ordered whether it must need the order of a process or of real time
+/// @param starts the cycle must contain at least one of these relations
+/// @param allowed the relations that the cycle may contain
+/// @param antiDependenciesMin the minimum number of rw edges; 0 to 2
+/// @param antiDependenciesMax the maximum number of rw edges; 2 stands for any number
+/// @param apart whether no two rw edges may be adjacent
+/// @param ordered whether the cycle must depend on process order or real-time order
 public record Shape(
     Set<Relation> starts,
     Set<Relation> allowed,
