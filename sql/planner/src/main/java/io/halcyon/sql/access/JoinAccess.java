@@ -14,15 +14,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Joins that are wanted of the shards of one table. The *joined row* has the columns of that
-/// table, then those that each join appends. Expressions have their parameters folded.
+/// Joins that are pushed down to the shards of one table. The *joined row* has the columns of that
+/// table, followed by the columns that each join appends. Parameters in expressions are already
+/// folded.
 ///
-/// @param columns for each result column that is needed, its index in the joined row. The source
-///   returns them in this order
-/// @param groups over the result columns; takes the partial aggregates of shards. Null if the rows
-///   are not aggregated
-/// @param router joins the rows that shards did not. They are as wide as the table's relation
-/// @param counts is told of each page
+/// @param columns maps each needed result column to its index in the joined row. The source returns
+///   the columns in this order
+/// @param groups the aggregation over the result columns, which merges the shards' partial
+///   aggregates. Null if the rows are not aggregated
+/// @param router joins the rows that the shards did not join. These rows are as wide as the table's
+///   relation
+/// @param counts the callback that receives the counts of each page
 public record JoinAccess(
     Stored table,
     List<Join> joins,
@@ -38,6 +40,6 @@ public record JoinAccess(
   /// One range of an index that holds all needed columns.
   public record Stored(TableAccess access, AccessPath path) implements Input {}
 
-  /// @param rows reads them, if it comes to that; gives nothing if they are too many
+  /// @param rows reads the rows on demand; returns empty if there are too many
   public record Broadcast(Supplier<Optional<List<Batch>>> rows) implements Input {}
 }

@@ -9,13 +9,14 @@ public interface RowLocker {
   /// Locks rows, which are as wide as the relation.
   Locked lock(Batch rows);
 
-  /// From now on other statements may run between two calls. Rows that these change are left out.
+  /// Allows other statements to run between subsequent calls. Rows that those statements change are
+  /// omitted.
   void detach();
 
-  /// The rows that were neither skipped nor are gone.
+  /// The locked rows, excluding skipped and deleted rows.
   ///
-  /// @param rows as they are now
-  /// @param places where each was among those that were to be locked
-  /// @param changed those of `rows` that are not as they were read
+  /// @param rows the current versions of the rows
+  /// @param places the index of each row in the input batch
+  /// @param changed marks the `rows` that have changed since they were read
   record Locked(Batch rows, int[] places, BitSet changed) {}
 }

@@ -7,7 +7,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.index.IndexedTable;
 import io.halcyon.sql.statistics.TableProfile;
 
-/// What the optimizer may ask about tables. No method reads a row.
+/// Provides table metadata to the optimizer. No method reads a row.
 public interface TableMetadata {
   /// Returns the keys and statistics of a stored table.
   TableProfile profile(RelationDescriptor relation);
@@ -18,24 +18,25 @@ public interface TableMetadata {
   /// Returns the direct partitions of a partitioned table.
   PartitionScheme partitions(TableDescriptor table);
 
-  /// Returns whether it does no harm to read rows that are not wanted: who also writes may lose to
-  /// a change of any of them.
+  /// Returns whether reading extra rows is harmless. In a transaction that also writes, a
+  /// concurrent change to any row that was read can cause a serialization failure.
   default boolean readsFreely() {
     return false;
   }
 
-  /// Returns whether rows are locked that have such a lock, so that it matters which.
+  /// Returns whether this row lock is actually acquired, in which case it matters which rows get
+  /// locked.
   default boolean takes(TableAccess.RowLock lock) {
     return false;
   }
 
-  /// Returns whether an access had better lock its rows itself as it reads them. It then locks no
-  /// more than `rowsMax`, all of which meet its conditions.
+  /// Returns whether an access should lock its rows as it reads them. It then locks at most
+  /// `rowsMax` rows, all of which satisfy its predicates.
   default boolean locksOnRead(TableAccess access) {
     return false;
   }
 
-  /// Returns whether a plan may have the shards join.
+  /// Returns whether a plan may push joins down to the shards.
   default boolean joinsAtShards() {
     return false;
   }

@@ -30,7 +30,7 @@ final class AggregateBinder {
     this.context = context;
   }
 
-  /// @param direct how many of the given values stand in the parentheses
+  /// @param direct the number of given values that are written inside the call's parentheses
   BoundExpression bind(
       Expression.Call call, CallBinder.Choice choice, CallBinder.Given given, int direct) {
     Function function = choice.function();
@@ -100,7 +100,7 @@ final class AggregateBinder {
             call.at(), levelsUp, BoundTrees.raise(call, -levelsUp));
   }
 
-  /// Brings each value of a hypothetical row and the key that it is compared with to one type.
+  /// Coerces each value of a hypothetical row and its sort key to a common type.
   private List<BoundExpression> unified(
       List<BoundExpression> values, int direct, Expression.Call call) {
     if (values.size() != 2 * direct) {
@@ -167,9 +167,10 @@ final class AggregateBinder {
     }
   }
 
-  /// A key that is written as an argument is means that argument, with its implicit cast.
+  /// Binds the sort keys. A key that is identical to an argument refers to that argument, including
+  /// its implicit cast.
   ///
-  /// @param written the arguments before they were converted
+  /// @param written the arguments before coercion
   private List<SortKey> order(
       Expression.Call call,
       List<BoundExpression> written,

@@ -21,12 +21,12 @@ final class AggregateLevels {
     arguments.forEach(this::visit);
   }
 
-  /// Returns how many levels up that query is.
+  /// Returns how many levels up the aggregate's query is.
   ///
   /// @param perRow the arguments, sort keys and filter
-  /// @param direct the direct arguments of an ordered-set aggregate, which do not count
-  /// @throws SqlError 42803 if an argument has an aggregate of the same query, or a direct argument
-  ///   uses a query further in
+  /// @param direct the direct arguments of an ordered-set aggregate, which do not affect the level
+  /// @throws SqlError 42803 if an argument contains an aggregate of the same query, or a direct
+  ///   argument references a more deeply nested query
   static int of(List<BoundExpression> perRow, List<BoundExpression> direct) {
     AggregateLevels used = new AggregateLevels(perRow);
     int levelsUp = used.column == null ? 0 : used.column.levelsUp();
@@ -73,7 +73,7 @@ final class AggregateLevels {
     }
   }
 
-  /// @param depth how many subqueries of the arguments an expression is within
+  /// @param depth the subquery nesting depth of the expression within the arguments
   private void note(BoundExpression expression, int depth) {
     if (expression instanceof BoundExpression.Column reference) {
       column = nearer(column, reference.levelsUp() - depth, reference);

@@ -21,14 +21,15 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 
-/// A `CALL`, bound.
+/// A bound `CALL` statement.
 ///
-/// @param call with an argument for each parameter of the procedure, also those that only go out
-/// @param parameters the types of the statement's
+/// @param call the call, with an argument for each parameter of the procedure, including `OUT`
+///   parameters
+/// @param parameters the types of the statement's parameters
 public record BoundCall(BoundExpression.Call call, List<SqlType> parameters) {
-  /// @param declared types of the first parameters; `unknown` where they are to be found, or
-  ///   `void`, as pgjdbc says of those that only go out
-  /// @throws SqlError if it means nothing
+  /// @param declared the types of the first parameters. A type is inferred if it is `unknown`, or
+  ///   `void`, which pgjdbc sends for `OUT` parameters
+  /// @throws SqlError if the statement is invalid
   public static BoundCall of(
       RoutineStatement.CallProcedure statement,
       Catalog catalog,
@@ -48,9 +49,9 @@ public record BoundCall(BoundExpression.Call call, List<SqlType> parameters) {
     return new BoundCall(call, context.parameters.decided());
   }
 
-  /// Returns the query whose one row is the id of the procedure, and then the values that it takes.
+  /// Returns a single-row query that yields the procedure id, followed by the input arguments.
   ///
-  /// @param takes whether it takes that of the parameter at a place
+  /// @param takes whether the parameter at an index is an input
   public BoundQuery arguments(IntPredicate takes) {
     List<BoundExpression> values = new ArrayList<>();
     values.add(new BoundExpression.Constant(call.at(), Types.INT4, -1, call.function().id()));
@@ -65,7 +66,7 @@ public record BoundCall(BoundExpression.Call call, List<SqlType> parameters) {
         values);
   }
 
-  /// Returns the id of the procedure whose {@link #arguments} a query gives.
+  /// Returns the procedure id of a query built by {@link #arguments}.
   public static int procedure(BoundQuery arguments) {
     BoundExpression id = ((BoundQuery.Project) arguments).expressions().getFirst();
     return (Integer) Objects.requireNonNull(((BoundExpression.Constant) id).value());

@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds functions and makes calls of them (PostgreSQL's manual, 10.3 and 4.3).
+/// Resolves functions and binds function calls (PostgreSQL's manual, 10.3 and 4.3).
 final class CallBinder {
   private static final int ARGUMENTS_MAX = 100;
 
@@ -44,22 +44,22 @@ final class CallBinder {
     this.coercion = context.coercion;
   }
 
-  /// A function that may be meant.
+  /// A candidate function.
   ///
-  /// @param order for each of its arguments the index among those of the call; -1 for a default
-  /// @param expanded whether the variadic array is taken apart
+  /// @param order for each parameter, the index of its argument in the call; -1 for a default
+  /// @param expanded whether the variadic parameter is expanded into separate arguments
   record Choice(Function function, List<SqlType> arguments, int[] order, boolean expanded) {}
 
-  /// What is given to a call.
+  /// The actual arguments of a call.
   ///
-  /// @param names of the last ones, where they are named; null for the others
+  /// @param names the names of the trailing named arguments; null for positional arguments
   record Given(List<BoundExpression> values, List<@Nullable String> names, boolean variadicArray) {
     static Given of(List<BoundExpression> values) {
       return new Given(values, java.util.Collections.nCopies(values.size(), null), false);
     }
 
-    /// Leaves out parameters of the type `void`, as PostgreSQL does: JDBC sends them for what a
-    /// function gives.
+    /// Removes parameters of type `void`, as PostgreSQL does. JDBC sends them as placeholders for a
+    /// function's results.
     Given withoutResults() {
       if (!Lists.any(values, Given::isResult)) {
         return this;
@@ -102,7 +102,7 @@ final class CallBinder {
     return make(choice, given, call.at());
   }
 
-  /// Binds what follows `CALL`.
+  /// Binds the procedure call of a `CALL` statement.
   BoundExpression.Call procedure(Expression.Call call) {
     Given given = given(call);
     Choice choice = choose("procedure", call.function(), given, call.at(), null);
@@ -242,7 +242,8 @@ final class CallBinder {
     return best.target();
   }
 
-  /// Of two that take the same arguments the earlier schema's counts, then what is not variadic.
+  /// Chooses between two functions with the same argument types. The earlier schema wins, and
+  /// within a schema the non-variadic function wins.
   private Choice preferred(Choice known, Choice next) {
     boolean together = catalog.schemaOf(known.function()) == catalog.schemaOf(next.function());
     return together && known.expanded() && !next.expanded() ? next : known;
@@ -261,7 +262,7 @@ final class CallBinder {
     return candidates;
   }
 
-  /// Returns the types that the call's arguments meet, in the order of the call.
+  /// Returns the parameter types in the order of the call's arguments.
   private static List<SqlType> effective(Choice choice, Given given) {
     SqlType[] types = new SqlType[given.values().size()];
     for (int i = 0; i < choice.order().length; i++) {
@@ -272,7 +273,8 @@ final class CallBinder {
     return List.of(types);
   }
 
-  /// Returns how a function would take the arguments, or null if their number or names are wrong.
+  /// Maps the arguments to a function's parameters. Returns null if their number or names do not
+  /// match.
   private static @Nullable Choice applied(Function function, Given given) {
     int count = given.values().size();
     int declared = function.arguments().size();
@@ -332,9 +334,7 @@ final class CallBinder {
     return order;
   }
 
-  /// Returns the values for a function's arguments, converted, and its result type.
-  ///
-  /// @param result the type of the result
+  /// The coerced arguments of a call and its result type.
   record Arguments(List<BoundExpression> values, SqlType result) {}
 
   Arguments arguments(Choice choice, Given given, Position at) {
@@ -369,7 +369,7 @@ final class CallBinder {
     return new Arguments(collated, withFields(result, choice, actual));
   }
 
-  /// Returns the type of a result; of rows with the fields that the function says it gives.
+  /// Returns the result type. A record type gets the function's output parameters as its fields.
   private SqlType withFields(SqlType result, Choice choice, List<SqlType> actual) {
     List<TypeDetails.Field> fields = new ArrayList<>();
     for (Function.Output output : choice.function().outputs()) {
@@ -385,11 +385,11 @@ final class CallBinder {
     int first = function.arguments().size() - function.defaults().size();
     String sql = function.defaults().get(index - first);
     BoundExpression value = expressions.bind(new Parser(ParserConfig.DEFAULT).expression(sql));
-    // Only the arguments that are written decide the collation of a call.
+    // Only explicit arguments, not defaults, determine the collation of a call.
     return Collations.apply(value, null);
   }
 
-  /// Makes an array of the variadic arguments.
+  /// Collects the variadic arguments into an array.
   private List<BoundExpression> gathered(
       Function function, List<BoundExpression> values, Position at) {
     int fixed = function.arguments().size() - 1;

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What is said of calls that mean nothing. Stateless.
+/// Builds the errors for invalid calls. Stateless.
 final class CallErrors {
   private CallErrors() {}
 
@@ -56,7 +56,7 @@ final class CallErrors {
         SqlState.WRONG_OBJECT_TYPE, name + described(given) + " " + what, call.at());
   }
 
-  /// @param kind what was looked for: `function` or `procedure`
+  /// @param kind the kind of routine that was looked up: `function` or `procedure`
   static SqlError notFound(
       Catalog catalog,
       String kind,

@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// What a value is being cast to, and the nodes that get it there. A cast has two stages, each of
-/// which may be empty: a change of type, and the type's sizing cast for a length or precision
-/// (PostgreSQL's manual, 10.4 and `CREATE CAST`).
+/// The target of a cast, which builds the conversion nodes. A cast has two optional stages: a type
+/// conversion, and the type's sizing cast for a length or precision (PostgreSQL's manual, 10.4 and
+/// `CREATE CAST`).
 ///
 /// @param modifier -1 for none
-/// @param explicit whether the statement asks for the cast: then a sizing cast may truncate
+/// @param explicit whether the cast is explicit, in which case a sizing cast may truncate
 record CastTarget(SqlType type, int modifier, boolean explicit, Position at) {
-  /// Returns the value with the type.
+  /// Converts the value to the target type.
   BoundExpression along(Pathway pathway, BoundExpression value) {
     return switch (pathway) {
       case Pathway.Relabel _ -> relabelled(value, -1);
@@ -34,7 +34,7 @@ record CastTarget(SqlType type, int modifier, boolean explicit, Position at) {
     };
   }
 
-  /// Returns a value of the type with the modifier.
+  /// Applies the modifier to a value that already has the target type.
   BoundExpression sized(BoundExpression value) {
     if (value.modifier() == modifier || modifier < 0) {
       return value.modifier() == modifier ? value : relabelled(value, -1);
@@ -65,8 +65,8 @@ record CastTarget(SqlType type, int modifier, boolean explicit, Position at) {
         at, type, each.modifier(), array, Coercion.SLOT, each);
   }
 
-  /// A cast function declares as many of these as it needs: the value, the modifier, and whether
-  /// the cast is explicit.
+  /// A cast function takes up to three arguments: the value, the modifier, and whether the cast is
+  /// explicit.
   private BoundExpression call(Function function, BoundExpression value) {
     List<BoundExpression> arguments =
         List.of(
@@ -75,7 +75,7 @@ record CastTarget(SqlType type, int modifier, boolean explicit, Position at) {
                 new BoundExpression.Constant(at, Types.BOOL, -1, explicit))
             .subList(0, function.arguments().size());
     int resulting = arguments.size() == 1 ? -1 : modifier;
-    // From smallint to oid the function is that to integer, whose values are held otherwise.
+    // The cast from smallint to oid uses the cast function to integer, whose physical type differs.
     return function.result().physicalType() == type.physicalType()
         ? new BoundExpression.Call(at, function, type, resulting, arguments, false)
         : relabelled(

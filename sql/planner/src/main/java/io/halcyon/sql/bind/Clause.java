@@ -1,6 +1,6 @@
 package io.halcyon.sql.bind;
 
-/// Where in a query an expression stands, which decides what it may contain.
+/// The clause in which an expression appears, which determines what the expression may contain.
 enum Clause {
   SELECT("SELECT"),
   VALUES("VALUES"),
@@ -34,12 +34,12 @@ enum Clause {
     this.words = words;
   }
 
-  /// Returns how messages call it.
+  /// Returns the clause's name in error messages.
   String words() {
     return words;
   }
 
-  /// Returns whether a function may return rows anywhere in it.
+  /// Returns whether set-returning functions are allowed anywhere in the clause.
   boolean allowsSets() {
     return this == SELECT
         || this == ORDER_BY
@@ -75,7 +75,7 @@ enum Clause {
     };
   }
 
-  /// Returns how messages call it that refuse window functions.
+  /// Returns the clause's name in error messages that reject window functions.
   String wordsForWindows() {
     return switch (this) {
       case WINDOW_ROWS, WINDOW_RANGE, WINDOW_GROUPS -> WINDOW.words;

@@ -24,7 +24,7 @@ public record Collations(Catalog catalog) {
 
   /// Returns a type with the collation that a `COLLATE` clause names.
   ///
-  /// @throws SqlError 42804 if values of the type have none, 42704 if there is no such collation
+  /// @throws SqlError 42804 if the type is not collatable, 42704 if there is no such collation
   public SqlType named(SqlType type, QualifiedName name, Position at) {
     if (!type.collatable() && !type.equals(Types.UNKNOWN)) {
       throw new SqlError(
@@ -44,7 +44,8 @@ public record Collations(Catalog catalog) {
             .formatted(String.join(".", name.parts())));
   }
 
-  /// Returns a type with the database's collation unless it has one. `name` keeps code points.
+  /// Returns the type with the database's collation unless it already has one. `name` stays in code
+  /// point order.
   public SqlType orDefault(SqlType type) {
     return type.collatable() && type.collation() == null && !type.equals(Types.NAME)
         ? type.collated(catalog.defaultCollation())
@@ -67,8 +68,8 @@ public record Collations(Catalog catalog) {
     return result.collatable() ? orDefault(result.collated(common(operands))) : result;
   }
 
-  /// Returns the type of a call's result. It has the collation of the domain that it is declared as
-  /// only if no argument can have one.
+  /// Returns the type of a call's result. The collation of a declared result domain applies only if
+  /// no argument is collatable.
   SqlType result(Function function, SqlType result, List<BoundExpression> arguments) {
     boolean ofDomain =
         strength(function.result().collation()).exceeds(Strength.DEFAULT)
@@ -76,9 +77,10 @@ public record Collations(Catalog catalog) {
     return ofDomain ? result : derived(result, arguments);
   }
 
-  /// Returns the arguments of a call, with one collation if the function depends on that.
+  /// Returns the arguments of a call, with a common collation if the function is
+  /// collation-sensitive.
   List<BoundExpression> arguments(Function function, List<BoundExpression> arguments) {
-    // Each pair of its arguments is compared by itself.
+    // Each pair of arguments is compared separately.
     if (function.kind() == Function.Kind.HYPOTHETICAL_SET_AGGREGATE) {
       return arguments;
     }
@@ -114,7 +116,8 @@ public record Collations(Catalog catalog) {
         : Collation.INDETERMINATE;
   }
 
-  /// A conflict does not leave its subquery: the column has no collation, and yields to any other.
+  /// A collation conflict does not propagate out of a subquery: the column has no collation, so any
+  /// other collation wins.
   private static boolean lacksCollation(BoundExpression value) {
     return value instanceof BoundExpression.Column
         && Collation.INDETERMINATE.equals(value.type().collation());
@@ -131,7 +134,7 @@ public record Collations(Catalog catalog) {
         common = merged(common, own, operand, operands);
       }
     }
-    // A name has the collation "C", which its type leaves out where all texts are in that order.
+    // The type `name` has the collation "C", which stays implicit when all text is in that order.
     boolean nameCounts =
         name != null
             && (catalog.defaultCollation() != null || (common != null && !areStored(operands)));
@@ -146,7 +149,8 @@ public record Collations(Catalog catalog) {
     if (known == null || strength(next).exceeds(strength(known))) {
       return next;
     }
-    // Release 0.2.0 accepted different collations of one order, and stored such expressions.
+    // Stored expressions from release 0.2.0 may mix different collations that have the same sort
+    // order.
     boolean same =
         known.oid() == next.oid() || (Collation.sameOrder(known, next) && areStored(all));
     if (same || strength(known).exceeds(strength(next))) {
@@ -162,7 +166,7 @@ public record Collations(Catalog catalog) {
     return Lists.any(operands, each -> each.at().stored());
   }
 
-  /// Which collation prevails among operands: the greatest.
+  /// The precedence of a collation among operands. The highest wins.
   private enum Strength {
     NONE,
     DEFAULT,
@@ -214,8 +218,8 @@ public record Collations(Catalog catalog) {
     }
   }
 
-  /// Returns a value with a collation. If the order stays the same, so does the shape of the
-  /// expression, which then still matches indexes and `GROUP BY`.
+  /// Applies a collation to a value. If the sort order is unchanged, the expression keeps its
+  /// shape, so it still matches indexes and `GROUP BY`.
   static BoundExpression apply(BoundExpression value, @Nullable Collation collation) {
     SqlType type = value.type().collated(collation);
     boolean inPlace =

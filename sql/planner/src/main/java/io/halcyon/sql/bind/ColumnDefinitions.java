@@ -12,12 +12,13 @@ import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Column definition lists, by which a query says what a function in `FROM` returns as `record`.
-/// Stateless.
+/// Binds column definition lists, which declare the columns of a function in `FROM` that returns
+/// `record`. Stateless.
 final class ColumnDefinitions {
   private ColumnDefinitions() {}
 
-  /// Returns the calls of an item, each with its list, be that written behind it or in the alias.
+  /// Returns the calls of a `FROM` item, each with its column definition list, which may follow the
+  /// call or be part of the alias.
   static List<TableRef.FunctionItem> items(TableRef.Functions functions) {
     TableRef.Alias alias = functions.alias();
     if (alias == null || alias.typedColumns().isEmpty()) {
@@ -39,7 +40,8 @@ final class ColumnDefinitions {
     return List.of(new TableRef.FunctionItem(only.call(), alias.typedColumns()));
   }
 
-  /// Returns a call whose rows have the declared fields; the same if none are declared.
+  /// Returns a call whose rows have the declared fields, or the unchanged call if none are
+  /// declared.
   static BoundExpression applied(
       BoundExpression call, List<TableRef.ColumnType> declared, TypeBinder types) {
     if (declared.isEmpty()) {

@@ -6,13 +6,14 @@ import io.halcyon.sql.ast.Query;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// How a column is named whose expression has no label (PostgreSQL's manual, 7.3.2).
+/// Derives the name of an output column that has no label (PostgreSQL's manual, 7.3.2).
 public final class ColumnNames {
   private static final String UNNAMED = "?column?";
 
   private ColumnNames() {}
 
-  /// A name, and whether a cast's type or `CASE` gave it, so that anything else is better.
+  /// A derived name. A weak name comes from a cast's type or from `CASE`, and any other name takes
+  /// precedence.
   private record Found(String name, boolean weak) {}
 
   /// Returns the name of an item of a select list.
@@ -24,7 +25,7 @@ public final class ColumnNames {
     return found == null ? UNNAMED : found.name();
   }
 
-  /// Returns the name that an expression gives, as for a function in `FROM`.
+  /// Returns the name derived from an expression, such as a function in `FROM`.
   public static String of(Expression expression) {
     @Nullable Found found = find(expression);
     return found == null ? UNNAMED : found.name();

@@ -3,14 +3,14 @@ package io.halcyon.sql.bind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Which column may have been meant by a name that is none: the nearest by edit distance.
+/// Suggests a column for a misspelled name: the nearest by edit distance.
 final class ColumnSuggestion {
   private static final int DISTANCE_MAX = 3;
 
   private ColumnSuggestion() {}
 
   /// @param parts the name as written
-  /// @param columns names of items with names of columns
+  /// @param columns the candidates, as pairs of `FROM` item name and column name
   static @Nullable String among(List<String> parts, List<List<String>> columns) {
     String name = parts.getLast();
     @Nullable String qualifier = parts.size() > 1 ? parts.get(parts.size() - 2) : null;
@@ -37,7 +37,7 @@ final class ColumnSuggestion {
     return tied ? null : suggestion;
   }
 
-  /// Returns Levenshtein's distance.
+  /// Returns the Levenshtein distance.
   private static int distance(String left, String right) {
     int[] costs = new int[right.length() + 1];
     for (int j = 0; j <= right.length(); j++) {

@@ -10,14 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// Compares two bindings of one query's text by the columns that they look at. Stateless.
+/// Compares two bindings of the same query text by the columns that they reference. Stateless.
 public final class ColumnsRead {
-  /// A column of the rows so many queries further out.
+  /// A column of the query that is `levelsUp` levels up.
   private record Place(int levelsUp, int index) {}
 
   private ColumnsRead() {}
 
-  /// Returns whether both can be bound, and look at the same columns in the same places.
+  /// Returns whether both bindings succeed and reference the same columns in the same positions.
   public static boolean same(Supplier<BoundQuery> one, Supplier<BoundQuery> other) {
     try {
       return by(one.get()).equals(by(other.get()));
@@ -41,7 +41,7 @@ public final class ColumnsRead {
     switch (expression) {
       case BoundExpression.Column column ->
           places.add(new Place(column.levelsUp(), column.index()));
-      // A table's row has whatever columns there are, and depends on none of them.
+      // A whole-row reference adapts to the table's current columns, so it depends on none of them.
       case BoundExpression.RowConstructor row when RowTypes.relation(row.type().oid()) != 0 ->
           places.add(new Place(-1, row.type().oid()));
       case BoundExpression.Subquery subquery -> add(subquery.query(), places);

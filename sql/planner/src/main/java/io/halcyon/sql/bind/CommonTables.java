@@ -4,10 +4,10 @@ import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.error.Position;
 import org.jspecify.annotations.Nullable;
 
-/// The tables of the `WITH` clauses around a place, and the constructs between them and it, the
-/// nearest first. Immutable.
+/// The CTEs in scope at a point in a query, and the constructs between their `WITH` clauses and
+/// that point, innermost first. Immutable.
 ///
-/// @param table null if this is a construct
+/// @param table null if this entry is a construct
 record CommonTables(
     @Nullable CommonTables around,
     String name,
@@ -15,16 +15,16 @@ record CommonTables(
     @Nullable Enclosure enclosure) {
   static final CommonTables NONE = new CommonTables(null, "", null, null);
 
-  /// What a name of a `WITH` stands for.
+  /// A CTE that a name can resolve to.
   interface Table {
-    /// Returns its rows; null if the name means something further out.
+    /// Returns the CTE's rows, or null if the name resolves in an outer scope.
     ///
-    /// @param enclosure the construct that the reference stands in, within the `WITH`; null if none
+    /// @param enclosure the construct inside the `WITH` that contains the reference; null if none
     @Nullable BoundQuery read(Position at, Scope scope, @Nullable Enclosure enclosure);
   }
 
-  /// A construct within which a recursive query must not refer to itself: its result there would
-  /// not be the union of what each round gives.
+  /// A construct in which a recursive query must not reference itself, because the result would not
+  /// be the union of the results of all iterations.
   enum Enclosure {
     SUBQUERY("a subquery"),
     OUTER_JOIN("an outer join"),
@@ -48,7 +48,7 @@ record CommonTables(
         : new CommonTables(this, "", null, construct);
   }
 
-  /// Returns the rows that a name means at a place; null if it means none.
+  /// Returns the rows of the CTE with the given name, or null if none is in scope.
   @Nullable BoundQuery find(String wanted, Position at, Scope scope) {
     Enclosure passed = null;
     for (CommonTables tables = this; tables != null; tables = tables.around) {

@@ -10,9 +10,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Puts the cheap parts of a condition first, as PostgreSQL's planner does. SQL promises no order,
-/// but statements rely on that one: `v::int > 5 AND kind = 'number'` converts only numbers there.
-/// Stateless.
+/// Orders the conjuncts of a predicate by cost, as PostgreSQL's planner does. SQL guarantees no
+/// evaluation order, but applications rely on PostgreSQL's, where `v::int > 5 AND kind = 'number'`
+/// casts only numbers. Stateless.
 public final class ConditionOrder {
   /// PostgreSQL hashes longer lists, at the cost of two calls.
   private static final int HASHED_ELEMENTS_MIN = 9;
@@ -21,8 +21,8 @@ public final class ConditionOrder {
 
   private ConditionOrder() {}
 
-  /// Returns a condition whose parts are in the order of their costs; equal ones stay in theirs,
-  /// and all if one is volatile.
+  /// Returns the predicate with its conjuncts stably sorted by cost. The order is unchanged if any
+  /// conjunct is volatile.
   public static BoundExpression cheapFirst(BoundExpression condition) {
     if (!(condition instanceof BoundExpression.And and)
         || !DeterminismAnalyzer.isDeterministic(condition)) {
@@ -43,8 +43,8 @@ public final class ConditionOrder {
     }
   }
 
-  /// Returns how many halves of a call an expression takes for each row; -1 if it is the same for
-  /// all.
+  /// Returns the per-row cost of an expression in units of half a call, or -1 if its value is the
+  /// same for all rows.
   private static int cost(BoundExpression expression) {
     if (expression instanceof BoundExpression.Column) {
       return 0;

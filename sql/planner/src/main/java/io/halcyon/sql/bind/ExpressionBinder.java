@@ -40,7 +40,7 @@ final class ExpressionBinder {
     this(context, scope, clause, queries, null);
   }
 
-  /// @param windows of the `SELECT`; null where no window function may be called
+  /// @param windows the windows of the `SELECT`; null where window functions are not allowed
   ExpressionBinder(
       BindContext context,
       Scope scope,
@@ -64,8 +64,8 @@ final class ExpressionBinder {
 
   /// Returns the windows of the query.
   ///
-  /// @param at where a window function is called
-  /// @throws SqlError if that is not allowed here
+  /// @param at the position of the window function call
+  /// @throws SqlError if window functions are not allowed in this clause
   WindowBinder windows(Position at) {
     WindowBinder allowed = windows;
     if (allowed == null) {
@@ -85,7 +85,7 @@ final class ExpressionBinder {
     return calls;
   }
 
-  /// Returns a binder of the same names for another clause.
+  /// Returns a binder with the same scope for another clause.
   ExpressionBinder in(Clause other) {
     return new ExpressionBinder(context, scope, other, queries);
   }
@@ -98,7 +98,7 @@ final class ExpressionBinder {
     callDepth--;
   }
 
-  /// Requires that a function may return rows here.
+  /// Checks that a set-returning function is allowed here.
   void requireSetAllowed(Position at) {
     boolean outermost = clause == Clause.FROM_FUNCTION && callDepth == 0;
     if (outermost || clause.allowsSets()) {
@@ -121,7 +121,7 @@ final class ExpressionBinder {
     return List.copyOf(bound);
   }
 
-  /// Binds the fields of a row, where `item.*` and `(row).*` are all their columns.
+  /// Binds the fields of a row, expanding `item.*` and `(row).*`.
   List<BoundExpression> bindFields(List<Expression> fields) {
     List<BoundExpression> bound = new ArrayList<>(fields.size());
     for (Expression field : fields) {
@@ -142,7 +142,8 @@ final class ExpressionBinder {
     return bound;
   }
 
-  /// Returns the columns of an item, or else the fields of a variable; null if it is neither.
+  /// Returns the columns of a `FROM` item or the fields of a variable, or null if the reference
+  /// names neither.
   private @Nullable List<Scope.Named> star(Expression.ColumnRef reference) {
     List<Scope.Named> columns = scope.star(reference.parts(), reference.at());
     BoundExpression row =
@@ -160,7 +161,7 @@ final class ExpressionBinder {
     };
   }
 
-  /// Binds a query whose only column is made an array.
+  /// Binds a single-column subquery as an array of its values.
   BoundExpression arrayOfRows(Query query, Position at) {
     return scope.within(clause, () -> queries.array(query, scope, true, at));
   }
@@ -169,7 +170,7 @@ final class ExpressionBinder {
     return scope.within(clause, () -> queries.subquery(query, scope));
   }
 
-  /// Returns where this expression stands in the query that is `levels` levels up.
+  /// Returns the clause that contains this expression in the query `levels` levels up.
   Clause clauseAt(int levels) {
     return levels == 0 ? clause : scope.clauseAt(levels);
   }
@@ -179,7 +180,7 @@ final class ExpressionBinder {
     return values.index(expression);
   }
 
-  /// Binds what must be a condition.
+  /// Binds an expression that must be boolean.
   BoundExpression condition(Expression expression, String construct) {
     return context.coercion.condition(bind(expression), construct);
   }
@@ -204,7 +205,8 @@ final class ExpressionBinder {
     };
   }
 
-  /// Binds a number that does not fit an `int`; the parser has put its sign into it.
+  /// Binds a numeric literal that does not fit an `int`. The parser has folded the sign into the
+  /// text.
   private static BoundExpression number(Position at, String text) {
     String digits = text.startsWith("-") ? text.substring(1) : text;
     if (digits.chars().allMatch(c -> c >= '0' && c <= '9')) {
@@ -269,7 +271,7 @@ final class ExpressionBinder {
     return List.copyOf(conditions);
   }
 
-  /// Returns the rows of `VALUES` with the fields of a row in the place of `row.*`.
+  /// Returns the rows of `VALUES` with each `row.*` expanded into its fields.
   List<List<Expression>> spread(Query.Values values) {
     return values.rows().stream().map(this::spread).toList();
   }
@@ -365,7 +367,7 @@ final class ExpressionBinder {
     if (variable != null) {
       return variable;
     }
-    // Last, since tables and functions may have columns and variables of these names.
+    // System columns are resolved last, because user columns and variables may have the same names.
     BoundExpression system =
         !reference.star() && SystemColumns.has(parts.getLast())
             ? scope.systemColumn(parts, context.systemColumns, at)
@@ -403,7 +405,7 @@ final class ExpressionBinder {
         : error.withHint("Perhaps you meant to reference the column \"" + suggestion + "\".");
   }
 
-  /// Returns whether `item.function` is a call with the item's row.
+  /// Returns whether `item.function` is a function call with the item's row as its argument.
   private boolean takesRow(String item, String function, Position at) {
     BoundExpression row = scope.wholeRow(item, at);
     return row != null
@@ -419,7 +421,7 @@ final class ExpressionBinder {
                         : each.arguments().getFirst().equals(Types.ANYELEMENT)));
   }
 
-  /// Returns whether an expression is the name of a `FROM` item, which stands for its row.
+  /// Returns whether an expression is a whole-row reference to a `FROM` item.
   boolean namesItem(Expression expression) {
     return expression instanceof Expression.ColumnRef(Position at, List<String> parts, boolean star)
         && parts.size() == 1

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Binds frames of windows (PostgreSQL's manual, 4.2.8).
+/// Binds window frames (PostgreSQL's manual, 4.2.8).
 final class FrameBinder {
   private final BindContext context;
   private final java.util.function.Function<Clause, ExpressionBinder> expressions;
@@ -30,7 +30,7 @@ final class FrameBinder {
     this.expressions = expressions;
   }
 
-  /// @param at where the window stands
+  /// @param at the position of the window
   BoundWindow.Frame bind(Window.Frame frame, List<SortKey> order, Position at) {
     Window.Bound end =
         frame.end() == null ? new Window.Bound(BoundKind.CURRENT_ROW, null) : frame.end();
@@ -84,7 +84,7 @@ final class FrameBinder {
     return new BoundWindow.End(bound.kind(), offset, inRange);
   }
 
-  /// Returns the `in_range` of a type of column and an offset.
+  /// Returns the `in_range` function for a column type and an offset.
   private Function inRange(SqlType column, BoundExpression offset) {
     SqlType ordered = column.equals(Types.VARCHAR) ? Types.TEXT : column;
     List<Function> all =

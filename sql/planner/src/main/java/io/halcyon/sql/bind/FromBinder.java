@@ -31,17 +31,18 @@ final class FromBinder {
   private final QueryBinder queries;
   private final Scope scope;
   private final LockingClauses locking;
-  // Of the items before the join that this one binds the sides of; null if there are none.
+  // The binder of the items that precede the join whose sides this binder binds; null if there are
+  // none.
   private final @Nullable FromBinder preceding;
   private final RowMarks marks;
   private final boolean inOuterJoin;
 
-  /// A bound item.
+  /// A bound `FROM` item.
   ///
-  /// @param lateral whether it refers to the items before it, whose row is then the nearest around
-  ///   it
+  /// @param lateral whether the item references preceding items, whose row is then its nearest
+  ///   outer row
   record Item(BoundQuery rows, boolean lateral) {
-    /// Returns an item that was bound with the row of the items before it around it.
+    /// Creates an item from a query that was bound with the preceding items as its outer row.
     static Item seeingPreceding(BoundQuery rows) {
       return OuterReferences.columns(rows).isEmpty()
           ? new Item(BoundTrees.withoutRowAround(rows), false)
@@ -49,7 +50,7 @@ final class FromBinder {
     }
   }
 
-  /// @param query whose `FROM` it is; null for that of a change
+  /// @param query the query that owns the `FROM` clause; null for a DML statement
   FromBinder(BindContext context, QueryBinder queries, Scope scope, @Nullable Query query) {
     this(
         context,
@@ -84,9 +85,9 @@ final class FromBinder {
     return input;
   }
 
-  /// Binds items behind what the scope has already.
+  /// Binds items after those already in the scope.
   ///
-  /// @param first what that is; null if there is nothing
+  /// @param first the rows of the items already in the scope; null if there are none
   BoundQuery bind(@Nullable BoundQuery first, List<TableRef> items) {
     @Nullable BoundQuery input = first;
     for (TableRef item : items) {
@@ -125,7 +126,8 @@ final class FromBinder {
     };
   }
 
-  /// Binds an item that sees all items before it, also those before the joins that it is in.
+  /// Binds an item that can reference all preceding items, including those that precede its
+  /// enclosing joins.
   private BoundQuery seeingPreceding(Clause clause, Supplier<BoundQuery> binding) {
     Supplier<BoundQuery> own = () -> scope.showing(true, () -> scope.within(clause, binding));
     return preceding == null ? own.get() : preceding.seeingPreceding(clause, own);
@@ -293,7 +295,7 @@ final class FromBinder {
     return new BoundQuery.FunctionScan(named, List.copyOf(calls), functions.ordinality());
   }
 
-  /// `unnest` of several arrays is one of each, side by side.
+  /// Rewrites `unnest` of several arrays into one `unnest` per array, evaluated side by side.
   private static List<TableRef.FunctionItem> apart(List<TableRef.FunctionItem> items) {
     List<TableRef.FunctionItem> apart = new ArrayList<>();
     for (TableRef.FunctionItem item : items) {
@@ -340,7 +342,7 @@ final class FromBinder {
     return alias == null ? null : alias.name();
   }
 
-  /// Gives columns the names of an alias.
+  /// Applies the column names of an alias.
   static List<OutputColumn> named(
       List<OutputColumn> columns, TableRef.@Nullable Alias alias, String table) {
     if (alias == null || alias.columns().isEmpty()) {

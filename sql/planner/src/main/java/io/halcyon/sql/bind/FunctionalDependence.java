@@ -7,13 +7,13 @@ import io.halcyon.sql.bound.BoundQuery.Join;
 import io.halcyon.sql.bound.BoundQuery.Scan;
 import java.util.List;
 
-/// Tells which columns are the same in all rows of a group, because the primary key of their table
-/// is among what the rows are grouped by (PostgreSQL's manual, 7.2.3). Stateless.
+/// Finds columns that are constant within a group because the grouping keys include their table's
+/// primary key (PostgreSQL's manual, 7.2.3). Stateless.
 final class FunctionalDependence {
   private FunctionalDependence() {}
 
-  /// @param keys what `input` is grouped by
-  /// @param index of a column of `input`
+  /// @param keys the grouping keys
+  /// @param index the index of a column of `input`
   static boolean holds(BoundQuery input, List<BoundExpression> keys, int index) {
     List<Integer> grouped =
         keys.stream()
@@ -23,7 +23,7 @@ final class FunctionalDependence {
     return holds(input, grouped, index, 0);
   }
 
-  /// @param offset of the query's columns among those that the indexes count
+  /// @param offset the index of the query's first column in the grouped input
   private static boolean holds(BoundQuery query, List<Integer> grouped, int index, int offset) {
     return switch (query) {
       case Filter filter -> holds(filter.input(), grouped, index, offset);

@@ -18,8 +18,8 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Parts expressions over groups into what a group gives (keys and aggregates) and what is made of
-/// that (PostgreSQL's manual, 7.2.3).
+/// Splits the expressions of a grouped query into the outputs of the aggregation (keys and
+/// aggregates) and the expressions computed from them (PostgreSQL's manual, 7.2.3).
 final class Grouping {
   private static final String UNGROUPED =
       "column \"%s\" must appear in the GROUP BY clause or be used in an aggregate function";
@@ -32,9 +32,9 @@ final class Grouping {
   private final IdentityHashMap<BoundExpression.Aggregate, Integer> places = Maps.fewByIdentity();
   private final List<List<Integer>> groupings = new ArrayList<>();
 
-  /// @param input what is grouped
-  /// @param keyColumns for each key its index in the select list, or -1
-  /// @param sets of keys, by number; one if all rows are grouped by the same keys
+  /// @param input the rows to group
+  /// @param keyColumns for each key, its index in the select list, or -1
+  /// @param sets the grouping sets, as lists of key indexes; a single set for a plain `GROUP BY`
   Grouping(
       BoundQuery input,
       List<BoundExpression> keys,
@@ -46,11 +46,11 @@ final class Grouping {
     this.sets = sets;
   }
 
-  /// Returns expressions over the groups' columns.
+  /// Rewrites expressions to reference the aggregation's output columns.
   ///
-  /// @param expressions begin with the select list
+  /// @param expressions the expressions, starting with the select list
   List<BoundExpression> rewrite(List<BoundExpression> expressions) {
-    // Where the columns are is known when it is known how many there are: so twice.
+    // Two passes are needed: column indexes depend on the final number of keys and aggregates.
     expressions.forEach(this::rewrite);
     List<BoundExpression> rewritten = new ArrayList<>();
     for (BoundExpression expression : expressions) {
@@ -60,8 +60,9 @@ final class Grouping {
     return List.copyOf(rewritten);
   }
 
-  /// Returns the key that a part of an expression stands for, or -1. Of equal keys it is the first
-  /// in the select list. A constant remains one where a grouping set leaves out an equal key.
+  /// Returns the index of the grouping key that a subexpression matches, or -1. Among equal keys,
+  /// the first in the select list wins. A constant stays a constant even where a grouping set omits
+  /// an equal key.
   private int keyOf(BoundExpression expression) {
     int found = keys.indexOf(expression);
     if (found < 0 || sets.size() == 1) {
@@ -114,18 +115,18 @@ final class Grouping {
     return BoundTrees.replaceChildren(expression, this::rewrite);
   }
 
-  /// Returns what a column is that is no key, but the same for all rows of a group.
+  /// Resolves a column that is not a grouping key but is functionally dependent on the keys.
   private BoundExpression dependent(BoundExpression.Column column, String otherwise) {
     if (sets.size() == 1 && FunctionalDependence.holds(input, keys, column.index())) {
-      // One more key, which makes no more groups.
+      // Adding the column as a key does not change the groups.
       keys.add(column);
       return column(column, keys.size() - 1);
     }
     throw ungrouped(column, otherwise);
   }
 
-  /// Returns what a subquery sees of the groups, in the place of what it saw of their rows; null if
-  /// an expression looks at neither.
+  /// Rewrites a subquery's outer reference from the input rows to the aggregation's output. Returns
+  /// null if the expression is not such a reference.
   private @Nullable BoundExpression fromWithin(BoundExpression expression, int levels) {
     if (expression instanceof BoundExpression.OuterAggregate outer && outer.levelsUp() == levels) {
       return BoundTrees.raise(rewrite(outer.aggregate()), levels);
@@ -167,7 +168,7 @@ final class Grouping {
     return new SqlError(SqlState.GROUPING_ERROR, words.formatted(name), column.at());
   }
 
-  /// What an ordered-set aggregate is given directly must not vary within a group.
+  /// The direct arguments of an ordered-set aggregate must be constant within a group.
   private void requireGrouped(BoundExpression direct) {
     BoundExpression overGroups;
     try {
@@ -185,7 +186,7 @@ final class Grouping {
     return new BoundExpression.Column(of.at(), of.type(), of.modifier(), 0, index, "", "");
   }
 
-  /// Returns the groups of the rows of `input`; called after everything is rewritten.
+  /// Returns the aggregation over `input`. Must be called after all expressions are rewritten.
   BoundQuery over() {
     List<OutputColumn> columns = new ArrayList<>();
     for (BoundExpression key : keys) {

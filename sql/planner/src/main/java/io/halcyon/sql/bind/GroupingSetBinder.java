@@ -23,16 +23,16 @@ final class GroupingSetBinder {
   private final Function<Expression, Key> binder;
   private final List<Key> keys = new ArrayList<>();
 
-  /// A grouping key. Equal columns of the select list are different keys, which grouping sets leave
-  /// out independently.
+  /// A grouping key. Equal columns of the select list are distinct keys, which grouping sets omit
+  /// independently.
   ///
-  /// @param column its index in the select list; -1 if it is not there
+  /// @param column the key's index in the select list; -1 if it is not in the list
   record Key(BoundExpression expression, int column) {}
 
-  /// What a query is grouped by.
+  /// A bound `GROUP BY` clause.
   ///
-  /// @param keys of all sets
-  /// @param sets of keys, by number; one if it is a plain `GROUP BY`
+  /// @param keys the keys of all sets
+  /// @param sets the grouping sets, as lists of key indexes; a single set for a plain `GROUP BY`
   record Bound(List<Key> keys, List<List<Integer>> sets) {}
 
   /// @param binder binds one key
@@ -142,7 +142,7 @@ final class GroupingSetBinder {
     return sets;
   }
 
-  /// Returns the numbers of an item's keys: several if it is a list in parentheses.
+  /// Returns the indexes of an item's keys. A parenthesized list has several.
   private List<Integer> keysOf(Expression written) {
     List<Expression> parts =
         written instanceof Expression.Row row && !row.explicit() ? row.fields() : List.of(written);

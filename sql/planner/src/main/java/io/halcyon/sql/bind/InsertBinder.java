@@ -80,11 +80,11 @@ final class InsertBinder {
         reads);
   }
 
-  /// A single row of `VALUES` and the defaults beside it are evaluated together, in the order of
-  /// the table's columns: `currval` there sees the row's own serial value. Where that matters,
-  /// moves the row's volatile cells among the values.
+  /// Moves the volatile expressions of a single `VALUES` row into `values` if evaluation order
+  /// matters. The row and the defaults are evaluated together in table column order, so that
+  /// `currval` sees the row's own serial value.
   ///
-  /// @return the row without them
+  /// @return the row without the moved expressions
   private static BoundQuery inColumnOrder(
       BoundQuery.Rows row, List<@Nullable BoundExpression> values) {
     if (!VolatileCalls.in(row).and(values).shareState(_ -> true)) {
@@ -132,7 +132,8 @@ final class InsertBinder {
                     : dmlBinder.text(unknown));
   }
 
-  /// Binds `VALUES` whose cells are brought to the columns' types one by one, and may be `DEFAULT`.
+  /// Binds a `VALUES` list. Each cell is coerced to its column's type separately, and may be
+  /// `DEFAULT`.
   private BoundQuery rows(
       Query.Values values,
       DataStatement.Insert insert,
@@ -200,7 +201,7 @@ final class InsertBinder {
     return dmlBinder.assigned(expressions.bind(cell), resolvedTarget, ordinal);
   }
 
-  /// Refuses a value for a column that the system gives one.
+  /// Rejects an explicit value for a system-generated column.
   private static void requireAllowed(
       DataStatement.Overriding overriding, Target target, int ordinal, Position at) {
     Target.Kind kind = target.kinds().get(ordinal);
@@ -220,8 +221,8 @@ final class InsertBinder {
 
   /// Binds the values of an `INSERT` within a `MERGE`.
   ///
-  /// @param scope what they may look at
-  /// @return what each column of the table is given; null for what the system makes
+  /// @param scope the columns that the values may reference
+  /// @return the value for each column of the table; null for a system-generated value
   List<@Nullable BoundExpression> values(
       DataStatement.MergeInsert insert, ResolvedTarget resolvedTarget, Scope scope) {
     Target target = resolvedTarget.target();
@@ -309,7 +310,7 @@ final class InsertBinder {
           "there is no unique or exclusion constraint matching the ON CONFLICT specification");
     }
     Scope own = new Scope(null);
-    // The index's own expressions have the table's name.
+    // Index expressions refer to the table by its real name.
     resolvedTarget.named().addTo(own, null, resolvedTarget.target().relation());
     if (insert.alias() != null && !own.hasSource(insert.alias())) {
       own.alias(insert.alias());
@@ -353,7 +354,8 @@ final class InsertBinder {
             : dmlBinder.expressions(scope, Clause.WHERE).condition(where, "WHERE"));
   }
 
-  /// Returns whether a source is a list of rows whose values are bound for their columns.
+  /// Returns whether the source is a plain `VALUES` list, whose cells are bound directly to their
+  /// columns' types.
   static boolean isPlain(@Nullable Query query) {
     return query != null
         && query.body() instanceof Query.Values

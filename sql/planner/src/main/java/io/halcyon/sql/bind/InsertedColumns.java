@@ -7,13 +7,14 @@ import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The columns that an `INSERT` may give values to, in the order of the values. Without a list it
-/// need not give all, so one that cannot be given any is an error only when it is asked for.
+/// The target columns of an `INSERT`, in the order of its values. Without a column list the
+/// statement may supply fewer values, so a non-insertable column is an error only when it is
+/// accessed.
 ///
-/// @param places among the columns of what the statement names
+/// @param places the column indexes in the relation that the statement names
 record InsertedColumns(TargetRelation named, List<Integer> places) {
 
-  /// @param given the statement's list; empty if it has none
+  /// @param given the statement's column list; empty if it has none
   static InsertedColumns of(List<DataStatement.Target> given, TargetRelation named) {
     List<Integer> places = new ArrayList<>();
     if (given.isEmpty()) {
@@ -49,7 +50,7 @@ record InsertedColumns(TargetRelation named, List<Integer> places) {
     return named.ordinal(places.get(value), "insert into");
   }
 
-  /// Returns those that the first so many values are for.
+  /// Returns the column ordinals for the first `values` values.
   List<Integer> first(int values) {
     List<Integer> ordinals = new ArrayList<>(values);
     for (int value = 0; value < values; value++) {

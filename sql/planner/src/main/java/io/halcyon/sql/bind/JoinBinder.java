@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Binds one `JOIN` of `FROM`.
 ///
-/// @param sides binds its two items
-/// @param scope of the join alone, which `sides` fills
+/// @param sides binds the two sides
+/// @param scope the join's own scope, which `sides` populates
 record JoinBinder(
     BindContext context, QueryBinder queries, FromBinder sides, Scope scope, TableRef.Join join) {
   BoundQuery bind() {
@@ -133,15 +133,15 @@ record JoinBinder(
     };
   }
 
-  /// The place of a column tells whether the more lenient rules for stored texts apply to it.
+  /// A column's position determines whether the more lenient rules for stored SQL text apply to it.
   private BoundExpression placed(Scope.Named column) {
     return join.at().stored()
         ? BoundTrees.placed(column.expression(), join.at())
         : column.expression();
   }
 
-  /// Returns the column that `USING` makes of two. Unless the join is full, it is one of them, with
-  /// that one's collation.
+  /// Returns the merged column of `USING`. Except in a full join, it is one of the two input
+  /// columns and has that column's collation.
   private BoundExpression merged(
       Kind kind, BoundExpression left, BoundExpression right, SqlType common) {
     Coercion coercion = context.coercion;
@@ -152,7 +152,8 @@ record JoinBinder(
       case RIGHT -> coercion.implicit(right, common);
       case FULL -> new BoundExpression.Coalesce(join.at(), common, modifier, both);
       case INNER -> {
-        // PostgreSQL prefers the side that needs no conversion, which shows only in these cases.
+        // PostgreSQL prefers the side that needs no conversion. The choice is observable only in
+        // these cases.
         boolean differ = !left.type().collatesLike(right.type()) || common.equals(Types.NUMERIC);
         boolean onlyRightFits = !fits(left, common, modifier) && fits(right, common, modifier);
         yield coercion.implicit(differ && onlyRightFits ? right : left, common);

@@ -4,8 +4,8 @@ import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 
-/// PostgreSQL's bounds on the width of a query (its manual, appendix K). Stored texts are exempt:
-/// they were accepted as they are. Stateless.
+/// PostgreSQL's limits on the width of a query (its manual, appendix K). Stored SQL text is exempt,
+/// because it was already accepted. Stateless.
 final class Limits {
   private static final int RESULT_COLUMNS_MAX = 1664;
 
@@ -13,7 +13,7 @@ final class Limits {
 
   private Limits() {}
 
-  /// @throws SqlError 54000 if a join cannot have so many columns
+  /// @throws SqlError 54000 if a join has too many columns
   static void requireJoin(int columns, Position at) {
     if (columns > JOIN_COLUMNS_MAX && !at.stored()) {
       throw new SqlError(
@@ -22,12 +22,12 @@ final class Limits {
     }
   }
 
-  /// @throws SqlError 54011 if a select list, `VALUES` or `RETURNING` cannot have so many columns
+  /// @throws SqlError 54011 if a select list, `VALUES` or `RETURNING` has too many columns
   static void requireSelectList(int columns, Position at) {
     require(columns, "target lists", at);
   }
 
-  /// @throws SqlError 54011 if a row constructor cannot have so many fields
+  /// @throws SqlError 54011 if a row constructor has too many fields
   static void requireRow(int fields, Position at) {
     require(fields, "ROW expressions", at);
   }

@@ -20,7 +20,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Binds `MERGE`: the source joined with the table, and what is done with each row of that.
+/// Binds `MERGE`: the join of the source with the target table, and the actions for each joined
+/// row.
 final class MergeBinder {
   private final BindContext context;
   private final DmlBinder dmlBinder;
@@ -44,7 +45,7 @@ final class MergeBinder {
     requireReachable(merge);
     ResolvedTarget resolvedTarget = dmlBinder.resolveTarget(merge.table().name(), null);
     Target target = resolvedTarget.target();
-    // What is not matched knows the source only, whose columns are the first of the join's.
+    // `WHEN NOT MATCHED` clauses see only the source, whose columns come first in the join.
     Scope sourceScope = new Scope(null);
     BoundQuery source =
         new FromBinder(context, queries, sourceScope, null).bind(List.of(merge.source()));

@@ -10,30 +10,31 @@ import java.util.IdentityHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Bounds how deep views and `WITH` queries nest. The parser bounds each of their texts, but they
-/// refer to each other, and all that is done with a query recurses over it. For one statement; not
-/// thread-safe.
+/// Limits the nesting depth of views and CTEs. The parser limits the depth of each definition, but
+/// definitions reference each other, and every later phase recurses over the whole query. One
+/// instance per statement; not thread-safe.
 final class NestingDepth {
-  /// About what a stack of 1 MB allows for planning and execution, in nodes of a query.
+  /// The approximate tree height, in query nodes, that a 1 MB stack allows for planning and
+  /// execution.
   private static final int HEIGHT_MAX = 800;
 
-  /// What these take of the stack, compared with other nodes.
+  /// The stack usage of these node kinds, relative to other nodes.
   private static final int BINARY_HEIGHT = 2;
 
   private static final int SUBQUERY_HEIGHT = 4;
 
-  /// About what a stack of 1 MB allows for binding.
+  /// The approximate number of frames that a 1 MB stack allows for binding.
   private static final int FRAMES_MAX = 4_000;
 
-  /// The stack is measured only at every so many levels, because that takes time.
+  /// The interval, in levels, at which the stack depth is measured. Measuring is slow.
   private static final int LEVELS_UNMEASURED = 4;
 
   private final IdentityHashMap<BoundQuery, Integer> heights = Maps.fewByIdentity();
   private int levels;
 
-  /// Binds a table's name, which may stand for a query with further names.
+  /// Binds a relation name, which may expand to a query that references further relations.
   ///
-  /// @throws SqlError 54001 if these are nested too deeply
+  /// @throws SqlError 54001 if the nesting is too deep
   BoundQuery relation(Supplier<BoundQuery> binding) {
     levels++;
     try {

@@ -21,13 +21,13 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Finds operators and makes calls of them (PostgreSQL's manual, 10.2).
+/// Resolves operators and binds operator calls (PostgreSQL's manual, 10.2).
 final class OperatorBinder {
   private final Catalog catalog;
   private final Coercion coercion;
   private final BiConsumer<Function, Position> listener;
 
-  /// @param listener is told which function each operator calls
+  /// @param listener the callback that receives the function of each resolved operator
   OperatorBinder(Catalog catalog, Coercion coercion, BiConsumer<Function, Position> listener) {
     this.listener = listener;
     this.catalog = catalog;
@@ -37,7 +37,7 @@ final class OperatorBinder {
   /// An operator with the types that its operands are converted to.
   record Resolved(Operator operator, Function function, List<SqlType> arguments, SqlType result) {}
 
-  /// Makes `left operator right`, or `operator right` if there is no left.
+  /// Binds `left operator right`, or `operator right` if `left` is null.
   BoundExpression call(
       OperatorName name, @Nullable BoundExpression left, BoundExpression right, Position at) {
     List<BoundExpression> operands = left == null ? List.of(right) : List.of(left, right);
@@ -52,7 +52,7 @@ final class OperatorBinder {
         false);
   }
 
-  /// Returns operands with the types and the collation that an operator takes.
+  /// Coerces the operands to the operator's argument types and collation.
   List<BoundExpression> arguments(Resolved resolved, List<BoundExpression> operands) {
     List<BoundExpression> arguments = new ArrayList<>();
     for (int i = 0; i < operands.size(); i++) {
@@ -86,7 +86,7 @@ final class OperatorBinder {
 
   private Operator find(OperatorName name, List<SqlType> types, Position at) {
     boolean prefix = types.size() == 1;
-    // A stored text may name the schema that an extension was in when it was written.
+    // Stored SQL text may name the schema that an extension was in when the text was written.
     boolean ofExtension = Lists.any(types, Extension::has) || name.symbol().matches("%|<->");
     boolean builtIn = name.schema().isEmpty() || name.schema().getFirst().equals("pg_catalog");
     if (!builtIn && !catalog.hasSchema(name.schema().getFirst()) && !ofExtension) {
@@ -122,7 +122,8 @@ final class OperatorBinder {
     return best.target();
   }
 
-  /// `hstore` is always there, and must not make the operators of `jsonb` ambiguous for literals.
+  /// The `hstore` operators are always available, and must not make `jsonb` operators ambiguous for
+  /// untyped literals.
   private static List<Operator> plausible(List<Operator> all, List<SqlType> types) {
     if (!types.contains(Types.UNKNOWN) || types.contains(Types.HSTORE)) {
       return all;
@@ -143,7 +144,7 @@ final class OperatorBinder {
     return null;
   }
 
-  /// An unknown operand is first taken to be of the other's type.
+  /// An operand of unknown type is first assumed to have the other operand's type.
   private static @Nullable Operator exactAssumingAlike(
       List<Operator> candidates, List<SqlType> types) {
     SqlType left = types.getFirst();
@@ -183,8 +184,8 @@ final class OperatorBinder {
                     + "You might need to add explicit type casts.");
   }
 
-  /// Makes `left operator ANY|ALL (array)` (PostgreSQL's manual, 9.24.3). The operator is the one
-  /// that `left operator element` would call.
+  /// Binds `left operator ANY|ALL (array)` (PostgreSQL's manual, 9.24.3). The operator is resolved
+  /// as for `left operator element`.
   BoundExpression quantified(
       OperatorName name, BoundExpression left, BoundExpression array, boolean all, Position at) {
     BoundExpression element =

@@ -5,11 +5,12 @@ import io.halcyon.sql.bound.BoundExpression;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Binds `a || b || c …` in a loop, and keeps its tree shallow however long it is: after each
-/// segment the value so far becomes the operand of a `Case` without branches, whose placeholder the
-/// next segment starts from. Operators apply in the order of the text all the same.
+/// Binds `a || b || c …` iteratively and keeps the tree shallow for any chain length. After each
+/// segment, the value so far becomes the operand of a `Case` without branches, and the next segment
+/// starts from its placeholder. Operators are still applied in source order.
 record OperatorChain(BindContext context, ExpressionBinder operands, PredicateBinder predicates) {
-  /// Not that of other placeholders: this one may stand within their providers' operands.
+  /// A separate slot, because this placeholder may appear inside the operands of nodes that provide
+  /// other placeholders.
   private static final int SLOT = Coercion.SLOT + 1;
 
   BoundExpression bind(Expression.Binary last) {

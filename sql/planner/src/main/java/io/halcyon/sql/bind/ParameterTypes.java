@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The types of a statement's parameters: some are declared, the others follow from where they
-/// stand. Owned by the binding of one statement; not thread-safe.
+/// The types of a statement's parameters. Some are declared, and the others are inferred from
+/// context. Owned by the binding of one statement; not thread-safe.
 final class ParameterTypes {
   private static final int NUMBER_MAX = 65_535;
 
@@ -18,8 +18,8 @@ final class ParameterTypes {
 
   private final boolean fixed;
 
-  /// @param declared `unknown` where it is left to us
-  /// @param fixed whether there are no others than those declared
+  /// @param declared the declared types; `unknown` where the type is to be inferred
+  /// @param fixed whether only the declared parameters exist
   ParameterTypes(List<SqlType> declared, boolean fixed) {
     types.addAll(declared);
     this.fixed = fixed;
@@ -40,11 +40,11 @@ final class ParameterTypes {
     return type;
   }
 
-  /// Decides the type of a parameter that has none yet.
+  /// Records the inferred type of an untyped parameter.
   void decide(int number, SqlType type, Position at) {
     @Nullable SqlType known = types.get(number - 1);
     if (known == null || known.equals(Types.UNKNOWN)) {
-      // The collation of the place that decides the type does not apply in other places.
+      // The collation at the use that determines the type does not apply to other uses.
       types.set(number - 1, type.collated(null));
     } else if (!known.equals(type)) {
       throw new SqlError(
@@ -55,7 +55,7 @@ final class ParameterTypes {
     }
   }
 
-  /// Returns the types of all, once the statement is bound.
+  /// Returns the types of all parameters, once the statement is bound.
   List<SqlType> decided() {
     List<SqlType> decided = new ArrayList<>();
     for (int index = 0; index < types.size(); index++) {

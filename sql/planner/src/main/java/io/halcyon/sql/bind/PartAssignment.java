@@ -16,8 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `SET column[subscript] = value`: the whole of an array or of `jsonb` with an element, a slice or
-/// a member replaced.
+/// Binds `SET column[subscript] = value` as the whole array, `jsonb` or `hstore` value with one
+/// element, slice or member replaced.
 public record PartAssignment(BindContext context, ExpressionBinder expressions) {
   private static final Function OF_ARRAY = function("array_assign");
   private static final Function OF_SLICE = function("array_assign_slice");
@@ -28,7 +28,7 @@ public record PartAssignment(BindContext context, ExpressionBinder expressions) 
     return Function.internal(name, name, false, Function.Volatility.IMMUTABLE, List.of());
   }
 
-  /// Binds what is assigned to a part.
+  /// Binds the assigned value.
   BoundExpression value(DataStatement.Target column, Expression value) {
     if (value instanceof Expression.Default && !column.path().isEmpty()) {
       throw new SqlError(
@@ -37,7 +37,7 @@ public record PartAssignment(BindContext context, ExpressionBinder expressions) 
     return expressions.bind(value);
   }
 
-  /// @param whole what the column is before
+  /// @param whole the column's value before the assignment
   BoundExpression bind(BoundExpression whole, DataStatement.Target column, BoundExpression value) {
     SqlType type = whole.type().declaredAs(null);
     List<BoundExpression> arguments =
@@ -138,9 +138,9 @@ public record PartAssignment(BindContext context, ExpressionBinder expressions) 
     return converted;
   }
 
-  /// Returns the type of what a subscript names.
+  /// Returns the type of a subscripted element.
   ///
-  /// @throws SqlError 42804 if the whole has no parts
+  /// @throws SqlError 42804 if the type does not support subscripting
   public static SqlType partOf(SqlType whole, Position at) {
     if (whole.equals(Types.HSTORE)) {
       return Types.TEXT;

@@ -25,9 +25,9 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Binds what the policies of one table add to a statement (PostgreSQL's manual, `CREATE POLICY`,
-/// "Policies Applied by Command Type"); see docs/internals/catalog-and-ddl.md#row-level-security.
-/// Not thread-safe.
+/// Binds the filters and checks that a table's row-level security policies add to a statement
+/// (PostgreSQL's manual, `CREATE POLICY`, "Policies Applied by Command Type"); see
+/// docs/internals/catalog-and-ddl.md#row-level-security. Not thread-safe.
 final class PolicyBinder {
   private static final Position NOWHERE = new Position(0);
 
@@ -35,12 +35,13 @@ final class PolicyBinder {
   private final RelationDescriptor table;
   private final @Nullable Policies policies;
 
-  /// What has to be true.
+  /// A predicate that a row must satisfy.
   ///
-  /// @param policy its name if it is restrictive; null for all permissive ones together
+  /// @param policy the name of a restrictive policy; null for the disjunction of all permissive
+  ///   policies
   private record Demand(BoundExpression condition, @Nullable String policy) {}
 
-  /// @param view whose query names the table; 0 if the statement does
+  /// @param view the view whose query names the table; 0 if the statement names it directly
   PolicyBinder(BindContext context, RelationDescriptor table, long view) {
     this.context = context;
     this.policies = context.catalog.policies(table, view);
@@ -54,9 +55,9 @@ final class PolicyBinder {
         : rows(scan, Command.UPDATE, true);
   }
 
-  /// Returns the rows that there are for a command.
+  /// Returns the rows that are visible to a command.
   ///
-  /// @param reads whether the statement looks at their columns
+  /// @param reads whether the statement reads the table's columns
   BoundQuery rows(BoundQuery.Scan scan, Command command, boolean reads) {
     if (policies == null) {
       return scan;
@@ -68,7 +69,7 @@ final class PolicyBinder {
         new BoundQuery.Filter(scan, ConditionOrder.cheapFirst(condition)));
   }
 
-  /// Returns the table as the target of an `UPDATE`.
+  /// Adds the policy checks of an `UPDATE` to the target.
   Target updating(Target target, boolean reads) {
     return policies == null
         ? target
@@ -76,9 +77,9 @@ final class PolicyBinder {
             new RowChecks(List.of(), ofNew(Command.UPDATE, reads), List.of(), List.of()));
   }
 
-  /// Returns it as that of an `INSERT`.
+  /// Adds the policy checks of an `INSERT` to the target.
   ///
-  /// @param updates whether it has `ON CONFLICT DO UPDATE`
+  /// @param updates whether the statement has `ON CONFLICT DO UPDATE`
   Target inserting(Target target, boolean updates, boolean reads) {
     return policies == null
         ? target
@@ -90,7 +91,8 @@ final class PolicyBinder {
                 List.of()));
   }
 
-  /// Returns it as that of a `MERGE`, which has only seen the rows that it may select.
+  /// Adds the policy checks of a `MERGE` to the target. Its scan is filtered only by the `SELECT`
+  /// policies.
   Target merging(Target target, List<Merge.When> whens) {
     if (policies == null) {
       return target;
@@ -170,12 +172,12 @@ final class PolicyBinder {
       return RowExpressions.ofPolicy(context.ofPolicy(written.names(), table.id()), table)
           .condition(written.condition(), "POLICY");
     } catch (SqlError e) {
-      // Its place is not in the statement's text.
+      // The error's position does not refer to the statement's text.
       throw e.withoutPosition();
     }
   }
 
-  /// Returns whether expressions look at any of the first so many columns of their row.
+  /// Returns whether the expressions reference any of the first `width` columns of their row.
   static boolean lookAt(Collection<BoundExpression> expressions, int width) {
     return Lists.any(
         expressions,

@@ -36,7 +36,7 @@ final class PredicateBinder {
     this.expansion = context.expansion;
   }
 
-  /// Binds an infix operator, which compares rows field by field.
+  /// Binds an infix operator. Rows are compared field by field.
   BoundExpression binary(Expression.Binary binary) {
     Position at = binary.at();
     if (binary.left() instanceof Expression.Row row
@@ -90,14 +90,14 @@ final class PredicateBinder {
     };
   }
 
-  /// Compares with the rows of a query, which are first made an array.
+  /// Binds a quantified comparison with a subquery, whose rows are first collected into an array.
   private BoundExpression anyRow(
       Expression left, OperatorName operator, boolean all, Query query, Position at) {
     if (left instanceof Expression.Row row) {
       List<BoundExpression> fields = expressions.bindFields(row.fields());
       BoundQuery rows = expressions.rows(query);
       RowFields.requireWidth(rows, fields.size(), at);
-      // Fails as the comparison with one of the rows would.
+      // Raises the errors that a comparison with a single row would raise.
       var _ = rows(operator, fields, RowFields.columnsOf(rows, at), at);
       return RowMembership.test(fields, operator.symbol(), all, rows, coercion, at);
     }
@@ -159,7 +159,7 @@ final class PredicateBinder {
         at);
   }
 
-  /// Unlike `IS NULL` it does not look into a row.
+  /// Unlike `IS NULL`, `IS DISTINCT FROM NULL` does not inspect the fields of a row.
   private BoundExpression fromNull(BoundExpression value, boolean negated, Position at) {
     return value.type().isRow()
         ? operators.call(
@@ -282,7 +282,8 @@ final class PredicateBinder {
     return combined(tests, in.negated(), at);
   }
 
-  /// Makes one comparison with an array of the constants, if they have a common type.
+  /// Builds a single comparison with an array of the constants. Returns null if they have no
+  /// suitable common type.
   private @Nullable BoundExpression arrayTest(
       OperatorName operator,
       BoundExpression operand,

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the function or procedure that `ALTER`, `DROP`, `COMMENT` or `GRANT` names. Immutable.
 public record RoutineLookup(CatalogView view) {
-  /// Returns the function that a statement speaks of.
+  /// Returns the routine that a statement names.
   ///
   /// @throws SqlError 42883 if there is none, 42725 if there are several, 42809 if it is of another
   ///   kind
@@ -30,8 +30,8 @@ public record RoutineLookup(CatalogView view) {
     return found;
   }
 
-  /// Returns what is said of the first type in a routine's signature that does not exist; null if
-  /// all do.
+  /// Returns the error for the first nonexistent type in a routine's signature, or null if all
+  /// types exist.
   public @Nullable SqlError missingType(ObjectRef object) {
     if (object instanceof ObjectRef.Routine(_, _, _, var parameters) && parameters != null) {
       for (FunctionParameter parameter : parameters) {
@@ -46,7 +46,7 @@ public record RoutineLookup(CatalogView view) {
     return null;
   }
 
-  /// Returns null if there is none.
+  /// Returns the routine, or null if it does not exist.
   public @Nullable FunctionDescriptor lookUp(ObjectRef object) {
     if (!(object
         instanceof ObjectRef.Routine(_, ObjectKind kind, QualifiedName name, var parameters))) {
@@ -107,7 +107,7 @@ public record RoutineLookup(CatalogView view) {
         .collect(Collectors.joining(", ", String.join(".", name.parts()) + "(", ")"));
   }
 
-  /// Returns what is said if there is none.
+  /// Returns the error for a routine that does not exist.
   public SqlError missing(ObjectRef object) {
     ObjectRef.Routine routine = (ObjectRef.Routine) object;
     String name = String.join(".", routine.name().parts());

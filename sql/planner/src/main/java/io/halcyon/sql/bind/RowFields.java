@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Rows as values, and their fields. Stateless.
+/// Builds row values and accesses their fields. Stateless.
 public final class RowFields {
   private static final Function FIELD =
       Function.internal(
@@ -32,10 +32,10 @@ public final class RowFields {
 
   private RowFields() {}
 
-  /// Returns a row, or NULL if all that is known of it is: so it is where an outer join has found
-  /// none.
+  /// Returns an expression that yields `row`, or NULL if all fields of `known` are NULL, as for an
+  /// unmatched row of an outer join.
   ///
-  /// @param known its fields, and the columns that are hidden
+  /// @param known the row's fields and its hidden columns
   static BoundExpression nullIfMissing(BoundExpression row, BoundExpression known) {
     Position at = row.at();
     BoundExpression none = new BoundExpression.Constant(at, row.type(), -1, null);
@@ -62,7 +62,7 @@ public final class RowFields {
         : null;
   }
 
-  /// Returns what makes the fields of a row; null if nothing here does.
+  /// Returns the row constructor that produces a row, or null if the expression has none.
   static BoundExpression.@Nullable RowConstructor constructor(BoundExpression row) {
     return switch (row) {
       case BoundExpression.RowConstructor made -> made;
@@ -79,8 +79,8 @@ public final class RowFields {
 
   /// Returns all fields of a row, as for `(row).*`.
   ///
-  /// @throws SqlError 42809 if it is no row, 0A000 if it has come through a subquery or a function
-  ///   that does not tell what its fields are
+  /// @throws SqlError 42809 if the value is not a row, 0A000 if it is a record of unknown fields
+  ///   from a subquery or a function
   static List<Scope.Named> all(BoundExpression row) {
     List<Scope.Named> all = new ArrayList<>();
     BoundExpression.RowConstructor made = constructor(row);
@@ -100,10 +100,11 @@ public final class RowFields {
     return all;
   }
 
-  /// Returns the columns of a subquery's only row, as of `(a, b) = (SELECT …)`: NULL if it has
-  /// none.
+  /// Returns the columns of a single-row subquery, as in `(a, b) = (SELECT …)`. They are NULL if
+  /// the subquery returns no row.
   ///
-  /// @throws SqlError 0A000 unless it gives the same each time: it may be run for each of them
+  /// @throws SqlError 0A000 if the subquery has several columns and is not deterministic, because
+  ///   it may run once per column
   static List<BoundExpression> ofOnlyRow(BoundQuery query, Position at) {
     List<OutputColumn> columns = query.columns();
     if (columns.size() > 1 && !DeterminismAnalyzer.isDeterministic(query)) {
@@ -121,7 +122,7 @@ public final class RowFields {
         .toList();
   }
 
-  /// Returns what stands for each column of a query.
+  /// Returns a reference to each column of a query.
   static List<BoundExpression> columnsOf(BoundQuery query, Position at) {
     List<BoundExpression> all = new ArrayList<>();
     for (OutputColumn column : query.columns()) {
@@ -131,7 +132,7 @@ public final class RowFields {
     return all;
   }
 
-  /// Returns a query of one column, a row of values that are computed from another's.
+  /// Projects a query to a single record column with the given fields.
   static BoundQuery asRows(BoundQuery query, List<BoundExpression> fields, Position at) {
     return new BoundQuery.Project(
         query, List.of(new OutputColumn("", Types.RECORD, -1)), List.of(row(fields, at)));
@@ -149,7 +150,7 @@ public final class RowFields {
         at, Types.RECORD.withFields(known), -1, List.copyOf(fields), names);
   }
 
-  /// @throws SqlError 42601 unless a subquery has so many columns
+  /// @throws SqlError 42601 unless the subquery has `width` columns
   static void requireWidth(BoundQuery query, int width, Position at) {
     int size = query.columns().size();
     if (size != width) {
@@ -160,9 +161,9 @@ public final class RowFields {
     }
   }
 
-  /// Takes a field out of a row: a call of a function that SQL cannot name.
+  /// Extracts a field from a row by calling an internal function.
   ///
-  /// @param index of the field, counted from 0
+  /// @param index the zero-based index of the field
   static BoundExpression select(BoundExpression row, Field field, int index) {
     BoundExpression at = new BoundExpression.Constant(row.at(), Types.INT4, -1, index);
     return new BoundExpression.Call(

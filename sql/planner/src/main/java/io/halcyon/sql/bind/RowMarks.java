@@ -16,21 +16,22 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Tells a row that an outer join has not found from one whose columns are all NULL. A table has
-/// its key for that; any other item gets a hidden column that is never NULL, if its row is used as
-/// a value. Owned by the binding of one query.
+/// Distinguishes an unmatched row of an outer join from a row whose columns are all NULL. For a
+/// table, the key serves this purpose. Any other `FROM` item gets a hidden non-null marker column
+/// if its row is used as a value. Owned by the binding of one query.
 final class RowMarks {
   static final OutputColumn MARK = new OutputColumn("", Types.BOOL, -1);
 
   private final @Nullable Query query;
   private @Nullable Set<String> values;
 
-  /// @param query whose `FROM` is bound; null for a change, where any row is taken to be used
+  /// @param query the query whose `FROM` is bound; null for DML, where every row is assumed to be
+  ///   used as a value
   RowMarks(@Nullable Query query) {
     this.query = query;
   }
 
-  /// Returns whether the name of an item may stand for its row anywhere.
+  /// Returns whether the query may contain a whole-row reference to the item.
   boolean isUsedAsValue(String item) {
     if (query == null) {
       return true;
@@ -66,7 +67,7 @@ final class RowMarks {
     return names;
   }
 
-  /// Returns rows with the mark behind their columns.
+  /// Returns the rows with the marker column appended.
   static BoundQuery marked(BoundQuery rows, Position at) {
     List<OutputColumn> columns = new ArrayList<>(rows.columns());
     List<BoundExpression> values = new ArrayList<>(RowFields.columnsOf(rows, at));

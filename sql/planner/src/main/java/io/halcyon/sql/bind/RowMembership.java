@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// `(a, b) IN (SELECT …)`, and other comparisons of a row with `ANY` or `ALL` of those of a query,
-/// which are first made an array. Stateless.
+/// Binds `(a, b) IN (SELECT …)` and other `ANY` or `ALL` comparisons of a row with a subquery. The
+/// subquery's rows are first collected into an array. Stateless.
 public final class RowMembership {
   private static final SqlType ROWS = Objects.requireNonNull(Types.arrayOf(Types.RECORD));
   private static final Function MEMBER =
@@ -34,8 +34,8 @@ public final class RowMembership {
 
   private RowMembership() {}
 
-  /// @param symbol one of the six comparisons
-  /// @param query of as many columns as there are fields
+  /// @param symbol one of the six comparison operators
+  /// @param query a query with one column per field
   static BoundExpression test(
       List<BoundExpression> fields,
       String symbol,
@@ -72,8 +72,9 @@ public final class RowMembership {
     return new BoundExpression.Call(at, QUANTIFIED, Types.BOOL, -1, arguments, false);
   }
 
-  /// Returns what follows from such a condition for its first field, which an index may serve: `a
-  /// IN (SELECT …)`. Null if it is another condition, or its query must not be run twice.
+  /// Returns the implied predicate on the first field, `a IN (SELECT …)`, which can use an index.
+  /// Returns null if the predicate is not a row membership test, or if its subquery must not run
+  /// twice.
   public static BoundExpression.@Nullable QuantifiedArray ofFirstField(BoundExpression condition) {
     if (!(condition instanceof BoundExpression.Call(var at, var function, _, _, var operands, _)
         && function.equals(MEMBER)

@@ -9,7 +9,7 @@ import io.halcyon.sql.bound.QueryParts;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// Looks for scans of tables, also within subqueries. Stateless.
+/// Searches for table scans, including those in subqueries. Stateless.
 public final class ScanSearch {
   private ScanSearch() {}
 
@@ -17,7 +17,7 @@ public final class ScanSearch {
     return any(dml.source(), wanted) || any(dml.computed(), wanted);
   }
 
-  /// Leaves out the changes of a `WITH`.
+  /// Does not search data-modifying CTEs.
   public static boolean any(BoundQuery query, Predicate<BoundQuery.Scan> wanted) {
     return (query instanceof BoundQuery.Scan scan && wanted.test(scan))
         || any(QueryParts.expressions(query), wanted)

@@ -23,18 +23,19 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The columns that names may mean: those of the `FROM` items of a query, and of the queries around
-/// it. Owned by the binding of one statement.
+/// Resolves column names against the `FROM` items of a query and of its outer queries. Owned by the
+/// binding of one statement.
 public final class Scope {
   private final @Nullable Scope outer;
   private final List<Source> sources = new ArrayList<>();
   private final List<Named> shown = new ArrayList<>();
-  // Names of items that are there, but not to be seen from here.
+  // The names of items that exist but cannot be referenced from here.
   private final Set<String> hidden = new HashSet<>();
   private int width;
-  // Where in its query the subquery stands that is being bound.
+  // The clause that contains the subquery currently being bound.
   private Clause inner = Clause.SELECT;
-  // Whether names pass over it: within a join only LATERAL items see the items before the join.
+  // Whether name resolution skips this scope. Within a join, only LATERAL items see the items that
+  // precede the join.
   private boolean concealed;
   private boolean refusesReferences;
 
@@ -44,10 +45,11 @@ public final class Scope {
 
   /// A `FROM` item.
   ///
-  /// @param schema null if it is known by an alias
-  /// @param first index of its first column among all of the query's input
-  /// @param table its OID, if it is a table; else 0
-  /// @param computed what its columns are, over those from `first` on; null if they are these
+  /// @param schema null if the item has an alias
+  /// @param first the index of the item's first column in the query's input row
+  /// @param table the OID if the item is a table; otherwise 0
+  /// @param computed the expressions of the item's columns, over the input columns from `first` on;
+  ///   null if they are the input columns themselves
   private record Source(
       String name,
       @Nullable String schema,
@@ -79,28 +81,28 @@ public final class Scope {
     }
   }
 
-  /// What is said of an item after it has been added; its copies in other scopes share it.
+  /// Properties that are set after an item is added. The item's copies in other scopes share them.
   private static final class Traits {
     private ColumnUse reads = ColumnUse.UNCHECKED;
     private int storedAt = -1;
     private int starWidth = Integer.MAX_VALUE;
   }
 
-  /// What the name of a `FROM` item means as a value.
+  /// The meaning of a `FROM` item's name when it is used as a value.
   enum Shape {
-    /// Its row.
+    /// The item's row.
     ROW,
-    /// Its row, which an outer join may not have found.
+    /// The item's row, on the nullable side of an outer join.
     OPTIONAL_ROW,
-    /// Its only column: it is a function's result.
+    /// The item's only column, which is the result of a function.
     VALUE
   }
 
-  /// What a bare name means, and what `*` shows.
+  /// A column that an unqualified name or `*` can resolve to.
   ///
-  /// @param source the item it is of; empty for a merged column
+  /// @param source the name of the column's item; empty for a merged column
   /// @param onRead reports that the column is used
-  /// @param inStar false if it can only be named
+  /// @param inStar false if `*` excludes the column
   public record Named(
       String name, BoundExpression expression, String source, Runnable onRead, boolean inStar) {
     public Named(String name, BoundExpression expression, String source) {
@@ -112,12 +114,12 @@ public final class Scope {
     }
   }
 
-  /// Returns the scope around this one.
+  /// Returns the enclosing scope.
   @Nullable Scope outer() {
     return outer;
   }
 
-  /// Binds a query that stands in a clause of this one.
+  /// Binds a subquery that appears in the given clause of this query.
   <T> T within(Clause clause, Supplier<T> query) {
     Clause before = inner;
     inner = clause;
@@ -126,7 +128,7 @@ public final class Scope {
     return bound;
   }
 
-  /// Binds something within that sees its items, or does not.
+  /// Runs a nested binding with this scope's items visible or hidden.
   <T> T showing(boolean visible, Supplier<T> binding) {
     boolean before = concealed;
     concealed = !visible;
@@ -135,8 +137,8 @@ public final class Scope {
     return bound;
   }
 
-  /// Says whether it is an error to refer to its items from a query within: the right side of a
-  /// `RIGHT` or `FULL` join has rows for which the left has none.
+  /// Sets whether a reference to this scope's items from a nested query is an error. The right side
+  /// of a `RIGHT` or `FULL` join can have rows without a left row.
   void refuseReferences(boolean refuses) {
     refusesReferences = refuses;
   }
@@ -151,7 +153,7 @@ public final class Scope {
     }
   }
 
-  /// Returns in which clause of the query `levels` levels up this one stands.
+  /// Returns the clause that contains this query in the query `levels` levels up.
   Clause clauseAt(int levels) {
     Scope scope = this;
     for (int level = 0; level < levels; level++) {
@@ -160,17 +162,17 @@ public final class Scope {
     return scope.inner;
   }
 
-  /// Returns how many columns there are.
+  /// Returns the number of columns.
   int width() {
     return width;
   }
 
-  /// Returns how many scopes there are around this one.
+  /// Returns the number of enclosing scopes.
   int depth() {
     return outer == null ? 0 : outer.depth() + 1;
   }
 
-  /// Adds a `FROM` item behind those there are. A column without a name cannot be meant.
+  /// Appends a `FROM` item. Unnamed columns cannot be referenced.
   public void add(String name, @Nullable String schema, List<OutputColumn> columns) {
     add(name, schema, columns, Shape.ROW);
   }
@@ -186,7 +188,7 @@ public final class Scope {
         columns.size());
   }
 
-  /// Says what the rows of the item added last are as values; null leaves them records.
+  /// Sets the row type of the last added item; null keeps `record`.
   void typeRows(@Nullable WholeRow row) {
     Source last = sources.removeLast();
     sources.add(
@@ -202,17 +204,17 @@ public final class Scope {
             last.traits()));
   }
 
-  /// Has the uses of the columns of the item added last reported.
+  /// Sets the callback for reads of the last added item's columns.
   void reportReads(ColumnUse reads) {
     sources.getLast().traits().reads = reads;
   }
 
-  /// Says which column of the item added last has the stored values of its rows.
+  /// Records which column of the last added item holds the stored row values.
   void storedValuesAt(int place) {
     sources.getLast().traits().storedAt = place;
   }
 
-  /// Leaves all but the first columns of the item added last out of `*`.
+  /// Restricts `*` to the first `count` columns of the last added item.
   void limitStar(int count) {
     Source last = sources.getLast();
     last.traits().starWidth = count;
@@ -221,7 +223,7 @@ public final class Scope {
     }
   }
 
-  /// Has the uses of the item added last reported as uses of the columns that it renames.
+  /// Reports reads of the last added item as reads of the columns that it renames.
   private void forwardReads(List<Named> columns) {
     List<Named> all = List.copyOf(columns);
     reportReads(
@@ -233,7 +235,7 @@ public final class Scope {
     return sources.getLast().name();
   }
 
-  /// Gives the item added last one more column: see {@link RowMarks}.
+  /// Appends a marker column to the last added item; see {@link RowMarks}.
   void markLast() {
     Source last = sources.removeLast();
     List<OutputColumn> columns = new ArrayList<>(last.columns());
@@ -290,7 +292,7 @@ public final class Scope {
         place < source.traits().starWidth);
   }
 
-  /// Tables without aliases may have one name if their schemas tell them apart.
+  /// Tables without aliases may share a name if their schemas differ.
   private void requireNew(String name, @Nullable String schema) {
     for (Source source : sources) {
       boolean apart = schema != null && source.schema() != null && !schema.equals(source.schema());
@@ -313,7 +315,8 @@ public final class Scope {
     width += join.width;
   }
 
-  /// Adds a join that has a name: its items are not known any more, only its columns.
+  /// Adds a join that has an alias. The alias hides the join's items, and only its columns stay
+  /// visible.
   void addNamed(Scope join, TableRef.Alias alias, String name) {
     if (alias.columns().size() > join.shown.size()) {
       throw new SqlError(
@@ -331,12 +334,12 @@ public final class Scope {
     join.sources.forEach(source -> hide(source.name()));
   }
 
-  /// Gives all its columns a further name to be qualified by.
+  /// Adds another qualifier for all columns of this scope.
   void alias(String name) {
     nameMerged(name, shown.size());
   }
 
-  /// Gives the first columns of this join, which `USING` has merged, a name to be qualified by.
+  /// Adds a qualifier for the first `count` columns of this join, which `USING` has merged.
   void nameMerged(String name, int count) {
     requireNew(name, null);
     List<Named> merged = shown.subList(0, count);
@@ -353,9 +356,9 @@ public final class Scope {
             new OutputColumn(each.name(), each.expression().type(), each.expression().modifier()));
   }
 
-  /// Makes one of two columns that a join requires to be equal.
+  /// Merges the two input columns of a `USING` column.
   ///
-  /// @param at where it is shown: those that are merged come first, in their order
+  /// @param at the output position; merged columns come first, in order
   void merge(int at, Named left, Named right, BoundExpression expression) {
     left.onRead().run();
     right.onRead().run();
@@ -364,7 +367,7 @@ public final class Scope {
     shown.add(at, new Named(left.name(), expression, ""));
   }
 
-  /// Notes that an outer join may find no rows of the items whose columns lie in a range.
+  /// Marks the items whose columns lie in a range as being on the nullable side of an outer join.
   void makeOptional(int from, int to) {
     sources.replaceAll(source ->
         source.first() >= from && source.first() < to && source.shape() == Shape.ROW
@@ -372,12 +375,12 @@ public final class Scope {
             : source);
   }
 
-  /// Notes that there is an item of a name which cannot be seen from here.
+  /// Records that the named item exists but cannot be referenced from here.
   void hide(String name) {
     hidden.add(name);
   }
 
-  /// Returns whether there is an item of a name which cannot be seen from here.
+  /// Returns whether the named item exists but cannot be referenced from here.
   private boolean hides(String name) {
     return hidden.contains(name)
         || (concealed && has(name))
@@ -404,7 +407,7 @@ public final class Scope {
     return sources.isEmpty();
   }
 
-  /// Returns what a name of one to three parts means, or null if there is none such.
+  /// Resolves a column name of one to three parts. Returns null if there is no such column.
   public @Nullable BoundExpression find(List<String> parts, Position at) {
     int levels = 0;
     for (@Nullable Scope scope = this; scope != null; scope = scope.outer) {
@@ -419,7 +422,7 @@ public final class Scope {
       if (found == null && parts.getLast().equals("tableoid")) {
         found = scope.tableOid(parts, levels, at);
       }
-      // An item hides those of its name further out, also if it lacks the column.
+      // An item shadows outer items of the same name, even if it lacks the column.
       if (found != null || (parts.size() == 2 && scope.has(parts.getFirst()) && !at.stored())) {
         return found;
       }
@@ -452,8 +455,8 @@ public final class Scope {
         ifFound(source, new BoundExpression.Constant(at, Types.OID, -1, source.table())), levels);
   }
 
-  /// Returns one of the {@link SystemColumns} of the nearest table that a name fits; null if none
-  /// does.
+  /// Returns one of the {@link SystemColumns} of the nearest table that matches the name, or null
+  /// if no table matches.
   @Nullable BoundExpression systemColumn(List<String> parts, SystemColumns columns, Position at) {
     List<Source> tables =
         concealed
@@ -518,9 +521,10 @@ public final class Scope {
     return found;
   }
 
-  /// Returns this query's item of a name, whose schema chooses among several; null for none.
+  /// Returns this query's item with the given name, or null if there is none. A schema qualifier
+  /// chooses among several.
   ///
-  /// @throws SqlError 42P09 if there are several, and the name has no schema
+  /// @throws SqlError 42P09 if several items match an unqualified name
   private @Nullable Source item(List<String> name, Position at) {
     List<Source> named =
         concealed ? List.of() : Lists.filter(sources, each -> each.name().equals(name.getLast()));
@@ -593,7 +597,8 @@ public final class Scope {
             : typed.value(place -> reference(source, place, 0, at), at));
   }
 
-  /// Returns what is a value, but NULL where an outer join has found no row of an item.
+  /// Returns an expression that yields `value`, or NULL where an outer join has no matching row of
+  /// the item.
   private static BoundExpression ifFound(Source source, BoundExpression value) {
     return source.shape() == Shape.ROW
         ? value
@@ -609,7 +614,7 @@ public final class Scope {
         names.add(source.columns().get(i).name());
       }
     }
-    // With these its fields can be named behind a subquery, too.
+    // The field types allow the fields to be referenced by name outside a subquery too.
     List<TypeDetails.Field> known =
         IntStream.range(0, fields.size())
             .mapToObj(i ->
@@ -633,7 +638,7 @@ public final class Scope {
     return Lists.any(sources, source -> source.name().equals(name));
   }
 
-  /// Returns the columns that bare names may mean, without counting them as read.
+  /// Returns the columns that unqualified names can resolve to, without marking them as read.
   List<Named> columns() {
     return List.copyOf(shown);
   }
@@ -665,8 +670,8 @@ public final class Scope {
             .toList();
   }
 
-  /// Returns the column of the nearest spelling in the query's own items, as `item.column`, if it
-  /// is near enough to be what was meant ; null if none is.
+  /// Returns the most similar column of the query's own items as `item.column`, or null if none is
+  /// similar enough.
   @Nullable String suggestion(List<String> parts) {
     return ColumnSuggestion.among(
         parts,

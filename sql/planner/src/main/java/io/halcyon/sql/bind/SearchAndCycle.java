@@ -20,9 +20,9 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Adds the columns of `SEARCH` and `CYCLE` to a recursive query (PostgreSQL's manual, 7.8.2.1 and
-/// 7.8.2.2). The recursive term passes on those of the row that it has read, and a projection over
-/// it computes the new ones. Serves one query.
+/// Adds the columns of `SEARCH` and `CYCLE` to a recursive query (PostgreSQL's manual, sections
+/// 7.8.2.1 and 7.8.2.2). The recursive term passes these columns through from the row that it
+/// reads, and a projection above it computes the new values. One instance per query.
 final class SearchAndCycle {
   private static final SqlType PATH = Objects.requireNonNull(Types.arrayOf(Types.RECORD));
 
@@ -111,7 +111,8 @@ final class SearchAndCycle {
     return List.copyOf(columns);
   }
 
-  /// Returns the recursive term with the added columns of the row that it reads behind its own.
+  /// Returns the recursive term with the added columns of its input row appended to its select
+  /// list.
   Query passingOn(Query term) {
     if (!(term.body() instanceof Query.Select select)) {
       throw new SqlError(
@@ -176,9 +177,9 @@ final class SearchAndCycle {
     return new BoundQuery.Project(term, columns(), List.copyOf(values));
   }
 
-  /// Returns the rows of the next round.
+  /// Returns the rows of the next iteration.
   ///
-  /// @param term as of {@link #passingOn}
+  /// @param term the bound result of {@link #passingOn}
   BoundQuery step(BoundQuery term) {
     List<BoundExpression> read = RowFields.columnsOf(term, at);
     List<BoundExpression> values = new ArrayList<>(read.subList(0, declared.size()));

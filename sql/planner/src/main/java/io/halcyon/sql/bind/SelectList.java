@@ -14,14 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The columns of a `SELECT` or of `RETURNING`, and behind them what only the order needs. Not
-/// thread-safe.
+/// The output columns of a `SELECT` or `RETURNING`, followed by hidden columns that only the sort
+/// needs. Not thread-safe.
 final class SelectList {
   private final List<OutputColumn> columns = new ArrayList<>();
   private final List<BoundExpression> expressions = new ArrayList<>();
   private boolean separate;
 
-  /// Binds the items as written, with the columns that each `*` stands for.
+  /// Binds the items and expands each `*`.
   static SelectList of(
       List<Query.Item> items, ExpressionBinder binder, Scope scope, BindContext context) {
     SelectList list = new SelectList();
@@ -66,7 +66,8 @@ final class SelectList {
     return RowFields.all(row);
   }
 
-  /// Keeps equal columns apart from now on: grouping sets may give them different values.
+  /// Treats equal columns as distinct from now on, because grouping sets may give them different
+  /// values.
   void separateEqualColumns() {
     separate = true;
   }
@@ -88,7 +89,7 @@ final class SelectList {
     expressions.add(expression);
   }
 
-  /// Puts the same with a type in the place of a literal, if that is a column.
+  /// Replaces an untyped literal with its typed version, if the literal is a column of the list.
   void retype(BoundExpression literal, BoundExpression typed) {
     int index = indexOf(literal);
     if (index >= 0) {
@@ -101,7 +102,7 @@ final class SelectList {
     columns.set(index, new OutputColumn(columns.get(index).name(), typed.type(), typed.modifier()));
   }
 
-  /// Gives a type to what still has none.
+  /// Assigns a type to each column whose type is still unknown.
   void resolveUnknowns(SelectBinder.Unknowns unknowns) {
     for (int i = 0; i < expressions.size(); i++) {
       if (expressions.get(i).type().equals(Types.UNKNOWN)) {
@@ -110,7 +111,7 @@ final class SelectList {
     }
   }
 
-  /// Returns which column an expression is; -1 if none.
+  /// Returns the column index of an expression, or -1 if it is not in the list.
   @SuppressWarnings("ReferenceEquality") // two columns of random() are equal, but not the same
   int indexOf(BoundExpression expression) {
     for (int i = 0; i < expressions.size(); i++) {
@@ -123,7 +124,7 @@ final class SelectList {
     return expressions.indexOf(expression);
   }
 
-  /// Returns which column an expression is, having added it if it was none.
+  /// Returns the column index of an expression, adding the column if it is missing.
   int place(BoundExpression expression) {
     if (indexOf(expression) < 0) {
       add("", expression);
@@ -131,8 +132,8 @@ final class SelectList {
     return indexOf(expression);
   }
 
-  /// Returns the column that a key of a clause means by its label or its position; null if the key
-  /// is an expression.
+  /// Returns the column that a clause's key references by label or position, or null if the key is
+  /// an expression.
   @Nullable BoundExpression find(Expression key, Clause clause) {
     if (!(key instanceof Expression.ColumnRef(Position at, List<String> parts, boolean star))) {
       int index = position(key, clause, size());
@@ -150,9 +151,9 @@ final class SelectList {
     return found;
   }
 
-  /// Returns the index of the column that a key means by its position; -1 if it is no constant.
+  /// Returns the column index for a positional key, or -1 if the key is not a constant.
   ///
-  /// @throws SqlError if it is a constant that is not the position of one of so many columns
+  /// @throws SqlError if the key is a constant other than a position from 1 to `width`
   static int position(Expression key, Clause clause, int width) {
     if (key instanceof Expression.IntegerLiteral(Position at, int number)) {
       if (number < 1 || number > width) {

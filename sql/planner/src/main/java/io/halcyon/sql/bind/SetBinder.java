@@ -32,7 +32,7 @@ final class SetBinder {
   /// Binds a chain of operations. Their types are resolved pair by pair, from the left.
   BoundQuery bind(Query.SetOperation operation) {
     List<Query.SetOperation> links = operation.chain();
-    // For each link what its left operand stands within.
+    // For each link, the construct that encloses its left operand.
     @Nullable Enclosure[] enclosures = new Enclosure[links.size() + 1];
     for (int i = links.size() - 1; i >= 0; i--) {
       enclosures[i] = enclosure(enclosures[i + 1], links.get(i), links.get(i).all());
@@ -67,7 +67,7 @@ final class SetBinder {
     };
   }
 
-  /// Returns one operation on two sides that are bound.
+  /// Builds one set operation from two bound operands.
   BoundQuery combined(Query.SetOperation operation, BoundQuery left, BoundQuery right) {
     List<OutputColumn> columns = common(operation, left, right);
     return new BoundQuery.SetOperation(
@@ -82,13 +82,13 @@ final class SetBinder {
     return enclosure == null ? side(query) : queries.enclosed(enclosure, () -> side(query));
   }
 
-  /// Binds a side. A literal in its select list has the type of what stands in its column on the
-  /// other side, so it has none yet.
+  /// Binds an operand. Literals in its select list stay untyped, because they take the type of the
+  /// other operand's column.
   BoundQuery side(Query query) {
     return queries.typed(query, outer, (_, unknown) -> unknown);
   }
 
-  /// Gives the literals of a side the types of the columns.
+  /// Coerces the untyped literals of an operand to the column types.
   BoundQuery typed(BoundQuery query, List<OutputColumn> columns) {
     if (query.columns().stream().noneMatch(column -> column.type().equals(Types.UNKNOWN))) {
       return query;
@@ -100,7 +100,8 @@ final class SetBinder {
           if (own.get(i).type().equals(Types.UNKNOWN)) {
             SqlType type = columns.get(i).type();
             BoundExpression literal = context.coercion.implicit(expressions.get(i), type);
-            // A literal that has the collation already may have it explicitly.
+            // A literal that already has the collation is left unchanged, because its collation may
+            // be explicit.
             boolean has = literal.type().collationOid() == type.collationOid();
             literals.set(i, has ? literal : Collations.apply(literal, type.collation()));
           }
@@ -113,7 +114,7 @@ final class SetBinder {
           new BoundQuery.DistinctOn(typed(input, columns), keys);
       case BoundQuery.Limit(var input, var count, var offset) ->
           new BoundQuery.Limit(typed(input, columns), count, offset);
-      // The next two are what `WITH TIES` makes.
+      // `WITH TIES` produces the next two node kinds.
       case BoundQuery.Filter(var input, var condition) ->
           new BoundQuery.Filter(typed(input, columns), condition);
       case BoundQuery.Windows(var input, var own, var calls) ->
@@ -132,7 +133,7 @@ final class SetBinder {
     return List.copyOf(typed);
   }
 
-  /// Returns what stands in a column, for its type and place.
+  /// Returns the expression of a column, for its type and source position.
   static BoundExpression cell(BoundQuery query, int column, Position at) {
     return switch (query) {
       case BoundQuery.Project project -> project.expressions().get(column);
@@ -146,7 +147,7 @@ final class SetBinder {
     };
   }
 
-  /// Returns the columns that both sides are brought to: the names of the left, common types.
+  /// Returns the result columns, with the left operand's names and the common types.
   List<OutputColumn> common(Query.SetOperation operation, BoundQuery left, BoundQuery right) {
     String words = operation.operator().name();
     if (left.columns().size() != right.columns().size()) {
@@ -178,7 +179,7 @@ final class SetBinder {
     return List.copyOf(columns);
   }
 
-  /// Brings a side to the types of the columns.
+  /// Coerces an operand to the column types.
   BoundQuery converted(BoundQuery side, List<OutputColumn> columns, Position at) {
     BoundQuery query = typed(side, columns);
     List<BoundExpression> expressions = new ArrayList<>();

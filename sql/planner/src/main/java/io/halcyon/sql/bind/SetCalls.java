@@ -15,11 +15,12 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Set-returning functions in a select list: each row of the input with the rows that these give
-/// for it, side by side, the shorter ones filled up with NULLs; with none if all are empty. Calls
-/// whose arguments have such calls come in a later round, over the rows of these.
+/// Expands set-returning functions in a select list. Each input row is joined with the functions'
+/// results in lockstep, and shorter results are padded with NULLs. An input row is dropped if all
+/// results are empty. A call with set-returning arguments is expanded in a later pass, over the
+/// rows that its arguments produce.
 final class SetCalls {
-  // What stands for each call that has been made.
+  // The result column of each expanded call.
   private final Map<BoundExpression, BoundExpression> results = new HashMap<>();
   private BoundQuery rows;
 
@@ -27,18 +28,19 @@ final class SetCalls {
     this.rows = input;
   }
 
-  /// Returns the input with what the calls so far give, behind its own columns.
+  /// Returns the input with the results of the calls expanded so far appended as columns.
   BoundQuery rows() {
     return rows;
   }
 
-  /// Returns expressions over the input and what the set-returning functions in them give.
+  /// Projects expressions over the input, expanding the set-returning calls in them.
   BoundQuery project(List<OutputColumn> columns, List<BoundExpression> expressions) {
     List<BoundExpression> rewritten = call(expressions);
     return new BoundQuery.Project(rows, columns, rewritten);
   }
 
-  /// Makes the calls in expressions, and returns these over {@link #rows}.
+  /// Expands the calls in the expressions, and returns the expressions rewritten over {@link
+  /// #rows}.
   List<BoundExpression> call(List<BoundExpression> expressions) {
     List<BoundExpression> left = List.copyOf(expressions);
     while (true) {
@@ -52,7 +54,7 @@ final class SetCalls {
     }
   }
 
-  /// Returns expressions with the calls replaced that have been made; others stay.
+  /// Replaces already expanded calls with their result columns. Other calls are unchanged.
   List<BoundExpression> over(List<BoundExpression> expressions) {
     return results.isEmpty() ? expressions : expressions.stream().map(this::over).toList();
   }
@@ -74,7 +76,8 @@ final class SetCalls {
     return expression instanceof BoundExpression.Call call && call.function().returnsSet();
   }
 
-  /// Adds the calls that have no others in their arguments; returns whether there are any.
+  /// Collects the set-returning calls whose arguments contain no such call. Returns whether it
+  /// found any.
   private static boolean innermost(BoundExpression expression, Set<BoundExpression.Call> calls) {
     switch (expression) {
       case BoundExpression.Case _ ->
@@ -103,7 +106,7 @@ final class SetCalls {
           call,
           new BoundExpression.Column(call.at(), call.type(), call.modifier(), 0, index, "", ""));
       sets.add(new OutputColumn(call.function().name(), call.type(), call.modifier()));
-      // As a record without fields a row stays one value, and so may be NULL.
+      // As a record without declared fields, a row stays a single value and can therefore be NULL.
       BoundExpression whole =
           call.type().fields().isEmpty()
               ? call
@@ -115,7 +118,7 @@ final class SetCalls {
     rows = BoundQuery.Join.of(BoundQuery.Join.Kind.INNER, rows, functions, null, true);
   }
 
-  /// @throws SqlError with a message, if a set-returning function is called in an expression
+  /// @throws SqlError with the given message if the expression calls a set-returning function
   static void refuse(BoundExpression expression, String message) {
     BoundExpression.Call set = setIn(expression);
     if (set != null) {

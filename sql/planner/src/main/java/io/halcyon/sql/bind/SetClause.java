@@ -37,7 +37,7 @@ final class SetClause {
     this.first = first;
   }
 
-  /// Returns what the table's columns are set to, by ordinal.
+  /// Returns the new values of the assigned columns, by ordinal.
   SortedMap<Integer, BoundExpression> bind(List<DataStatement.Assignment> assignments) {
     for (DataStatement.Assignment assignment : assignments) {
       List<DataStatement.Target> columns = assignment.targets();

@@ -9,13 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// The operands of a list of like set operations over the same types. They become a balanced tree,
-/// so that thousands of them are a dozen levels deep. Not thread-safe.
+/// The operands of a chain of set operations with the same operator and column types. They form a
+/// balanced tree, so thousands of operands are only a dozen levels deep. Not thread-safe.
 final class SetOperands {
   private final Query.SetOperation first;
   private final List<BoundQuery> operands = new ArrayList<>();
   private List<OutputColumn> columns;
-  // How many operands lie before the end of the last operation without ALL.
+  // The number of operands up to and including that of the last operation without ALL.
   private int distinctCount;
 
   SetOperands(Query.SetOperation first, BoundQuery left, List<OutputColumn> columns) {
@@ -24,7 +24,7 @@ final class SetOperands {
     operands.add(left);
   }
 
-  /// Returns whether the next operation, whose result has some columns, belongs to the list.
+  /// Returns whether the next operation, with the result columns `common`, continues the chain.
   boolean accepts(Query.SetOperation next, List<OutputColumn> common) {
     return next.continues(first)
         && Lists.map(common, OutputColumn::type).equals(Lists.map(columns, OutputColumn::type))
@@ -46,7 +46,7 @@ final class SetOperands {
   BoundQuery result() {
     return switch (first.operator()) {
       case UNION -> {
-        // An operation without ALL removes the duplicates of all before it.
+        // An operation without ALL removes duplicates from all preceding operands.
         List<BoundQuery> rest = new ArrayList<>(operands.subList(distinctCount, operands.size()));
         if (distinctCount > 0) {
           BoundQuery before = appended(operands.subList(0, distinctCount - 1));

@@ -17,14 +17,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// Makes sort keys of the items of an `ORDER BY`.
+/// Builds sort keys from the items of an `ORDER BY`.
 final class SortKeys {
-  /// They order texts by code point, whatever their collation.
+  /// These operators order text by code point, regardless of collation.
   private static final Set<String> PATTERN_OPERATORS = Set.of("~<~", "~>~");
 
   private SortKeys() {}
 
-  /// Requires that values of an expression can be told apart, for groups and the like.
+  /// Checks that an expression's values can be compared for equality, as grouping requires.
   ///
   /// @throws SqlError if they cannot
   static void requireEquality(BoundExpression expression) {

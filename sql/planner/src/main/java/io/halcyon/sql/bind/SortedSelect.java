@@ -14,16 +14,18 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
-/// Computes a select list in an order, and keeps the first row of each `DISTINCT ON` group.
+/// Evaluates and sorts a select list, and keeps the first row of each `DISTINCT ON` group.
 ///
-/// As in PostgreSQL, if there is an `ORDER BY`, columns that `ORDER BY` and `DISTINCT ON` do not
-/// mention are evaluated after both if they are volatile or return sets (its manual, `SELECT`,
-/// "SELECT List"). Sets are expanded together, so all come first if a key is one.
+/// As in PostgreSQL, if there is an `ORDER BY`, volatile or set-returning columns that `ORDER BY`
+/// and `DISTINCT ON` do not mention are evaluated after both (its manual, `SELECT`, "SELECT List").
+/// Set-returning functions are expanded together, so all are evaluated before the sort if any is a
+/// sort key.
 ///
 /// @param input the rows after grouping and windows
-/// @param expressions of all columns, over `input`; the first `visible` are the result
-/// @param keys whose expressions are columns of the list, possibly in another collation
-/// @param distinctOn indexes of columns; empty for none
+/// @param expressions the expressions of all columns, over `input`; the first `visible` are the
+///   result
+/// @param keys the sort keys, which are columns of the list, possibly in another collation
+/// @param distinctOn column indexes; empty for none
 record SortedSelect(
     BoundQuery input,
     List<OutputColumn> columns,
@@ -42,7 +44,8 @@ record SortedSelect(
     return new BoundQuery.Project(first, shown, references(first).subList(0, visible));
   }
 
-  /// Returns the rows, with each column evaluated when it is due.
+  /// Returns the rows, with volatile and set-returning columns evaluated after the sort where
+  /// required.
   BoundQuery rows() {
     BitSet sorted = new BitSet();
     keys.forEach(key -> sorted.set(column(key.expression()).index()));
@@ -53,16 +56,16 @@ record SortedSelect(
       BoundExpression column = expressions.get(i);
       boolean set = SetCalls.occurIn(column);
       boolean due = set ? !setsFirst : !DeterminismAnalyzer.isDeterministic(column);
-      // The executor postpones the volatile columns of a plain sort by itself.
+      // For a plain sort, the executor already postpones volatile columns.
       needed |= due && (set || !distinctOn.isEmpty());
-      // A set operation looks for untyped literals in the last step.
+      // A set operation looks for untyped literals in the topmost projection.
       late.set(i, due || column.type().equals(Types.UNKNOWN));
     }
     return needed ? postponing(late) : early();
   }
 
-  /// Sorts the input's columns that the late ones need, in their places, and behind them the
-  /// others.
+  /// Evaluates the `late` columns after the sort. The sorted row has the input columns that they
+  /// need, at their original indexes, followed by the other output columns.
   private BoundQuery postponing(BitSet late) {
     int width = input.columns().size();
     BitSet carried = new BitSet();

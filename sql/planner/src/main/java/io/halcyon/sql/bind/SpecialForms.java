@@ -2,7 +2,7 @@ package io.halcyon.sql.bind;
 
 import io.halcyon.sql.ast.SpecialForm;
 
-/// The functions behind the forms that the grammar knows.
+/// Maps special SQL syntax, such as `TRIM` and `EXTRACT`, to function names.
 final class SpecialForms {
   private SpecialForms() {}
 

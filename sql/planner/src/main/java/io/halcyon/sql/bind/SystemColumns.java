@@ -11,9 +11,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// `xmin` and `xmax`, which are read from the stored value of a row. A query's scans have no such
-/// column, and their widths are fixed before its expressions are bound. So the rare statement that
-/// names one is bound a second time, with the stored values. Serves one binding.
+/// Binds `xmin` and `xmax`, which are read from a row's stored value. Scans normally have no column
+/// for that value, and their widths are fixed before expressions are bound. The rare statement that
+/// references one is therefore bound a second time, with the stored values. One instance per
+/// binding.
 final class SystemColumns {
   private static final Set<String> REFUSED = Set.of("ctid", "cmin", "cmax");
   private static final Map<String, Function> VERSIONS =
@@ -32,7 +33,7 @@ final class SystemColumns {
         name, "row_" + name, true, Function.Volatility.STABLE, List.of(Types.OID, Types.BYTEA));
   }
 
-  /// Binds a statement, again if it turns out to need the stored values.
+  /// Binds a statement, and binds it again if it needs the stored values.
   static <T> T asNeeded(java.util.function.Function<SystemColumns, T> binding) {
     SystemColumns without = new SystemColumns(false);
     try {
@@ -49,7 +50,7 @@ final class SystemColumns {
     return VERSIONS.containsKey(name) || REFUSED.contains(name);
   }
 
-  /// Returns a relation as it is scanned.
+  /// Returns the relation to scan, with the stored value column if that is enabled.
   RelationDescriptor scanned(RelationDescriptor relation) {
     return available && relation.definition() == null && !relation.kind().computed()
         ? relation.withStoredValues()
@@ -58,7 +59,7 @@ final class SystemColumns {
 
   /// Returns the value of a system column.
   ///
-  /// @param stored the row's stored value; null if it is not at hand
+  /// @param stored the row's stored value; null if it is not available
   BoundExpression read(
       String name, BoundExpression tableOid, @Nullable BoundExpression stored, Position at) {
     Function reader = VERSIONS.get(name);

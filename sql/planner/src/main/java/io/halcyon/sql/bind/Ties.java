@@ -15,9 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `FETCH FIRST n ROWS WITH TIES`: the rows whose rank is no more than `n`.
+/// Binds `FETCH FIRST n ROWS WITH TIES` as the rows whose rank is at most `n`.
 record Ties(BindContext context) {
-  /// @param input sorted
+  /// @param input the sorted rows
   BoundQuery first(BoundQuery input, BoundExpression count, @Nullable BoundExpression offset) {
     Position at = count.at();
     if (!(input instanceof BoundQuery.Sort(BoundQuery rows, List<SortKey> keys, var shown))) {
@@ -42,7 +42,7 @@ record Ties(BindContext context) {
     BoundQuery kept =
         new BoundQuery.Sort(
             new BoundQuery.Filter(ranked, operator(place, "<=", count)), keys, shown);
-    // No rows have no ties, and fewer than none are the limit's error.
+    // A count of zero has no ties, and a negative count must raise the error of `LIMIT`.
     BoundExpression.When some =
         new BoundExpression.When(
             operator(count, ">", zero), new BoundExpression.Constant(at, Types.INT8, -1, null));

@@ -42,7 +42,7 @@ public final class TypeBinder {
         : collations.named(type, clause, clause.at());
   }
 
-  /// Returns what a type name means.
+  /// Resolves a type name.
   public Typed bind(TypeName name) {
     if (name.percentType()) {
       throw SqlError.unsupported("%TYPE", name.at());
@@ -180,7 +180,7 @@ public final class TypeBinder {
     if (digits < 0) {
       throw invalid("%s(%d)%s precision must not be negative".formatted(name, digits, zone), at);
     }
-    // PostgreSQL warns and takes the most there are
+    // PostgreSQL warns and uses the maximum precision.
     return Math.min(digits, SECONDS_DIGITS_MAX);
   }
 

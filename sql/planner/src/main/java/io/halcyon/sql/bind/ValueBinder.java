@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Binds what makes values of others: `CASE`, arrays, rows, subscripts, and the functions that the
-/// grammar knows. Owned by the binding of one statement.
+/// Binds `CASE`, arrays, rows, subscripts, and functions with special syntax. Owned by the binding
+/// of one statement.
 final class ValueBinder {
   private final ExpressionBinder expressions;
   private final BindContext context;
@@ -79,8 +79,8 @@ final class ValueBinder {
         at, common, modifier, operand, Coercion.SLOT, List.copyOf(whens), otherwise);
   }
 
-  /// Returns the value of a `WHEN`. In expressions stored by release 0.2.0 its implicit collation
-  /// may differ from an explicit one of the operand, which then prevails.
+  /// Returns the value of a `WHEN`. In expressions stored by release 0.2.0, its implicit collation
+  /// may differ from the operand's explicit collation, which then wins.
   private static BoundExpression yielding(
       BoundExpression value, @Nullable BoundExpression operand) {
     Collation given = operand == null ? null : operand.type().collation();
@@ -96,7 +96,7 @@ final class ValueBinder {
 
   /// Binds `ARRAY[…]`.
   ///
-  /// @param wanted the array type that a cast asks for; null if there is none
+  /// @param wanted the array type of an enclosing cast; null if there is none
   BoundExpression array(Expression.ArrayConstructor array, @Nullable SqlType wanted) {
     Position at = array.at();
     List<BoundExpression> elements = new ArrayList<>();
@@ -152,7 +152,7 @@ final class ValueBinder {
   BoundExpression row(Expression.Row row) {
     List<BoundExpression> fields = new ArrayList<>();
     for (BoundExpression field : expressions.bindFields(row.fields())) {
-      // A literal waits for the type that the row may be converted to.
+      // A literal stays untyped, because the row may later be coerced to another type.
       boolean open =
           field.type().equals(Types.UNKNOWN) && !(field instanceof BoundExpression.Constant);
       BoundExpression typed = open ? coercion.implicit(field, Types.TEXT) : field;
@@ -165,8 +165,8 @@ final class ValueBinder {
     return RowFields.row(fields, row.at());
   }
 
-  /// Binds what is cast. The elements of an array and the fields of a row get their types from the
-  /// target.
+  /// Binds the operand of a cast. The elements of an array and the fields of a row get their types
+  /// from the target.
   BoundExpression operandOfCast(Expression operand, SqlType target) {
     if (operand instanceof Expression.ArrayConstructor array && target.isArray()) {
       return array(array, target);
@@ -189,7 +189,8 @@ final class ValueBinder {
 
   /// Binds subscripts.
   BoundExpression indirection(Expression.Indirection indirection) {
-    // What comes before a field, or is one, is a value of its own.
+    // Splits the path at field accesses: the prefix and the field are each bound as a separate
+    // value.
     List<Accessor> path = indirection.path();
     for (int cut = path.size() - 1; cut > 0; cut--) {
       if (path.get(cut) instanceof Accessor.Field || path.get(cut - 1) instanceof Accessor.Field) {
@@ -258,7 +259,7 @@ final class ValueBinder {
 
   private BoundExpression subscript(BoundExpression base, List<Accessor> subscripts, Position at) {
     SqlType container = base.type().declaredAs(null);
-    // Of a name only the first byte is ever asked for, by pg_dump: to know the types of arrays.
+    // For `name`, only subscript 0 is supported. pg_dump uses it to recognize array types.
     if (container.equals(Types.NAME)
         && subscripts.size() == 1
         && subscripts.getFirst() instanceof Accessor.Element(Expression index)
@@ -310,7 +311,7 @@ final class ValueBinder {
     return converted;
   }
 
-  /// `jsonb` subscripts are a path of texts.
+  /// `jsonb` subscripts form a path of text elements.
   private BoundExpression jsonSubscript(
       BoundExpression base, List<Accessor> subscripts, Position at) {
     List<BoundExpression> steps = new ArrayList<>();

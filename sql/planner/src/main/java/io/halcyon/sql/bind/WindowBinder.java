@@ -41,7 +41,7 @@ final class WindowBinder {
     this.definitions = definitions;
   }
 
-  /// Binds the `WINDOW` clause; nothing happens the second time.
+  /// Binds the `WINDOW` clause. Idempotent.
   void bindDefinitions() {
     if (bound) {
       return;
@@ -69,9 +69,9 @@ final class WindowBinder {
     return found;
   }
 
-  /// Binds a call.
+  /// Binds a window function call.
   ///
-  /// @param over what follows `OVER`
+  /// @param over the window that follows `OVER`
   BoundExpression bind(
       ExpressionBinder expressions,
       Expression.Call call,
@@ -166,7 +166,7 @@ final class WindowBinder {
     return new ExpressionBinder(context, scope, clause, queries);
   }
 
-  /// @param definition whether it stands in the `WINDOW` clause
+  /// @param definition whether the specification is in the `WINDOW` clause
   private BoundWindow specified(Window.Specification written, boolean definition) {
     String base = written.base();
     Named copied = base == null ? null : find(base, written.at());

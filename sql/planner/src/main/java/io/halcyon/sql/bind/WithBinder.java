@@ -23,13 +23,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Binds one `WITH` clause. With `RECURSIVE` each of its queries sees all, so one is bound when it
-/// is first referred to; it is recursive if it is referred to while it is being bound.
+/// Binds one `WITH` clause. With `RECURSIVE`, every CTE can reference all the others, so each is
+/// bound on its first reference. A CTE is recursive if it is referenced while it is being bound.
 final class WithBinder {
   private final QueryBinder queries;
   private final BindContext context;
   private final @Nullable Scope outer;
-  // Those that are being bound, the innermost first.
+  // The CTEs currently being bound, innermost first.
   private final Deque<Member> binding = new ArrayDeque<>();
 
   WithBinder(QueryBinder queries, BindContext context, @Nullable Scope outer) {
@@ -38,9 +38,9 @@ final class WithBinder {
     this.outer = outer;
   }
 
-  /// Returns the tables that are known behind the clause.
+  /// Returns the CTEs that are in scope after the clause.
   ///
-  /// @param outermost whether the clause is that of the statement itself
+  /// @param outermost whether the clause belongs to the top-level statement
   CommonTables bind(Query.With with, CommonTables around, boolean outermost) {
     CommonTables known = around;
     Map<String, Member> members = new LinkedHashMap<>();
@@ -69,7 +69,7 @@ final class WithBinder {
   /// One query of the clause.
   private final class Member implements CommonTables.Table {
     private final Query.CommonTable table;
-    // Null unless it has the form of a recursive query.
+    // Null unless the CTE has the form of a recursive query.
     private final Query.@Nullable SetOperation union;
     private CommonTables known;
     private CommonTable.@Nullable Definition definition;
@@ -180,7 +180,7 @@ final class WithBinder {
       return new CommonTable(found, columns);
     }
 
-    /// Returns the rows of the round before. A stored view has been accepted as it is.
+    /// Returns the rows of the previous iteration. A stored view is not validated again.
     private @Nullable BoundQuery itself(Position at, @Nullable Enclosure enclosure) {
       if (!at.stored()) {
         requireRecursiveTerm(at, enclosure);
@@ -219,7 +219,8 @@ final class WithBinder {
     }
   }
 
-  /// A literal of the non-recursive term is text: the recursive term needs its type beforehand.
+  /// An untyped literal in the non-recursive term becomes text, because binding the recursive term
+  /// needs the type.
   private OutputColumn decided(OutputColumn column) {
     return column.type().equals(Types.UNKNOWN)
         ? new OutputColumn(
@@ -276,7 +277,7 @@ final class WithBinder {
     return changed;
   }
 
-  /// Requires that what the step gives does not change the types of the start.
+  /// Checks that the recursive term does not change the column types of the non-recursive term.
   private void requireSame(
       String table, List<OutputColumn> columns, List<OutputColumn> overall, BoundQuery start) {
     for (int i = 0; i < columns.size(); i++) {
@@ -298,7 +299,8 @@ final class WithBinder {
       Position at = BoundTrees.start(SetBinder.cell(start, i, new Position(0)));
       int own = first.type().collationOid();
       int common = all.type().collationOid();
-      // Release 0.2.0 accepted different collations of one order, and stored such queries.
+      // Stored queries from release 0.2.0 may mix different collations that have the same sort
+      // order.
       if (at.stored() ? !first.type().collatesLike(all.type()) : own != common) {
         throw new SqlError(
                 SqlState.COLLATION_MISMATCH,

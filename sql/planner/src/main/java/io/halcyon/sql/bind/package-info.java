@@ -1,9 +1,9 @@
-/// From syntax trees to bound trees: names are looked up, types are decided, conversions are made
-/// explicit, as PostgreSQL does (its manual, chapter 10).
+/// The binder turns syntax trees into bound trees. It resolves names, infers types and makes
+/// conversions explicit, as PostgreSQL does (its manual, chapter 10).
 ///
-/// A bound tree is sealed, immutable and typed; what remains of the text is the position for
-/// errors. Tables, types and functions come through the `Catalog` port. Start with `QueryBinder`
-/// and `ExpressionBinder`.
+/// A bound tree is sealed, immutable and typed. It keeps only source positions from the text, for
+/// errors. Tables, types and functions are looked up through the `Catalog` port. Start with
+/// `QueryBinder` and `ExpressionBinder`.
 @NullMarked
 package io.halcyon.sql.bind;
 

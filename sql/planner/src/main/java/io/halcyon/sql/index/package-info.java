@@ -1,7 +1,7 @@
-/// What an index or a partition key can do for a query: which predicates bound its keys, which
-/// terms they require, which partitions remain. The planner costs these matches, and the engine
-/// derives key ranges from the same matches. Nothing here knows costs, storage or transactions.
-/// Start with {@link io.halcyon.sql.index.IndexedTable} and {@link
+/// Matches predicates to indexes and partition keys: which predicates bound the keys, which terms
+/// they require, and which partitions remain after pruning. The planner costs these matches, and
+/// the engine derives key ranges from the same matches. This package does not depend on costs,
+/// storage or transactions. Start with {@link io.halcyon.sql.index.IndexedTable} and {@link
 /// io.halcyon.sql.index.IndexMatch}.
 @NullMarked
 package io.halcyon.sql.index;

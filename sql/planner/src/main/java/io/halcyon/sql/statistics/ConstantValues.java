@@ -32,7 +32,8 @@ final class ConstantValues {
 
   private ConstantValues() {}
 
-  /// Returns an operand as about the same value of a column's type; null if it is not known.
+  /// Returns an operand's value, converted approximately to the column's type, or null if it is not
+  /// known.
   static @Nullable Object comparableTo(ColumnStatistics column, @Nullable BoundExpression operand) {
     if (operand == null || column.distinct() < 1) {
       return null;
@@ -85,7 +86,7 @@ final class ConstantValues {
           ? CompiledExpression.value(operand, CONTEXT)
           : null;
     } catch (SqlError _) {
-      // Execution raises the error, if it comes to evaluate the operand.
+      // Execution raises the error if it evaluates the operand.
       return null;
     }
   }

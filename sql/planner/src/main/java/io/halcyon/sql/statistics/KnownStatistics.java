@@ -3,12 +3,12 @@ package io.halcyon.sql.statistics;
 import io.halcyon.sql.catalog.TableStatistics;
 import org.jspecify.annotations.Nullable;
 
-/// Where the statistics of tables are found. Thread-safe.
+/// Looks up table statistics. Thread-safe.
 @FunctionalInterface
 public interface KnownStatistics {
-  /// Nothing is known of any table.
+  /// Has no statistics for any table.
   KnownStatistics NONE = _ -> null;
 
-  /// Returns what is known of a table; null if it was never analyzed.
+  /// Returns the statistics of a table, or null if it was never analyzed.
   @Nullable TableStatistics of(long table);
 }

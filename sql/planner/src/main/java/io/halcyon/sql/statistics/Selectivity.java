@@ -19,14 +19,14 @@ import java.util.Map;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Estimates which fraction of rows meets predicates, from column statistics or else from defaults.
-/// Predicates count as independent, except bounds of the same expression.
+/// Estimates the selectivity of predicates from column statistics, or else from defaults.
+/// Predicates are assumed to be independent, except for bounds on the same expression.
 ///
-/// @param rows how many there are before any predicate
-/// @param columns gives a column's statistics, or null
+/// @param rows the row count before any predicate
+/// @param columns returns a column's statistics, or null
 
 public record Selectivity(double rows, IntFunction<@Nullable ColumnStatistics> columns) {
-  /// Of a predicate about which nothing is known.
+  /// The selectivity of a predicate that cannot be estimated.
   public static final double UNKNOWN = 0.33;
 
   static final double UNKNOWN_DISTINCT = 200;
@@ -127,7 +127,7 @@ public record Selectivity(double rows, IntFunction<@Nullable ColumnStatistics> c
       }
     }
     if (lower < 1 && upper < 1 && !Lists.any(comparisons, each -> !isOfOtherRows(each.value()))) {
-      // A band around another row is taken to be narrow.
+      // A range whose bounds come from another row is assumed to be narrow.
       return Math.min(named, EQUALITY);
     }
     ColumnStatistics column = column(comparisons.getFirst().subject());
@@ -211,7 +211,7 @@ public record Selectivity(double rows, IntFunction<@Nullable ColumnStatistics> c
     return Math.clamp(selectivity, 0, 1);
   }
 
-  /// Returns about how many values an `IN` has.
+  /// Returns the estimated number of values of an `IN`.
   public static int length(Comparison comparison) {
     return switch (comparison.value()) {
       case Constant(_, _, _, SqlArray array) -> array.size();

@@ -22,11 +22,10 @@ public record TableProfile(
     TableDescriptor table, @Nullable TableStatistics statistics, KnownStatistics others) {
   private static final double UNKNOWN_ROWS = 1_000;
 
-  /// A value is not worth a plan of its own unless it has this many rows more than twice the
-  /// average.
+  /// A value gets its own plan only if its row count exceeds twice the average by this much.
   private static final double SKEW_ROWS = 100;
 
-  /// Returns about how many rows the table has; at least 1.
+  /// Returns the estimated row count, at least 1.
   public double rows() {
     return statistics == null ? UNKNOWN_ROWS : Math.max(1, statistics.rows());
   }
@@ -64,7 +63,7 @@ public record TableProfile(
                             || !ordinals.contains(table.ordinal(part.column()))));
   }
 
-  /// Returns about how many distinct combinations some columns have.
+  /// Returns the estimated number of distinct value combinations of the columns.
   public double distinct(Set<Integer> ordinals) {
     if (isUnique(ordinals)) {
       return rows();
@@ -102,8 +101,8 @@ public record TableProfile(
         || Lists.any(table.indexes(), index -> index.predicate() != null || index.inverted());
   }
 
-  /// Returns the ordinals of the columns by which a row is found again to be locked. Unless their
-  /// parent has a primary key, partitions may each have another one.
+  /// Returns the ordinals of the columns that identify a row for locking. If the parent has no
+  /// primary key, each partition may have a different one.
   public List<Integer> rowIdentity() {
     if (!table.partitioned()) {
       return primaryKey();

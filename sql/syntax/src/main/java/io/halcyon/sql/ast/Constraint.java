@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// @param name null if none is given
 public record Constraint(Position at, @Nullable String name, Body body, Attributes attributes) {
 
-  /// What follows a constraint; null where nothing is said.
+  /// The attributes that follow a constraint; null where unspecified.
   public record Attributes(
       @Nullable Boolean deferrable,
       @Nullable Boolean initiallyDeferred,
@@ -28,7 +28,7 @@ public record Constraint(Position at, @Nullable String name, Body body, Attribut
     }
   }
 
-  /// What the constraint says. Those of a column have an empty list of columns.
+  /// The definition of the constraint. A column constraint has an empty column list.
   public sealed interface Body {}
 
   /// `NOT NULL`, or `NULL` if `nullable`.
@@ -81,7 +81,7 @@ public record Constraint(Position at, @Nullable String name, Body body, Attribut
   /// `COLLATE name`, which the grammar has among the constraints.
   public record Collation(QualifiedName name) implements Body {}
 
-  /// What may follow a key.
+  /// The index parameters that may follow a key.
   public record IndexParameters(
       List<String> include, List<Option> options, @Nullable String tablespace) {
     public static final IndexParameters NONE = new IndexParameters(List.of(), List.of(), null);
@@ -93,9 +93,9 @@ public record Constraint(Position at, @Nullable String name, Body body, Attribut
     FULL
   }
 
-  /// What happens to referencing rows.
+  /// A referential action.
   ///
-  /// @param columns of `SET NULL (columns)` and `SET DEFAULT (columns)`
+  /// @param columns the columns of `SET NULL (columns)` and `SET DEFAULT (columns)`
   public record Action(ActionKind kind, List<String> columns) {
     public static final Action NONE = new Action(ActionKind.NO_ACTION, List.of());
   }

@@ -4,7 +4,7 @@ import io.halcyon.sql.error.Position;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Statements that change rows.
+/// DML statements, and `COPY`, `TRUNCATE` and `LOCK`.
 public sealed interface DataStatement extends Statement {
   /// `INSERT`.
   ///
@@ -80,7 +80,7 @@ public sealed interface DataStatement extends Statement {
   record Lock(Position at, List<TableRef.Relation> tables, String mode, boolean nowait)
       implements DataStatement {}
 
-  /// A column that is stored to, with the steps into it.
+  /// A target column, with the subscripts and fields that follow it.
   record Target(Position at, String column, List<Accessor> path) {}
 
   /// `target = value`, or `(targets) = value`.
@@ -95,8 +95,8 @@ public sealed interface DataStatement extends Statement {
 
   /// `ON CONFLICT … DO …`.
   ///
-  /// @param elements what the unique index is on; empty if none are given
-  /// @param elementsWhere the index's own condition
+  /// @param elements the columns or expressions of the unique index; empty if none are given
+  /// @param elementsWhere the predicate of a partial index
   /// @param constraint null unless `ON CONSTRAINT` is given
   /// @param assignments empty for `DO NOTHING`
   record OnConflict(
@@ -111,7 +111,7 @@ public sealed interface DataStatement extends Statement {
   record MergeWhen(
       Position at, boolean matched, @Nullable Expression condition, MergeAction action) {}
 
-  /// What `MERGE` does with a row.
+  /// The action of a `WHEN` clause of `MERGE`.
   sealed interface MergeAction {}
 
   /// `DO NOTHING`.

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A parameter of a function or procedure.
 ///
-/// @param orderedSet whether it comes behind `ORDER BY` (ordered-set aggregates)
+/// @param orderedSet whether it follows `ORDER BY` (ordered-set aggregates)
 public record FunctionParameter(
     Position at,
     Mode mode,
@@ -13,7 +13,7 @@ public record FunctionParameter(
     TypeName type,
     @Nullable Expression defaultValue,
     boolean orderedSet) {
-  /// The direction; `DEFAULT` is written as nothing and means in.
+  /// The parameter mode. `DEFAULT` means that none is written, and is equivalent to `IN`.
   public enum Mode {
     DEFAULT,
     IN,

@@ -4,16 +4,16 @@ import io.halcyon.sql.error.Position;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Statements that look at or look after what is there.
+/// Inspection and maintenance statements, such as `EXPLAIN` and `VACUUM`.
 public sealed interface MaintenanceStatement extends Statement {
-  /// `EXPLAIN`; the old syntax's words are options, too.
+  /// `EXPLAIN`. The keywords of the legacy syntax become options.
   record Explain(Position at, List<Option> options, Statement statement)
       implements MaintenanceStatement {}
 
-  /// `VACUUM` and `ANALYZE`; the old syntax's words are options, too.
+  /// `VACUUM` and `ANALYZE`. The keywords of the legacy syntax become options.
   record Vacuum(Position at, boolean analyze, List<Option> options, List<Relation> relations)
       implements MaintenanceStatement {
-    /// Returns whether statistics are asked for.
+    /// Returns whether the statement collects statistics.
     public boolean analyzes() {
       return analyze || options.stream().anyMatch(option -> option.name().equals("analyze"));
     }
@@ -39,7 +39,7 @@ public sealed interface MaintenanceStatement extends Statement {
 
   /// `PAUSE JOB`, `RESUME JOB`, `CANCEL JOB`, as CockroachDB has them.
   record ControlJob(Position at, Command command, int job) implements MaintenanceStatement {
-    /// What is to be done with it.
+    /// The action to apply to the job.
     public enum Command {
       PAUSE,
       RESUME,

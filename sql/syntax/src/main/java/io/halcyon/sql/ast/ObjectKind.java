@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 
-/// Kinds of objects, as they are named in `DROP`, `ALTER`, `COMMENT` and the like. Where one's
-/// words begin another's, the longer comes first.
+/// Kinds of objects, as they are named in `DROP`, `ALTER`, `COMMENT` and the like. If one kind's
+/// keywords are a prefix of another's, the longer kind is declared first.
 public enum ObjectKind {
   ACCESS_METHOD,
   AGGREGATE,

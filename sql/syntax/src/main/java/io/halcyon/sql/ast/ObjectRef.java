@@ -4,7 +4,7 @@ import io.halcyon.sql.error.Position;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An existing object that a statement speaks of.
+/// A statement's reference to an existing object.
 public sealed interface ObjectRef {
   Position at();
 

@@ -92,7 +92,7 @@ public sealed interface ObjectStatement extends Statement {
 
   /// `ALTER … RENAME TO`.
   ///
-  /// @param part what of the object is renamed: a column, attribute or constraint; null for itself
+  /// @param part the column, attribute or constraint to rename; null to rename the object itself
   record Rename(
       Position at,
       ObjectRef object,
@@ -123,7 +123,7 @@ public sealed interface ObjectStatement extends Statement {
       Position at, @Nullable String provider, ObjectRef target, @Nullable String label)
       implements ObjectStatement {}
 
-  /// What kind of type is created.
+  /// The definition of a new type.
   sealed interface TypeBody {}
 
   /// `AS (attributes)`.
@@ -138,6 +138,6 @@ public sealed interface ObjectStatement extends Statement {
   /// `(options)`: a base type.
   record BaseType(List<Option> options) implements TypeBody {}
 
-  /// Nothing: a name to be defined later.
+  /// A shell type, which is a placeholder for a later definition.
   record ShellType() implements TypeBody {}
 }

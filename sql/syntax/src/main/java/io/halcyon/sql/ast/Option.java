@@ -4,9 +4,9 @@ import io.halcyon.sql.error.Position;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A named setting in one of the many lists that PostgreSQL has of them.
+/// A named setting in one of PostgreSQL's option lists.
 ///
-/// @param namespace as in `toast.autovacuum_enabled`; mostly null
+/// @param namespace as in `toast.autovacuum_enabled`; usually null
 /// @param value null if only the name is written
 public record Option(Position at, @Nullable String namespace, String name, @Nullable Value value) {
 

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `SELECT`, `VALUES`, `TABLE` or a set operation, with all that may surround it. Parentheses leave
-/// no trace.
+/// `SELECT`, `VALUES`, `TABLE` or a set operation, with its surrounding clauses. Parentheses are
+/// not represented.
 ///
 /// @param limit null if neither limit nor offset is given
 public record Query(
@@ -17,36 +17,36 @@ public record Query(
     @Nullable Limit limit,
     List<Locking> locking)
     implements Statement {
-  /// Returns whether anything surrounds its body.
+  /// Returns whether the query has a `WITH`, `ORDER BY`, limit or locking clause.
   public boolean hasClauses() {
     return with != null || !orderBy.isEmpty() || limit != null || !locking.isEmpty();
   }
 
-  /// Returns whether its `WITH` has statements that change rows.
+  /// Returns whether the query has data-modifying CTEs.
   public boolean changesRows() {
     return with != null
         && with.tables().stream().anyMatch(table -> table.statement() instanceof DataStatement);
   }
 
-  /// Returns the moment of the past that it reads (`AS OF SYSTEM TIME`); null for now.
+  /// Returns the `AS OF SYSTEM TIME` expression, or null if there is none.
   public @Nullable Expression asOf() {
     return body instanceof Select select ? select.asOf() : null;
   }
 
-  /// Returns the same query without such a moment.
+  /// Returns the same query without `AS OF SYSTEM TIME`.
   public Query ofNow() {
     return body instanceof Select select && select.asOf() != null
         ? new Query(at, with, select.ofNow(), orderBy, limit, locking)
         : this;
   }
 
-  /// Returns it with a limit, unless it has one or an offset.
+  /// Returns the query with a default limit, unless it already has a limit or an offset.
   public Query limitedByDefault(int rows) {
     Limit first = new Limit(new Expression.IntegerLiteral(at, rows), null, false);
     return limit == null ? new Query(at, with, body, orderBy, first, locking) : this;
   }
 
-  /// Returns the `CREATE TABLE … AS` that a `SELECT … INTO` is; null if it is none.
+  /// Returns the `CREATE TABLE … AS` equivalent of a `SELECT … INTO`, or null for any other query.
   public TableStatement.@Nullable CreateTableAs intoTable() {
     if (!(body instanceof Select select) || select.into() == null) {
       return null;
@@ -64,7 +64,7 @@ public record Query(
         true);
   }
 
-  /// What rows the query begins with.
+  /// The body of a query, without its surrounding clauses.
   public sealed interface Body {}
 
   /// `SELECT …`.
@@ -101,8 +101,8 @@ public record Query(
   /// `left UNION right`.
   public record SetOperation(
       Position at, SetOperator operator, boolean all, Query left, Query right) implements Body {
-    /// Returns this and the operations without clauses of their own that are its left operand in
-    /// turn, the first one first. A chain may be too long to be walked by recursion.
+    /// Returns the left-deep chain of operations that ends with this one, leftmost first. The chain
+    /// stops at an operand that has its own clauses. It may be too long for a recursive traversal.
     public List<SetOperation> chain() {
       List<SetOperation> links = new ArrayList<>(List.of(this));
       while (!links.getLast().left.hasClauses()
@@ -112,7 +112,8 @@ public record Query(
       return links.reversed();
     }
 
-    /// Returns whether this, with another as its left operand, is one operation on a list.
+    /// Returns whether this operation and its left operand `before` can be treated as one n-ary
+    /// operation.
     public boolean continues(SetOperation before) {
       return operator == before.operator && (all == before.all || operator == SetOperator.UNION);
     }
@@ -162,9 +163,9 @@ public record Query(
   /// @param count null if there is no limit, `Null` for `LIMIT ALL`
   public record Limit(@Nullable Expression count, @Nullable Expression offset, boolean withTies) {}
 
-  /// `FOR UPDATE OF … NOWAIT` and its weaker kin.
+  /// `FOR UPDATE OF … NOWAIT` and the weaker locking clauses.
   ///
-  /// @param tables empty if it is for all
+  /// @param tables empty if the clause applies to all tables
   public record Locking(Position at, Strength strength, List<QualifiedName> tables, Wait waiting) {}
 
   /// How strong a row lock is.
@@ -175,7 +176,7 @@ public record Query(
     KEY_SHARE
   }
 
-  /// What to do about a row that is locked.
+  /// The wait policy for a row that is already locked.
   public enum Wait {
     BLOCK,
     NOWAIT,
@@ -185,9 +186,9 @@ public record Query(
   /// `WITH …`.
   public record With(Position at, boolean recursive, List<CommonTable> tables) {}
 
-  /// One table of a `WITH`.
+  /// A CTE of a `WITH` clause.
   ///
-  /// @param materialized null if nothing is said of it
+  /// @param materialized null if unspecified
   public record CommonTable(
       Position at,
       String name,

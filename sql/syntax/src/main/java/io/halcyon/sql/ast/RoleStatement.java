@@ -12,7 +12,7 @@ public sealed interface RoleStatement extends Statement {
   record CreateRole(Position at, String kind, String name, List<Option> options)
       implements RoleStatement {}
 
-  /// `ALTER ROLE` with options; `ALTER GROUP … ADD USER` is such a one, too.
+  /// `ALTER ROLE` with options. Also represents `ALTER GROUP … ADD USER`.
   record AlterRole(Position at, RoleSpec role, List<Option> options) implements RoleStatement {}
 
   /// `ALTER ROLE … SET`, `ALTER DATABASE … SET`.
@@ -52,10 +52,10 @@ public sealed interface RoleStatement extends Statement {
       boolean cascade)
       implements RoleStatement {}
 
-  /// `GRANT` and `REVOKE` of rights on keys of the key-value interface.
+  /// `GRANT` and `REVOKE` of privileges on keys of the key-value interface.
   ///
   /// @param privileges empty for all
-  /// @param prefixes what the keys begin with, as a `bytea` is written
+  /// @param prefixes the key prefixes, in `bytea` literal syntax
   record GrantKeys(
       Position at,
       boolean grant,
@@ -67,7 +67,7 @@ public sealed interface RoleStatement extends Statement {
   /// A privilege, for columns if there are any.
   record Privilege(Position at, String name, List<String> columns) {}
 
-  /// What privileges are on.
+  /// The objects that privileges apply to.
   ///
   /// @param kind in upper case, for instance `TABLE` or `ALL TABLES IN SCHEMA`
   record GrantTarget(Position at, String kind, List<ObjectRef> objects) {}

@@ -8,9 +8,10 @@ import org.jspecify.annotations.Nullable;
 public sealed interface RoutineStatement extends Statement {
   /// `CREATE FUNCTION` and `CREATE PROCEDURE`.
   ///
-  /// @param returns null for procedures, for out parameters, and if `returnsTable` says it
-  /// @param attributes in the order of the text; `as` has one or two strings
-  /// @param body null unless it is written in SQL itself
+  /// @param returns null for procedures, and if `OUT` parameters or `returnsTable` define the
+  ///   result
+  /// @param attributes in source order; `as` has one or two strings
+  /// @param body null unless the routine has a SQL-standard body
   record CreateFunction(
       Position at,
       boolean orReplace,
@@ -34,7 +35,7 @@ public sealed interface RoutineStatement extends Statement {
       List<Option> options)
       implements RoutineStatement {}
 
-  /// A body written in SQL itself.
+  /// A SQL-standard routine body.
   sealed interface Body {}
 
   /// `RETURN expression`.
@@ -80,7 +81,7 @@ public sealed interface RoutineStatement extends Statement {
       List<Option.Value> arguments)
       implements RoutineStatement {}
 
-  /// What a trigger waits for, with the columns of `UPDATE OF`.
+  /// An event that fires a trigger, with the columns of `UPDATE OF`.
   record TriggerEvent(String event, List<String> columns) {}
 
   /// `REFERENCING OLD TABLE AS name`.

@@ -66,7 +66,7 @@ public sealed interface SessionStatement extends Statement {
 
   /// `FETCH` and `MOVE`.
   ///
-  /// @param count null where the direction says it
+  /// @param count null if the direction implies the count
   record Fetch(
       Position at, boolean move, Direction direction, @Nullable Integer count, String cursor)
       implements SessionStatement {}

@@ -1,6 +1,6 @@
 package io.halcyon.sql.ast;
 
-/// The functions that the grammar knows by name, with what separates their arguments.
+/// The functions with special syntax, and the keywords that separate their arguments.
 public enum SpecialForm {
   COALESCE("COALESCE("),
   GREATEST("GREATEST("),
@@ -62,19 +62,19 @@ public enum SpecialForm {
     };
   }
 
-  /// Returns what is written before the first argument.
+  /// Returns the text before the first argument.
   public String opening() {
     return opening;
   }
 
-  /// Returns what is written before argument `index`, counted from 0: a comma unless the form has a
-  /// word for it.
+  /// Returns the text before the zero-based argument `index`: a comma unless the form has a keyword
+  /// there.
   public String separator(int index) {
     String word = word(index);
     return word.isEmpty() ? ", " : word;
   }
 
-  /// Returns what is written behind the last of `count` arguments; empty for most.
+  /// Returns the text after the last of `count` arguments; empty for most forms.
   public String closing(int count) {
     return word(count);
   }

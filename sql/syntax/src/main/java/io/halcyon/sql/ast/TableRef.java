@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /// An item of a `FROM` clause.
 public sealed interface TableRef {
-  /// A table, view or common table.
+  /// A table, view or CTE.
   ///
-  /// @param only whether `ONLY` excludes the tables that inherit
+  /// @param only whether `ONLY` excludes child tables
   record Relation(
       Position at, QualifiedName name, boolean only, @Nullable Alias alias, @Nullable Sample sample)
       implements TableRef {}
@@ -31,7 +31,7 @@ public sealed interface TableRef {
       @Nullable Alias alias)
       implements TableRef {}
 
-  /// One function, with the columns that it is said to return.
+  /// One function call with its column definition list.
   record FunctionItem(Expression call, List<ColumnType> columns) {}
 
   /// `left JOIN right ON …`.

@@ -4,7 +4,7 @@ import io.halcyon.sql.error.Position;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Statements that begin, steer and end transactions.
+/// Transaction control statements.
 public sealed interface TransactionStatement extends Statement {
   /// `BEGIN` and `START TRANSACTION`.
   ///

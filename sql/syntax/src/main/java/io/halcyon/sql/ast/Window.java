@@ -4,7 +4,7 @@ import io.halcyon.sql.error.Position;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A window: what follows `OVER`.
+/// The window that follows `OVER`.
 public sealed interface Window {
   /// `OVER name`.
   record Named(Position at, String name) implements Window {}
@@ -29,7 +29,7 @@ public sealed interface Window {
   record Frame(
       Position at, FrameUnit unit, Bound start, @Nullable Bound end, Exclusion exclusion) {}
 
-  /// What a frame counts.
+  /// The unit of a frame's offsets.
   enum FrameUnit {
     ROWS,
     RANGE,
@@ -50,7 +50,7 @@ public sealed interface Window {
   /// @param offset null unless the kind is an offset
   record Bound(BoundKind kind, @Nullable Expression offset) {}
 
-  /// The kinds of ends, in their order.
+  /// The kinds of frame bounds, in ascending order.
   enum BoundKind {
     UNBOUNDED_PRECEDING,
     OFFSET_PRECEDING,

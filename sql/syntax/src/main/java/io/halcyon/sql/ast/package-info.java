@@ -1,8 +1,8 @@
-/// The syntax tree: what a statement says, before any name in it is looked up.
+/// The syntax tree of a statement, before name resolution.
 ///
-/// Sealed interfaces and records; immutable (the lists are unmodifiable). Every node knows where in
-/// the text it began, and is equal to any node that says the same from elsewhere. Follows the names
-/// of PostgreSQL's grammar. Start with `Statement` and `Expression`.
+/// It consists of sealed interfaces and records, and is immutable (the lists are unmodifiable).
+/// Every node has its source position, which equality ignores. Names follow PostgreSQL's grammar.
+/// Start with `Statement` and `Expression`.
 @NullMarked
 package io.halcyon.sql.ast;
 

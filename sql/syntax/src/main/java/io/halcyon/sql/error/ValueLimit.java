@@ -1,14 +1,15 @@
 package io.halcyon.sql.error;
 
-/// How much memory one value may take. Whatever can make much of little (`repeat`, a parser) asks
-/// before it allocates, or as it goes: a JVM that runs out of heap ends, with all its sessions.
+/// Limits the memory of a single value. Code that can expand a small input into a large value
+/// (`repeat`, a parser) checks the limit before or while it allocates, because a JVM that runs out
+/// of heap exits with all its sessions.
 ///
 /// See docs/internals/admission-control.md#statement-memory. Stateless.
 public final class ValueLimit {
   /// An eighth of the heap, and PostgreSQL's limit at most.
   public static final long BYTES_MAX = Math.min(0x3fff_ffff, Runtime.getRuntime().maxMemory() / 8);
 
-  /// About what an element of an array or of JSON takes at least.
+  /// The approximate minimum size of an array or JSON element.
   private static final int PART_BYTES = 64;
 
   private ValueLimit() {}
@@ -24,7 +25,7 @@ public final class ValueLimit {
     }
   }
 
-  /// The same for a value of so many parts, each an object of its own.
+  /// Checks the limit for a value of `count` elements, each a separate object.
   public static void requireParts(long count) {
     require(count * PART_BYTES);
   }

@@ -1,4 +1,4 @@
-/// What goes wrong with a statement, as PostgreSQL says it. Start with `SqlError`.
+/// SQL errors in PostgreSQL's format. Start with `SqlError`.
 @NullMarked
 package io.halcyon.sql.error;
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The keywords of PostgreSQL 15 (`pg_get_keywords()`), found without making a string.
+/// The keywords of PostgreSQL 15 (`pg_get_keywords()`). A lookup allocates no string.
 public final class Keywords {
   private static final String UNRESERVED =
       """
@@ -77,7 +77,8 @@ public final class Keywords {
       order returning to union where window with
       """;
 
-  /// A power of two, about four times the number of keywords: most looks end at the first slot.
+  /// A power of two, about four times the number of keywords, so that most lookups end at the first
+  /// slot.
   private static final int SLOTS = 2048;
 
   private static final Map<String, Keyword> BY_WORD = new HashMap<>();
@@ -110,7 +111,7 @@ public final class Keywords {
     }
   }
 
-  /// Returns the keyword that `word`, in lower case, is; null if it is none.
+  /// Returns the keyword for a lower-case word, or null if the word is not a keyword.
   public static @Nullable Keyword of(String word) {
     return BY_WORD.get(word);
   }

@@ -11,12 +11,12 @@ import static io.halcyon.sql.lexer.Characters.isSpace;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// Cuts a text into tokens by the rules of PostgreSQL 15 (its manual, 4.1, with
-/// `standard_conforming_strings` on). One pass, linear in the text.
+/// Splits SQL text into tokens by the rules of PostgreSQL 15 (its manual, 4.1, with
+/// `standard_conforming_strings` on). It makes one pass, in linear time.
 ///
-/// Never throws: an error becomes the last token, see [TokenList#fail].
+/// A syntax error is not thrown, but becomes the last token; see [TokenList#fail].
 public final class Lexer {
-  /// Longest name in bytes; longer ones are cut, with a notice.
+  /// The maximum identifier length in bytes. Longer identifiers are truncated with a notice.
   static final int NAME_BYTES_MAX = 63;
 
   private static final String[] SELF = new String[128];
@@ -211,7 +211,7 @@ public final class Lexer {
     return escape.charAt(0);
   }
 
-  /// Unquoted names fold the letters of ASCII and no others, as PostgreSQL does with UTF-8.
+  /// Folds only the ASCII letters of an unquoted name, as PostgreSQL does with UTF-8.
   private String folded(int start, int end) {
     for (int i = start; i < end; i++) {
       char c = sql.charAt(i);
@@ -379,8 +379,9 @@ public final class Lexer {
     return null;
   }
 
-  /// The longest run of operator characters, less a comment's beginning, less trailing signs unless
-  /// a character is in it that standard SQL has in no operator (`1*-2` is three tokens and a sign).
+  /// Returns the end of the longest run of operator characters before any comment. Trailing signs
+  /// are excluded unless the run contains a character that no standard SQL operator has (`1*-2` is
+  /// three tokens and a sign).
   private int operatorEnd(int start) {
     int end = start;
     boolean signsAllowed = false;

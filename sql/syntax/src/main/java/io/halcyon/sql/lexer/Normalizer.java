@@ -13,7 +13,7 @@ public final class Normalizer {
   private final TokenList tokens;
   private final int from;
   private int depth;
-  // Of the parentheses around the list that follows BY.
+  // The parenthesis depth of the list that follows BY.
   private int byDepth = NO_DEPTH;
   private boolean namesAreValues;
 
@@ -25,7 +25,7 @@ public final class Normalizer {
   /// Returns a hash (FNV-1a) that is equal for statements which differ only in constants,
   /// parameters, spacing, comments and letter case. It builds no text.
   ///
-  /// @param to index behind the statement's last token
+  /// @param to the index after the statement's last token
   public static long fingerprint(TokenList tokens, int from, int to) {
     Normalizer walk = new Normalizer(tokens, from);
     long hash = FNV_OFFSET;
@@ -50,7 +50,7 @@ public final class Normalizer {
     Normalizer walk = new Normalizer(tokens, 0);
     long parameter = lastParameter(tokens);
     StringBuilder text = new StringBuilder();
-    // The last token is END. A string or comment that was cut is an ERROR.
+    // The last token is END. A truncated string or comment is an ERROR.
     for (int i = 0; i < tokens.count() - 1 && tokens.kind(i) != TokenKind.ERROR; i++) {
       if (i > 0 && tokens.start(i) > tokens.end(i - 1)) {
         text.append(' ');
@@ -75,7 +75,7 @@ public final class Normalizer {
     return last;
   }
 
-  /// Is called for the tokens in their order.
+  /// Must be called for the tokens in order.
   private boolean isConstant(int i) {
     return switch (tokens.kind(i)) {
       case STRING, BITS, HEX, NUMERIC -> true;
@@ -98,7 +98,7 @@ public final class Normalizer {
       case "savepoint", "release", "rollback", "deallocate" -> namesAreValues |= i == from;
       case "=", "to" -> namesAreValues |= is(from, "set");
       default -> {
-        // It says nothing about the tokens that follow.
+        // Other words do not affect the following tokens.
       }
     }
     return false;

@@ -1,6 +1,6 @@
 package io.halcyon.sql.lexer;
 
-/// A remark to the client that stops nothing.
+/// A non-fatal message to the client.
 ///
-/// @param sqlState PostgreSQL's code, for instance 42622 for a shortened identifier
+/// @param sqlState the SQLSTATE, for instance 42622 for a truncated identifier
 public record Notice(String sqlState, String message) {}

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Names as SQL needs them written, as by `quote_ident`. Stateless.
+/// Quotes identifiers for SQL, like `quote_ident`. Stateless.
 public final class QuotedName {
   /// The setting with which `quote_ident` and `format` quote every name.
   public static final String QUOTE_ALL = "quote_all_identifiers";
 
   private QuotedName() {}
 
-  /// Returns a name, in quotes if it would mean something else without.
+  /// Returns the name, quoted if necessary.
   public static String of(String name) {
     boolean plain = name.matches("[a-z_][a-z0-9_]*");
     if (plain) {
@@ -37,12 +37,12 @@ public final class QuotedName {
     return path.contains(schema) ? of(name) : joined(List.of(schema, name));
   }
 
-  /// Takes a name apart as the lexer would: `shop."Order"` are two.
+  /// Splits a qualified name as the lexer would: `shop."Order"` has two parts.
   public static List<String> parts(String name) {
     return split(name, '.');
   }
 
-  /// Takes a list of names apart as the lexer would: `Shop, "A,b"` are `shop` and `A,b`.
+  /// Splits a list of names as the lexer would: `Shop, "A,b"` yields `shop` and `A,b`.
   public static List<String> list(String text) {
     return split(text, ',');
   }

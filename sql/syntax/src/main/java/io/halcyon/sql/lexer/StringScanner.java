@@ -8,8 +8,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/// Everything between quotes. A method returns the offset behind the closing quote and leaves the
-/// value for [#value]. Strings go on in the next line: `'a'`, newline, `'b'` is one string.
+/// Scans quoted strings and identifiers. Each method returns the offset after the closing quote and
+/// stores the value for [#value]. Strings can continue on the next line: `'a'`, newline, `'b'` is
+/// one string.
 final class StringScanner {
   private final String sql;
   private final int length;
@@ -206,8 +207,9 @@ final class StringScanner {
     return at + 1;
   }
 
-  /// Returns where a string goes on after a closing quote that ends at `at`, -1 if it does not:
-  /// white space with a newline in it, and a quote. Line comments count as white space.
+  /// Returns the offset where a string continues after a closing quote that ends at `at`, or -1 if
+  /// it does not continue. A continuation is white space that contains a newline, followed by a
+  /// quote. Line comments count as white space.
   private int continuation(int at) {
     int next = at;
     boolean newline = false;

@@ -2,27 +2,27 @@ package io.halcyon.sql.lexer;
 
 import org.jspecify.annotations.Nullable;
 
-/// Why a text is not a statement that Halcyon can read. The only exception of lexer and parser.
+/// The exception that the lexer and the parser throw for text that Halcyon cannot parse.
 ///
-/// Carries what PostgreSQL's error message has: the code, the text, the position. Has no stack
-/// trace: it speaks of the client's text, not of our code.
+/// It carries the fields of a PostgreSQL error: SQLSTATE, message and position. It has no stack
+/// trace, because it describes the client's text and not the server's code.
 public final class SyntaxError extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /// PostgreSQL's code of a statement that breaks the grammar.
+  /// The SQLSTATE of a syntax error.
   public static final String SYNTAX = "42601";
 
-  /// PostgreSQL's code of what is grammatical and cannot be had.
+  /// The SQLSTATE of valid syntax for an unsupported feature.
   public static final String UNSUPPORTED = "0A000";
 
-  /// PostgreSQL's code of a statement that is too large or nested too deeply.
+  /// The SQLSTATE of a statement that is too large or nested too deeply.
   public static final String TOO_COMPLEX = "54001";
 
   private final String sqlState;
   private final int position;
   private final @Nullable String hint;
 
-  /// @param position where, in characters of the text and counted from 1; 0 if it is nowhere
+  /// @param position the one-based character position in the text; 0 if there is none
   public SyntaxError(String sqlState, String message, int position, @Nullable String hint) {
     super(message, null, false, false);
     this.sqlState = sqlState;
@@ -30,7 +30,7 @@ public final class SyntaxError extends RuntimeException {
     this.hint = hint;
   }
 
-  /// Makes the error for an offset into `text`, which counts UTF-16 units from 0.
+  /// Creates an error at a zero-based UTF-16 offset into `text`.
   public static SyntaxError at(String sqlState, String message, String text, int offset) {
     int limit = Math.min(offset, text.length());
     return new SyntaxError(sqlState, message, text.codePointCount(0, limit) + 1, null);
@@ -40,7 +40,7 @@ public final class SyntaxError extends RuntimeException {
     return sqlState;
   }
 
-  /// Returns where the error is: characters of the text, counted from 1; 0 if it is nowhere.
+  /// Returns the one-based character position of the error, or 0 if there is none.
   public int position() {
     return position;
   }

@@ -8,11 +8,12 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The tokens of a text, in columns so that a token costs no object of its own. The last is `END`.
+/// The tokens of a text, stored in parallel arrays to avoid an object per token. The last token is
+/// `END`.
 ///
-/// Filled by one lexer, then only read.
+/// One lexer fills the list, which is read-only afterwards.
 public final class TokenList {
-  /// With its trees, parsed and bound, a token takes some hundred bytes.
+  /// Including its syntax and bound trees, a token takes a few hundred bytes.
   private static final long TOKENS_MAX = ValueLimit.BYTES_MAX / 128;
 
   private final String source;
@@ -50,8 +51,8 @@ public final class TokenList {
     keywords[count - 1] = keyword;
   }
 
-  /// The text holds no further token than this error, which waits for a reader to come so far: what
-  /// is wrong with the grammar before it is reported first, as PostgreSQL does.
+  /// Appends a lexical error as the final token. The error is raised only when the parser reaches
+  /// it, so earlier syntax errors are reported first, as in PostgreSQL.
   void fail(SyntaxError failure, int start) {
     error = failure;
     add(TokenKind.ERROR, "", start, source.length());
@@ -92,7 +93,7 @@ public final class TokenList {
     return texts[index];
   }
 
-  /// Returns the keyword that the token is; null if it is none.
+  /// Returns the token's keyword, or null if it is not a keyword.
   public @Nullable Keyword keyword(int index) {
     return keywords[index];
   }
@@ -102,12 +103,12 @@ public final class TokenList {
     return starts[index];
   }
 
-  /// Returns the offset behind the token's last character.
+  /// Returns the offset after the token's last character.
   public int end(int index) {
     return ends[index];
   }
 
-  /// Returns what stopped the lexer, if a token is an `ERROR`.
+  /// Returns the error that stopped the lexer, if there is an `ERROR` token.
   public @Nullable SyntaxError error() {
     return error;
   }

@@ -52,7 +52,7 @@ final class UnicodeEscapes {
     return value.toString();
   }
 
-  /// Returns the number that `size` hexadecimal digits stand for, -1 if they are not there.
+  /// Returns the value of `size` hexadecimal digits, or -1 if there are not that many.
   static int hex(String text, int from, int size) {
     if (from + size > text.length()) {
       return -1;
@@ -79,7 +79,7 @@ final class UnicodeEscapes {
     }
   }
 
-  /// Refuses half a surrogate pair, however it came about.
+  /// Rejects unpaired surrogates, regardless of how they were written.
   static void requirePairs(StringBuilder value, String sql, int offset) {
     for (int i = 0; i < value.length(); i++) {
       char c = value.charAt(i);

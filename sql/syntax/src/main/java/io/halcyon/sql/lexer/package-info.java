@@ -1,6 +1,6 @@
 /// PostgreSQL's lexical rules: from statement text to a list of tokens.
 ///
-/// Knows nothing of grammar. Start with `Lexer`.
+/// This package does not depend on the grammar. Start with `Lexer`.
 @NullMarked
 package io.halcyon.sql.lexer;
 

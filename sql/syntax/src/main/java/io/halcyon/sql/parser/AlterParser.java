@@ -11,8 +11,8 @@ import io.halcyon.sql.error.Position;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `ALTER`: finds out of what, and reads what all kinds have in common (`RENAME`, `OWNER TO`, `SET
-/// SCHEMA`).
+/// Parses `ALTER`. It dispatches on the object kind, and reads the actions that all kinds share
+/// (`RENAME`, `OWNER TO`, `SET SCHEMA`).
 final class AlterParser {
   private final Grammar grammar;
   private final Cursor cursor;
@@ -96,8 +96,8 @@ final class AlterParser {
     return common != null ? common : new UnsupportedStatementParser(grammar).alter(at, kind, start);
   }
 
-  /// Reads what may be done to any kind of object; null, with nothing read, if it is something
-  /// else.
+  /// Reads an action that all object kinds share. Returns null, consuming nothing, for any other
+  /// action.
   @Nullable Statement common(Position at, ObjectRef object, int start) {
     if (isRenamed(object.kind()) && cursor.accept("rename", "to")) {
       return new ObjectStatement.Rename(at, object, false, false, null, names.columnId(), false);

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Calls of functions and aggregates, and what the grammar knows that looks like one.
+/// Parses function and aggregate calls, and special syntax that looks like a call.
 final class CallParser {
   private static final Arguments STAR =
       new Arguments(CallQuantifier.STAR, List.of(), false, List.of(), false);
@@ -31,8 +31,8 @@ final class CallParser {
     this.specials = new SpecialCallParser(grammar);
   }
 
-  /// Reads a call behind the function's name, or a literal of a type with modifiers, which begins
-  /// alike.
+  /// Reads a call after the function's name, or a literal of a type with modifiers, which starts
+  /// the same way.
   Expression call(QualifiedName function) {
     Arguments arguments = arguments();
     if (cursor.kind() == TokenKind.STRING && mayModify(arguments)) {
@@ -51,7 +51,7 @@ final class CallParser {
     return new Call(function.at(), function, arguments, filter, over);
   }
 
-  /// Reads a call without anything behind it (`func_expr_windowless`).
+  /// Reads a call without trailing clauses (`func_expr_windowless`).
   Expression plainCall() {
     Position at = cursor.position();
     if (cursor.kind() == TokenKind.KEYWORD) {
@@ -67,12 +67,12 @@ final class CallParser {
     return plainCall(function);
   }
 
-  /// Reads the arguments of a call that nothing follows (`func_application`).
+  /// Reads the arguments of a call without trailing clauses (`func_application`).
   Expression plainCall(QualifiedName function) {
     return new Call(function.at(), function, arguments(), null, null);
   }
 
-  /// Returns whether a call may begin here: for places where a plain column may, too.
+  /// Returns whether a call starts here, for places that also allow a plain column.
   boolean atPlainCall() {
     if (cursor.kind() == TokenKind.KEYWORD && specials.at()) {
       return true;
@@ -87,7 +87,7 @@ final class CallParser {
     return cursor.ahead(offset, "(") && (offset > 1 || names.atTypeFunctionName());
   }
 
-  /// Reads what only the grammar knows; null if nothing such begins here.
+  /// Reads a function with special syntax. Returns null if none starts here.
   @Nullable Expression special(Position at) {
     return specials.special(at);
   }

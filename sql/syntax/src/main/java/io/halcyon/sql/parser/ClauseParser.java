@@ -63,7 +63,7 @@ final class ClauseParser {
     return cursor.accept("nulls", "last") ? SortItem.NullsOrder.LAST : SortItem.NullsOrder.DEFAULT;
   }
 
-  /// Reads a condition behind its keyword, if that stands here.
+  /// Reads a keyword and the expression after it, if the keyword is present.
   @Nullable Expression optional(String keyword) {
     return cursor.accept(keyword) ? grammar.expressions.parse() : null;
   }
@@ -72,7 +72,7 @@ final class ClauseParser {
     return optional("where");
   }
 
-  /// Reads `COLLATE name` if it stands here.
+  /// Reads `COLLATE name` if present.
   @Nullable QualifiedName optionalCollation() {
     return cursor.accept("collate") ? names.anyName() : null;
   }
@@ -97,7 +97,7 @@ final class ClauseParser {
     return cursor.accept("returning") ? names.list(this::item) : List.of();
   }
 
-  /// Reads what follows `OVER`.
+  /// Reads the window that follows `OVER`.
   Window over() {
     Position at = cursor.position();
     return cursor.at("(") ? specification() : new Window.Named(at, names.columnId());
@@ -217,7 +217,7 @@ final class ClauseParser {
     return Window.Exclusion.NO_OTHERS;
   }
 
-  /// `NULLS` is no name before `FIRST` and `LAST`.
+  /// `NULLS` is not a name when `FIRST` or `LAST` follows it.
   private boolean atNullsOrder() {
     return cursor.at("nulls", "first") || cursor.at("nulls", "last");
   }

@@ -26,8 +26,8 @@ final class ConstraintParser {
     this.names = grammar.names;
   }
 
-  /// Reads what may follow a column's type, as much as there is (`ColQualList`). What defers a
-  /// constraint stands behind it, as an element of its own.
+  /// Reads all constraints after a column's type (`ColQualList`). A deferrability attribute is a
+  /// separate element that applies to the preceding constraint.
   List<Constraint> ofColumn() {
     List<Constraint> constraints = new ArrayList<>(2);
     while (true) {
@@ -325,7 +325,8 @@ final class ConstraintParser {
     return new OperatorName(List.copyOf(schema), symbol, !schema.isEmpty());
   }
 
-  /// Reads what defers or weakens a constraint, on top of what is known.
+  /// Reads constraint attributes, such as `DEFERRABLE` and `NOT VALID`, and merges them with
+  /// `known`.
   Attributes attributes(Attributes known, boolean ofTable) {
     @Nullable Boolean deferrable = known.deferrable();
     @Nullable Boolean deferred = known.initiallyDeferred();

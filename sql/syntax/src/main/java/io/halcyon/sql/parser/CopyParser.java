@@ -95,7 +95,7 @@ final class CopyParser {
       return;
     }
     while (cursor.kind() == TokenKind.KEYWORD && oldOption(cursor.text())) {
-      // oldOption has stepped on
+      // oldOption has advanced the cursor.
     }
   }
 

@@ -5,7 +5,7 @@ import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.lexer.TokenKind;
 
-/// `CREATE`: finds out of what.
+/// Parses `CREATE` by dispatching on the object kind.
 final class CreateParser {
   private final Grammar grammar;
   private final Cursor cursor;

@@ -37,11 +37,11 @@ final class CreateTableParser {
     this.constraints = new ConstraintParser(grammar);
   }
 
-  /// What every form of the statement begins with.
+  /// The prefix that all forms of the statement share.
   private record Heading(
       Position at, Persistence persistence, boolean ifNotExists, QualifiedName name) {}
 
-  /// Reads a table behind `CREATE [TEMP]`.
+  /// Reads a table definition after `CREATE [TEMP]`.
   TableStatement create(Position at, Persistence persistence) {
     cursor.expect("table");
     boolean ifNotExists = names.ifNotExists();
@@ -110,7 +110,7 @@ final class CreateTableParser {
         withData());
   }
 
-  /// Reads a materialized view behind `CREATE [UNLOGGED]`.
+  /// Reads a materialized view after `CREATE [UNLOGGED]`.
   TableStatement createMaterializedView(Position at, Persistence persistence) {
     cursor.expect("materialized", "view");
     boolean ifNotExists = names.ifNotExists();
@@ -127,7 +127,7 @@ final class CreateTableParser {
         at, persistence, true, ifNotExists, name, columns, parameters, source, withData());
   }
 
-  /// Reads `WITH [NO] DATA` if it stands here.
+  /// Reads `WITH [NO] DATA` if present.
   boolean withData() {
     if (cursor.accept("with", "no", "data")) {
       return false;
@@ -251,7 +251,7 @@ final class CreateTableParser {
     return key;
   }
 
-  /// Reads which rows a partition has.
+  /// Reads a partition bound.
   PartitionBound bound() {
     if (cursor.accept("default")) {
       return new TableStatement.DefaultBound();

@@ -9,8 +9,8 @@ import io.halcyon.sql.lexer.TokenKind;
 import java.util.List;
 import java.util.Locale;
 
-/// `CREATE` of the objects that extend PostgreSQL itself: aggregates, operators, casts, languages
-/// and so on. Most are only checked, and refused.
+/// Parses `CREATE` for the objects that extend PostgreSQL itself: aggregates, operators, casts,
+/// languages and so on. Most are only syntax-checked and then rejected as unsupported.
 final class DefinitionParser {
   private final Grammar grammar;
   private final Cursor cursor;
@@ -26,7 +26,7 @@ final class DefinitionParser {
     this.signatures = new FunctionSignatureParser(grammar);
   }
 
-  /// Reads the object behind `CREATE [OR REPLACE]`.
+  /// Reads the object after `CREATE [OR REPLACE]`.
   Statement create(Position at, int start, boolean orReplace) {
     String word = cursor.kind() == TokenKind.KEYWORD ? cursor.text() : "";
     if (word.equals("aggregate")) {

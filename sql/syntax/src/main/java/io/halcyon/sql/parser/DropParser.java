@@ -10,7 +10,7 @@ import io.halcyon.sql.lexer.TokenKind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `DROP`, `COMMENT ON` and `SECURITY LABEL`: what applies to objects of nearly all kinds.
+/// Parses `DROP`, `COMMENT ON` and `SECURITY LABEL`, which apply to nearly all object kinds.
 final class DropParser {
   private final Grammar grammar;
   private final Cursor cursor;

@@ -15,11 +15,12 @@ import io.halcyon.sql.lexer.TokenKind;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Operators by precedence climbing, with the levels and associativity of PostgreSQL's grammar.
+/// Parses operators by precedence climbing, with the precedence and associativity of PostgreSQL's
+/// grammar.
 ///
-/// An operand is read with the level of its operator: it takes in all operators that bind tighter.
-/// A *restricted* expression (`b_expr`) is one that may stand where `AND` or a keyword would be
-/// ambiguous: it has comparison, arithmetic and casts only.
+/// An operand is read at its operator's level, and includes all operators that bind tighter. A
+/// *restricted* expression (`b_expr`) is used where `AND` or a keyword would be ambiguous. It
+/// allows only comparisons, arithmetic and casts.
 final class ExpressionParser {
   private static final int NONE = 0;
   private static final int OR = 1;
@@ -61,8 +62,8 @@ final class ExpressionParser {
     return expression;
   }
 
-  /// Reads an expression of a select list, behind which a label may stand that is an operator's
-  /// word elsewhere: `SELECT 1 like`.
+  /// Reads a select list expression, which may be followed by a label that is an operator keyword
+  /// elsewhere: `SELECT 1 like`.
   Expression parseLabelled() {
     boolean outer = mayBeLabel;
     mayBeLabel = true;
@@ -85,7 +86,7 @@ final class ExpressionParser {
     return primaries;
   }
 
-  /// Reads an operand of what binds as tightly as patterns.
+  /// Reads an operand at the precedence of `LIKE` and `BETWEEN`.
   Expression patternOperand() {
     return climb(PATTERN, false);
   }
@@ -115,7 +116,7 @@ final class ExpressionParser {
     return expression;
   }
 
-  /// Goes on from an operand that has been read already.
+  /// Continues an expression from an operand that has already been read.
   Expression continueFrom(Expression operand) {
     return continueFrom(operand, NONE, false);
   }
@@ -158,7 +159,7 @@ final class ExpressionParser {
     return primaries.primary(restricted);
   }
 
-  /// A sign belongs to the number behind it.
+  /// Folds a minus sign into a numeric literal.
   private static Expression negated(Position at, Expression operand) {
     return switch (operand) {
       case IntegerLiteral number -> new IntegerLiteral(at, -number.value());
@@ -209,7 +210,7 @@ final class ExpressionParser {
     };
   }
 
-  /// Returns whether the select list, or its item, ends behind the current word.
+  /// Returns whether the select list item ends after the current word.
   private boolean atLastWord() {
     return cursor.kindAhead(1) == TokenKind.END
         || cursor.ahead(1, ",")
@@ -295,7 +296,7 @@ final class ExpressionParser {
     return new Binary(at, operator, left, right);
   }
 
-  /// Reads `ANY (…)` or `ALL (…)` behind an operator.
+  /// Reads `ANY (…)` or `ALL (…)` after an operator.
   Expression quantified(Position at, Expression left, OperatorName operator) {
     boolean all = cursor.at("all");
     cursor.advance();

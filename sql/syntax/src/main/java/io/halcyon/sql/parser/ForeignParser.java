@@ -3,7 +3,8 @@ package io.halcyon.sql.parser;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.error.Position;
 
-/// Foreign data: wrappers, servers, user mappings, foreign tables. Checked and refused.
+/// Parses foreign data wrappers, servers, user mappings and foreign tables. They are syntax-checked
+/// and then rejected as unsupported.
 final class ForeignParser {
   private final Grammar grammar;
   private final Cursor cursor;
@@ -36,7 +37,7 @@ final class ForeignParser {
     cursor.expect("data", "wrapper");
     var _ = names.columnId();
     while (wrapperFunction()) {
-      // as many as there are
+      // wrapperFunction has advanced the cursor.
     }
     optionalOptions();
     return "FOREIGN DATA WRAPPER";

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Parameters of functions and aggregates, where they are defined and where they identify one.
+/// Parses the parameter lists of functions and aggregates, in definitions and in references.
 final class FunctionSignatureParser {
   private final Grammar grammar;
   private final Cursor cursor;
@@ -38,7 +38,7 @@ final class FunctionSignatureParser {
     return parameters;
   }
 
-  /// Reads `(…)` of a reference if it stands here; null if not.
+  /// Reads the parameter list of a reference. Returns null if it is absent.
   @Nullable List<FunctionParameter> optionalReference() {
     if (!cursor.at("(")) {
       return null;
@@ -112,7 +112,7 @@ final class FunctionSignatureParser {
             || next.word().equals("variadic"));
   }
 
-  /// Reads the name of a function and its parameters, where they may be left out.
+  /// Reads the name of a function whose parameter list may be omitted.
   QualifiedName routineName() {
     Position at = cursor.position();
     boolean alone = names.atTypeFunctionName();

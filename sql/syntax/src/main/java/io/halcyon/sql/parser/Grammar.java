@@ -2,8 +2,8 @@ package io.halcyon.sql.parser;
 
 import io.halcyon.sql.lexer.TokenList;
 
-/// The parsers of the productions that all statements need, over one cursor. What only some need is
-/// made where it is needed.
+/// The parsers of the productions that all statements need, sharing one cursor. Other parsers are
+/// created on demand.
 final class Grammar {
   final Cursor cursor;
   final Names names;

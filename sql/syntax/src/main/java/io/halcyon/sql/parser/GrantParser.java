@@ -214,7 +214,7 @@ final class GrantParser {
     return new ObjectRef.Named(cursor.position(), ObjectKind.SEQUENCE, names.relation());
   }
 
-  /// A parameter of the server is kept like a table's name, of which it has the form.
+  /// A configuration parameter is represented as a table name, which has the same syntax.
   private ObjectRef parameter() {
     Position at = cursor.position();
     List<String> parts = new ArrayList<>();

@@ -24,7 +24,7 @@ final class ObjectRefParser {
     this.signatures = new FunctionSignatureParser(grammar);
   }
 
-  /// Reads the words of a kind; null, with nothing read, if none stands here.
+  /// Reads the keywords of an object kind. Returns null, consuming nothing, if there are none.
   @Nullable ObjectKind kind() {
     String word = cursor.text();
     for (ObjectKind kind : ObjectKind.values()) {

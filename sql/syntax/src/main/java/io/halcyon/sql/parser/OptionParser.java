@@ -35,7 +35,7 @@ final class OptionParser {
     return names.parenthesized(this::storageItem);
   }
 
-  /// Reads `WITH (…)` if it stands here.
+  /// Reads `WITH (…)` if present.
   List<Option> optionalWith() {
     if (!cursor.at("with", "(")) {
       return List.of();

@@ -10,11 +10,11 @@ import io.halcyon.sql.lexer.TokenList;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reads SQL: the entrance of the package.
+/// Parses SQL. This is the entry point of the package.
 ///
-/// Returns syntax trees, or throws `SyntaxError` and nothing else, whatever the text. Takes time in
-/// proportion to the text, and stack in proportion to its nesting, which is bounded. Immutable and
-/// safe for use by many threads.
+/// For any input, it returns syntax trees or throws `SyntaxError` and nothing else. Time is linear
+/// in the length of the text, and stack usage is linear in the nesting depth, which is bounded.
+/// Immutable and thread-safe.
 public final class Parser {
   private final ParserConfig config;
 
@@ -27,14 +27,14 @@ public final class Parser {
     return new Parser(ParserConfig.DEFAULT).script(sql).statements();
   }
 
-  /// Reads all statements, with their places in the text and remarks on it.
+  /// Reads all statements, with their source positions and any notices.
   ///
-  /// @throws SyntaxError if any statement cannot be read
+  /// @throws SyntaxError if any statement cannot be parsed
   public Script script(String sql) {
     return script(grammar(sql, false));
   }
 
-  /// Reads the one statement of a text that the catalog keeps: see {@link Position#stored}.
+  /// Reads a single statement that is stored in the catalog; see {@link Position#stored}.
   public static Statement stored(String sql) {
     return script(new Parser(ParserConfig.DEFAULT).grammar(sql, true)).statements().getFirst();
   }
@@ -62,14 +62,14 @@ public final class Parser {
     return new Script(List.copyOf(parts), cursor.tokens().notices());
   }
 
-  /// Reads a single expression that the catalog keeps: see {@link Position#stored}.
+  /// Reads a single expression that is stored in the catalog; see {@link Position#stored}.
   ///
   /// @throws SyntaxError if `sql` is not one expression
   public Expression expression(String sql) {
     return expression(grammar(sql, true));
   }
 
-  /// Reads a single expression that a statement has given, and whose names are yet to be resolved.
+  /// Reads a single expression that a statement supplied, and whose names are not yet resolved.
   ///
   /// @throws SyntaxError if `sql` is not one expression
   public Expression newExpression(String sql) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Predicates that are words: `IS …`, `BETWEEN`, `IN`, `LIKE` and their negations.
+/// Parses keyword predicates: `IS …`, `BETWEEN`, `IN`, `LIKE` and their negations.
 final class PredicateParser {
   private final Cursor cursor;
   private final ExpressionParser expressions;

@@ -15,10 +15,9 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Expressions that no operator joins (`c_expr`): constants, columns, calls, whatever is in
-/// parentheses.
+/// Parses primary expressions (`c_expr`): constants, columns, calls and parenthesized expressions.
 final class PrimaryParser {
-  /// One of a run of opening parentheses counts as so many links of a chain.
+  /// The number of chain links that each of several consecutive opening parentheses counts as.
   private static final int PARENTHESIS_LINKS = 8;
 
   private final Grammar grammar;
@@ -31,7 +30,7 @@ final class PrimaryParser {
     this.names = grammar.names;
   }
 
-  /// What may stand in parentheses where both queries and expressions are allowed.
+  /// The contents of parentheses where both queries and expressions are allowed.
   sealed interface Parenthesized {
     /// A query.
     record OfQuery(Query query) implements Parenthesized {}
@@ -40,7 +39,7 @@ final class PrimaryParser {
     record OfExpressions(List<Expression> expressions) implements Parenthesized {}
   }
 
-  /// @param restricted whether `OVERLAPS`, an operator between rows, is left alone
+  /// @param restricted whether to leave `OVERLAPS`, an operator between rows, unconsumed
   Expression primary(boolean restricted) {
     Position at = cursor.position();
     return switch (cursor.kind()) {
@@ -150,7 +149,7 @@ final class PrimaryParser {
     return new Expression.Case(at, operand, List.copyOf(whens), otherwise);
   }
 
-  /// Reads what begins with a name: a column, a call, or a literal of a named type.
+  /// Reads an expression that starts with a name: a column, a call, or a literal of a named type.
   private Expression named(Position at) {
     boolean column = names.atColumnId();
     boolean function = names.atTypeFunctionName();
@@ -270,8 +269,9 @@ final class PrimaryParser {
     }
   }
 
-  /// Reads `(…)` without knowing yet whether it is a query. One pass: a query in inner parentheses
-  /// may turn out to be an operand of a set operation or of an expression, and is gone on from.
+  /// Reads `(…)`, which may contain a query or expressions, without backtracking. A query in inner
+  /// parentheses may turn out to be an operand of a set operation or of an expression, and parsing
+  /// then continues from it.
   Parenthesized parenthesized() {
     cursor.expect("(");
     cursor.enter();
@@ -299,7 +299,8 @@ final class PrimaryParser {
     return result;
   }
 
-  /// Returns whether what follows a part in parentheses only makes its list longer.
+  /// Returns whether the text after a parenthesized part only extends its operator chain, adding no
+  /// depth.
   private static boolean isFlat(Parenthesized inner, Parenthesized whole) {
     return inner instanceof Parenthesized.OfExpressions(var before)
         && whole instanceof Parenthesized.OfExpressions(var after)
@@ -313,7 +314,7 @@ final class PrimaryParser {
         };
   }
 
-  /// Reads the rest of what is in parentheses, and begins with something else in parentheses.
+  /// Reads the rest of a parenthesized construct whose first element was itself parenthesized.
   private Parenthesized continued(Position at, Parenthesized inner) {
 
     if (inner instanceof Parenthesized.OfQuery(Query query)) {

@@ -1,6 +1,7 @@
 package io.halcyon.sql.parser;
 
-/// Logical replication: publications and subscriptions. Checked and refused.
+/// Parses the publications and subscriptions of logical replication. They are syntax-checked and
+/// then rejected as unsupported.
 final class PublicationParser {
   private final Grammar grammar;
   private final Cursor cursor;
@@ -32,7 +33,7 @@ final class PublicationParser {
     }
   }
 
-  /// Reads tables and schemas. A name alone goes on with what the last keyword began.
+  /// Reads tables and schemas. A bare name has the kind of the preceding keyword.
   private void objects() {
     boolean first = true;
     boolean schemas = false;

@@ -53,7 +53,7 @@ final class QueryParser {
     return tails.tail(setOperations(0), with);
   }
 
-  /// Goes on from a query in parentheses.
+  /// Continues parsing after a parenthesized query.
   Query continueFrom(Query first) {
     return tails.tail(setOperations(first, 0), null);
   }
@@ -100,7 +100,7 @@ final class QueryParser {
       if (!all) {
         cursor.accept("distinct");
       }
-      // Two: the tree gets a query and a set operation deeper.
+      // Counts as two levels, because the tree gains both a query and a set operation.
       cursor.enter();
       Query right = setOperations(level(operator));
       Query.SetOperation link = new Query.SetOperation(at, operator, all, left, right);
@@ -253,7 +253,7 @@ final class QueryParser {
     return new Window.Definition(at, name, grammar.clauses.specification());
   }
 
-  /// Reads `WITH …` if it stands here.
+  /// Reads `WITH …` if present.
   Query.@Nullable With optionalWith() {
     return cursor.at("with") ? withs.with() : null;
   }

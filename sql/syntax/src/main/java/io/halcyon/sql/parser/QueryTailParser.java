@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What follows the rows of a query: order, limit, offset and row locks.
+/// Parses the trailing clauses of a query: order, limit, offset and row locks.
 final class QueryTailParser {
   private final Grammar grammar;
   private final Cursor cursor;
@@ -24,8 +24,8 @@ final class QueryTailParser {
     this.names = grammar.names;
   }
 
-  /// Reads the tail and puts it onto `query`, which has a tail already if it was in parentheses; no
-  /// clause may then be there twice.
+  /// Reads the trailing clauses and adds them to `query`. A parenthesized query may already have
+  /// some, and a clause must not appear twice.
   Query tail(Query query, Query.@Nullable With with) {
     List<SortItem> orderBy = grammar.clauses.optionalOrderBy();
     List<Locking> locking = locking();
@@ -216,7 +216,7 @@ final class QueryTailParser {
           : new Expression.NumericLiteral(valueAt, number);
     }
 
-    /// An offset with `ROWS` behind it is a primary expression; without, it is any.
+    /// An offset followed by `ROWS` is a primary expression. Otherwise it may be any expression.
     private Expression offset() {
       boolean primary =
           cursor.kind() != TokenKind.OPERATOR

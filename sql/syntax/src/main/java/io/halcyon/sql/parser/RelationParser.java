@@ -80,7 +80,7 @@ final class RelationParser {
     throw cursor.unsupported("anything but a name among included columns", at);
   }
 
-  /// Reads a view behind `CREATE [OR REPLACE] [TEMP]`.
+  /// Reads a view after `CREATE [OR REPLACE] [TEMP]`.
   TableStatement createView(Position at, boolean orReplace, Persistence persistence) {
     boolean recursive = cursor.accept("recursive");
     cursor.expect("view");

@@ -4,12 +4,12 @@ import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.lexer.Notice;
 import java.util.List;
 
-/// What a text holds: statements, each with its place, and remarks on the text.
+/// A parsed SQL text: its statements with their source positions, and any notices.
 public record Script(List<Part> parts, List<Notice> notices) {
-  /// A statement and where it stands in the text, without the semicolon.
+  /// A statement and its range in the text, without the semicolon.
   ///
-  /// @param start offset of its first character
-  /// @param end offset behind its last
+  /// @param start the offset of its first character
+  /// @param end the offset after its last character
   /// @param fingerprint see {@link io.halcyon.sql.lexer.Normalizer#fingerprint}
   public record Part(Statement statement, int start, int end, long fingerprint) {}
 

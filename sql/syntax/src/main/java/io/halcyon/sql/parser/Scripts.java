@@ -13,7 +13,7 @@ import io.halcyon.sql.lexer.TokenKind;
 import io.halcyon.sql.lexer.TokenList;
 import java.util.List;
 
-/// The parser as clients meet it: its errors are those of SQL. Stateless.
+/// Parses client SQL and converts syntax errors to SQL errors. Stateless.
 public final class Scripts {
   private static final Parser PARSER = new Parser(ParserConfig.DEFAULT);
 
@@ -21,7 +21,7 @@ public final class Scripts {
 
   /// Parses a text.
   ///
-  /// @throws SqlError if it is not grammatical
+  /// @throws SqlError if it has a syntax error
   public static Script parse(String sql) {
     try {
       return PARSER.script(sql);
@@ -33,7 +33,8 @@ public final class Scripts {
     }
   }
 
-  /// Returns the error of a statement that was given no parameters at the first that it uses.
+  /// Positions an error at the statement's first parameter. Used for a statement that was given no
+  /// parameter values.
   public static SqlError atFirstParameter(SqlError error, String sql, Script.Part part) {
     TokenList tokens = Lexer.scan(sql);
     for (int i = 0; i < tokens.count() && tokens.start(i) < part.end(); i++) {
@@ -46,7 +47,7 @@ public final class Scripts {
 
   /// Parses the name of a type, in any of its spellings.
   ///
-  /// @throws SqlError if it is none
+  /// @throws SqlError if the text is not a type name
   public static TypeName typeName(String text) {
     List<Statement> statements = parse("SELECT NULL::" + text).statements();
     if (statements.size() == 1

@@ -13,7 +13,8 @@ import io.halcyon.sql.lexer.TokenKind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `SET`, `RESET` and `SHOW`. The special forms of standard SQL become the settings that they are.
+/// Parses `SET`, `RESET` and `SHOW`. The special forms of standard SQL are mapped to the
+/// corresponding settings.
 final class SettingParser {
   private final Grammar grammar;
   private final Cursor cursor;
@@ -79,7 +80,7 @@ final class SettingParser {
     return new SessionStatement.SetConstraints(at, constraints, deferred);
   }
 
-  /// Reads `SET` or `RESET` behind `ALTER ROLE` and `ALTER DATABASE`.
+  /// Reads `SET` or `RESET` after `ALTER ROLE` or `ALTER DATABASE`.
   SessionStatement setOrReset() {
     return cursor.at("set") ? setForFunction() : reset();
   }

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// The functions that the grammar knows by name, whose arguments words may separate.
+/// Parses the functions with special syntax, whose arguments may be separated by keywords.
 final class SpecialCallParser {
   private final Grammar grammar;
   private final Cursor cursor;
@@ -27,7 +27,7 @@ final class SpecialCallParser {
     this.names = grammar.names;
   }
 
-  /// Returns whether one of them begins here.
+  /// Returns whether such a function starts here.
   boolean at() {
     return switch (cursor.text()) {
       case "current_date",

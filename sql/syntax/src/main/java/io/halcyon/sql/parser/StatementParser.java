@@ -9,7 +9,7 @@ import io.halcyon.sql.lexer.TokenKind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out by its first words which statement begins.
+/// Dispatches on the first keywords of a statement.
 final class StatementParser {
   private final Grammar grammar;
   private final Cursor cursor;
@@ -83,7 +83,7 @@ final class StatementParser {
     };
   }
 
-  /// Reads a statement that can be prepared, explained, copied and be a common table.
+  /// Reads a statement that can be prepared, explained, copied or used as a CTE.
   Statement preparable() {
     Query.@Nullable With with = grammar.queries.optionalWith();
     return switch (cursor.kind() == TokenKind.KEYWORD ? cursor.text() : "") {

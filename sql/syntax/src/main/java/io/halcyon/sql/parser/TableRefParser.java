@@ -70,7 +70,7 @@ final class TableRefParser {
     if (natural) {
       return new Join(at, kind, true, left, item(), null, null, null);
     }
-    // Joins up to our own condition belong to its right side: a JOIN b JOIN c ON … ON …
+    // Joins before this join's condition belong to its right side: a JOIN b JOIN c ON … ON …
     TableRef right = joins(item());
     if (cursor.accept("on")) {
       Expression on = grammar.expressions.parse();
@@ -243,7 +243,8 @@ final class TableRefParser {
     return new TableRef.Subquery(at, lateral, query, alias);
   }
 
-  /// What is in parentheses is a query or a join; which may be known only behind inner parentheses.
+  /// The contents of parentheses: a query or a join. The kind may be known only after inner
+  /// parentheses have been read.
   private sealed interface Inner {
     record OfQuery(Query query) implements Inner {}
 

@@ -9,7 +9,7 @@ import java.util.List;
 
 /// `CREATE TABLESPACE` and the options of `ALTER TABLESPACE`.
 record TablespaceParser(Grammar grammar) {
-  /// Unlike in PostgreSQL, options may stand in the place of `LOCATION`.
+  /// Unlike in PostgreSQL, options may replace `LOCATION`.
   Statement create(Position at) {
     Cursor cursor = grammar.cursor;
     cursor.expect("tablespace");

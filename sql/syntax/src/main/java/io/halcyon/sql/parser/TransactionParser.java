@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Statements that begin, steer and end transactions.
+/// Parses transaction control statements.
 final class TransactionParser {
   private final Grammar grammar;
   private final Cursor cursor;

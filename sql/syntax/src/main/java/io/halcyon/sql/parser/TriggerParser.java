@@ -165,7 +165,7 @@ final class TriggerParser {
     return new Option.Text(names.columnLabel());
   }
 
-  /// Reads a condition in parentheses behind its keyword, if that stands here.
+  /// Reads a keyword and the parenthesized condition after it, if the keyword is present.
   private @Nullable Expression condition(String keyword) {
     if (!cursor.accept(keyword)) {
       return null;

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Types (`Typename`). The words of standard SQL become names in `pg_catalog`, as PostgreSQL does.
+/// Parses types (`Typename`). Standard SQL type keywords are mapped to names in `pg_catalog`, as in
+/// PostgreSQL.
 final class TypeParser {
   private final Cursor cursor;
   private final Names names;
@@ -101,8 +102,8 @@ final class TypeParser {
     return names.optionalParenthesized(grammar.expressions::parse);
   }
 
-  /// Returns whether a literal with one of standard SQL's types begins here, such as `bit '1'`.
-  /// None of these words can name a function, so that a parenthesis behind it leaves no choice.
+  /// Returns whether a literal of a standard SQL type starts here, such as `bit '1'`. None of these
+  /// keywords can name a function, so a following parenthesis is unambiguous.
   boolean atConstantType() {
     boolean literal = cursor.kindAhead(1) == TokenKind.STRING;
     boolean parenthesis = cursor.ahead(1, "(");
@@ -133,7 +134,8 @@ final class TypeParser {
       throw cursor.unexpected();
     }
     if (!cursor.ahead(-1, ")") && hasDefaultLength(type)) {
-      // A literal without length is as long as it is, unlike a column.
+      // A literal without a declared length keeps its own length, whereas a column defaults to
+      // length 1.
       type = named(at, type.name().last(), List.of());
     }
     return new Expression.TypedLiteral(at, type, cursor.position(), names.string());

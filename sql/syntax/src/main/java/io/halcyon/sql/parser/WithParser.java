@@ -7,7 +7,7 @@ import io.halcyon.sql.error.Position;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Common tables: the `WITH` clause.
+/// Parses the CTEs of a `WITH` clause.
 final class WithParser {
   private final Grammar grammar;
   private final Cursor cursor;
@@ -82,7 +82,7 @@ final class WithParser {
     return new Query.Cycle(at, columns, markColumn, mark, other, names.columnId());
   }
 
-  /// Reads a constant (`AexprConst`), which is a primary expression of a kind.
+  /// Reads a constant (`AexprConst`), which is a kind of primary expression.
   private Expression constant() {
     Position at = cursor.position();
     return switch (grammar.expressions.primary()) {

@@ -1,7 +1,8 @@
 /// PostgreSQL 15's grammar: from tokens to syntax trees.
 ///
-/// Recursive descent, with precedence climbing for expressions; one class for each family of
-/// productions, named after it. Nothing is looked up: names are names. Start with `Parser`.
+/// The parser uses recursive descent, with precedence climbing for expressions. There is one class
+/// for each family of productions, named after it. Names are not resolved here. Start with
+/// `Parser`.
 @NullMarked
 package io.halcyon.sql.parser;
 

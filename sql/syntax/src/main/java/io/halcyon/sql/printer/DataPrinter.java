@@ -9,7 +9,7 @@ import io.halcyon.sql.ast.Statement;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Prints statements that change rows.
+/// Prints DML statements, and `COPY`, `TRUNCATE` and `LOCK`.
 final class DataPrinter {
   private final SqlText out;
   private final QueryPrinter queries;

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Prints expressions. Operands are put in parentheses unless they cannot be misread.
 final class ExpressionPrinter {
-  /// Longer chains of different operators could not be read again with all their parentheses.
+  /// A longer chain of mixed operators would be too deep to parse again if it were fully
+  /// parenthesized.
   private static final int PARENTHESIZED_LINKS_MAX = 64;
 
   private final SqlText out;
@@ -148,7 +149,8 @@ final class ExpressionPrinter {
         && (List.of("+", "-").containsAll(both) || List.of("*", "/", "%").containsAll(both));
   }
 
-  /// Long chains of one operator get no parentheses, which would be as deep as they are long.
+  /// Chains of one operator are not parenthesized, because their nesting depth would equal their
+  /// length.
   private static boolean chains(OperatorName left, OperatorName right) {
     boolean associates =
         switch (left.symbol()) {
@@ -318,7 +320,8 @@ final class ExpressionPrinter {
     out.raw(" END");
   }
 
-  /// Both sides of some separators are restricted expressions, so operands are printed.
+  /// The arguments around some separators are restricted expressions, so they are printed as
+  /// operands.
   private void special(Expression.SpecialCall call) {
     SpecialForm form = call.form();
     List<Expression> arguments = call.arguments();

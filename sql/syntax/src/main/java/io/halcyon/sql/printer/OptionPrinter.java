@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Prints named settings, whatever list they stand in.
+/// Prints the named settings of all kinds of option lists.
 final class OptionPrinter {
   /// Reserved words that are values nevertheless.
   private static final Set<String> BOOLEANS = Set.of("true", "false", "on");
@@ -98,7 +98,7 @@ final class OptionPrinter {
     }
   }
 
-  /// Prints a word that is a name or a keyword, whichever: in quotes only if it is reserved.
+  /// Prints a name or a keyword. A keyword is quoted only if it is reserved.
   void word(String word) {
     Keyword keyword = Keywords.of(word);
     boolean bare =

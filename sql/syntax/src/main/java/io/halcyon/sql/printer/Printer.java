@@ -13,10 +13,10 @@ import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.ast.TransactionStatement;
 import io.halcyon.sql.ast.UnsupportedStatement;
 
-/// Prints syntax trees as SQL that is parsed to equal trees.
+/// Prints syntax trees as SQL that parses back to equal trees.
 ///
-/// What the parser has made uniform is printed uniformly: `x::int` as `CAST(x AS pg_catalog.int4)`,
-/// old option syntaxes as new ones.
+/// Syntax that the parser has normalized is printed in its normalized form: `x::int` as `CAST(x AS
+/// pg_catalog.int4)`, and legacy option syntax as the current syntax.
 public final class Printer {
   private final SqlText out;
   private final QueryPrinter queries;

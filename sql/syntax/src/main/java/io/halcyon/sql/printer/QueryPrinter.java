@@ -19,10 +19,10 @@ final class QueryPrinter {
   private final ExpressionPrinter expressions;
   private final Consumer<Statement> statements;
 
-  /// Names of the queries of `WITH` that can be meant here.
+  /// The names of the CTEs in scope.
   private final List<String> common = new ArrayList<>();
 
-  /// @param statements prints what stands in a `WITH`
+  /// @param statements prints the body of a CTE
   QueryPrinter(SqlText out, Consumer<Statement> statements) {
     this.out = out;
     this.statements = statements;

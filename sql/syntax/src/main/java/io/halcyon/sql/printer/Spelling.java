@@ -8,16 +8,17 @@ import io.halcyon.sql.error.Position;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the printer writes for names and strings, where that is not to be what was written.
+/// Callbacks that override how the printer writes names and strings.
 public interface Spelling {
   Spelling AS_WRITTEN = new Spelling() {};
 
-  /// Returns the value of the string literal at a place.
+  /// Returns the value to print for the string literal at a position.
   default String literal(Position at, String value) {
     return value;
   }
 
-  /// Returns SQL to stand for an expression, which binds no less tightly; null if it is to stay.
+  /// Returns replacement SQL for an expression, or null to print it unchanged. The replacement must
+  /// bind at least as tightly.
   default @Nullable String insteadOf(Expression expression) {
     return null;
   }
@@ -34,17 +35,17 @@ public interface Spelling {
     return name;
   }
 
-  /// Returns what stands for a table or view in `FROM`; not asked for queries of a `WITH`.
+  /// Returns the replacement for a table or view in `FROM`. Not called for CTEs.
   default TableRef table(TableRef.Relation relation) {
     return relation;
   }
 
-  /// Returns what follows the `AS` of an item of a select list; null for nothing.
+  /// Returns the `AS` label of a select list item, or null for none.
   default @Nullable String label(Query.Item item) {
     return item.label();
   }
 
-  /// Returns the name of a column, with what qualifies it.
+  /// Returns the qualified name of a column.
   default List<String> column(List<String> parts) {
     return parts;
   }
@@ -54,7 +55,7 @@ public interface Spelling {
     return select.items();
   }
 
-  /// Returns one that changes nothing, and adds the name of each type to a list.
+  /// Returns a spelling that changes nothing and collects every type name in `names`.
   static Spelling notingTypes(List<List<String>> names) {
     return new Spelling() {
       @Override

@@ -26,13 +26,13 @@ final class SqlText {
     return spelling;
   }
 
-  /// Appends as it is.
+  /// Appends the text verbatim.
   SqlText raw(String part) {
     text.append(part);
     return this;
   }
 
-  /// Appends `part` if it is so.
+  /// Appends `part` if `condition` is true.
   SqlText when(boolean condition, String part) {
     if (condition) {
       text.append(part);
@@ -68,7 +68,7 @@ final class SqlText {
     return listIn(opening, names, this::name);
   }
 
-  /// Prints a name, in quotes if without them it were another or a keyword.
+  /// Prints a name, quoted if it would otherwise be read as a different name or as a keyword.
   SqlText name(String name) {
     if (isPlain(name)) {
       text.append(name);
@@ -91,7 +91,7 @@ final class SqlText {
         return false;
       }
     }
-    // The rows of a trigger are no keywords where a name may stand.
+    // The trigger row names `old` and `new` are not treated as keywords where a name is allowed.
     return !name.isEmpty()
         && (Keywords.of(name) == null || name.equals("old") || name.equals("new"));
   }

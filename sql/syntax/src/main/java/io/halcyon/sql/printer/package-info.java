@@ -1,6 +1,6 @@
-/// From syntax trees back to SQL.
+/// Prints syntax trees as SQL.
 ///
-/// What is printed is parsed to the same tree again. Start with `Printer`.
+/// The output parses back to the same tree. Start with `Printer`.
 @NullMarked
 package io.halcyon.sql.printer;
 

@@ -34,7 +34,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
-/// Estimates the rows of logical plans. Serves one plan.
+/// Estimates the row counts of logical plans. One instance per plan.
 
 public final class CardinalityEstimator {
   /// The assumed length of an array that is not known when planning.
@@ -42,17 +42,18 @@ public final class CardinalityEstimator {
 
   private static final double UNKNOWN_ROWS = 1_000;
 
-  /// The assumed rows of a recursion's round, and of a batch of outer rows.
+  /// The assumed row count of one iteration of a recursive query, and of a batch of outer rows.
   public static final int WORK_TABLE_ROWS = 100;
 
-  /// An anti join is taken to keep at least this fraction: users ask because they expect some rows.
+  /// An anti join is assumed to keep at least this fraction, because users write such queries
+  /// expecting some rows.
   private static final double UNMATCHED_MIN = 0.1;
 
   private final PlanningContext context;
   private final UnaryOperator<BoundQuery> rewriter;
   private final IdentityHashMap<BoundQuery, Estimate> known = Maps.fewByIdentity();
 
-  /// @param rewriter makes the logical plan of a subquery
+  /// @param rewriter builds the logical plan of a subquery
   public CardinalityEstimator(PlanningContext context, UnaryOperator<BoundQuery> rewriter) {
     this.context = context;
     this.rewriter = rewriter;
@@ -62,7 +63,8 @@ public final class CardinalityEstimator {
     Estimate estimate = known.get(plan);
     if (estimate == null) {
       Estimate derived = derive(plan);
-      // Projections that each read several columns of the next would take exponential time.
+      // Without memoization, stacked projections that each read several input columns would take
+      // exponential time.
       Map<Integer, ColumnEstimate> columns = new HashMap<>();
       estimate =
           new Estimate(
@@ -178,7 +180,8 @@ public final class CardinalityEstimator {
                 table.distinct(Set.of(index)), new ColumnEstimate.Origin(scan, table, index)));
   }
 
-  /// Returns how many rows of a table meet predicates. Its indexes tell which are unique.
+  /// Returns the estimated number of a table's rows that satisfy the predicates, taking unique
+  /// indexes into account.
   public double scanRows(BoundQuery.Scan scan, List<BoundExpression> predicates) {
     TableAccess access =
         new TableAccess(
@@ -200,7 +203,7 @@ public final class CardinalityEstimator {
     return predicate;
   }
 
-  /// Returns the fraction of a plan's rows that meets predicates.
+  /// Returns the selectivity of predicates over a plan's rows.
   public double selectivity(BoundQuery plan, List<BoundExpression> predicates) {
     return predicates.isEmpty() ? 1 : of(plan).selectivity(Lists.map(predicates, this::sized));
   }

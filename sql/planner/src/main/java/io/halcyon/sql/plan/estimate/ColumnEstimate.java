@@ -11,10 +11,10 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What is known of the values in a column of a plan.
+/// The estimated value distribution of a plan's column.
 ///
-/// @param distinct the size of the domain that they are drawn from. Only predicates on the column
-///   itself reduce it, so it may exceed the number of rows
+/// @param distinct the size of the column's value domain. Only predicates on the column itself
+///   reduce it, so it may exceed the number of rows
 /// @param origin null if the column is computed
 
 public record ColumnEstimate(double distinct, @Nullable Origin origin) {
@@ -30,7 +30,8 @@ public record ColumnEstimate(double distinct, @Nullable Origin origin) {
     return statistics == null ? 1 : 1 - statistics.nullFraction();
   }
 
-  /// Returns how many combinations columns have. Those of one table are bounded by its keys.
+  /// Returns the number of distinct value combinations of the columns. For columns of one table,
+  /// the table's keys limit that number.
   static double combinations(List<ColumnEstimate> columns) {
     double all = 1;
     IdentityHashMap<BoundQuery.Scan, List<ColumnEstimate>> byScan = new IdentityHashMap<>();

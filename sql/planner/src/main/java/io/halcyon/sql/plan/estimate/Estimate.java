@@ -9,7 +9,7 @@ import io.halcyon.sql.type.Types;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/// The estimated rows of a plan, at least one, and what is known of each column.
+/// The estimated row count of a plan, at least one, and an estimate for each column.
 
 public record Estimate(double rows, IntFunction<ColumnEstimate> columns) {
   /// Keeps products of estimates and costs finite.
@@ -19,7 +19,7 @@ public record Estimate(double rows, IntFunction<ColumnEstimate> columns) {
     rows = Math.clamp(rows, 1, ROWS_MAX);
   }
 
-  /// Returns an estimate of rows in which all values are taken to differ.
+  /// Returns an estimate that assumes all values are distinct.
   public static Estimate of(double rows) {
     return new Estimate(rows, _ -> new ColumnEstimate(Math.clamp(rows, 1, ROWS_MAX), null));
   }
@@ -35,7 +35,7 @@ public record Estimate(double rows, IntFunction<ColumnEstimate> columns) {
         index -> index < width ? columns.apply(index) : right.columns.apply(index - width));
   }
 
-  /// Returns what is known of the values of an expression over these rows.
+  /// Returns the column estimate for an expression over these rows.
   public ColumnEstimate column(BoundExpression expression) {
     int index = Comparisons.columnIndex(expression);
     if (index >= 0) {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /// Estimates the rows of any subset of a {@link JoinGraph}, independently of the join order.
 ///
-/// An equality is taken to match each value of the smaller domain in the larger one (Selinger et
+/// An equality is assumed to match each value of the smaller domain in the larger one (Selinger et
 /// al., "Access Path Selection in a Relational Database Management System", 1979).
 
 public final class JoinCardinality {
@@ -28,7 +28,7 @@ public final class JoinCardinality {
 
   /// Two inputs that are joined by a composite key.
   ///
-  /// @param factor by which more rows match than if the key's columns were independent
+  /// @param factor the ratio of matching rows to the estimate for independent key columns
   private record Correlation(long earlier, long later, double factor) {}
 
   JoinCardinality(JoinGraph graph, List<Estimate> inputs) {
@@ -54,8 +54,9 @@ public final class JoinCardinality {
     }
   }
 
-  /// Returns the selectivity of the predicates that were inferred from an `OR` for single inputs,
-  /// whose rows reflect them. They have the position of that `OR`.
+  /// Returns the selectivity of the single-input predicates inferred from an `OR`, which the
+  /// inputs' row counts already include. They are recognized by having the source position of that
+  /// `OR`.
   private double alreadyCounted(JoinGraph.Edge edge) {
     double counted = 1;
     for (int i = 0; i < inputs.size() && edge.predicate() instanceof BoundExpression.Or or; i++) {

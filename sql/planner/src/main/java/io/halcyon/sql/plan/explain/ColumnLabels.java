@@ -7,7 +7,7 @@ import io.halcyon.sql.plan.physical.PhysicalPlan;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/// Names the columns of plans; a column without a name shows what it is computed from. Stateless.
+/// Labels the columns of plans. An unnamed column is labelled with its expression. Stateless.
 
 final class ColumnLabels {
   private ColumnLabels() {}
@@ -24,7 +24,7 @@ final class ColumnLabels {
     return index -> index < width ? of(left).apply(index) : of(right).apply(index - width);
   }
 
-  /// Returns what a column is computed from, whether or not it has a name.
+  /// Returns the expression that computes a column, whether or not the column has a name.
   static String source(PhysicalPlan plan, int index) {
     return switch (plan.operator()) {
       case PhysicalOperator.Project project ->

@@ -7,7 +7,7 @@ import java.util.IdentityHashMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// What the operators of one statement have done. Owned by the statement's thread.
+/// The runtime statistics of one statement's operators. Owned by the statement's thread.
 
 public final class ExecutionProfile {
   private final LongSupplier nanoTime;
@@ -25,7 +25,7 @@ public final class ExecutionProfile {
     return of(plan).loops() > 0;
   }
 
-  /// Returns the rows of an operator, counted and timed.
+  /// Wraps an operator's output to count and time its rows.
   public BatchSource measure(PhysicalPlan plan, BatchSource rows) {
     return counted(of(plan), rows);
   }

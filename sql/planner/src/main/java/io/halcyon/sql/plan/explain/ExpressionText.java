@@ -15,7 +15,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Bound expressions as SQL, for people to read in plans. Stateless.
+/// Formats bound expressions as human-readable SQL for `EXPLAIN`. Stateless.
 final class ExpressionText {
   private ExpressionText() {}
 

@@ -3,7 +3,8 @@ package io.halcyon.sql.plan.explain;
 import io.halcyon.sql.plan.physical.PhysicalPlan;
 import org.jspecify.annotations.Nullable;
 
-/// What one operator has done, over all the times that it ran. Owned by the statement's thread.
+/// The runtime statistics of one operator, summed over all its executions. Owned by the statement's
+/// thread.
 
 public final class OperatorProfile {
   private long loops;
@@ -15,32 +16,32 @@ public final class OperatorProfile {
   private boolean fellBack;
   private @Nullable PhysicalPlan replacement;
 
-  /// Returns how often it was opened and asked.
+  /// Returns how many times the operator was opened and read.
   public long loops() {
     return loops;
   }
 
-  /// Returns how many rows it gave, in all loops.
+  /// Returns the number of rows produced in all loops.
   public long rows() {
     return rows;
   }
 
-  /// Returns how long it took, with its inputs, in all loops.
+  /// Returns the time spent in all loops, including the operator's inputs.
   public long nanos() {
     return nanos;
   }
 
-  /// Returns how long it took until the first rows.
+  /// Returns the time until the first rows.
   public long firstNanos() {
     return Math.max(0, firstNanos);
   }
 
-  /// Notes that it was asked for rows.
+  /// Records the start of a loop.
   public void asked() {
     loops++;
   }
 
-  /// Notes rows that it gave, and how long that took.
+  /// Records produced rows and the time that they took, in nanoseconds.
   public void gave(long count, long took) {
     nanos += took;
     if (firstNanos < 0) {
@@ -57,7 +58,7 @@ public final class OperatorProfile {
     return spilledBytes;
   }
 
-  /// Notes rows that shards have left to the router to join.
+  /// Records rows that the shards returned unjoined for the router to join.
   public void unjoined(long count) {
     unjoinedRows += count;
   }
@@ -66,7 +67,7 @@ public final class OperatorProfile {
     return unjoinedRows;
   }
 
-  /// Notes that an ordered scan or a fragment gave up for its fallback.
+  /// Records that an ordered scan or a fragment switched to its fallback.
   public void fellBack() {
     fellBack = true;
   }
@@ -75,7 +76,7 @@ public final class OperatorProfile {
     return fellBack;
   }
 
-  /// Notes the plan that a deferred limit ran.
+  /// Records the plan that a deferred limit ran.
   public void replacedBy(PhysicalPlan plan) {
     replacement = plan;
   }

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 
 /// Turns physical plans into the nodes that `EXPLAIN` prints. As in PostgreSQL, projections and
 /// filters are part of the node below them. The fallback of an adaptive operator is shown if it has
-/// run. Serves one statement.
+/// run. One instance per statement.
 
 public final class PlanDescriber {
   private final Optimizer optimizer;
@@ -46,7 +46,7 @@ public final class PlanDescriber {
   private final Set<BoundQuery> described = Collections.newSetFromMap(new IdentityHashMap<>());
   private int subPlans;
 
-  /// @param optimizer the one that the statement's executor uses
+  /// @param optimizer the optimizer that the statement's executor uses
   public PlanDescriber(Optimizer optimizer, ExecutionProfile profile, EvaluationContext context) {
     this.optimizer = optimizer;
     this.profile = profile;

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /// One node of the output of `EXPLAIN`.
 ///
-/// @param plan has its estimates; null for a heading such as `SubPlan 1`
-/// @param details by label, in the order in which they are shown
+/// @param plan supplies the estimates; null for a heading such as `SubPlan 1`
+/// @param details the detail texts by label, in display order
 
 public record PlanNode(
     String name,
@@ -23,7 +23,7 @@ public record PlanNode(
     return new PlanNode(name, null, new OperatorProfile(), Map.of(), inputs);
   }
 
-  /// Returns it with more texts under a label.
+  /// Returns a copy with more detail texts under a label.
   public PlanNode with(String label, List<String> texts) {
     if (texts.isEmpty()) {
       return this;
@@ -37,7 +37,7 @@ public record PlanNode(
     return shown ? with(label, List.of(text)) : this;
   }
 
-  /// Returns it with more inputs.
+  /// Returns a copy with more inputs.
   public PlanNode over(List<PlanNode> more) {
     return new PlanNode(name, plan, actual, details, concat(inputs, more));
   }

@@ -1,4 +1,4 @@
-/// Describes physical plans, and what they did when they ran, for `EXPLAIN`. Start with {@link
+/// Describes physical plans and their runtime statistics for `EXPLAIN`. Start with {@link
 /// io.halcyon.sql.plan.explain.PlanDescriber}.
 @NullMarked
 package io.halcyon.sql.plan.explain;

@@ -30,7 +30,8 @@ public final class Comparisons {
         || (subject instanceof BoundExpression.Relabel relabel && isColumn(relabel.operand()));
   }
 
-  /// Returns which column of its own row an expression is, apart from its type; -1 if it is none.
+  /// Returns the index of the input column that an expression references, ignoring relabelling, or
+  /// -1 if it is not such a reference.
   public static int columnIndex(BoundExpression expression) {
     return switch (expression) {
       case Column column when column.levelsUp() == 0 -> column.index();
@@ -39,13 +40,13 @@ public final class Comparisons {
     };
   }
 
-  /// Returns the operator of a function that compares; null for any other.
+  /// Returns the operator symbol of a comparison function, or null for any other function.
   public static @Nullable String symbol(Function function) {
     Operator operator = Operators.ofFunction(function.id());
     return operator != null && COMPARISONS.contains(operator.symbol()) ? operator.symbol() : null;
   }
 
-  /// Adds a comparison, if there is one for just these types.
+  /// Adds a comparison to `all` if an operator exists for exactly these operand types.
   public static void compare(
       BoundExpression left, String symbol, BoundExpression right, List<BoundExpression> all) {
     Operator operator = Operators.exact(symbol, left.type(), right.type());
@@ -55,7 +56,7 @@ public final class Comparisons {
     }
   }
 
-  /// Returns the function of the operator that does the same with its operands swapped.
+  /// Returns the function of the operator's commutator, or null if there is none.
   public static @Nullable Function swapped(Function function) {
     Operator operator = Operators.ofFunction(function.id());
     Operator swapped = operator == null ? null : Operators.find(operator.commutator());
@@ -73,14 +74,15 @@ public final class Comparisons {
         || (left.isInteger() && right.isInteger());
   }
 
-  /// Returns whether no expression can tell equal values of a type apart, as one can 1.0 and 1.00.
+  /// Returns whether equal values of a type are indistinguishable. Numeric 1.0 and 1.00, for
+  /// example, are equal but distinguishable.
   public static boolean equalMeansIdentical(SqlType type) {
     return type.isInteger()
         || TIMES.contains(type)
         || (CANONICAL.contains(type) && !type.isNondeterministic());
   }
 
-  /// Returns a predicate as an equality of two columns that is transitive; null if it is none.
+  /// Returns the predicate if it is a transitive equality of two columns, otherwise null.
   public static @Nullable Call columnEquality(BoundExpression predicate) {
     return predicate instanceof Call call
             && Operators.isEquality(call.function().id())
@@ -90,7 +92,7 @@ public final class Comparisons {
         : null;
   }
 
-  /// Returns whether a column is compared as its own type is.
+  /// Returns whether a possibly relabelled column has the equality semantics of its own type.
   public static boolean keepsEquality(BoundExpression column) {
     return column instanceof BoundExpression.Relabel relabel
         ? relabel.type().equals(Types.TEXT)
@@ -100,15 +102,16 @@ public final class Comparisons {
         : Order.exists(column.type());
   }
 
-  /// Returns whether an expression reads a column with a nondeterministic collation, and so may
-  /// tell the rows of one group apart.
+  /// Returns whether an expression reads a column with a nondeterministic collation, and can
+  /// therefore differ between the rows of one group.
   public static boolean readsNondeterministic(BoundExpression expression) {
     return expression instanceof Column
         ? expression.type().isNondeterministic()
         : BoundTrees.anyChild(expression, Comparisons::readsNondeterministic);
   }
 
-  /// Returns the column of its own row that a sort key is, in whatever collation; else null.
+  /// Returns the input column that a sort key references, in any collation, or null if the key is
+  /// not a column.
   public static @Nullable Column sortedColumn(BoundExpression key) {
     return switch (key) {
       case Column column when column.levelsUp() == 0 -> column;

@@ -16,14 +16,14 @@ import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Conditions, taken apart and moved about. Stateless.
+/// Splits, combines and rewrites predicates for pushdown. Stateless.
 public final class Conjuncts {
-  /// By how many parts an expression may grow when it is moved below a projection.
+  /// The maximum number of nodes that an expression may gain when it is pushed below a projection.
   private static final int GROWTH_MAX = 1_000;
 
   private Conjuncts() {}
 
-  /// Returns the conditions all of which must be true for one to be.
+  /// Returns the conjuncts of a predicate.
   public static List<BoundExpression> of(@Nullable BoundExpression condition) {
     List<BoundExpression> found = new ArrayList<>();
     if (condition != null) {
@@ -40,10 +40,10 @@ public final class Conjuncts {
     }
   }
 
-  /// Returns for each alternative the first thing that is found in one of its conditions; null if
-  /// one has none.
+  /// Returns the finder's first result among the conjuncts of each disjunct, or null if some
+  /// disjunct has no result.
   ///
-  /// @param finder returns null for a condition in which it finds nothing
+  /// @param finder returns null for a conjunct that does not match
   public static <T> @Nullable List<T> inEach(
       List<BoundExpression> alternatives,
       java.util.function.Function<BoundExpression, @Nullable T> finder) {
@@ -58,7 +58,7 @@ public final class Conjuncts {
     return found.size() == alternatives.size() ? found : null;
   }
 
-  /// Returns what is true where all of some conditions are.
+  /// Returns the conjunction of predicates.
   ///
   /// @param conditions at least one
   public static BoundExpression all(List<BoundExpression> conditions) {
@@ -67,15 +67,15 @@ public final class Conjuncts {
         : new BoundExpression.And(conditions.getFirst().at(), List.copyOf(conditions));
   }
 
-  /// Returns a column of a query for what stands above it.
+  /// Returns a reference to an output column of a query.
   public static BoundExpression.Column column(BoundQuery query, int index) {
     BoundQuery.OutputColumn column = query.columns().get(index);
     return new BoundExpression.Column(
         new Position(0), column.type(), column.modifier(), 0, index, "", column.name());
   }
 
-  /// Returns whether an expression may be evaluated elsewhere, over rows with other columns: it
-  /// looks at columns only in plain sight, and gives the same however often it is asked.
+  /// Returns whether an expression may be moved to another place in the plan. It must contain no
+  /// correlated subquery and no volatile or set-returning call.
   public static boolean movable(BoundExpression expression) {
     return switch (expression) {
       case BoundExpression.Subquery subquery -> !OuterReferences.in(subquery.query());
@@ -87,7 +87,7 @@ public final class Conjuncts {
     };
   }
 
-  /// Adds the columns of the row that an expression looks at.
+  /// Adds the input columns that an expression references to `found`.
   public static void columns(BoundExpression expression, BitSet found) {
     if (expression instanceof BoundExpression.Column column) {
       if (column.levelsUp() == 0) {
@@ -102,14 +102,15 @@ public final class Conjuncts {
     BoundTrees.children(expression).forEach(child -> columns(child, found));
   }
 
-  /// Returns the columns of the row that an expression looks at.
+  /// Returns the input columns that an expression references.
   public static BitSet columns(BoundExpression expression) {
     BitSet found = new BitSet();
     columns(expression, found);
     return found;
   }
 
-  /// Returns whether one expression looks at the left of a join alone, and another at its right.
+  /// Returns whether `left` references only the left input of a join, and `right` only the right
+  /// input.
   public static boolean areApart(BoundExpression left, BoundExpression right, int leftWidth) {
     BitSet ofLeft = columns(left);
     return !ofLeft.isEmpty()
@@ -117,8 +118,9 @@ public final class Conjuncts {
         && columns(right).nextSetBit(0) >= leftWidth;
   }
 
-  /// Returns whether an expression stays small with others in the place of the row's columns.
-  /// Through queries that each use a column of the next one twice, it would double each time.
+  /// Returns whether an expression stays small when its columns are replaced by `replacements`.
+  /// Across nested queries that each use an input column twice, its size would double at every
+  /// level.
   public static boolean substitutable(
       BoundExpression expression, List<BoundExpression> replacements) {
     return growth(expression, replacements) <= GROWTH_MAX;
@@ -135,7 +137,7 @@ public final class Conjuncts {
     return 1 + sum(expression, Conjuncts::size);
   }
 
-  /// Adds up what the operands of an expression come to, until that is too much.
+  /// Sums a measure over an expression's operands, stopping once the sum exceeds the growth limit.
   private static int sum(BoundExpression expression, ToIntFunction<BoundExpression> each) {
     int sum = 0;
     for (BoundExpression child : BoundTrees.children(expression)) {
@@ -147,7 +149,7 @@ public final class Conjuncts {
     return sum;
   }
 
-  /// Returns an expression with something else in the place of each column of the row.
+  /// Returns the expression with each input column replaced.
   public static BoundExpression substitute(
       BoundExpression expression, IntFunction<BoundExpression> replacement) {
     if (expression instanceof BoundExpression.Column column && column.levelsUp() == 0) {
@@ -190,15 +192,16 @@ public final class Conjuncts {
     return all;
   }
 
-  /// Returns the operands of nested `OR`s; the predicate itself if it is none.
+  /// Returns the operands of nested `OR`s, or the predicate itself if it is not an `OR`.
   public static List<BoundExpression> disjuncts(BoundExpression predicate) {
     return predicate instanceof BoundExpression.Or or
         ? or.operands().stream().flatMap(each -> disjuncts(each).stream()).toList()
         : List.of(predicate);
   }
 
-  /// Returns an expression over a projection as one over its input; null if it reads another
-  /// column, or one that must not be evaluated twice.
+  /// Rewrites an expression over a projection into one over the projection's input. Returns null if
+  /// it reads a column outside `projection` or one that must not be evaluated twice, or if it would
+  /// grow too large.
   public static @Nullable BoundExpression below(
       BoundExpression expression, List<BoundExpression> projection) {
     boolean passes =

@@ -17,9 +17,9 @@ import java.util.LongSummaryStatistics;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// Derives weaker predicates that an index can serve from those that none can:
+/// Derives weaker, indexable predicates from predicates that no index can use:
 ///
-/// | from | follows |
+/// | predicate | implies |
 /// |---|---|
 /// | `t LIKE 'ab%c'` | `t >= 'ab'`, `t < 'ac'` |
 /// | `(a, b) > (1, 2)` | `a >= 1` |
@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 /// | a date, timestamp or timestamptz compared with another of these | bounds of its own type |
 public record DerivedPredicates(PlanningContext context) {
 
-  /// Times are converted within some thousand years from now, where nothing overflows.
+  /// Times are converted only within a few thousand years of the present, which rules out overflow.
   private static final long DAYS_MAX = 1_000_000;
 
-  /// Returns what follows from simplified predicates.
+  /// Returns the predicates implied by the given simplified predicates.
   public List<BoundExpression> by(List<BoundExpression> conditions) {
     List<BoundExpression> all = new ArrayList<>();
     for (BoundExpression known : conditions) {
@@ -44,7 +44,7 @@ public record DerivedPredicates(PlanningContext context) {
           outermost(alternatives, "<", all);
         }
         default -> {
-          // Nothing follows.
+          // No predicate can be derived.
         }
       }
     }
@@ -72,7 +72,7 @@ public record DerivedPredicates(PlanningContext context) {
     }
   }
 
-  /// The bounds hold only in the order of code points.
+  /// The bounds hold only in code point order.
   private static void ofPattern(BoundExpression text, String pattern, List<BoundExpression> all) {
     StringBuilder prefix = new StringBuilder();
     for (int at = 0; at < pattern.length() && "%_".indexOf(pattern.charAt(at)) < 0; at++) {
@@ -97,8 +97,8 @@ public record DerivedPredicates(PlanningContext context) {
     }
   }
 
-  /// Around a change of a zone's offset, local times are not in the order of instants: so the
-  /// bounds hold for all offsets of those days.
+  /// Near a change of a zone's UTC offset, local times and instants are ordered differently. The
+  /// bounds therefore cover all offsets of the surrounding days.
   private void ofTimes(
       BoundExpression time, String symbol, Constant other, List<BoundExpression> all) {
     long micros =
@@ -172,7 +172,7 @@ public record DerivedPredicates(PlanningContext context) {
     }
   }
 
-  /// Adds the outermost of the bounds that all alternatives have for a column from one side.
+  /// Adds the weakest of the bounds that all disjuncts place on one side of a column.
   ///
   /// @param side `>` or `<`
   private void outermost(
@@ -191,8 +191,8 @@ public record DerivedPredicates(PlanningContext context) {
     }
   }
 
-  /// Returns the value by which a condition bounds a column from one side, if another one compares
-  /// the same column with the same type.
+  /// Returns the constant by which a predicate bounds a column on one side. Returns null unless it
+  /// compares the same column with the same type as `model`.
   private @Nullable Constant bound(BoundExpression condition, Call model, String side) {
     if (!(condition instanceof Call call)) {
       return null;
@@ -213,8 +213,8 @@ public record DerivedPredicates(PlanningContext context) {
     return value == null || value.value() == null ? null : value;
   }
 
-  /// Returns the value that a condition wants something to equal, if it is like another one in all
-  /// else.
+  /// Returns the constant of an equality that differs from `model` only in that constant, otherwise
+  /// null.
   private @Nullable Constant named(BoundExpression condition, Call model) {
     return condition instanceof Call call
             && Operators.isEquality(call.function().id())

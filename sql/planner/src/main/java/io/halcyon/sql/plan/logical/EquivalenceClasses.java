@@ -13,7 +13,7 @@ import java.util.TreeMap;
 public final class EquivalenceClasses {
   private EquivalenceClasses() {}
 
-  /// Returns each class as the operands that stand for its columns, by column index.
+  /// Returns each class as a map from column index to the operand that references the column.
   public static List<NavigableMap<Integer, BoundExpression>> of(List<BoundExpression> conjuncts) {
     List<NavigableMap<Integer, BoundExpression>> classes = new ArrayList<>();
     for (BoundExpression conjunct : conjuncts) {

@@ -8,8 +8,8 @@ import io.halcyon.sql.function.Operators;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/// Tells which expressions can raise an error. These must not be evaluated for more rows than the
-/// query as written evaluates them for. Stateless.
+/// Determines which expressions can raise an error. Such an expression must not be evaluated for
+/// more rows than in the query as written. Stateless.
 public final class Fallibility {
   private static final TotalityAnalyzer TOTALITY = new TotalityAnalyzer(UnaryOperator.identity());
 

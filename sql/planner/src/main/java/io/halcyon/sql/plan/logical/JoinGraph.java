@@ -18,10 +18,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Nested inner joins as a set of inputs and the predicates between them. A set of inputs is a bit
-/// mask, and predicates name the columns of the whole join.
+/// mask, and predicates reference the columns of the whole join.
 ///
-/// @param classes of equal columns, each of which is of another input
-/// @param edges the other predicates that may be checked as soon as their inputs are joined
+/// @param classes equivalence classes of columns; each member belongs to a different input
+/// @param edges the other predicates, which may be checked as soon as their inputs are joined
 /// @param residual predicates that must be checked after all joins
 
 public record JoinGraph(
@@ -113,7 +113,7 @@ public record JoinGraph(
     }
   }
 
-  /// Returns which input has a column.
+  /// Returns the index of the input that contains a column.
   public int inputOf(int column) {
     return inputOf(inputs, column);
   }

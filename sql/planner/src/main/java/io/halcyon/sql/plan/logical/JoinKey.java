@@ -14,9 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /// An equality between the inputs of a join.
 ///
-/// @param left over the left input
-/// @param right over the right input
-/// @param function the operator's whose first operand is `right`; null if there is none
+/// @param left the operand over the left input
+/// @param right the operand over the right input
+/// @param function the equality function that takes `right` as its first argument; null if there is
+///   none
 
 public record JoinKey(
     BoundExpression left, BoundExpression right, SqlType type, @Nullable Function function) {
@@ -25,7 +26,7 @@ public record JoinKey(
     return on.stream().map(each -> of(each, leftWidth)).filter(Objects::nonNull).toList();
   }
 
-  /// Returns the key that a conjunct is; null if it is none.
+  /// Returns the conjunct as a join key, or null if it is not one.
   public static @Nullable JoinKey of(BoundExpression conjunct, int leftWidth) {
     return Conjuncts.movable(conjunct) ? withSubqueries(conjunct, leftWidth) : null;
   }
@@ -54,7 +55,7 @@ public record JoinKey(
         : null;
   }
 
-  /// Returns whether the right input can be restricted to an array of the left's values.
+  /// Returns whether the right input can be restricted to an array of the left input's key values.
   public boolean canRestrict() {
     return function != null
         && !left.type().isArray()

@@ -2,19 +2,19 @@ package io.halcyon.sql.plan.logical;
 
 import io.halcyon.sql.bound.BoundQuery;
 
-/// Which rows a join gives.
+/// The join types of a plan.
 public enum JoinKind {
-  /// Pairs.
+  /// Matching pairs.
   INNER(""),
-  /// Pairs, and the other rows of the left.
+  /// Matching pairs and unmatched left rows.
   LEFT("Left"),
-  /// Pairs, and the other rows of the right.
+  /// Matching pairs and unmatched right rows.
   RIGHT("Right"),
-  /// Pairs, and the other rows of both sides.
+  /// Matching pairs and the unmatched rows of both sides.
   FULL("Full"),
-  /// Rows of the left that have a partner, once and without it.
+  /// Each left row that has a match, once and without the right columns.
   SEMI("Semi"),
-  /// Rows of the left that have none.
+  /// Left rows that have no match.
   ANTI("Anti");
 
   private final String word;
@@ -32,12 +32,12 @@ public enum JoinKind {
     };
   }
 
-  /// Returns whether rows are pairs, or those of the left alone.
+  /// Returns whether the output has the columns of both inputs, rather than only the left columns.
   public boolean pairs() {
     return this != SEMI && this != ANTI;
   }
 
-  /// Returns what a join of this kind is called: `Hash Left Join`, `Nested Loop Left Join`.
+  /// Returns the display name of a join of this kind: `Hash Left Join`, `Nested Loop Left Join`.
   public String named(String method) {
     if (word.isEmpty()) {
       return method;

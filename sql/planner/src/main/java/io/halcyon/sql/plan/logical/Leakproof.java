@@ -8,14 +8,15 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Says which conditions may be evaluated behind a {@link BoundQuery.Barrier}: those that can tell
-/// nothing of the rows which it hides. An error may quote a value, and that it occurs at all says
-/// something (PostgreSQL's manual, section 41.5).
+/// Decides which predicates may be pushed below a {@link BoundQuery.Barrier}: those that cannot
+/// leak anything about the rows that it hides. An error message may quote a value, and even the
+/// occurrence of an error leaks information (PostgreSQL's manual, section 41.5).
 ///
-/// @param folding makes constants of what is known to be such
+/// @param folding folds expressions with known values into constants
 public record Leakproof(UnaryOperator<BoundExpression> folding) {
 
-  /// Returns a condition as it may be evaluated behind a barrier, at any point; null if it may not.
+  /// Returns a form of the predicate that is safe to evaluate at any point below a barrier, or null
+  /// if there is none.
   public @Nullable BoundExpression within(BoundQuery.Barrier barrier, BoundExpression condition) {
     if (!Conjuncts.movable(condition)) {
       return null;
@@ -23,7 +24,8 @@ public record Leakproof(UnaryOperator<BoundExpression> folding) {
     if (tellsNothing(condition)) {
       return condition;
     }
-    // So rows are still locked, and sent by shards, only if they meet it.
+    // Guards the predicate with the barrier's own, so that shards still lock and return only the
+    // rows that satisfy it.
     if (barrier.input() instanceof BoundQuery.Filter(BoundQuery.Scan _, BoundExpression shown)
         && Conjuncts.movable(shown)) {
       return new BoundExpression.Case(
@@ -38,8 +40,8 @@ public record Leakproof(UnaryOperator<BoundExpression> folding) {
     return null;
   }
 
-  /// A condition is checked after the barrier's own, or when all that needs no row has been
-  /// computed; so it may compare with what can fail.
+  /// A predicate is checked after the barrier's own, or after its row-independent operands have
+  /// been computed. It may therefore compare with a row-independent operand that can fail.
   private boolean tellsNothing(BoundExpression condition) {
     return new TotalityAnalyzer(folding)
         .neverFails(condition, operand -> Conjuncts.columns(operand).isEmpty());

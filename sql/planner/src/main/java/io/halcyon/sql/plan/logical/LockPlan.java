@@ -25,21 +25,22 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// A query that locks rows, rewritten so that it locks them last.
+/// A locking query, rewritten so that it locks its rows last.
 ///
-/// Its *inputs* are the tables that it locks, and the largest parts of it that lock none. Each
-/// candidate carries the input rows that it was made of. So the tables' rows can be locked after
-/// all joins, conditions and sorts; and if one has changed meanwhile, the query can be evaluated
-/// again over that row and the same partners.
+/// Its *inputs* are the locked tables and the largest subtrees that lock nothing. Each candidate
+/// row carries the input rows that produced it. The table rows can therefore be locked after all
+/// joins, filters and sorts. If a row has changed in the meantime, the query can be re-evaluated
+/// over the new version and the same rows of the other inputs.
 ///
-/// @param candidates the query's rows, unlocked, with more columns behind its own
-/// @param recheck makes the query over one row of each input, in their order
+/// @param candidates the query's rows, unlocked, with extra columns appended
+/// @param recheck builds the query over one row of each input, in input order
 public record LockPlan(
     BoundQuery candidates, List<Input> inputs, Function<Iterator<Batch>, BoundQuery> recheck) {
-  /// @param places where each of its columns is among those of the candidates; -1 if not needed
-  /// @param locked the table, its lock and the columns that are read; null if it is not locked
+  /// @param places for each input column, its index in the candidate rows; -1 if it is not needed
+  /// @param locked the table, its lock and the columns that are read; null if the input is not
+  ///   locked
   public record Input(List<OutputColumn> columns, int[] places, @Nullable TableAccess locked) {
-    /// Returns the rows of it that candidates were made of.
+    /// Returns this input's rows that produced the candidates.
     public Batch of(Batch candidates) {
       List<Vector> own = new ArrayList<>(Batches.nulls(columns, candidates.size()).columns());
       for (int i = 0; i < places.length; i++) {
@@ -58,8 +59,8 @@ public record LockPlan(
     }
   }
 
-  /// Returns whether each row of a query is made of one row of a table whose lock is of some kind.
-  /// Limits, groups and the nullable sides of outer joins lock for themselves.
+  /// Returns whether each row of a query derives from one row of a table whose lock matches `kind`.
+  /// Limits, aggregations and the nullable sides of outer joins lock their rows separately.
   public static boolean reaches(BoundQuery query, Predicate<RowLock> kind) {
     return switch (query) {
       case BoundQuery.Scan scan ->
@@ -75,7 +76,8 @@ public record LockPlan(
     };
   }
 
-  /// More columns on the left move those of the right, which a correlated subquery would not find.
+  /// Extra left columns shift the right columns, which would break the references of a correlated
+  /// subquery.
   private static boolean passesLeft(Join join) {
     boolean kept = join.kind() == Join.Kind.INNER || join.kind() == Join.Kind.LEFT;
     return kept
@@ -104,14 +106,14 @@ public record LockPlan(
     };
   }
 
-  /// Makes plans for one statement.
+  /// Builds the lock plans of one statement.
   public record Builder(PlanningContext context) {
     /// Returns whether a query has locks that are yet to be deferred.
     public boolean applies(BoundQuery query) {
       return reaches(query, lock -> !lock.deferred() && context.takes(lock));
     }
 
-    /// @param needed the query's columns that are looked at
+    /// @param needed the query's columns that are read
     public LockPlan of(BoundQuery query, BitSet needed) {
       if (!applies(query)) {
         return input(query, needed, null);
@@ -211,7 +213,7 @@ public record LockPlan(
       BoundQuery joined =
           new Join(
               join.kind(), left.candidates, right.candidates, condition, join.lateral(), columns);
-      // The left's further columns go to the end.
+      // The extra columns of the left input move to the end.
       int end = columns.size() - extra;
       List<Input> inputs = new ArrayList<>();
       left.inputs.forEach(
@@ -234,14 +236,14 @@ public record LockPlan(
     }
   }
 
-  /// Returns the columns of the candidates that are its inputs'.
+  /// Returns the candidate columns that carry input rows.
   public BitSet carried() {
     BitSet carried = new BitSet();
     inputs.forEach(input -> IntStream.of(input.places).filter(at -> at >= 0).forEach(carried::set));
     return carried;
   }
 
-  /// Returns the plan of a step over this one's query that leaves its columns as they are.
+  /// Returns the plan with an operator on top that does not change the columns.
   private LockPlan under(Function<BoundQuery, BoundQuery> step) {
     return new LockPlan(step.apply(candidates), inputs, recheck.andThen(step));
   }

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 public final class LogicalPlans {
   private LogicalPlans() {}
 
-  /// Returns the rows that meet predicates; the input itself if there are none.
+  /// Returns a filter over the input, or the input itself if there are no predicates.
   public static BoundQuery filter(BoundQuery input, List<BoundExpression> predicates) {
     return predicates.isEmpty() ? input : new Filter(input, Conjuncts.all(predicates));
   }
@@ -88,8 +88,8 @@ public final class LogicalPlans {
     };
   }
 
-  /// Returns a node's inputs, without what is planned separately: subqueries, the right of a
-  /// lateral join, and `WITH` queries.
+  /// Returns a node's inputs, except those that are planned separately: subqueries, the right input
+  /// of a lateral join, and CTEs.
   public static List<BoundQuery> inputs(BoundQuery node) {
     return switch (node) {
       case Join join when join.lateral() -> List.of(join.left());

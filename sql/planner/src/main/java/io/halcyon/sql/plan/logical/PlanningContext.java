@@ -32,8 +32,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The optimizer's only view of its {@link Environment}. It records each answer as an assumption,
-/// so a plan can be reused exactly where planning would have seen the same. Serves one plan.
+/// The optimizer's only view of its {@link Environment}. It records each value that it reads as an
+/// assumption, so a plan can be reused exactly when planning would read the same values. One
+/// instance per plan.
 public final class PlanningContext {
   /// Checking more assumptions would take about as long as planning.
   private static final int ASSUMPTIONS_MAX = 64;
@@ -59,7 +60,7 @@ public final class PlanningContext {
     this.memoryBytes = observe(Environment::memoryBytes);
   }
 
-  /// @param question must not capture this context, because it outlives the transaction
+  /// @param question must not capture this context, because the callback outlives the transaction
   private <T> T observe(Function<Environment, T> question) {
     T answer = question.apply(environment);
     reusable &= assumptions.size() < ASSUMPTIONS_MAX;
@@ -69,7 +70,7 @@ public final class PlanningContext {
     return answer;
   }
 
-  /// Returns what must hold for the plan to be used again; null if it must not be.
+  /// Returns the assumptions that must hold to reuse the plan, or null if the plan is not reusable.
   public @Nullable List<Predicate<Environment>> assumptions() {
     return reusable ? List.copyOf(assumptions) : null;
   }
@@ -83,7 +84,7 @@ public final class PlanningContext {
     environment.evaluation().expressionMemory().checkNotCancelled();
   }
 
-  /// Returns whether reading unwanted rows can cause no serialization failure.
+  /// Returns whether reading extra rows cannot cause a serialization failure.
   public boolean readsFreely() {
     return readsFreely;
   }
@@ -106,13 +107,14 @@ public final class PlanningContext {
 
   public List<AccessPath> paths(TableAccess access) {
     if (!access.relation().kind().computed()) {
-      // The paths follow from the profile.
+      // The paths depend on the profile, so record it as an assumption.
       var _ = profile(access.relation());
     }
     return AccessPathEnumerator.paths(environment.tables(), access);
   }
 
-  /// Returns the path by a vector index, unless the session asks for exact searches.
+  /// Returns the path through a vector index, or null if there is none or the session requires
+  /// exact searches.
   public @Nullable AccessPath nearestPath(TableAccess access, TopN topN) {
     AccessPath path = AccessPathEnumerator.nearestPath(environment.tables(), access, topN);
     return path != null && observe(now -> VectorSettings.usesIndexes(now.evaluation().session()))
@@ -137,8 +139,8 @@ public final class PlanningContext {
     return new RuntimeValue(new Position(0), type, -1, slots++, expectedValues);
   }
 
-  /// Returns the value of an expression; null if only execution can tell it. Users' functions are
-  /// never called, since they may read rows.
+  /// Returns the value of an expression, or null if it is known only at execution. User-defined
+  /// functions are never called, since they may read rows.
   public @Nullable Constant value(BoundExpression expression) {
     if (expression instanceof Constant constant) {
       return constant;
@@ -148,7 +150,7 @@ public final class PlanningContext {
     }
     Constant value = evaluate(expression, environment);
     if (!Folding.isImmutable(expression, false)) {
-      // Larger values are not kept beyond their statement.
+      // Large values are not retained beyond their statement, so they prevent plan reuse.
       reusable &=
           value != null
               && assumptions.size() < ASSUMPTIONS_MAX

@@ -17,11 +17,11 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Replaces parameters and stable functions in predicates with their values, and removes what these
-/// decide. Other operands stay as written, so that they still match the predicates of partial
-/// indexes.
+/// Replaces parameters and stable functions in predicates with their values, and removes the
+/// branches that these values decide. Other operands stay as written, so that they still match the
+/// predicates of partial indexes.
 ///
-/// @param values gives the value of an expression, or null if it is not known
+/// @param values returns the value of an expression, or null if it is not known
 public record PredicateSimplifier(Function<BoundExpression, @Nullable Constant> values) {
   /// Returns whether an expression has one value throughout its statement and needs no row.
   public static boolean isRowIndependent(BoundExpression value) {
@@ -38,7 +38,7 @@ public record PredicateSimplifier(Function<BoundExpression, @Nullable Constant> 
         value.at(), value.type(), value.modifier(), CompiledExpression.value(value, context));
   }
 
-  /// Returns the conjuncts that are left of a predicate; null if no row can meet it.
+  /// Returns the remaining conjuncts of a predicate, or null if no row can satisfy it.
   public @Nullable List<BoundExpression> simplify(BoundExpression predicate) {
     Constant truth = values.apply(predicate);
     if (truth != null) {

@@ -12,15 +12,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Parts a query that looks at the row around it into one that does not, and the conditions by
-/// which it did: these are pulled up through its steps until they stand above it, where they can be
-/// those of a join (Galindo-Legaria and Joshi, Orthogonal Optimization of Subqueries and
-/// Aggregation, 2001, section 2.3).
+/// Splits a correlated query into an uncorrelated query and its correlated predicates. The
+/// predicates are pulled up above the query, where they can become join conditions (Galindo-Legaria
+/// and Joshi, Orthogonal Optimization of Subqueries and Aggregation, 2001, section 2.3).
 ///
-/// @param rows does not look at the row right around it; perhaps at those around that
-/// @param conditions over its columns and, a level up, those of the row around; at least one
+/// @param rows does not reference the nearest outer row, but may reference rows further out
+/// @param conditions at least one predicate over the columns of `rows` and, one level up, of the
+///   outer row
 public record Unnesting(BoundQuery rows, List<BoundExpression> conditions) {
-  /// Returns the parts of a query; null if it looks around in another way.
+  /// Splits a query. Returns null if it has outer references that cannot be pulled up.
   public static @Nullable Unnesting of(BoundQuery query) {
     Unnesting parts = withSubqueries(query);
     return parts != null && parts.conditions.stream().allMatch(Conjuncts::movable) ? parts : null;
@@ -50,9 +50,9 @@ public record Unnesting(BoundQuery rows, List<BoundExpression> conditions) {
     };
   }
 
-  /// Pulls conditions up that look at the row around.
+  /// Pulls up the correlated conjuncts.
   ///
-  /// @return the others; null if one cannot be moved
+  /// @return the other conjuncts; null if a correlated one cannot be moved
   private static @Nullable List<BoundExpression> kept(
       @Nullable BoundExpression condition, List<BoundExpression> pulled) {
     List<BoundExpression> kept = new ArrayList<>();
@@ -84,9 +84,9 @@ public record Unnesting(BoundQuery rows, List<BoundExpression> conditions) {
         join.kind(), left, right, on.isEmpty() ? null : Conjuncts.all(on), false, join.columns());
   }
 
-  /// Returns the conditions as those of a join with the rows around.
+  /// Returns the predicates as the condition of a join with the outer rows.
   ///
-  /// @param width how many columns these have, which come first
+  /// @param width the number of outer columns, which come first
   public List<BoundExpression> over(int width) {
     return JoinKeyGuards.guardPredicates(
         Lists.map(conditions, each -> BoundTrees.appendToOuterRow(each, width)), width);

@@ -1,7 +1,7 @@
 /// Logical plans and their analysis. A logical plan is a tree of {@link
-/// io.halcyon.sql.bound.BoundQuery} nodes that rules have rewritten; expressions name their input's
-/// columns by position. Nothing here knows costs or operators. Start with {@link
-/// io.halcyon.sql.plan.logical.PlanningContext}.
+/// io.halcyon.sql.bound.BoundQuery} nodes that rules have rewritten; expressions reference their
+/// input's columns by position. This package does not depend on costs or operators. Start with
+/// {@link io.halcyon.sql.plan.logical.PlanningContext}.
 @NullMarked
 package io.halcyon.sql.plan.logical;
 

@@ -18,16 +18,17 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Chooses among the ways to read a table.
+/// Chooses among the access paths of a table.
 record AccessPathSelector(List<BoundExpression> predicates, RequiredProperties required) {
 
-  /// More rows than this are not sorted if an index has their order: so they stream.
+  /// Above this many rows, an index that provides the order is preferred to a sort, so that the
+  /// rows stream.
   private static final int SORTED_ROWS_MAX = 200_000;
 
   private static final int SHARDS_GAIN_MIN = 3;
 
-  /// Returns the cheapest path, given that what is not in the order must be sorted, and that of
-  /// what is only a part may have to be read.
+  /// Returns the cheapest path. A path without the required order pays for a sort, and a path with
+  /// it may be read only partially.
   AccessPath choose(List<AccessPath> paths) {
     AccessPath best = paths.getFirst();
     if (required.order().isEmpty() && required.rowsEach() == Long.MAX_VALUE) {
@@ -54,13 +55,13 @@ record AccessPathSelector(List<BoundExpression> predicates, RequiredProperties r
     return best;
   }
 
-  /// Returns what it costs to read the first rows of a path.
+  /// Returns the cost of reading the first rows of a path.
   static double costOfFirst(AccessPath path, long rows) {
     return path.cost() * Math.min(1, (rows + 1.0) / Math.max(1, path.rows()));
   }
 
-  /// Returns a path without order if it is cheaper that shards find few among many rows, which are
-  /// then sorted. For the first few rows no estimate decides that: the scan adapts as it runs.
+  /// Returns an unordered path if filtering at the shards and then sorting is cheaper than the
+  /// ordered path. For a small limit, estimates do not decide this: the scan adapts at run time.
   AccessPath orSorted(AccessPath ordered, List<AccessPath> paths) {
     if (!delivers(ordered)
         || required.rowsMax() < Batch.ROWS
@@ -76,8 +77,9 @@ record AccessPathSelector(List<BoundExpression> predicates, RequiredProperties r
         : ordered;
   }
 
-  /// Returns another path if shards go through all of its rows much sooner than those of the one
-  /// that was chosen are fetched. Much, since that is more work for the cluster than time.
+  /// Returns another path if scanning it at the shards is much faster than fetching the rows of the
+  /// chosen path. The gain must be large, because such a scan loads the cluster more than its
+  /// latency suggests.
   AccessPath orAtShards(AccessPath chosen, List<AccessPath> paths) {
     if (chosen.guessed()
         || required.rowsEach() < Long.MAX_VALUE
@@ -95,8 +97,8 @@ record AccessPathSelector(List<BoundExpression> predicates, RequiredProperties r
     return Collections.min(paths, Comparator.comparingDouble(AccessPath::costInAnyOrder));
   }
 
-  /// Returns an order of a table's rows as indexes say it: without what follows the primary key,
-  /// and with the usual place for a NULL that cannot be.
+  /// Normalizes a sort order to match index orderings. It drops the keys after the primary key, and
+  /// uses the default NULL placement for `NOT NULL` columns.
   static List<SortKey> plain(List<SortKey> order, RelationDescriptor table) {
     List<SortKey> plain = new ArrayList<>(order.size());
     Set<Integer> seen = new HashSet<>();
@@ -115,15 +117,15 @@ record AccessPathSelector(List<BoundExpression> predicates, RequiredProperties r
     return plain;
   }
 
-  /// Returns whether a path's rows come in the order that is welcome.
+  /// Returns whether a path returns its rows in the interesting order.
   boolean delivers(AccessPath path) {
     return !required.order().isEmpty()
         && !path.orderedPerValue()
         && ordered(path, required.order(), fixed(predicates, false));
   }
 
-  /// Returns whether only the first rows are wanted for each combination of the values that
-  /// conditions name, and a path's come in the order that says which these are.
+  /// Returns whether there is a row limit for each combination of `IN` values, and the path returns
+  /// the rows of each combination in the required order.
   boolean deliversEach(AccessPath path) {
     return required.rowsEach() < Long.MAX_VALUE
         && ordered(path, required.order(), fixed(predicates, true));
@@ -150,7 +152,7 @@ record AccessPathSelector(List<BoundExpression> predicates, RequiredProperties r
     return true;
   }
 
-  /// Texts that are equal in a nondeterministic collation may differ in another.
+  /// Strings that are equal in a nondeterministic collation may differ in another collation.
   private static boolean isFixed(SortKey key, Set<Integer> fixed) {
     return fixed.contains(index(key))
         && (key.expression() instanceof BoundExpression.Column
@@ -168,7 +170,7 @@ record AccessPathSelector(List<BoundExpression> predicates, RequiredProperties r
     return Comparisons.columnIndex(key.expression());
   }
 
-  /// Returns how many combinations there are of values that conditions name.
+  /// Returns the number of value combinations of the `IN` predicates.
   private static double combinations(List<BoundExpression> conditions) {
     double count = 1;
     for (BoundExpression condition : conditions) {
@@ -180,9 +182,9 @@ record AccessPathSelector(List<BoundExpression> predicates, RequiredProperties r
     return count;
   }
 
-  /// Returns the columns that have one value in all rows.
+  /// Returns the columns that equality predicates fix to a single value.
   ///
-  /// @param each whether in those for which conditions name the same values, of several
+  /// @param each whether to include `IN` columns, which are fixed within each combination of values
   private static Set<Integer> fixed(List<BoundExpression> conditions, boolean each) {
     Set<Integer> fixed = new HashSet<>();
     for (BoundExpression condition : conditions) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Plans grouping and `DISTINCT`.
 
 record AggregatePlanner(Planner planner) {
-  /// About how many shards and pages send a partial result for a group.
+  /// The approximate number of partial results per group, over all shards and pages.
   private static final double PARTIALS_PER_GROUP = 3;
 
   PhysicalPlan plan(Group group, RequiredProperties required) {
@@ -114,8 +114,8 @@ record AggregatePlanner(Planner planner) {
         + Math.min(rows, groups * PARTIALS_PER_GROUP) * CostModel.PARTIAL_GROUP;
   }
 
-  /// Returns a plan in which shards join and aggregate partially; null if they cannot. That may pay
-  /// even where the joins alone are cheaper at the router.
+  /// Returns a plan in which the shards join and aggregate partially, or null if they cannot. This
+  /// plan may win even when the joins alone are cheaper at the router.
   private @Nullable PhysicalPlan overShardJoins(
       Group group, PhysicalPlan input, RequiredProperties required) {
     List<BoundExpression> expressions = new ArrayList<>(group.keys());
@@ -158,8 +158,8 @@ record AggregatePlanner(Planner planner) {
         cost.plus(groups * CostModel.HASH_INSERT).blocking());
   }
 
-  /// Plans the rows of a table to aggregate. For `min` and `max` alone, the ends of indexes
-  /// suffice.
+  /// Plans the scan of a table to aggregate. If the only aggregates are `min` and `max`, reading
+  /// the ends of indexes suffices.
   private PhysicalPlan read(GroupedScan table) {
     List<PhysicalPlan> ends =
         table.keys().isEmpty()
@@ -195,7 +195,7 @@ record AggregatePlanner(Planner planner) {
     if (!table.scan().relation().columns().get(index).notNull()) {
       predicates.add(new BoundExpression.IsNull(column.at(), column, true));
     }
-    // Without NULLs it does not matter where an index has them.
+    // NULLs are excluded, so either NULL placement of an index will do.
     for (boolean nullsFirst : new boolean[] {false, true}) {
       List<SortKey> order = List.of(new SortKey(column, name.equals("max"), nullsFirst));
       PhysicalPlan scan =

@@ -9,43 +9,43 @@ import io.halcyon.sql.value.Batch;
 import java.util.BitSet;
 import java.util.List;
 
-/// Prices round trips, bytes and work on rows in the units of {@link Cost}. Stateless.
+/// The costs of round trips, bytes and per-row work, in the units of {@link Cost}. Stateless.
 
 final class CostModel {
   static final double ROUND_TRIP = 200;
 
-  /// To encode, send and decode a byte.
+  /// The cost of encoding, sending and decoding a byte.
   static final double BYTE = 0.01;
 
-  /// To evaluate an expression for a row, or to pass a row on.
+  /// The cost of evaluating an expression for a row, or of passing a row on.
   static final double ROW = 0.05;
 
   static final double HASH_INSERT = 0.25;
   static final double HASH_PROBE = 0.1;
 
-  /// To insert into the small hash table of a colocated join.
+  /// The cost of an insert into the small hash table of a colocated join.
   static final double WINDOW_INSERT = 0.1;
 
-  /// To send a shard's partial aggregate and merge it.
+  /// The cost of sending and merging a shard's partial aggregate.
   static final double PARTIAL_GROUP = 1;
 
-  /// To collect one key of a runtime filter and send it to the shards.
+  /// The cost of collecting one key of a runtime filter and sending it to the shards.
   static final double FILTER_KEY = 1;
 
-  /// The part of the shards' work on rows that a query waits for, since they run in parallel.
+  /// The fraction of the shards' per-row work that a query waits for, since shards run in parallel.
   static final double PARALLEL = 0.4;
 
-  /// About how many entries a shard evaluates for one request.
+  /// The approximate number of entries that a shard evaluates per request.
   private static final double FRAGMENT_PAGE_ROWS = 100_000;
 
   /// The planner does not know how many shards there are.
   private static final double ASSUMED_SHARDS = 3;
 
-  /// Added for a row that a shard scans, since that loads the cluster for longer than the query
-  /// waits.
+  /// A surcharge per row that a shard scans, because the scan loads the cluster for longer than the
+  /// query waits.
   private static final double SHARD_LOAD = 0.06;
 
-  /// What the first, small page of a range covers.
+  /// The size of the first, small page of a range.
   private static final double FIRST_PAGE = 160;
 
   private static final double POINT_SEEK = 3;
@@ -57,7 +57,7 @@ final class CostModel {
 
   private CostModel() {}
 
-  /// Returns about how many bytes the needed columns of a row have.
+  /// Returns the estimated size in bytes of the needed columns of a row.
   static int width(List<OutputColumn> columns, BitSet needed) {
     int bytes = 0;
     for (int i = needed.nextSetBit(0); i >= 0 && i < columns.size(); i = needed.nextSetBit(i + 1)) {

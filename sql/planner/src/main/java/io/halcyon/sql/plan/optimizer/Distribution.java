@@ -16,11 +16,11 @@ import java.util.stream.IntStream;
 
 /// The shard key by which the rows of a fragment are placed and ordered.
 ///
-/// @param parts none if the index does not begin with its shard key, or if equal values of that may
-///   be stored differently
-/// @param group the placement group; different ones have no shard in common
+/// @param parts empty if the index does not begin with its shard key, or if equal shard key values
+///   may be encoded differently
+/// @param group the placement group; different groups have no shard in common
 record Distribution(int group, List<Part> parts) {
-  /// @param columns of the plan, all of which have this part's value
+  /// @param columns the plan's columns that all have this part's value
   record Part(SqlType type, KeyOrder order, Set<Integer> columns) {
     boolean is(BoundExpression key) {
       return columns.contains(Comparisons.columnIndex(key))

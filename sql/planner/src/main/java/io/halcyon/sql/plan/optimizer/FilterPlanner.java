@@ -24,11 +24,12 @@ import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Plans a filter that rules have pushed as far as it goes. Its plain conjuncts are checked first,
-/// by the scan if there is one; then come semi joins, and last volatile and correlated conjuncts.
+/// Plans a filter that the rules have pushed down as far as possible. Plain conjuncts are checked
+/// first, by the scan if there is one. Semi joins follow, and volatile and correlated conjuncts are
+/// checked last.
 
 record FilterPlanner(Planner planner) {
-  /// A subquery may drive the read of rows that are this many times as numerous.
+  /// A subquery may drive the read of an input that has at least this many times its rows.
   private static final double DRIVING_RATIO_MIN = 5;
 
   PhysicalPlan plan(Filter filter, RequiredProperties required) {
@@ -36,7 +37,7 @@ record FilterPlanner(Planner planner) {
     List<BoundExpression> plain = new ArrayList<>();
     List<BoundExpression> last = new ArrayList<>();
     List<SubqueryToSemiJoin> joins = new ArrayList<>();
-    // The scan checks them all, so that it locks no more rows than are wanted.
+    // The scan checks all conjuncts, so that it locks no more rows than needed.
     boolean beforeLocks =
         required.rowsMax() < RequiredProperties.ALL
             && filter.input() instanceof BoundQuery.Scan scan
@@ -102,7 +103,7 @@ record FilterPlanner(Planner planner) {
     };
   }
 
-  /// Adds `a IN (SELECT …)`, which an index can serve, for each selective `(a, b) IN (SELECT …)`.
+  /// Adds the indexable `a IN (SELECT …)` for each selective `(a, b) IN (SELECT …)`.
   private List<BoundExpression> withFirstFields(
       BoundQuery.Scan scan, List<BoundExpression> predicates) {
     List<BoundExpression> all = new ArrayList<>(predicates);
@@ -177,7 +178,7 @@ record FilterPlanner(Planner planner) {
     PhysicalPlan rows = input;
     for (SubqueryToSemiJoin join : joins) {
       PhysicalPlan joined = semiJoin(node, rows, join, required);
-      // To sort the first rows again, all would have to be read.
+      // The join loses the order, and sorting again would read all rows despite the limit.
       if (rows.sorted() && !joined.sorted() && required.rowsMax() < RequiredProperties.ALL) {
         checked.add(join.condition());
       } else {

@@ -32,8 +32,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Proposes to run a left-deep chain of hash joins at the shards of its leftmost table. Serves one
-/// plan.
+/// Proposes to run a left-deep chain of hash joins at the shards of its leftmost table. One
+/// instance per plan.
 ///
 /// ```
 /// HashJoin(Scan a, b)  =>  ShardFragment(ShardJoin(Scan a, b))
@@ -42,10 +42,11 @@ final class FragmentPlanner {
   /// A shorter scan is read by the router in a few pages.
   static final double SCANNED_ROWS_MIN = 5_000;
 
-  /// Of all joins of a fragment; half of what execution allows, since these are estimates.
+  /// The limit for all joins of a fragment together. It is half of the execution limit, since sizes
+  /// are estimates.
   private static final double BROADCAST_BYTES_MAX = 1 << 20;
 
-  /// Rows have at least this weight, which bounds a shard's hash tables.
+  /// The minimum width counted per row, which bounds the size of a shard's hash tables.
   private static final int BROADCAST_WIDTH_MIN = 16;
 
   /// With more right rows for each left row, shards would return most batches unjoined.
@@ -59,8 +60,8 @@ final class FragmentPlanner {
   private final IdentityHashMap<PhysicalPlan, Optional<Pipeline>> known = Maps.fewByIdentity();
   private @Nullable Boolean allowed;
 
-  /// @param plan its cost is without that of sending its rows to the router
-  /// @param scanned entries of the leftmost table
+  /// @param plan the plan, whose cost excludes sending its rows to the router
+  /// @param scanned the number of entries scanned in the leftmost table
   private record Pipeline(
       PhysicalPlan plan,
       Distribution distribution,
@@ -73,9 +74,9 @@ final class FragmentPlanner {
     this.query = query;
   }
 
-  /// Returns a plan that runs joins at the shards; null if they cannot.
+  /// Returns a plan that runs joins at the shards, or null if they cannot be pushed down.
   ///
-  /// @param fallback gives the same rows
+  /// @param fallback a plan that returns the same rows
   @Nullable PhysicalPlan of(PhysicalPlan joins, PhysicalPlan fallback) {
     if (joins.operator() instanceof PhysicalOperator.ShardFragment) {
       return joins;

@@ -20,14 +20,14 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Orders inner joins by cost. A greedy search gives a first plan. Up to ten inputs, dynamic
-/// programming over connected subsets then finds the best one, bushy trees included, unless
-/// searching would take longer than the greedy plan runs. Serves one join.
+/// Orders inner joins by cost. A greedy search produces a first plan. For up to ten inputs, dynamic
+/// programming over connected subsets then finds the best plan, including bushy trees, unless the
+/// search would take longer than running the greedy plan. One instance per join.
 
 final class JoinEnumerator {
   private static final int EXHAUSTIVE_INPUTS_MAX = 10;
 
-  /// What it costs to consider one join, in the units of {@link Cost}.
+  /// The cost of considering one join, in the units of {@link Cost}.
   private static final double CANDIDATE_COST = 20;
 
   private final Planner planner;
@@ -39,8 +39,9 @@ final class JoinEnumerator {
 
   /// A plan for a set of inputs.
   ///
-  /// @param columns for each of its columns, the index in the whole join
-  /// @param fraction of the set's rows that it is expected to return before it is stopped
+  /// @param columns for each of the plan's columns, the index in the whole join
+  /// @param fraction the fraction of the set's rows that the plan is expected to return before it
+  ///   is stopped
   private record Tree(long set, JoinInput rows, int[] columns, double fraction) {
     double cost() {
       return rows.plan().cost().total();
@@ -62,7 +63,7 @@ final class JoinEnumerator {
     }
   }
 
-  /// Returns the columns that are read of an input.
+  /// Returns the needed columns of an input.
   BitSet neededOf(int index) {
     JoinGraph.Input input = graph.inputs().get(index);
     return neededAfter(1L << index).get(input.first(), input.end());
@@ -102,7 +103,8 @@ final class JoinEnumerator {
     return finish(greedy(driver, new JoinMethodSelector(planner, true, true))).withSorted(false);
   }
 
-  /// Adds the connected input that gives the cheapest and smallest join, until none is left.
+  /// Repeatedly adds the connected input that yields the cheapest and smallest join, until all are
+  /// joined.
   private Tree greedy(Tree start, JoinMethodSelector by) {
     Tree tree = start;
     while (tree.set != graph.all()) {

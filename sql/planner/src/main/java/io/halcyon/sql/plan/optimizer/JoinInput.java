@@ -24,7 +24,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// One input of a join, with the restricted plans that have been tried for it. Serves one plan.
+/// One input of a join, with a cache of its restricted plans. Used for one plan only.
 
 final class JoinInput {
   private final PhysicalPlan plan;
@@ -82,7 +82,7 @@ final class JoinInput {
     return node != null && ScanSearch.any(node, scan -> scan.lock() != null);
   }
 
-  /// Returns whether a rule may plan it again with further predicates.
+  /// Returns whether a rule may replan this input with additional predicates.
   boolean allows(Planner planner, RuleName rule) {
     return node != null
         && (isTable()
@@ -112,8 +112,8 @@ final class JoinInput {
     return ordered != null && ordered.sorted() ? ordered : null;
   }
 
-  /// @param values how many are expected for each key
-  /// @param byIndex false to check the keys on each row even where an index has them
+  /// @param values the expected number of values for each key
+  /// @param byIndex false to check the keys on each row even if an index covers them
   Restricted restricted(
       Planner planner, List<JoinKey> keys, List<Integer> values, boolean byIndex) {
     List<Shape> shapes = new ArrayList<>();

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// with a runtime filter, by merging, or at the shards.
 ///
 /// @param streaming whether a limit may stop the join early, so that it should not read ahead
-/// @param keepsOrder whether the order of the left input is of use
+/// @param keepsOrder whether the order of the left input should be preserved
 
 record JoinMethodSelector(Planner planner, boolean streaming, boolean keepsOrder) {
   /// A lookup join switches to hashing only after this many times the expected rows.
@@ -45,8 +45,8 @@ record JoinMethodSelector(Planner planner, boolean streaming, boolean keepsOrder
   /// An inner join can hash its left input too, after it has read ahead in both.
   private static final double REVERSAL = 1.1;
 
-  /// @param rows how many the join is estimated to return
-  /// @param needed its columns that are read above it
+  /// @param rows the estimated number of output rows
+  /// @param needed the output columns that are read above the join
   PhysicalPlan join(
       JoinKind kind,
       JoinInput left,
@@ -64,7 +64,7 @@ record JoinMethodSelector(Planner planner, boolean streaming, boolean keepsOrder
             kind, left, right, condition, Collections.unmodifiableList(columns), rows, needed);
     PhysicalPlan hashed = hash(join, null);
     PhysicalPlan best = atRouter(join, hashed);
-    // Shards evaluate whole pages, however few rows are taken.
+    // Shards evaluate whole pages, even if only a few rows are consumed.
     return streaming ? best : best.orCheaper(planner.fragments().of(hashed, best));
   }
 
@@ -84,7 +84,7 @@ record JoinMethodSelector(Planner planner, boolean streaming, boolean keepsOrder
               : null;
       return around == null ? best : hash(join, around);
     }
-    // A subtree is not planned again for keys that cost more to send than it costs to read.
+    // A subtree is not replanned if sending the keys costs more than reading the subtree.
     if (!right.isTable()
         && left.plan().rows() * CostModel.FILTER_KEY > CostModel.variable(right.plan().cost())) {
       return best;
@@ -100,7 +100,7 @@ record JoinMethodSelector(Planner planner, boolean streaming, boolean keepsOrder
     for (List<JoinKey> chosen : choices) {
       PhysicalPlan lookup = lookup(join, chosen);
       best = best.orCheaper(lookup);
-      // What one request looks up cannot be had much cheaper.
+      // A runtime filter cannot be much cheaper than a lookup that takes a single request.
       if (lookup == null
           || lookup.cost().total() - left.plan().cost().total() > FILTERED_COST_MIN) {
         best = best.orCheaper(runtimeFilter(join, chosen, false));
@@ -221,8 +221,8 @@ record JoinMethodSelector(Planner planner, boolean streaming, boolean keepsOrder
             streaming || byIndex ? rowsMax : FILTER_ACTUAL_ROWS_MAX));
   }
 
-  /// Returns the distinct values of each key, cut to three binary digits so that join orders share
-  /// plans.
+  /// Returns the number of distinct values of each key, rounded down to three significant bits so
+  /// that join orders can share plans.
   private static List<Integer> values(Estimate left, List<JoinKey> keys) {
     return Lists.map(
         keys,

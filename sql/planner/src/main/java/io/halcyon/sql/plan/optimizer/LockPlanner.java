@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// that a query locks only the rows that it returns.
 
 record LockPlanner(Planner planner) {
-  /// Returns the plan of a node if its rows are locked right above it; else null.
+  /// Returns a plan that locks the node's rows directly above it, or null if locking does not
+  /// belong there.
   @Nullable PhysicalPlan plan(BoundQuery node, RequiredProperties required) {
     LockPlan.Builder builder = new LockPlan.Builder(planner.context());
     if (node instanceof Project

@@ -18,8 +18,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Supplies the plans for one execution of a statement. A query or subquery is planned when it is
-/// first asked for, and keeps that plan to the end, so `EXPLAIN` and the executor see the same.
+/// Supplies the plans for one execution of a statement. A query or subquery is planned on first use
+/// and keeps that plan for the whole execution, so `EXPLAIN` and the executor see the same plan.
 /// Owned by the statement's thread.
 public final class Optimizer {
   private final TableMetadata tables;
@@ -64,7 +64,7 @@ public final class Optimizer {
             .orElseThrow();
   }
 
-  /// Returns the plan of a subquery for many outer rows; null if it is to run for each.
+  /// Returns the batched plan of a subquery, or null if the subquery must run once per outer row.
   public @Nullable BatchedSubquery batched(
       BoundQuery query, boolean exists, EvaluationContext context) {
     PlanCache.Key key =
@@ -79,7 +79,7 @@ public final class Optimizer {
             .orElse(null);
   }
 
-  /// Plans a query that execution has made, without keeping the plan.
+  /// Plans a query that was built during execution, without caching the plan.
   public PhysicalPlan once(BoundQuery query, BitSet needed, EvaluationContext context) {
     return new Planner(
             new PlanningContext(new Environment(tables, context, memoryBytes), () -> false), query)

@@ -11,8 +11,8 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The plans of one prepared statement and its subqueries, each with the assumptions that it was
-/// made under. Thread-safe.
+/// Caches the plans of one prepared statement and its subqueries, each with its planning
+/// assumptions. Thread-safe.
 
 public final class PlanCache {
   private static final int PLANS_MAX = 32;
@@ -22,7 +22,7 @@ public final class PlanCache {
   private final Map<Key, Entry> entries = new ConcurrentHashMap<>(2);
   private volatile @Nullable LongPredicate memory;
 
-  /// What a query is planned for.
+  /// The purpose for which a query is planned.
   enum Use {
     ROWS,
     EXISTENCE,
@@ -30,7 +30,7 @@ public final class PlanCache {
     BATCHED_EXISTENCE
   }
 
-  /// A query, by identity.
+  /// A cache key, which compares the query by identity.
   record Key(BoundQuery query, Use use) {
     @Override
     @SuppressWarnings("ReferenceEquality") // comparing trees would take as long as planning
@@ -51,12 +51,13 @@ public final class PlanCache {
     this.statement = statement;
   }
 
-  @SuppressWarnings("ReferenceEquality") // queries that are made for one execution may look alike
+  @SuppressWarnings(
+      "ReferenceEquality") // queries built for a single execution may be structurally equal
   boolean isFor(BoundQuery query) {
     return query == statement;
   }
 
-  /// Hands out what is cached, if its assumptions still hold, and returns whether it did.
+  /// Copies the cached plan to `into` if its assumptions still hold. Returns whether it did.
   boolean find(Key key, Environment now, Map<Key, Optional<?>> into) {
     Entry entry = entries.get(key);
     if (entry == null || Lists.any(entry.assumptions, assumption -> !assumption.test(now))) {
@@ -82,9 +83,10 @@ public final class PlanCache {
     }
   }
 
-  /// Drops its plans, and from now on keeps only those that there is memory for.
+  /// Clears the cache, and from now on caches only plans that fit the memory budget.
   ///
-  /// @param account is given the bytes of all plans, and returns whether they may be kept
+  /// @param account receives the total size of all plans in bytes, and returns whether they may
+  ///   stay cached
   public void chargeTo(LongPredicate account) {
     entries.clear();
     memory = account;

@@ -8,7 +8,7 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Estimates the heap that a plan takes beyond its bound query. Used once.
+/// Estimates the heap size of a plan, excluding its bound query. Single use.
 final class PlanFootprint {
   private static final int NODE_BYTES = 400;
   private static final int COLUMN_BYTES = 16;

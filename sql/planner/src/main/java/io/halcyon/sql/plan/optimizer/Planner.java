@@ -30,10 +30,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /// Chooses operators for a logical plan from the root down, passing {@link RequiredProperties} to
-/// each input. Serves one plan.
+/// each input. One instance per plan.
 
 final class Planner {
-  /// After this many nodes, no more alternatives are tried that plan a whole subtree again.
+  /// After this many nodes, the planner stops trying alternatives that replan a whole subtree.
   private static final int EXPLORED_NODES_MAX = 1_000;
 
   private final PlanningContext context;
@@ -43,12 +43,12 @@ final class Planner {
   private int plannedNodes;
   private int replanning;
 
-  /// @param query of which all that is planned is a part
+  /// @param query the whole query that contains every node to be planned
   Planner(PlanningContext context, BoundQuery query) {
     this(context, query, 0);
   }
 
-  /// @param depth of a subquery that is planned only for its cost
+  /// @param depth the nesting depth of a subquery that is planned only for its cost
   Planner(PlanningContext context, BoundQuery query, int depth) {
     this.subqueries = new SubqueryCosts(context, depth);
     this.fragments = new FragmentPlanner(context, query);
@@ -144,9 +144,9 @@ final class Planner {
     };
   }
 
-  /// Returns the unordered plan in which an operator gives the rows of a logical node.
+  /// Returns an unordered plan that implements a logical node with the given operator.
   ///
-  /// @param cost without that of passing the rows on
+  /// @param cost the cost, excluding that of passing the rows on
   PhysicalPlan of(
       PhysicalOperator operator, BoundQuery node, RequiredProperties required, Cost cost) {
     double rows = estimator().of(node).rows();
@@ -200,7 +200,7 @@ final class Planner {
   private PhysicalPlan sort(BoundQuery.Sort sort, RequiredProperties required) {
     boolean same = required.order().isEmpty() || required.order().equals(sort.keys());
     RequiredProperties below = (same ? required : required.beforeFilter()).ordered(sort.keys());
-    // Any number of candidates may turn out to be gone when they are locked.
+    // Any number of candidates may turn out to be deleted or changed when they are locked.
     long kept =
         LockPlan.reaches(sort, RowLock::deferred) ? RequiredProperties.ALL : below.rowsMax();
     PhysicalPlan input =

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// input.
 
 record ProjectPlanner(Planner planner) {
-  /// @param predicates over the projected rows, which could not be pushed below it
+  /// @param predicates the predicates over the projected rows that could not be pushed below the
+  ///   projection
   PhysicalPlan plan(
       Project project, List<BoundExpression> predicates, RequiredProperties required) {
     List<BoundExpression> expressions =
@@ -67,7 +68,8 @@ record ProjectPlanner(Planner planner) {
     return List.copyOf(pruned);
   }
 
-  /// Returns a ranking of a projection's rows as one of its input's; null if there is none.
+  /// Rewrites a top-N over a projection into one over its input. Returns null if that is not
+  /// possible.
   private static @Nullable TopN below(@Nullable TopN topN, List<BoundExpression> expressions) {
     if (topN == null
         || !topN.expressions().stream()
@@ -78,7 +80,8 @@ record ProjectPlanner(Planner planner) {
     return below.expressions().stream().allMatch(Conjuncts::movable) ? below : null;
   }
 
-  /// Returns an order of a projection's columns as one of its input's; as much of it as there is.
+  /// Rewrites a sort order over a projection into one over its input. Returns an empty list unless
+  /// every key is an input column.
   private static List<SortKey> below(List<SortKey> order, List<BoundExpression> expressions) {
     List<SortKey> below = new ArrayList<>();
     for (SortKey key : order) {

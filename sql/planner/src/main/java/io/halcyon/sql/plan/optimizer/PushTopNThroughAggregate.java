@@ -31,12 +31,14 @@ import java.util.List;
 record PushTopNThroughAggregate(Planner planner) {
   private static final double ROWS_MIN = 5_000;
 
-  /// The rows that each probe reads, as multiples of those that the groups are expected to have.
+  /// The number of rows that each probe reads, as a multiple of the expected rows of the first
+  /// groups.
   private static final List<Double> PROBE_SIZES = List.of(1.5, 4.0, 16.0);
 
-  /// Returns the cheaper of a plan for all groups and one for the first groups.
+  /// Returns the cheaper of a plan for all groups and a plan for the first groups.
   ///
-  /// @param keys over the input of `grouping`, which returns them as its first columns
+  /// @param keys the grouping keys over the input of `grouping`, which returns them as its first
+  ///   columns
   PhysicalPlan apply(
       BoundQuery grouping,
       List<BoundExpression> keys,

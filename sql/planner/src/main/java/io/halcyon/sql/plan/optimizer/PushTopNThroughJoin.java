@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 
 record PushTopNThroughJoin(Planner planner) {
-  /// From this estimated fraction on, all rows are taken to match.
+  /// At or above this estimated fraction, all rows are assumed to match.
   private static final double ALL_MATCH = 0.9;
 
   private static final double PAGE_ROWS_MIN = 64;
@@ -30,8 +30,8 @@ record PushTopNThroughJoin(Planner planner) {
   /// underestimates.
   private static final double PREFERENCE = 1.2;
 
-  /// Returns the first rows of the left input of a left join, each of which gives at least one row;
-  /// null if the rule does not match.
+  /// Returns the first rows of the left input of a left join, or null if the rule does not match.
+  /// Each of these rows yields at least one output row.
   @Nullable JoinInput preservedInput(Join join, BitSet needed, RequiredProperties required) {
     TopN topN = required.rankingWithin(0, join.left().columns().size());
     if (topN == null

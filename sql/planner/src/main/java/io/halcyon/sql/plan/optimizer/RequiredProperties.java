@@ -12,16 +12,17 @@ import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What an operator asks of its input.
+/// The properties that an operator requires of its input.
 ///
-/// @param needed the columns that it reads; never modified
+/// @param needed the columns that the operator reads; never modified
 /// @param order an interesting order, which the input delivers only if that is cheap; empty for
 ///   none
-/// @param rowsMax how many rows it takes at most, if they come in that order
-/// @param rowsEach how many rows it takes for each combination of looked-up keys, in that order
+/// @param rowsMax the maximum number of rows consumed, if they arrive in that order
+/// @param rowsEach the number of rows consumed for each combination of looked-up keys, in that
+///   order
 /// @param topN allows the input to drop all but the first rows; null if all are needed. It must not
 ///   reach rows that are still to be filtered or joined
-/// @param underLimit whether a limit may stop it sooner than `rowsMax` says
+/// @param underLimit whether a limit may stop the operator before it has consumed `rowsMax` rows
 
 record RequiredProperties(
     BitSet needed,
@@ -32,19 +33,19 @@ record RequiredProperties(
     boolean underLimit) {
   static final long ALL = Long.MAX_VALUE;
 
-  /// Asks for some columns of all rows.
+  /// Requires some columns of all rows.
   static RequiredProperties of(BitSet needed) {
     return new RequiredProperties(needed, List.of(), ALL, ALL, null, false);
   }
 
-  /// Asks for all columns of all rows.
+  /// Requires all columns of all rows.
   static RequiredProperties all(BoundQuery query) {
     BitSet needed = new BitSet();
     needed.set(0, query.columns().size());
     return of(needed);
   }
 
-  /// Also asks for the columns that expressions read.
+  /// Also requires the columns that the expressions read.
   RequiredProperties reading(List<? extends BoundExpression> expressions) {
     BitSet all = Conjuncts.columns(expressions);
     all.or(needed);
@@ -68,23 +69,25 @@ record RequiredProperties(
     return new RequiredProperties(needed, order, rowsMax, rowsEach, by, underLimit);
   }
 
-  /// Returns what may be asked of the input of an operator that drops rows.
+  /// Returns the requirements for the input of an operator that drops rows.
   RequiredProperties beforeFilter() {
     return new RequiredProperties(needed, order, ALL, ALL, null, underLimit);
   }
 
-  /// Returns what may be asked of the input of a streaming operator that keeps no order.
+  /// Returns the requirements for the input of a streaming operator that does not preserve order.
   RequiredProperties unordered(BitSet columns) {
     return new RequiredProperties(
         columns, List.of(), ALL, ALL, null, underLimit && order.isEmpty());
   }
 
-  /// Returns how many rows are taken of an input that is, or is not, in the interesting order.
+  /// Returns the number of rows consumed, depending on whether the input is in the interesting
+  /// order.
   long rowsWanted(boolean sorted) {
     return sorted || order.isEmpty() ? rowsMax : ALL;
   }
 
-  /// Returns the ranking over a range of the columns; null unless all its keys are columns there.
+  /// Returns the top-N relative to a range of columns, or null unless all its keys are columns in
+  /// that range.
   @Nullable TopN rankingWithin(int first, int end) {
     return topN != null
             && topN.expressions().stream()

@@ -23,12 +23,12 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Predicts what can be encoded in a fragment once execution has put in the values of parameters.
-/// Stateless.
+/// Predicts which plans and expressions can be encoded in a fragment once execution has substituted
+/// the parameter values. Stateless.
 final class Shippable {
   private Shippable() {}
 
-  /// Returns the scan that a plan is, if shards can evaluate all of it as one long range; else
+  /// Returns the plan's scan if the shards can evaluate all of it as one long range, otherwise
   /// null.
   static PhysicalOperator.@Nullable Scan scan(PhysicalPlan plan) {
     return plan.operator() instanceof PhysicalOperator.Scan scan

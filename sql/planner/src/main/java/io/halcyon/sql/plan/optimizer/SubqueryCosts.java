@@ -17,9 +17,9 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.DoubleUnaryOperator;
 
-/// Prices the subqueries of expressions for the plan that contains them. Serves one plan.
+/// Estimates the cost of the subqueries in a plan's expressions. One instance per plan.
 final class SubqueryCosts {
-  /// Each level of nesting plans the next several times, so deeper ones are not priced.
+  /// Each nesting level plans the next level several times, so deeper subqueries are not costed.
   private static final int DEPTH_MAX = 2;
 
   private final PlanningContext context;

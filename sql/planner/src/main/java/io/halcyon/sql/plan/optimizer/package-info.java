@@ -1,5 +1,6 @@
 /// Chooses the cheapest physical plan for a query (docs/internals/optimizer.md). It reads no rows
-/// and knows no running operator. Start with {@link io.halcyon.sql.plan.optimizer.Optimizer}.
+/// and does not depend on runtime operators. Start with {@link
+/// io.halcyon.sql.plan.optimizer.Optimizer}.
 @NullMarked
 package io.halcyon.sql.plan.optimizer;
 

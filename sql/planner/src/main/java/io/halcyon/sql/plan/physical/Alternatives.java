@@ -12,24 +12,25 @@ import io.halcyon.sql.type.Types;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Equalities of which the partners in a join meet one at least: `u.id = m.sender OR u.id =
-/// m.receiver`, or `t.id = ANY (p.tags)`. There is a hash table for each.
+/// A disjunction of join equalities, of which matching rows satisfy at least one: `u.id = m.sender
+/// OR u.id = m.receiver`, or `t.id = ANY (p.tags)`. The join builds one hash table per equality.
 public record Alternatives(List<Match> matches) implements JoinSearch {
   private static final int MATCHES_MAX = 8;
 
-  /// Values of a row of one side: an expression's, or the elements of that.
+  /// The key values of a row of one side: an expression's value, or its array elements.
   public record Values(BoundExpression expression, boolean elements) {
     public SqlType type() {
       return elements ? Types.elementOf(expression.type()) : expression.type();
     }
   }
 
-  /// One of a row's values equals one of the other's.
+  /// An equality between any key value of the left row and any key value of the right row.
   ///
-  /// @param function the operator's whose first operand is the right's; null if there is none
+  /// @param function the equality function that takes the right value as its first argument; null
+  ///   if there is none
   public record Match(Values left, Values right, @Nullable Function function) {}
 
-  /// Returns null if none of the conditions of a join is such.
+  /// Returns null if no conjunct of the join condition has this form.
   public static @Nullable Alternatives of(List<BoundExpression> on, int leftWidth) {
     for (BoundExpression condition : on) {
       List<Match> matches =

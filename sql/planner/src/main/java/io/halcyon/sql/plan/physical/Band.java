@@ -16,25 +16,25 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Comparisons that bound the partners of a row where no equality names them: `e.at BETWEEN d AND d
-/// + 1`, or `ip BETWEEN n.first AND n.last`.
+/// The range predicates of a band join, which bound a row's matches when there is no equality:
+/// `e.at BETWEEN d AND d + 1`, or `ip BETWEEN n.first AND n.last`.
 ///
-/// @param lower says that something of the right is above something of the left; null for none
-/// @param upper says that something of the right is below; null for none, but not both
+/// @param lower bounds a right expression from below by a left expression; null for none
+/// @param upper bounds a right expression from above; null for none. At least one bound is present
 public record Band(@Nullable Bound lower, @Nullable Bound upper) implements JoinSearch {
   /// One comparison.
   ///
-  /// @param left its operand over the left
-  /// @param right its operand over the right
-  /// @param rightFirst whether that is the call's first
-  /// @param fromBelow whether the right's must be the greater
+  /// @param left the operand over the left input
+  /// @param right the operand over the right input
+  /// @param rightFirst whether `right` is the call's first argument
+  /// @param fromBelow whether `right` must be the greater operand
   public record Bound(
       Call call,
       BoundExpression left,
       BoundExpression right,
       boolean rightFirst,
       boolean fromBelow) {
-    /// Returns the comparison of others in the place of its operands.
+    /// Returns the same comparison with other operands.
     public Call of(BoundExpression ofLeft, BoundExpression ofRight) {
       List<BoundExpression> operands =
           rightFirst ? List.of(ofRight, ofLeft) : List.of(ofLeft, ofRight);
@@ -60,7 +60,8 @@ public record Band(@Nullable Bound lower, @Nullable Bound upper) implements Join
             uppers.isEmpty() ? null : uppers.getFirst());
   }
 
-  /// An equality between types that cannot be hashed together, as a date and a timestamp, is two.
+  /// An equality between types that cannot share a hash table, such as date and timestamp, becomes
+  /// two bounds.
   private static Stream<BoundExpression> asBounds(BoundExpression condition) {
     if (!(condition instanceof Call call) || !"=".equals(Comparisons.symbol(call.function()))) {
       return Stream.of(condition);

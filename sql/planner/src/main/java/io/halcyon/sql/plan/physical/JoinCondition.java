@@ -7,10 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A join condition, divided by how its conjuncts are checked.
+/// A join condition, split by how its conjuncts are checked.
 ///
-/// @param equalities the conjuncts that `keys` stand for
-/// @param residual the others, over the columns of both inputs
+/// @param equalities the conjuncts from which `keys` were derived
+/// @param residual the other conjuncts, over the columns of both inputs
 /// @param search null if there are keys, or if every pair is tried
 
 public record JoinCondition(

@@ -16,8 +16,8 @@ import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What one node of a {@link PhysicalPlan} does. Where an operator holds a logical node, that
-/// supplies its expressions, and `input` its rows.
+/// The operator of one {@link PhysicalPlan} node. If an operator holds a logical node, that node
+/// supplies the expressions and `input` supplies the rows.
 
 public sealed interface PhysicalOperator {
   /// Returns the inputs that are expected to run, without the fallbacks of adaptive operators.
@@ -47,14 +47,15 @@ public sealed interface PhysicalOperator {
     }
   }
 
-  /// A leaf that is no table: values, functions, a work table or the result of DML.
+  /// A leaf other than a table: values, functions, a work table or the result of DML.
   record Source(BoundQuery leaf) implements PhysicalOperator {}
 
-  /// Reads a table. The shards evaluate predicates and ranking on long unordered ranges.
+  /// Reads a table. The shards evaluate predicates and top-N on long unordered ranges.
   ///
-  /// @param bounds those of the access's conditions that bound the keys
+  /// @param bounds the predicates of the access that bound the keys
   /// @param topN which rows are needed; null for all
-  /// @param fallback the unordered scan that takes over when this ordered one has cost as much
+  /// @param fallback the unordered scan that takes over once this ordered scan has cost as much as
+  ///   the fallback would
   record Scan(
       TableAccess access,
       AccessPath path,
@@ -70,7 +71,8 @@ public sealed interface PhysicalOperator {
   /// Returns the rows of each input in turn.
   record Append(List<PhysicalPlan> inputs) implements PhysicalOperator {}
 
-  /// @param rowsWanted volatile functions are called for no more rows than these need
+  /// @param rowsWanted the number of output rows needed; volatile functions are called only as far
+  ///   as these require
   record Filter(PhysicalPlan input, List<BoundExpression> predicates, long rowsWanted)
       implements Unary {}
 
@@ -104,10 +106,10 @@ public sealed interface PhysicalOperator {
 
   record Limit(PhysicalPlan input, LimitBounds bounds) implements Unary {}
 
-  /// A limit that only execution can evaluate. It is planned again with its values, because they
-  /// decide how many rows may be locked.
+  /// A limit that only execution can evaluate. It is replanned with its values, because they decide
+  /// how many rows may be locked.
   ///
-  /// @param input the plan for all rows, which gives the estimates
+  /// @param input the plan for all rows, which supplies the estimates
   record DeferredLimit(PhysicalPlan input, BoundQuery.Limit limit, BitSet needed)
       implements Unary {}
 
@@ -115,7 +117,7 @@ public sealed interface PhysicalOperator {
   record SetOperation(PhysicalPlan left, PhysicalPlan right, boolean intersect, boolean all)
       implements Binary {}
 
-  /// Reads the stored rows of a `WITH` query.
+  /// Reads the materialized rows of a CTE.
   ///
   /// @param direct runs instead if the rows are read only once; null if they have several readers
   record CommonTableScan(BoundQuery.CommonTable.Definition table, @Nullable PhysicalPlan direct)
@@ -153,7 +155,7 @@ public sealed interface PhysicalOperator {
       return used;
     }
 
-    /// Returns those of the right input, by their indexes there.
+    /// Returns the used columns of the right input, by their indexes in that input.
     public List<Integer> rightColumns() {
       int first = left.columns().size();
       return used().get(first, first + right.columns().size()).stream().boxed().toList();
@@ -163,7 +165,7 @@ public sealed interface PhysicalOperator {
   /// Runs its input at all shards of the leftmost table in parallel, and gathers the results.
   ///
   /// @param input a {@link Scan} under any {@link ShardJoin} and {@link Rearrange} nodes
-  /// @param fallback gives the same rows if the shards cannot join; null if there is no join
+  /// @param fallback returns the same rows if the shards cannot join; null if there is no join
   record ShardFragment(PhysicalPlan input, @Nullable PhysicalPlan fallback) implements Unary {}
 
   /// A join within a {@link ShardFragment}.
@@ -183,27 +185,27 @@ public sealed interface PhysicalOperator {
     }
   }
 
-  /// Joins inputs that ascend by a key.
+  /// Joins inputs that are sorted in ascending key order.
   record MergeJoin(
       JoinKind kind, PhysicalPlan left, PhysicalPlan right, JoinCondition condition, JoinKey key)
       implements Binary {}
 
-  /// Runs the right of a lateral join as a subquery of the input.
+  /// Runs the right side of a lateral join as a subquery of the input.
   record LateralJoin(PhysicalPlan input, BoundQuery.Join join) implements Unary {}
 
   /// Counts the rows of inner joins for the {@link TopNDriver} that is their leftmost input.
   record TopNJoin(PhysicalPlan input, int slot) implements Unary {}
 
-  /// Ends an ordered input once its {@link TopNJoin} has returned `count` rows. The rows that it
-  /// has passed on are still joined, and no later one can sort before them.
+  /// Stops an ordered input once its {@link TopNJoin} has returned `count` rows. The rows that it
+  /// has already emitted are still joined, and no later row can sort before them.
   record TopNDriver(PhysicalPlan input, int slot, int count) implements Unary {}
 
   /// Finds the last of the first `count` distinct values of a column, and groups only the rows up
-  /// to it.
+  /// to that value.
   ///
   /// @param input groups the rows up to `bound`
   /// @param fallback groups all rows, if the probes do not find enough values
-  /// @param probes each gives the first rows, from the second on those after `bound`
+  /// @param probes plans that return the first rows; all but the first start after `bound`
   record TopNGroups(
       PhysicalPlan input,
       PhysicalPlan fallback,

@@ -4,11 +4,11 @@ import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An operator with its inputs, and the estimates that chose it.
+/// An operator with its inputs and estimates.
 ///
-/// @param columns of its rows; those that nothing above needs may be NULL
-/// @param width estimated bytes of the needed columns of a row
-/// @param sorted whether its rows come in the order that was asked of it
+/// @param columns the output columns; those that no parent needs may be NULL
+/// @param width the estimated size in bytes of the needed columns of a row
+/// @param sorted whether the rows are in the requested order
 
 public record PhysicalPlan(
     PhysicalOperator operator,
@@ -34,7 +34,7 @@ public record PhysicalPlan(
     return new PhysicalPlan(operator, columns, rows, width, cost, inOrder);
   }
 
-  /// Returns it with the estimates for a reader that stops after some rows.
+  /// Returns a copy with the estimates for a consumer that stops after `count` rows.
   public PhysicalPlan stoppedAfter(double count) {
     return estimated(Math.min(rows, count), cost.fraction(count / rows));
   }

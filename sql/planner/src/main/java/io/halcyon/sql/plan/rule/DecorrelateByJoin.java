@@ -71,7 +71,7 @@ public final class DecorrelateByJoin {
   /// @param exists whether only the existence of rows matters
   /// @param inlinesValues whether {@link InlineLateralValues} will be applied to the result
   public static @Nullable Result apply(BoundQuery query, boolean exists, boolean inlinesValues) {
-    // A user's function may raise any error for a row that is not needed.
+    // A user-defined function may raise any error for a row that is not needed.
     if (OuterReferences.columns(query).isEmpty()
         || !DeterminismAnalyzer.isDeterministic(query)
         || !UserCalls.in(query).isEmpty()) {
@@ -181,7 +181,8 @@ public final class DecorrelateByJoin {
         width);
   }
 
-  /// Without keys, an outer row that has no rows still has a group, in which counts are 0.
+  /// Without grouping keys, an outer row with no matching rows still has a group, whose counts are
+  /// 0.
   private @Nullable BoundQuery group(Group group, BoundQuery input, int width) {
     if (Lists.any(group.aggregates(), each -> each.function().kind() != Function.Kind.AGGREGATE)) {
       return null;

@@ -19,18 +19,18 @@ import org.jspecify.annotations.Nullable;
 /// Decorrelates a subquery whose outer references occur only in equalities. The rewritten query
 /// returns the rows for all outer rows, with the correlation keys appended as columns
 /// (Galindo-Legaria and Joshi, "Orthogonal Optimization of Subqueries and Aggregation", 2001,
-/// identity 9). A nested subquery that refers only to the outer row becomes part of a key, and so
-/// is answered for batches of outer rows too.
+/// identity 9). A nested subquery that refers only to the outer row becomes part of a key, so it is
+/// evaluated for batches of outer rows too.
 ///
 /// ```
 /// Group[sum(y)](Filter[x = outer.x](b))  =>  Project[sum, x](Group[x; sum(y)](b))
 /// ```
 ///
-/// @param rows the subquery's columns, then one for the right of each equality. Those for one row
-///   around are in the subquery's order, if it has one
-/// @param none gives the rows for a row around that equals nothing; null if there are none
-/// @param equalities between the row around and what the subquery reads
-/// @param limit which of the rows for one row around are wanted; null for all
+/// @param rows the subquery's columns, followed by the right side of each equality. The rows for
+///   one outer row are in the subquery's order, if it has one
+/// @param none returns the rows for an outer row that matches nothing; null if there are none
+/// @param equalities the equalities between the outer row and the subquery's input
+/// @param limit applies to the rows of each outer row; null if there is none
 public record DecorrelateByKeys(
     BoundQuery rows,
     @Nullable BoundQuery none,
@@ -39,10 +39,10 @@ public record DecorrelateByKeys(
   private static final BoundExpression TRUE =
       new BoundExpression.Constant(new Position(0), Types.BOOL, -1, true);
 
-  /// Returns the query for a subquery; null if it looks around in another way, or does not give the
-  /// same each time.
+  /// Decorrelates a subquery. Returns null if it has other kinds of outer references or is not
+  /// deterministic.
   ///
-  /// @param exists whether it is only asked if it has rows
+  /// @param exists whether only the existence of rows matters
   public static @Nullable DecorrelateByKeys of(BoundQuery query, boolean exists) {
     if (OuterReferences.in(query, 1) || !DeterminismAnalyzer.isDeterministic(query)) {
       return null;
@@ -153,7 +153,7 @@ public record DecorrelateByKeys(
         null);
   }
 
-  /// @param expressions over the query's columns, which are to be given
+  /// @param expressions the output expressions, over the query's columns
   private static @Nullable DecorrelateByKeys keyed(
       BoundQuery query, List<BoundExpression> expressions) {
     Unnesting unnesting = Unnesting.withSubqueries(query);
@@ -167,13 +167,14 @@ public record DecorrelateByKeys(
       if (equality != null) {
         equalities.add(equality);
       } else if (Conjuncts.columns(condition).nextSetBit(width) < 0) {
-        // About the row around alone: there are rows if it equals true.
+        // A predicate on the outer row alone becomes a key that must equal true.
         equalities.add(new JoinKey(condition, TRUE, Types.BOOL, null));
       } else {
         return null;
       }
     }
-    // Without an index on a key it pays only if a nested subquery would otherwise run for each row.
+    // Without an indexable key, decorrelation helps only if a nested subquery would otherwise run
+    // for each row.
     if (equalities.stream().noneMatch(key -> key.canRestrict() || !Conjuncts.movable(key.left()))) {
       return null;
     }
@@ -192,14 +193,14 @@ public record DecorrelateByKeys(
     return rows.columns().size() - equalities.size();
   }
 
-  /// Returns an equality with its right as a column of `rows`.
+  /// Returns an equality with its right side as a column of `rows`.
   public JoinKey equality(int index) {
     JoinKey made = equalities.get(index);
     return new JoinKey(
         made.left(), Conjuncts.column(rows, width() + index), made.type(), made.function());
   }
 
-  /// Returns a projection with more columns behind.
+  /// Returns a projection with the key columns appended.
   private static BoundQuery.Project withKeys(
       BoundQuery input,
       List<OutputColumn> columns,

@@ -55,9 +55,9 @@ final class InlineLateralValues implements Rule {
     return LogicalPlans.filter(pairs, Conjuncts.of(join.condition()));
   }
 
-  /// At most one row, which is computed without reading a table in `FROM`.
+  /// At most one row, computed without reading a table in `FROM`.
   ///
-  /// @param predicates whether it exists
+  /// @param predicates determine whether the row exists
   private record OneRow(List<BoundExpression> values, List<BoundExpression> predicates) {
     static @Nullable OneRow of(BoundQuery query) {
       return switch (query) {
@@ -131,12 +131,12 @@ final class InlineLateralValues implements Rule {
     return new Project(left, join.columns(), List.copyOf(all));
   }
 
-  /// Returns whether a query joins something with values that it computes of the nearest outer row.
+  /// Returns whether a query joins an input with values computed from the nearest outer row.
   static boolean joinsOuterValues(BoundQuery query) {
     return joinsOuterValues(query, 1);
   }
 
-  /// @param level how far up that row is
+  /// @param level how many levels up the outer row is
   private static boolean joinsOuterValues(BoundQuery query, int level) {
     return switch (query) {
       case Project project -> joinsOuterValues(project.input(), level);

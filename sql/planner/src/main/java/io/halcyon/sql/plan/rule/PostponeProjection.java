@@ -25,10 +25,11 @@ public final class PostponeProjection implements Rule {
         node, input -> input instanceof BoundQuery.Sort sort ? postponed(sort, false) : null);
   }
 
-  /// Returns the same rows with a select list's effects behind the sort, where PostgreSQL has them
-  /// (its documentation of `SELECT`, "SELECT List"); null if there are none to put there.
+  /// Returns an equivalent plan that evaluates the select list's side effects after the sort, as
+  /// PostgreSQL does (its documentation of `SELECT`, "SELECT List"). Returns null if there is
+  /// nothing to postpone.
   ///
-  /// @param few whether only the first rows are wanted: then its subqueries go there, too
+  /// @param few whether only the first rows are needed, in which case subqueries are postponed too
   public static @Nullable BoundQuery postponed(BoundQuery.Sort sort, boolean few) {
     if (!(sort.input() instanceof BoundQuery.Project list)) {
       return null;
@@ -40,7 +41,7 @@ public final class PostponeProjection implements Rule {
         .noneMatch(i -> !keys.get(i) && waits(list.expressions().get(i), few))) {
       return null;
     }
-    // What is sorted has the input's columns in their places, and the keys behind them.
+    // The sorted rows have the input columns at their original indexes, followed by the sort keys.
     List<BoundQuery.OutputColumn> columns = new ArrayList<>(list.input().columns());
     List<BoundExpression> early = carried(list, keys);
     int[] places = new int[list.columns().size()];
@@ -72,8 +73,8 @@ public final class PostponeProjection implements Rule {
         || (few && BoundTrees.has(expression, BoundExpression.Subquery.class));
   }
 
-  /// Returns the columns of a select list's input; NULL for those that only its keys look at, or
-  /// nothing.
+  /// Returns the input columns of a select list, with NULL for those that are unused or used only
+  /// by sort keys.
   private static List<BoundExpression> carried(BoundQuery.Project list, BitSet keys) {
     BitSet needed = new BitSet();
     for (int i = keys.nextClearBit(0);

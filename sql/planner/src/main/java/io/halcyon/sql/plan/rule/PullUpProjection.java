@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Computes the columns of a view or subquery that can fail where they are used, as if the view's
-/// text stood there. A join, a filter or a `CASE` above the view then guards them.
+/// Moves the column expressions of a view or subquery that can fail to where they are used, as if
+/// the view were inlined there. A join, a filter or a `CASE` above the view then guards them.
 ///
 /// ```
 /// Join[a.k = b.k](Project[k, n: v::int](a), b)  =>  Project[k, n: v::int, b.*](Join[a.k = b.k](a, b))
@@ -39,7 +39,8 @@ final class PullUpProjection {
 
   private PullUpProjection() {}
 
-  /// An input, divided into what it goes on computing and what its consumer computes.
+  /// An input, split into the part that it still computes and the expressions that its consumer
+  /// computes.
   ///
   /// @param columns the original columns, as expressions over `rows`
   private record Split(BoundQuery rows, List<BoundExpression> columns) {
@@ -189,8 +190,9 @@ final class PullUpProjection {
         List.copyOf(columns));
   }
 
-  /// @param staying columns that the input must go on computing
-  /// @param nullable whether the join extends the input with NULLs, for which a column must be NULL
+  /// @param staying the columns that the input must still compute
+  /// @param nullable whether the join NULL-extends the input, in which case a moved expression must
+  ///   be NULL for those rows
   private static @Nullable Split splitInput(BoundQuery input, BitSet staying, boolean nullable) {
     return input instanceof Project project
         ? split(
@@ -272,7 +274,8 @@ final class PullUpProjection {
         List.copyOf(columns));
   }
 
-  /// A subquery or a user's function is not evaluated several times where nothing guards it.
+  /// An unguarded subquery or user-defined function call is not moved if it would then be evaluated
+  /// several times.
   private static boolean isWorthMoving(
       BoundExpression expression, int index, List<BoundExpression> uses) {
     int[] parts = {0};

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// LateralJoin(Join(a, b), Values[a.x; a.y])  =>  Join(LateralJoin(a, Values[a.x; a.y]), b)
 /// ```
 ///
-/// It passes no join with a condition, which may guard the right side or spare it most rows.
+/// The rule does not cross a join with a condition, because the condition may guard the right side
+/// or filter out most of its input rows.
 final class PushLateralThroughJoin implements Rule {
   @Override
   public RuleName name() {
@@ -134,8 +135,8 @@ final class PushLateralThroughJoin implements Rule {
         Lists.filter(predicates, each -> !Conjuncts.columns(each).intersects(near)));
   }
 
-  /// Returns the cross product of inputs, and notes the new places of their columns from `first`
-  /// on.
+  /// Returns the cross product of inputs, and records the new indexes of their columns in `places`,
+  /// starting at `first`.
   private static BoundQuery product(List<JoinGraph.Input> inputs, int first, int[] places) {
     int next = first;
     for (JoinGraph.Input input : inputs) {

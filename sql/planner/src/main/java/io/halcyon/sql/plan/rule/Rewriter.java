@@ -11,8 +11,8 @@ import java.util.IdentityHashMap;
 import java.util.List;
 
 /// Turns a bound query into a logical plan: from the root down, it applies the first matching rule
-/// to each node until none matches. On the way back it applies {@link PullUpProjection}. Serves one
-/// plan.
+/// to each node until none matches. It then applies {@link PullUpProjection} bottom-up. One
+/// instance per plan.
 
 public final class Rewriter {
   private static final List<Rule> RULES =

@@ -11,12 +11,14 @@ interface Rule {
   /// Returns an equivalent plan with the same columns; null if the rule does not match.
   @Nullable BoundQuery apply(BoundQuery node, RuleContext context);
 
-  /// Returns the name by which it is disabled; null if results depend on it.
+  /// Returns the name by which the rule can be disabled, or null if correctness depends on the
+  /// rule.
   default @Nullable RuleName name() {
     return null;
   }
 
-  /// Returns whether it must be applied only once to a node, because it would match again.
+  /// Returns whether the rule matches its own output, and must therefore be applied only once to a
+  /// node.
   default boolean matchesOwnResult() {
     return false;
   }

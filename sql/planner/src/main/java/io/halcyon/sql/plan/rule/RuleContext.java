@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// What rules may consult, and the steps that they share.
+/// The planning context and the helper methods that rules share.
 public record RuleContext(PlanningContext planning, CardinalityEstimator estimator) {
   /// Up to this many rows, an uncorrelated `IN` subquery is an array that an index can search for.
   public static final double IN_LIST_ROWS_MAX = 10_000;
@@ -39,9 +39,10 @@ public record RuleContext(PlanningContext planning, CardinalityEstimator estimat
     return isPushable(predicate) && !isGuarded(predicate, conjuncts);
   }
 
-  /// Returns whether a predicate must wait for a volatile or correlated conjunct. Those come last
-  /// in PostgreSQL too, but ahead of an `IN` subquery, which is a join there; and a function in SQL
-  /// that validates a text is inlined there, and so precedes the text's conversion.
+  /// Returns whether a predicate must be evaluated after a volatile or correlated conjunct.
+  /// PostgreSQL also evaluates such conjuncts last, with two exceptions. They precede an `IN`
+  /// subquery, which is a join there. A SQL function that validates a string is inlined there, so
+  /// it precedes the cast of that string.
   public boolean isGuarded(BoundExpression predicate, List<BoundExpression> conjuncts) {
     if (predicate instanceof QuantifiedArray in && in.array() instanceof Subquery) {
       return Fallibility.dependsOnRow(in) && Lists.any(conjuncts, each -> !Conjuncts.movable(each));
@@ -56,7 +57,8 @@ public record RuleContext(PlanningContext planning, CardinalityEstimator estimat
                     && Conjuncts.columns(guard).intersects(Conjuncts.columns(predicate)));
   }
 
-  /// Pushes a filter's conjuncts into all inputs of the node below it; returns null if none can go.
+  /// Pushes a filter's conjuncts into all inputs of the node below it. Returns null if none can be
+  /// pushed.
   ///
   /// @param below rewrites a conjunct for these inputs, or returns null if it must stay
   @Nullable BoundQuery pushDown(
@@ -75,7 +77,7 @@ public record RuleContext(PlanningContext planning, CardinalityEstimator estimat
     if (pushed.isEmpty()) {
       return null;
     }
-    // A predicate that has taken in the expression of a column costs more than it did.
+    // Inlining a column's expression makes a predicate more expensive, so sort by cost again.
     BoundExpression ordered = ConditionOrder.cheapFirst(Conjuncts.all(pushed));
     List<BoundQuery> inputs =
         Lists.map(LogicalPlans.inputs(filter.input()), input -> new Filter(input, ordered));

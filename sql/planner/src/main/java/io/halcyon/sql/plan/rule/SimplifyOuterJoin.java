@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Weakens an outer join whose NULL-extended rows a filter rejects.
+/// Reduces an outer join to an inner or one-sided join if a filter rejects its NULL-extended rows.
 ///
 /// ```
 /// Filter[b.y > 1](LeftJoin(a, b))  =>  Filter[b.y > 1](Join(a, b))
@@ -39,9 +39,9 @@ final class SimplifyOuterJoin implements Rule {
             condition);
   }
 
-  /// Returns what kind a join comes to under conditions: rows without a partner need not be kept if
-  /// the conditions reject them (Galindo-Legaria and Rosenthal, *Outerjoin Simplification and
-  /// Reordering for Query Optimization*, 1997, section 2.1).
+  /// Returns the join kind that suffices under the given predicates. Unmatched rows need not be
+  /// preserved if the predicates reject them (Galindo-Legaria and Rosenthal, *Outerjoin
+  /// Simplification and Reordering for Query Optimization*, 1997, section 2.1).
   private static Kind kind(BoundQuery.Join join, List<BoundExpression> conditions) {
     if (join.kind() == Kind.INNER || (join.lateral() && join.kind() != Kind.LEFT)) {
       return join.kind();
@@ -59,7 +59,7 @@ final class SimplifyOuterJoin implements Rule {
     return keepsRight ? Kind.RIGHT : Kind.INNER;
   }
 
-  /// Returns whether a condition cannot be true where some columns are NULL.
+  /// Returns whether a predicate cannot be true when the `absent` columns are NULL.
   private static boolean rejects(BoundExpression condition, IntPredicate absent) {
     return switch (condition) {
       case BoundExpression.And(_, var operands) ->
@@ -74,7 +74,7 @@ final class SimplifyOuterJoin implements Rule {
     };
   }
 
-  /// Returns whether a value is NULL where some columns are.
+  /// Returns whether a value is always NULL when the `absent` columns are NULL.
   static boolean isNull(BoundExpression value, IntPredicate absent) {
     return switch (value) {
       case BoundExpression.Column column -> column.levelsUp() == 0 && absent.test(column.index());

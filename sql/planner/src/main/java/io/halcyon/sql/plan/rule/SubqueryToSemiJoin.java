@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
 /// @param on over the columns of both inputs; at least one is a {@link JoinKey}
 public record SubqueryToSemiJoin(
     BoundExpression condition, JoinKind kind, BoundQuery rows, List<BoundExpression> on) {
-  /// Returns the join that a condition is; null if it is none.
+  /// Returns the semi or anti join for a predicate, or null if the rule does not match.
   ///
-  /// @param width how many columns the rows around have
+  /// @param width the number of columns of the outer rows
   public static @Nullable SubqueryToSemiJoin of(BoundExpression condition, int width) {
     return switch (condition) {
       case Subquery subquery when subquery.kind() == SubqueryKind.EXISTS ->
@@ -57,9 +57,9 @@ public record SubqueryToSemiJoin(
     };
   }
 
-  /// Returns a conjunct of a filter with `EXISTS` in the place of an `IN` whose subquery has
-  /// another one that refers to the outer row. It is no semi join, but the compared value can then
-  /// be a key.
+  /// Rewrites an `IN` conjunct to `EXISTS` if its subquery contains a nested subquery that
+  /// references the outer row. The result is not a semi join, but the compared value can then be a
+  /// correlation key.
   public static BoundExpression withExistsForIn(BoundExpression conjunct) {
     if (conjunct instanceof BoundExpression.QuantifiedArray in
         && !in.all()
@@ -87,7 +87,7 @@ public record SubqueryToSemiJoin(
         || Lists.any(LogicalPlans.inputs(query), SubqueryToSemiJoin::canFail);
   }
 
-  /// A subquery may instead give the whole array as its one value, or rows that are arrays.
+  /// A subquery may instead return the whole array as its single value, or rows that are arrays.
   private static boolean hasRowForEachElement(
       BoundExpression.QuantifiedArray in, Subquery subquery) {
     return subquery.kind() == SubqueryKind.ARRAY
@@ -95,7 +95,7 @@ public record SubqueryToSemiJoin(
   }
 
   /// @param query the subquery
-  /// @param relevant what has rows just if the condition is met
+  /// @param relevant a query that has rows if and only if the subquery has a match
   private static @Nullable SubqueryToSemiJoin of(
       BoundExpression condition, JoinKind kind, BoundQuery query, BoundQuery relevant, int width) {
     Unnesting unnesting = Unnesting.of(relevant);
@@ -109,7 +109,7 @@ public record SubqueryToSemiJoin(
             condition, kind, BoundTrees.withoutRowAround(unnesting.rows()), on);
   }
 
-  /// Returns a query that has rows just if another one has: without what only says how they look.
+  /// Strips the operators that do not affect whether a query returns any rows.
   public static BoundQuery existing(BoundQuery query) {
     return switch (query) {
       case BoundQuery.Project step -> existing(step.input());
@@ -123,7 +123,8 @@ public record SubqueryToSemiJoin(
     };
   }
 
-  /// Returns a query that has rows just if a value is among those of another one.
+  /// Returns a query that has rows if and only if the left operand of `in` is among the values of
+  /// `query`.
   private static BoundQuery member(BoundExpression.QuantifiedArray in, BoundQuery query) {
     return switch (query) {
       case BoundQuery.Distinct step -> member(in, step.input());
