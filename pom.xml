@@ -461,9 +461,10 @@
       <properties>
         <halcyon.tier>fast</halcyon.tier>
         <halcyon.testClasses>**/*Test.java</halcyon.testClasses>
+        <halcyon.excludedGroups>large,slow,environment,long,manual</halcyon.excludedGroups>
       </properties>
     </profile>
-    <!-- A test that -Dtest names runs even if it is slow. -->
+    <!-- A test that -Dtest names runs even if it is large or slow. -->
     <profile>
       <id>named</id>
       <activation><property><name>test</name></property></activation>

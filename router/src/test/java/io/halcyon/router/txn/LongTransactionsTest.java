@@ -13,11 +13,13 @@ import io.halcyon.router.fake.TxnHarness;
 import io.halcyon.router.fake.VirtualSession;
 import io.halcyon.router.transact.TransactionsConfig;
 import io.halcyon.rpc.version.ClusterVersions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Transactions that hold locks for long, with the default settings and in virtual time.
+@Tag("large")
 class LongTransactionsTest {
   // The fake shards have a short heartbeat timeout.
   private static final TransactionsConfig CONFIG =

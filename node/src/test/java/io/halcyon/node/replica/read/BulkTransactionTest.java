@@ -34,10 +34,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A transaction with more intents than a node could index: see `TestNode.HELD_BYTES_MAX`.
+@Tag("large")
 class BulkTransactionTest {
   private static final int ROWS = 10_000;
   private static final int PAGES = Math.ceilDiv(ROWS, PageLimits.DEFAULT.pageKeys());

@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Walks show what scans show, whatever earlier ones have left, and read only what has changed.
+@Tag("large")
 class ScanCacheTest {
   private static final int BATCH = 300;
   private static final int ROWS = 10 * BATCH;

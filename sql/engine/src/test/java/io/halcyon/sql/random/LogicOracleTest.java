@@ -8,11 +8,13 @@ import io.halcyon.sql.random.RandomSources.Source;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Finds wrong results without knowing the right ones: by what must hold between the results of
 /// statements that are read, planned and evaluated in different ways.
+@Tag("large")
 class LogicOracleTest {
   private static final int CONDITIONS = 60;
 

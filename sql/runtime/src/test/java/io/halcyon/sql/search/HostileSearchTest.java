@@ -13,11 +13,13 @@ import io.halcyon.sql.value.TsVector;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that no text or query crashes a text search function or makes it run forever.
+@Tag("large")
 class HostileSearchTest {
   private static final List<String> PARTS =
       List.of(

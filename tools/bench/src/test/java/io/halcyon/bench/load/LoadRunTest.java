@@ -12,8 +12,10 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("large")
 class LoadRunTest {
   private static final PrintStream SILENT = new PrintStream(OutputStream.nullOutputStream());
   private static final int RECORDS = 500;

@@ -11,9 +11,11 @@ import io.halcyon.core.runtime.Randomness;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Each history is a sequence of `from..to` intervals on one key unless said otherwise.
+@Tag("large")
 class LinearizabilityCheckerTest {
   private static final LinearizabilityChecker CHECKER = new LinearizabilityChecker();
   private long process;

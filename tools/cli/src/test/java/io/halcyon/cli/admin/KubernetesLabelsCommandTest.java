@@ -27,10 +27,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The command against a mock of Kubernetes' API server.
+@Tag("large")
 class KubernetesLabelsCommandTest {
   private static final Duration VALIDITY = Duration.ofDays(1);
   private static final String NODE =

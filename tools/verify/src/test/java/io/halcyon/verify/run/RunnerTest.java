@@ -18,10 +18,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs end at a number of operations here, so that nothing depends on time.
+@Tag("large")
 class RunnerTest {
   private static final HistoryChecker JUDGE = new HistoryChecker(256L << 20);
   private static final int OPERATIONS = 300;

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Each workload, its clients interleaved by seed, finds the defects that it is there for and
 /// accuses no correct database.
+@Tag("large")
 class WorkloadsTest {
   private static final int CLIENTS = 5;
   private static final int STEPS = 120;

@@ -15,12 +15,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests rows that are too large for a shard (docs/internals/mvcc-storage.md#large-values). Clients
 /// must see no difference, and no pieces may be orphaned.
+@Tag("large")
 class OutOfLineValuesTest {
   private static final int LARGE = 1_200_000;
   private static final int PIECE_BYTES = 512 << 10;

@@ -20,9 +20,11 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Many rows of new tables and indexes are written beside their transaction, and belong to it.
+@Tag("large")
 class RowLoadTest {
   private static final int ROWS = 12_000;
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Few rows among many are found by the shards: also in an order, to be locked, and by a
 /// transaction that has written to the table (docs/internals/sql-execution.md#ordered-scans).
+@Tag("large")
 class LongSearchesTest {
   private static final int ROWS = 20_000;
   private static final EngineRunner SQL = new EngineRunner();

@@ -6,10 +6,12 @@ import io.halcyon.sql.engine.SessionRunner;
 import io.halcyon.sql.error.SqlState;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// What is stored can be read, however deep it is; on a virtual thread, as sessions are.
+@Tag("large")
 class DeepJsonTest {
   private final SessionRunner session = new SessionRunner();
 

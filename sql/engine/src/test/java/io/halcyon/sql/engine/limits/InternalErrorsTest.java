@@ -9,9 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Whatever a statement says, it is answered or refused with a reason: never with XX000.
+@Tag("large")
 class InternalErrorsTest {
   private static final Path CORPUS = Path.of("../syntax/src/test/resources/corpus");
 

@@ -7,6 +7,7 @@ import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Short statements in which each level uses the one below twice are answered or refused; to write
 /// them out would take the heap, or for ever. `@` stands for the level below.
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("large")
 class NestedStatementsTest {
   private static final int LEVELS = 40;
 

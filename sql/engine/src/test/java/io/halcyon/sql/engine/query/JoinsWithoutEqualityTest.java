@@ -9,11 +9,13 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Joins by `<`, `OR` and `= ANY` answer as they do if every pair is tried, without trying them.
+@Tag("large")
 class JoinsWithoutEqualityTest {
   private static final EngineRunner SQL = new EngineRunner();
   private static final EngineRunner LARGE = new EngineRunner();

@@ -9,11 +9,13 @@ import io.halcyon.sql.error.SqlError;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What shards evaluate gives what the router would have given.
+@Tag("large")
 class PushdownTest {
   private static final EngineRunner SQL = new EngineRunner();
 

@@ -16,11 +16,13 @@ import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Calls every function that there is, also those that only casts and operators are meant to call,
 /// with the most awkward values of its types. It may refuse them; it must not break, nor ask for
 /// more memory than there is, which would end its server.
+@Tag("large")
 class EveryFunctionTest {
   private static final int CALLS_FOR_EACH_ARGUMENT = 8;
 

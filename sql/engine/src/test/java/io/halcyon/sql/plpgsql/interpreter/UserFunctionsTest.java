@@ -7,12 +7,14 @@ import io.halcyon.sql.engine.SessionRunner;
 import io.halcyon.sql.error.SqlError;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Where functions and triggers end, and whose rights they have. What they answer is in the
 /// recorded sessions `routines` and `triggers`.
+@Tag("large")
 class UserFunctionsTest {
   private final SessionRunner session = new SessionRunner();
 
