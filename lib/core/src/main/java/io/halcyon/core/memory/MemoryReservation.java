@@ -50,9 +50,13 @@ public final class MemoryReservation {
   /// Grows or shrinks to `size` bytes, even beyond the pool's limit.
   public void forceResize(long size) {
     long before = bytes;
-    if (size != before) {
+    // In this order, other threads never see bytes here that the pool does not count.
+    if (size > before) {
       pool.forceReserve(size - before);
       bytes = size;
+    } else if (size < before) {
+      bytes = size;
+      pool.release(before - size);
     }
   }
 
