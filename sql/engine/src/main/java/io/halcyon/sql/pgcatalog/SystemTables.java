@@ -44,6 +44,12 @@ public final class SystemTables implements Tables {
   private static final Map<String, Map<String, RelationDescriptor>> BY_NAME = new HashMap<>();
 
   static {
+    if (ALL.isEmpty()) {
+      throw new IllegalStateException(
+          "the class path lacks META-INF/services/"
+              + SystemTableProvider.class.getName()
+              + "; a merged jar must keep Halcyon's service files");
+    }
     for (SystemTable table : ALL) {
       RelationDescriptor relation = table.relation();
       BY_ID.put(relation.id(), table);
