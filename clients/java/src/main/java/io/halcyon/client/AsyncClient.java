@@ -172,12 +172,12 @@ public final class AsyncClient {
       RequestId request,
       Optional<byte[]> anchor,
       int router,
-      Duration patience) {
+      Duration timeout) {
     if (session.isClosed()) {
       return CompletableFuture.failedFuture(
           new HalcyonException(new Failure.Unavailable("the client is closed")));
     }
-    Begun begun = beginAhead(options, request, anchor, router, patience);
+    Begun begun = beginAhead(options, request, anchor, router, timeout);
     AsyncTransaction transaction = begun.transaction();
     CompletableFuture<AsyncTransaction> answer = begun.answer().thenApply(ignored -> transaction);
     // Also covers cancellation: the caller never gets the transaction, so it cannot close it.
@@ -200,14 +200,14 @@ public final class AsyncClient {
       RequestId request,
       Optional<byte[]> anchor,
       int router,
-      Duration patience) {
+      Duration timeout) {
     AsyncTransaction transaction =
         new AsyncTransaction(
             session,
             session.transactions().open(router),
             request,
             new AnchorTracker(anchor.orElse(null)),
-            patience);
+            timeout);
     return new Begun(transaction, transaction.begin(options, anchor));
   }
 
@@ -237,7 +237,7 @@ public final class AsyncClient {
   }
 
   CompletableFuture<Optional<CommitOutcome.Committed>> status(
-      RequestId request, byte[] anchor, int router, Duration patience) {
+      RequestId request, byte[] anchor, int router, Duration timeout) {
     TxnStatusRequest message =
         TxnStatusRequest.newBuilder()
             .setRequestId(Messages.requestId(request))
@@ -245,7 +245,7 @@ public final class AsyncClient {
             .build();
     return session
         .transactions()
-        .status(router, message, Math.max(1, patience.toMillis()))
+        .status(router, message, Math.max(1, timeout.toMillis()))
         .thenApply(response ->
             switch (response.getKindCase()) {
               case COMMITTED -> Optional.of(TxnMessages.committed(response.getCommitted()));

@@ -91,12 +91,12 @@ public final class Feed implements AutoCloseable {
     return poll(FOREVER);
   }
 
-  /// Waits up to `patience` for the next batch.
+  /// Waits up to `timeout` for the next batch.
   ///
   /// @return empty if the wait timed out, or if the feed is closed or has ended
   /// @throws HalcyonException as for {@link #next}
-  public Optional<FeedBatch> poll(Duration patience) {
-    FollowResponse response = nextWhole(patience);
+  public Optional<FeedBatch> poll(Duration timeout) {
+    FollowResponse response = nextWhole(timeout);
     if (response == null) {
       return Optional.empty();
     }
@@ -119,9 +119,9 @@ public final class Feed implements AutoCloseable {
 
   /// Returns the next message that has a position. An event that arrived in parts is reassembled
   /// and appended to the message's events.
-  private @Nullable FollowResponse nextWhole(Duration patience) {
-    long until = session.nowNanos() + patience.toNanos();
-    FollowResponse response = stream.poll(patience);
+  private @Nullable FollowResponse nextWhole(Duration timeout) {
+    long until = session.nowNanos() + timeout.toNanos();
+    FollowResponse response = stream.poll(timeout);
     while (response != null && response.hasPart()) {
       EventPart part = response.getPart();
       begun = part.getOffset() == 0 ? part.getData() : begun.concat(part.getData());

@@ -35,10 +35,10 @@ public final class Locks {
     return campaign(name, lease, "");
   }
 
-  /// Waits up to `patience`, which may be zero, to acquire a lock. On timeout, leaves the lock's
+  /// Waits up to `timeout`, which may be zero, to acquire a lock. On timeout, leaves the lock's
   /// queue and returns empty.
-  public Optional<HeldLock> tryLock(String name, long lease, Duration patience) {
-    return tryCampaign(name, lease, "", patience);
+  public Optional<HeldLock> tryLock(String name, long lease, Duration timeout) {
+    return tryCampaign(name, lease, "", timeout);
   }
 
   /// Waits indefinitely to become the leader, and publishes `value` (at most 1 KiB).
@@ -48,10 +48,10 @@ public final class Locks {
     return tryCampaign(name, lease, value, FOREVER).orElseThrow();
   }
 
-  /// Waits up to `patience`, which may be zero, to become the leader. On timeout, withdraws from
-  /// the election and returns empty.
-  public Optional<HeldLock> tryCampaign(String name, long lease, String value, Duration patience) {
-    boolean waits = patience.toMillis() > 0;
+  /// Waits up to `timeout`, which may be zero, to become the leader. On timeout, withdraws from the
+  /// election and returns empty.
+  public Optional<HeldLock> tryCampaign(String name, long lease, String value, Duration timeout) {
+    boolean waits = timeout.toMillis() > 0;
     AcquireRequest.Builder request =
         AcquireRequest.newBuilder()
             .setName(Text.byteString(name))
@@ -60,7 +60,7 @@ public final class Locks {
             .setOnlyIfFree(!waits);
     AcquireResponse response;
     try {
-      response = await(request, patience.compareTo(FOREVER) < 0 ? patience : FOREVER);
+      response = await(request, timeout.compareTo(FOREVER) < 0 ? timeout : FOREVER);
     } catch (HalcyonException e) {
       withdraw(name, lease, e);
       throw e;
@@ -74,15 +74,15 @@ public final class Locks {
     return Optional.empty();
   }
 
-  private AcquireResponse await(AcquireRequest.Builder request, Duration patience) {
+  private AcquireResponse await(AcquireRequest.Builder request, Duration timeout) {
     long began = calls.session().nowNanos();
-    long leftMillis = patience.toMillis();
+    long leftMillis = timeout.toMillis();
     while (true) {
       long millis = Math.max(0, Math.min(leftMillis, WAIT_MAX.toMillis()));
       request.setWaitMillis(millis).setRequestId(calls.nextId());
       AcquireResponse response =
           calls.write(UnaryMethod.ACQUIRE, request.build(), Duration.ofMillis(millis));
-      leftMillis = patience.minusNanos(calls.session().nowNanos() - began).toMillis();
+      leftMillis = timeout.minusNanos(calls.session().nowNanos() - began).toMillis();
       if (response.getAcquired() || leftMillis <= 0) {
         return response;
       }

@@ -40,12 +40,12 @@ public final class Observation implements AutoCloseable {
     return observation;
   }
 
-  /// Waits up to `patience` for the next change.
+  /// Waits up to `timeout` for the next change.
   ///
   /// @return empty if the wait timed out or the observation is closed
   /// @throws HalcyonException if the observation cannot continue
-  public Optional<Change> poll(Duration patience) {
-    long until = session.nowNanos() + patience.toNanos();
+  public Optional<Change> poll(Duration timeout) {
+    long until = session.nowNanos() + timeout.toNanos();
     while (true) {
       LockHolder message = stream.poll(Duration.ofNanos(until - session.nowNanos()));
       if (message == null) {

@@ -55,13 +55,13 @@ public final class RangeWatch implements AutoCloseable {
     return new HlcTimestamp(resolved);
   }
 
-  /// Waits up to `patience` for the next changes. The changes of one transaction are returned
+  /// Waits up to `timeout` for the next changes. The changes of one transaction are returned
   /// together.
   ///
   /// @return an empty list if the wait timed out or the watch is closed
   /// @throws HalcyonException if the watch cannot continue
-  public List<Change> poll(Duration patience) {
-    long until = SystemClock.INSTANCE.monotonicNanos() + patience.toNanos();
+  public List<Change> poll(Duration timeout) {
+    long until = SystemClock.INSTANCE.monotonicNanos() + timeout.toNanos();
     List<Change> changes = new ArrayList<>();
     while (changes.isEmpty()) {
       WatchResponse response =

@@ -82,12 +82,12 @@ public final class Watch implements AutoCloseable {
     return poll(FOREVER);
   }
 
-  /// Waits up to `patience` for the next batch.
+  /// Waits up to `timeout` for the next batch.
   ///
   /// @return empty if the wait timed out or the watch is closed
   /// @throws HalcyonException if the watch cannot continue
-  public Optional<WatchBatch> poll(Duration patience) {
-    long until = SystemClock.INSTANCE.monotonicNanos() + patience.toNanos();
+  public Optional<WatchBatch> poll(Duration timeout) {
+    long until = SystemClock.INSTANCE.monotonicNanos() + timeout.toNanos();
     while (true) {
       WatchResponse response =
           stream.poll(Duration.ofNanos(until - SystemClock.INSTANCE.monotonicNanos()));

@@ -69,8 +69,8 @@ public final class ClusterBuilder {
   }
 
   /// Sets how long {@link #start} waits for the cluster to become ready; 60 s by default.
-  public ClusterBuilder readyWithin(Duration patience) {
-    readyWithin = patience;
+  public ClusterBuilder readyWithin(Duration timeout) {
+    readyWithin = timeout;
     return this;
   }
 

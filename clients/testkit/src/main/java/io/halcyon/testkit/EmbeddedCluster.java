@@ -252,22 +252,22 @@ public final class EmbeddedCluster implements AutoCloseable {
   /// and the router is ready.
   ///
   /// @throws IllegalStateException if the wait times out
-  public void awaitReady(Duration patience) {
+  public void awaitReady(Duration timeout) {
     await(
         () ->
             routerReady()
                 && nodes.stream()
                     .allMatch(node -> node.running().isEmpty() || node.paused() || node.ready()),
-        patience);
+        timeout);
   }
 
-  private void await(BooleanSupplier condition, Duration patience) {
-    long end = SystemClock.INSTANCE.monotonicNanos() + patience.toNanos();
+  private void await(BooleanSupplier condition, Duration timeout) {
+    long end = SystemClock.INSTANCE.monotonicNanos() + timeout.toNanos();
     CountDownLatch never = new CountDownLatch(1);
     while (!condition.getAsBoolean()) {
       if (SystemClock.INSTANCE.monotonicNanos() - end > 0) {
         throw new IllegalStateException(
-            "the cluster is not ready after " + patience.toSeconds() + " s: " + state());
+            "the cluster is not ready after " + timeout.toSeconds() + " s: " + state());
       }
       try {
         never.await(POLL_MILLIS, TimeUnit.MILLISECONDS);

@@ -30,11 +30,11 @@ public final class ResponseStream<Q, A> implements AutoCloseable {
 
   ResponseStream() {}
 
-  /// Waits up to `patience` for the next item.
+  /// Waits up to `timeout` for the next item.
   ///
   /// @return null if the wait timed out
-  public @Nullable Item<A> next(Duration patience) throws InterruptedException {
-    Item<A> item = items.poll(patience.toNanos(), TimeUnit.NANOSECONDS);
+  public @Nullable Item<A> next(Duration timeout) throws InterruptedException {
+    Item<A> item = items.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
     ClientCallStreamObserver<Q> current = call;
     if (item instanceof Item.Message<A> && current != null) {
       current.request(1);

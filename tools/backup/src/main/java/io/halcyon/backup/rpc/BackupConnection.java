@@ -46,14 +46,14 @@ public final class BackupConnection implements Exports, BackupRegistry, AutoClos
 
   private final EventLoops loops;
   private final List<ManagedChannel> channels;
-  private final Duration patience;
+  private final Duration timeout;
   private final PhysicalClock clock = SystemClock.INSTANCE;
   private final AtomicInteger next = new AtomicInteger();
 
-  /// @param patience how long a call is retried before it fails
+  /// @param timeout how long a call is retried before it fails
   /// @throws IllegalArgumentException if an address is not `host:port`
-  public BackupConnection(Endpoints routers, Duration patience) {
-    this.patience = patience;
+  public BackupConnection(Endpoints routers, Duration timeout) {
+    this.timeout = timeout;
     this.loops = EventLoops.start(1, routers.tls());
     this.channels =
         routers.addresses().stream().map(router -> Channels.open(router, loops)).toList();
@@ -126,7 +126,7 @@ public final class BackupConnection implements Exports, BackupRegistry, AutoClos
       } catch (StatusRuntimeException e) {
         Failure failure = Failures.fromException(e);
         if (end == null) {
-          end = clock.monotonicNanos() + patience.toNanos();
+          end = clock.monotonicNanos() + timeout.toNanos();
         }
         if (!repeatable(failure) || clock.monotonicNanos() - end > 0) {
           throw new HalcyonException(failure, e);

@@ -32,7 +32,7 @@ final class BucketRequests implements AutoCloseable {
   /// Single failures are normal, and not worth a warning.
   private static final int ATTEMPT_WARNED = 4;
 
-  private static final Duration CLEANUP_PATIENCE = Duration.ofSeconds(2);
+  private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(2);
   private static final Set<Integer> TEMPORARY_STATUSES = Set.of(408, 429, 500, 502, 503, 504);
 
   /// Transient error codes that can occur with other statuses, even 200. `BadDigest` means an
@@ -47,7 +47,7 @@ final class BucketRequests implements AutoCloseable {
           "ServiceUnavailable");
 
   private final S3Client client;
-  private final Duration patience;
+  private final Duration timeout;
   private final CountDownLatch closed = new CountDownLatch(1);
 
   /// Whether the store has responded yet. Until then, an unknown host is treated as a misconfigured
@@ -55,10 +55,10 @@ final class BucketRequests implements AutoCloseable {
   private volatile boolean answered;
 
   /// @param client a client with retries disabled
-  /// @param patience how long a request is retried, from its first failure
-  BucketRequests(S3Client client, Duration patience) {
+  /// @param timeout how long a request is retried, from its first failure
+  BucketRequests(S3Client client, Duration timeout) {
     this.client = client;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /// Sends idempotent requests.
@@ -66,13 +66,13 @@ final class BucketRequests implements AutoCloseable {
   /// @param about the object or location, for messages
   /// @throws IOException caused by the SDK's last exception
   <T> T send(String about, Function<S3Client, T> requests) throws IOException {
-    return send(about, patience, requests);
+    return send(about, timeout, requests);
   }
 
   /// Like {@link #send}, but with a short retry timeout, because the store may have just failed.
   <T> T cleanUp(String about, Function<S3Client, T> requests) throws IOException {
     return send(
-        about, patience.compareTo(CLEANUP_PATIENCE) < 0 ? patience : CLEANUP_PATIENCE, requests);
+        about, timeout.compareTo(CLEANUP_TIMEOUT) < 0 ? timeout : CLEANUP_TIMEOUT, requests);
   }
 
   private <T> T send(String about, Duration limit, Function<S3Client, T> requests)

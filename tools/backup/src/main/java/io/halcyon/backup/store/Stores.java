@@ -12,18 +12,18 @@ import software.amazon.awssdk.core.exception.SdkException;
 public final class Stores implements AutoCloseable {
   private static final String BUCKET = "s3://";
 
-  private static final Duration PATIENCE_DEFAULT = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT_DEFAULT = Duration.ofMinutes(1);
 
-  private final Duration patience;
+  private final Duration timeout;
   private @Nullable BucketRequests client;
 
   public Stores() {
-    this(PATIENCE_DEFAULT);
+    this(TIMEOUT_DEFAULT);
   }
 
-  /// @param patience how long a request to an object store is retried, from its first failure
-  public Stores(Duration patience) {
-    this.patience = patience;
+  /// @param timeout how long a request to an object store is retried, from its first failure
+  public Stores(Duration timeout) {
+    this.timeout = timeout;
   }
 
   static boolean isBucket(String place) {
@@ -53,7 +53,7 @@ public final class Stores implements AutoCloseable {
     BucketRequests made = client;
     if (made == null) {
       try {
-        made = new BucketRequests(BucketClient.open(), patience);
+        made = new BucketRequests(BucketClient.open(), timeout);
       } catch (SdkException e) {
         throw new BackupException("object stores cannot be reached: " + e.getMessage(), e);
       }

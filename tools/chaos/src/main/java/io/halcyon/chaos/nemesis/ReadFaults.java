@@ -25,11 +25,11 @@ final class ReadFaults {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final ClusterDriver cluster;
-  private final Duration patience;
+  private final Duration timeout;
 
-  ReadFaults(ClusterDriver cluster, Duration patience) {
+  ReadFaults(ClusterDriver cluster, Duration timeout) {
     this.cluster = cluster;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /// Returns whether a node's store of a shard has been flushed yet.
@@ -45,13 +45,13 @@ final class ReadFaults {
 
   /// Makes the tables of a running node's store unreadable, until its replica has been replaced.
   void inTables(ServerId node, int shard) {
-    cluster.awaitReady(patience);
+    cluster.awaitReady(timeout);
     Machine machine = cluster.machine(node);
     machine.makeTablesUnreadable(shard);
     try {
       awaitAgent(node);
       readWhole(shard);
-      cluster.awaitReady(patience);
+      cluster.awaitReady(timeout);
     } finally {
       machine.makeTablesReadable();
     }
@@ -62,7 +62,7 @@ final class ReadFaults {
   private void readWhole(int shard) {
     try {
       cluster.operate(
-          "admin", "compare-replicas", "s" + shard, "--wait=" + patience.toSeconds() + "s");
+          "admin", "compare-replicas", "s" + shard, "--wait=" + timeout.toSeconds() + "s");
     } catch (IllegalStateException e) {
       // Replicas that differ are logged by their leader, and found again when the run ends.
       log.atInfo().addKeyValue("result", e.getMessage()).log("a replica was not readable");
@@ -70,7 +70,7 @@ final class ReadFaults {
   }
 
   private void awaitAgent(ServerId node) {
-    long deadline = SystemClock.INSTANCE.monotonicNanos() + patience.toNanos();
+    long deadline = SystemClock.INSTANCE.monotonicNanos() + timeout.toNanos();
     while (!cluster.machine(node).tablesAreAsWanted()) {
       if (SystemClock.INSTANCE.monotonicNanos() - deadline >= 0) {
         throw new IllegalStateException("the agent in " + node + " does not answer");
@@ -83,7 +83,7 @@ final class ReadFaults {
   ///
   /// @param choice which file
   void inLog(ServerId node, int choice) {
-    cluster.awaitReady(patience);
+    cluster.awaitReady(timeout);
     cluster.kill(node);
     Path logs = cluster.data(node).resolve("raft");
     try {
@@ -95,7 +95,7 @@ final class ReadFaults {
         log.atInfo().addKeyValue("file", file).log("log file made unreadable");
       }
       cluster.start(node);
-      cluster.awaitReady(patience);
+      cluster.awaitReady(timeout);
       removeLinks(logs.resolve("removed"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);

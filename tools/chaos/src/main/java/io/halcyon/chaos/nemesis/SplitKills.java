@@ -45,7 +45,7 @@ public final class SplitKills {
   }
 
   /// Waits until no replica has moved for a while: a shard does not split during a move.
-  void awaitNoMoves(NodeViews views, Duration patience) {
+  void awaitNoMoves(NodeViews views, Duration timeout) {
     long start = SystemClock.INSTANCE.monotonicNanos();
     long lastMove = start;
     while (SystemClock.INSTANCE.monotonicNanos() - lastMove < QUIET_NANOS) {
@@ -55,8 +55,8 @@ public final class SplitKills {
           .isEmpty()) {
         lastMove = SystemClock.INSTANCE.monotonicNanos();
       }
-      if (lastMove - start > patience.toNanos()) {
-        throw new IllegalStateException("replicas still move after " + patience.toSeconds() + " s");
+      if (lastMove - start > timeout.toNanos()) {
+        throw new IllegalStateException("replicas still move after " + timeout.toSeconds() + " s");
       }
       LockSupport.parkNanos(POLL_NANOS);
     }

@@ -129,10 +129,10 @@ public final class Probe implements AutoCloseable {
 
   /// Waits until every lane has been written and read by calls that were made after a moment.
   ///
-  /// @return whether it was so before `patience` had passed from now
-  public synchronized boolean awaitFlow(long sinceNanos, Duration patience)
+  /// @return whether it was so before `timeout` had passed from now
+  public synchronized boolean awaitFlow(long sinceNanos, Duration timeout)
       throws InterruptedException {
-    long deadline = SystemClock.INSTANCE.monotonicNanos() + patience.toNanos();
+    long deadline = SystemClock.INSTANCE.monotonicNanos() + timeout.toNanos();
     while (!stuck(sinceNanos).isEmpty()) {
       long left = deadline - SystemClock.INSTANCE.monotonicNanos();
       if (left <= 0) {

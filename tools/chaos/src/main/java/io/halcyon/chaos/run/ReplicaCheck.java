@@ -14,11 +14,11 @@ public record ReplicaCheck(boolean equal, String summary) {
   private static final Pattern DIFFERENT = Pattern.compile("\"result\":\"different\"");
 
   /// Waits until every server is ready, and compares.
-  static ReplicaCheck of(ClusterDriver cluster, Duration patience) {
+  static ReplicaCheck of(ClusterDriver cluster, Duration timeout) {
     return of(() -> {
-      cluster.awaitReady(patience);
+      cluster.awaitReady(timeout);
       return cluster.operate(
-          "admin", "compare-replicas", "-o", "json", "--wait=" + patience.toSeconds() + "s");
+          "admin", "compare-replicas", "-o", "json", "--wait=" + timeout.toSeconds() + "s");
     });
   }
 

@@ -18,9 +18,9 @@ final class BackupOptions {
 
   @Mixin private RouterOptions shared = new RouterOptions();
 
-  BackupConnection connect(Duration patience) {
+  BackupConnection connect(Duration timeout) {
     try {
-      return new BackupConnection(shared.routers(), patience);
+      return new BackupConnection(shared.routers(), timeout);
     } catch (IllegalArgumentException e) {
       throw wrong(e);
     }

@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExample:%n",
     footer = "  halcyon backup try --newest s3://backups/shop")
 final class TryCommand implements Callable<Integer> {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   @Mixin private final BackupLocationOptions locations = new BackupLocationOptions();
   @Mixin private final NewestOption newest = new NewestOption();
@@ -78,7 +78,7 @@ final class TryCommand implements Callable<Integer> {
               backup, PointInTimeParser.option(at, spec), KeyRange.ALL, Selection.TRIAL, false);
       try (EmbeddedCluster cluster = Halcyon.cluster(1).shards(1).start()) {
         RestoreRun.Result result;
-        try (BackupConnection connection = new BackupConnection(cluster.endpoints(), PATIENCE)) {
+        try (BackupConnection connection = new BackupConnection(cluster.endpoints(), TIMEOUT)) {
           result = new RestoreRun(connection, request, progress::at).run();
         }
         StoredRows read = StoredRows.read(cluster.client().sql());

@@ -105,7 +105,7 @@ public final class ChaosCommand implements Callable<Integer> {
   }
 
   private static final String ALL = "all";
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int OPERATIONS_MAX = 200_000;
 
   private final Terminal terminal;
@@ -158,7 +158,7 @@ public final class ChaosCommand implements Callable<Integer> {
       defaultValue = "60s",
       description =
           "How long the cluster may take to be available after a fault (${DEFAULT-VALUE}).")
-  private Duration patience = Duration.ZERO;
+  private Duration timeout = Duration.ZERO;
 
   @Option(
       names = "--calm",
@@ -291,7 +291,7 @@ public final class ChaosCommand implements Callable<Integer> {
     LocalCluster cluster = cluster(chosen, directory, kinds);
     ChaosReport result =
         new ChaosRun(
-                ChaosSpec.of(traffic, works, kinds, 0, patience, calm).withAddedNodes(added),
+                ChaosSpec.of(traffic, works, kinds, 0, timeout, calm).withAddedNodes(added),
                 cluster,
                 new LiveView(terminal, traffic.length()))
             .run(new HistoryChecker(Runtime.getRuntime().maxMemory() / 2));
@@ -522,7 +522,7 @@ public final class ChaosCommand implements Callable<Integer> {
           time.chars().allMatch(Character::isDigit) && !time.isEmpty()
               ? Duration.ofSeconds(Long.parseLong(time))
               : DurationText.parse(time);
-      return new RunSpec(number, growth.timeLimit(length), clients, rate, OPERATIONS_MAX, PATIENCE);
+      return new RunSpec(number, growth.timeLimit(length), clients, rate, OPERATIONS_MAX, TIMEOUT);
     } catch (IllegalArgumentException e) {
       throw wrong(String.valueOf(e.getMessage()));
     }

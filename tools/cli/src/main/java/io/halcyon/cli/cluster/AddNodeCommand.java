@@ -28,7 +28,7 @@ final class AddNodeCommand implements Callable<Integer> {
       Member added = new MemberPorts(control.cluster()).node(number);
       control.checkSettings(List.of(added));
       control.add(added);
-      control.start(List.of(added), data.patience);
+      control.start(List.of(added), data.timeout);
       return 0;
     }
   }

@@ -18,5 +18,5 @@ final class DataOption {
       paramLabel = "TIME",
       defaultValue = "60s",
       description = "How long to wait until processes are ready (${DEFAULT-VALUE}).")
-  Duration patience = Duration.ZERO;
+  Duration timeout = Duration.ZERO;
 }

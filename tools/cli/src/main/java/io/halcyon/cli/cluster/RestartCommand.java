@@ -30,7 +30,7 @@ final class RestartCommand implements Callable<Integer> {
       control.checkSettings(members);
       for (Member member : members) {
         control.stop(List.of(member));
-        control.start(List.of(member), data.patience);
+        control.start(List.of(member), data.timeout);
       }
       return 0;
     }

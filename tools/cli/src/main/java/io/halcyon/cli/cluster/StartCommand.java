@@ -122,7 +122,7 @@ final class StartCommand implements Callable<Integer> {
             "Starting %d nodes and %d routers in %s ...%n",
             cluster.nodes().size(), cluster.routers().size(), data.directory);
     terminal.flush();
-    control.startAll(data.patience);
+    control.startAll(data.timeout);
     String addresses =
         cluster.routers().stream().map(Member::address).collect(Collectors.joining(","));
     terminal.out().println("The cluster is ready.");

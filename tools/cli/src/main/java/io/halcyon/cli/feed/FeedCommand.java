@@ -117,7 +117,7 @@ public final class FeedCommand implements Callable<Integer> {
       description =
           "How long to wait while Kafka is unavailable, at most 24h; the feed's history is"
               + " protected meanwhile (${DEFAULT-VALUE}).")
-  private Duration kafkaPatience = Duration.ZERO;
+  private Duration kafkaTimeout = Duration.ZERO;
 
   @Option(
       names = "--file-time",
@@ -140,7 +140,7 @@ public final class FeedCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "--kafka-config needs --to kafka://HOST:PORT/TOPIC");
     }
-    if (kafkaPatience.compareTo(ProtectedHistory.AGE_MAX) > 0) {
+    if (kafkaTimeout.compareTo(ProtectedHistory.AGE_MAX) > 0) {
       throw new ParameterException(
           spec.commandLine(), "--kafka-patience: history can be protected for 24h at most");
     }
@@ -262,9 +262,9 @@ public final class FeedCommand implements Callable<Integer> {
         new SinkProtection(client, to + fingerprint(feed), terminal.err()::println)) {
       new RetryingDelivery(
               client,
-              kafka.opener(follows(feed), kafkaConfig, kafkaPatience),
+              kafka.opener(follows(feed), kafkaConfig, kafkaTimeout),
               protection,
-              new RetryingDelivery.Limits(kafkaPatience, until == null),
+              new RetryingDelivery.Limits(kafkaTimeout, until == null),
               terminal.err()::println)
           .run(feed, (opened, batch) -> isOver(batch, end.apply(opened)));
     }

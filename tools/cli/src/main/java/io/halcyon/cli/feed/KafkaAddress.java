@@ -31,9 +31,9 @@ record KafkaAddress(String brokers, String topic) {
   ///
   /// @param follows the feed's definition, as JSON
   /// @param config a properties file for the Kafka clients; null for none
-  /// @param patience the feed's retry timeout, which no single call should exceed by much
+  /// @param timeout the feed's retry timeout, which no single call should exceed by much
   /// @throws IOException if the Kafka client is absent, or the file cannot be read
-  RetryingDelivery.Opener opener(String follows, @Nullable Path config, Duration patience)
+  RetryingDelivery.Opener opener(String follows, @Nullable Path config, Duration timeout)
       throws IOException {
     if (KafkaAddress.class.getResource("/org/apache/kafka/clients/producer/KafkaProducer.class")
         == null) {
@@ -41,7 +41,7 @@ record KafkaAddress(String brokers, String topic) {
           "Kafka's client is not a part of Halcyon: set HALCYON_CLASSPATH to a kafka-clients jar; each Kafka has one in libs/");
     }
     Properties settings = new Properties();
-    long callMillis = Math.clamp(patience.toMillis(), CALL_MILLIS_MIN, CALL_MILLIS_MAX);
+    long callMillis = Math.clamp(timeout.toMillis(), CALL_MILLIS_MIN, CALL_MILLIS_MAX);
     settings.setProperty("max.block.ms", Long.toString(callMillis));
     if (config != null) {
       try (var text = new TextInput(Files.newInputStream(config))) {

@@ -34,7 +34,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 /// Methods throw `KafkaException`. Not thread-safe.
 final class KafkaPositions {
   private static final Duration POLL = Duration.ofMillis(200);
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /// Kafka compacts only closed segments, and each start reads all uncompacted records.
@@ -107,7 +107,7 @@ final class KafkaPositions {
     committed.putAll(settings);
     committed.setProperty("isolation.level", "read_committed");
     committed.setProperty("enable.auto.commit", "false");
-    long deadline = SystemClock.INSTANCE.monotonicNanos() + PATIENCE.toNanos();
+    long deadline = SystemClock.INSTANCE.monotonicNanos() + TIMEOUT.toNanos();
     String last = "";
     try (var reader =
         new KafkaConsumer<>(committed, new StringDeserializer(), new StringDeserializer())) {

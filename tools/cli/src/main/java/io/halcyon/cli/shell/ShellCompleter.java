@@ -17,14 +17,14 @@ import picocli.CommandLine;
 /// Completes commands, their options, and keys of the cluster.
 final class ShellCompleter implements Completer {
   private static final int KEYS_MAX = 30;
-  private static final Duration PATIENCE = Duration.ofMillis(700);
+  private static final Duration TIMEOUT = Duration.ofMillis(700);
 
   private final CommandLine commands;
   private final AsyncClient client;
 
   ShellCompleter(CommandLine commands, HalcyonClient client) {
     this.commands = commands;
-    this.client = client.async().withTimeout(PATIENCE);
+    this.client = client.async().withTimeout(TIMEOUT);
   }
 
   @Override

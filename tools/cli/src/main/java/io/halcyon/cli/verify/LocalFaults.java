@@ -41,19 +41,19 @@ final class LocalFaults implements FaultInjector {
   private final List<FaultKind> kinds;
   private final long seed;
   private final Duration length;
-  private final Duration patience;
+  private final Duration timeout;
   private final Set<String> paused = ConcurrentHashMap.newKeySet();
 
   /// @param kinds at least one
   /// @param length the duration of the run
-  /// @param patience how long a process may take to become ready again
+  /// @param timeout how long a process may take to become ready again
   LocalFaults(
-      Members members, List<FaultKind> kinds, long seed, Duration length, Duration patience) {
+      Members members, List<FaultKind> kinds, long seed, Duration length, Duration timeout) {
     this.members = members;
     this.kinds = List.copyOf(kinds);
     this.seed = seed;
     this.length = length;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   @Override
@@ -129,12 +129,12 @@ final class LocalFaults implements FaultInjector {
         try {
           stop.await(held);
         } finally {
-          members.start(victim, patience);
+          members.start(victim, timeout);
         }
       }
       case RESTART -> {
         members.stop(victim);
-        members.start(victim, patience);
+        members.start(victim, timeout);
       }
       case PAUSE -> {
         paused.add(victim);
@@ -145,7 +145,7 @@ final class LocalFaults implements FaultInjector {
           members.resume(victim);
           paused.remove(victim);
         }
-        members.awaitReady(victim, patience);
+        members.awaitReady(victim, timeout);
       }
     }
   }

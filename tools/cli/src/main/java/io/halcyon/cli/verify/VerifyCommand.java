@@ -66,7 +66,7 @@ import picocli.CommandLine.Spec;
     })
 public final class VerifyCommand implements Callable<Integer> {
   private static final String ALL = "all";
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final Terminal terminal;
 
@@ -191,7 +191,7 @@ public final class VerifyCommand implements Callable<Integer> {
         }
       }
       LocalFaults disturbance =
-          new LocalFaults(members, faultKinds, ~chosen, run.length(), PATIENCE);
+          new LocalFaults(members, faultKinds, ~chosen, run.length(), TIMEOUT);
       // Ctrl-C must not leave a process frozen.
       Thread release = Thread.ofPlatform().name("verify-end").unstarted(disturbance::release);
       Runtime.getRuntime().addShutdownHook(release);
@@ -223,7 +223,7 @@ public final class VerifyCommand implements Callable<Integer> {
           time.chars().allMatch(Character::isDigit) && !time.isEmpty()
               ? Duration.ofSeconds(Long.parseLong(time))
               : DurationText.parse(time);
-      return new RunSpec(chosen, length, clients, rate, operationsMax, PATIENCE);
+      return new RunSpec(chosen, length, clients, rate, operationsMax, TIMEOUT);
     } catch (IllegalArgumentException e) {
       throw wrong(String.valueOf(e.getMessage()));
     }

@@ -18,7 +18,7 @@ import java.util.function.Function;
 
 /// Follows keys, or the rows that represent them, through a change feed.
 final class FeedFollower implements Follower {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration PROGRESS = Duration.ofMillis(100);
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -88,13 +88,13 @@ final class FeedFollower implements Follower {
     while (resolved.compareTo(now) < 0) {
       HlcTimestamp before = resolved;
       FeedBatch batch =
-          feed.poll(PATIENCE)
+          feed.poll(TIMEOUT)
               .orElseThrow(
                   () -> new HalcyonException(new Failure.DeadlineExceeded("the feed is silent")));
       batch.events().forEach(this::take);
       batch.resolved().ifPresent(this::resolve);
       idle = batch.events().isEmpty() && resolved.equals(before) ? idle + 1 : 0;
-      if (idle > PATIENCE.dividedBy(PROGRESS)) {
+      if (idle > TIMEOUT.dividedBy(PROGRESS)) {
         throw new HalcyonException(
             new Failure.DeadlineExceeded("the feed stands still at " + resolved));
       }

@@ -26,7 +26,7 @@ record PinnedPairs(SqlClient sql, SqlSchema schema) {
   private static final Set<String> NO_TABLESPACES = Set.of("42501", "55000", "0A000");
 
   /// Creating a tablespace starts shards, which takes longer than the timeout of an operation.
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /// Idempotent.
   void create() {
@@ -40,7 +40,7 @@ record PinnedPairs(SqlClient sql, SqlSchema schema) {
 
   private long createTablespace() {
     try {
-      return sql.with(SqlOptions.DEFAULT.withStatementTimeout(PATIENCE))
+      return sql.with(SqlOptions.DEFAULT.withStatementTimeout(TIMEOUT))
           .update("CREATE TABLESPACE " + schema.name() + " LOCATION ''");
     } catch (SqlException e) {
       if (e.sqlState().equals(RULE_REFUSED)) {
