@@ -80,9 +80,9 @@ class KeyPrivilegesIT {
   @Test
   void operationsAndScans() throws IOException {
     try (HalcyonClient alice = as("alice", "a")) {
-      alice.batch(Write.put("orders/1", "tea"), Write.put("orders/2", "tea"));
+      alice.batch(Write.put("orders/new/1", "tea"), Write.put("orders/new/2", "tea"));
       assertThat(alice.get("prices/tea").map(Entry::text)).contains("3");
-      assertThat(alice.scan(Scan.prefix("orders/"))).hasSize(2);
+      assertThat(alice.scan(Scan.prefix("orders/new/"))).hasSize(2);
 
       denied("READ ON KEYS 'salaries/bob'", () -> alice.get("salaries/bob"));
       denied("WRITE ON KEYS 'prices/tea'", () -> alice.put("prices/tea", "0"));

@@ -214,6 +214,8 @@ class TransactionsDuringDdlIT {
         "begin; update b set v = 0 where id = 1; create table c (a int references a); commit");
     run(third, "set lock_timeout = 50");
     assertFails(LOCK_TIMEOUT, () -> run(third, "insert into c values (1)"));
+    // Without this read, the delete could be serialized before the foreign key, and commit.
+    assertThat(ask(third, "select v from a where id = 1")).isEqualTo("1");
     assertFails(LOST, () -> run(block, "commit"));
   }
 
