@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// | refresh | `Done` from all | decide |
 /// | refresh, beyond an assumption's timestamp | | validate the assumption too |
 /// | decide | past the commit deadline | abandon |
-/// | decide | `MustMove` | refresh up to that timestamp, with a growing margin |
+/// | decide | `MustMove` | refresh up to that timestamp, which the anchor has reserved |
 /// | decide, with the writes on the anchor's shard | `Ended` committed | return the result; resolve intents in the background |
 /// | no writes, verifying locks | `Done` from all | return the result |
 /// | any | `Changed`, `WriteConflict`, `LockLost`, deadlock | abandon |
@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 /// | any | `Ended` aborted | the attempt fails |
 /// | any, client gone | `Waiting` | record an abort if a commit may still happen; roll back |
 final class CommitTask {
+  /// The number of moves that go exactly to the anchor's reserved timestamp.
+  private static final int EXACT_MOVES = 3;
+
   private final CoordinatorContext context;
   private final Pusher pusher;
   private final Refresher refresher;
@@ -452,11 +455,15 @@ final class CommitTask {
             finalizer.abandon(next, Conflict.of(Conflict.Kind.PUSHED, null, null, move.least()));
             return;
           }
-          // Readers keep pushing during the refresh, so add a margin that grows with each move.
-          long ahead = HlcTimestamp.packMillis(1L << Math.min(moves - 1, 6));
-          commitTimestamp = Math.max(commitTimestamp, move.least()) + (moves > 1 ? ahead : 0);
+          commitTimestamp = Math.max(commitTimestamp, move.least()) + margin();
           refresh(next, txn);
         });
+  }
+
+  /// Returns how far to go beyond the timestamp that the anchor asks for. A leader of an earlier
+  /// release reserves none, so readers keep pushing during the refresh.
+  private long margin() {
+    return moves <= EXACT_MOVES ? 0 : HlcTimestamp.packMillis(1L << Math.min(moves - 1, 6));
   }
 
   /// Records that the client no longer waits for the result; see {@link Input.ClientAbandoned}.

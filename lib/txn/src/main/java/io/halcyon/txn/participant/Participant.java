@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// | foreign intent, prepared above r | sees the newest version ≤ r | waits in the queue |
 /// | foreign intent, prepared ≤ r | `Blocked`: the coordinator pushes the owner | waits in the queue |
 /// | changes in flight | waits until they are applied, if they are ≤ r | waits likewise |
+/// | reserved by a commit at c | waits for the decision, if c < r | waits in the queue |
 /// | resolution of a commit in flight | waits likewise | `Lock` proceeds, the others wait |
 ///
 /// The states of an attempt at its anchor:
@@ -37,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 /// | pending | `Push` above r | pending, commits above r only |
 /// | pending, heartbeats timed out | `Push` | aborted |
 /// | pending | `Commit` at c, above pushes and the low-water mark | committed at c |
-/// | pending | `Commit` at c otherwise | pending: `MustMove` |
+/// | pending | `Commit` at c otherwise | pending: `MustMove` to a reserved timestamp |
+/// | pending, c reserved | `Push` above r > c | waits for the decision or the reservation's end |
 /// | pending | `Commit`, another attempt of the request has committed | pending: `Ended` with that outcome |
 /// | pending | `Abort` | aborted |
 /// | committed, aborted | anything | unchanged |
@@ -57,6 +59,9 @@ public final class Participant {
   /// A bound renewal that has not been applied after this many ticks is requested again.
   private static final int RENEWAL_TICKS = 5;
 
+  /// An attempt's first reservation lasts for the heartbeat timeout divided by this.
+  private static final int RESERVATION_DIVISOR = 4;
+
   private final ParticipantConfig config;
   private final EvaluationState state;
   private final IntentIndex intents;
@@ -64,6 +69,7 @@ public final class Participant {
   private final InFlightProposals inFlight = new InFlightProposals();
   private final WaitQueue waitQueue = new WaitQueue();
   private final LockTable locks;
+  private final TimestampReservations reservations;
   private final TxnRecords txnRecords;
   private final Reader reader;
   private final Writer writer;
@@ -92,9 +98,18 @@ public final class Participant {
     this.config = config;
     this.intents = new IntentIndex(state.limits().indexedKeys());
     this.state = new EvaluationState(state, intents);
+    this.reservations =
+        new TimestampReservations(cache, config.heartbeatTimeoutMillis() / RESERVATION_DIVISOR);
     ParticipantContext context =
         new ParticipantContext(
-            bound, this.state, intents, cache, inFlight, locks, new RecentWriters(), patcher);
+            bound,
+            this.state,
+            intents,
+            reservations,
+            inFlight,
+            locks,
+            new RecentWriters(),
+            patcher);
     this.txnRecords = new TxnRecords(context, config);
     this.resolver = new Resolver(context, this::wakeLockWaiters);
     this.validator = new Validator(context);
@@ -129,8 +144,10 @@ public final class Participant {
 
   /// Returns the greatest timestamp up to `wanted` that may be closed now. If the host closes it,
   /// it must call {@link #closeTimestamp}.
+  ///
+  /// @param wanted at most the leader's HLC, because later writes may be forced above it
   public long maxClosableTimestamp(long wanted) {
-    return Math.min(wanted, inFlight.minTimestamp() - 1);
+    return reservations.limitClosing(Math.min(wanted, inFlight.minTimestamp() - 1));
   }
 
   /// Closes a timestamp: nothing is written or prepared at or below `timestamp` from now on.
@@ -290,6 +307,7 @@ public final class Participant {
 
   private WaitReason release(ParticipantStep step, Call call, Request.Release release) {
     TxnId attempt = release.txn().id();
+    reservations.release(attempt);
     return onReleased(
         step, call, locks.release(attempt), parked -> requestsLocksFor(parked, attempt));
   }
@@ -360,6 +378,7 @@ public final class Participant {
           step,
           locks.expire(now - config.keepPlaceMillis(), now - config.heartbeatTimeoutMillis(), now));
     }
+    reservations.expire(now, txn -> txnRecords.isSilent(txn, now));
     for (Call call : waitQueue.takeLockWaitersSince(now - config.reportWaitMillis())) {
       reportBlockers(step, call);
     }

@@ -9,11 +9,16 @@ record ParticipantContext(
     TermBound bound,
     EvaluationState state,
     IntentIndex intents,
-    ReadCache cache,
+    TimestampReservations reservations,
     InFlightProposals inFlight,
     LockTable locks,
     RecentWriters writers,
     Patcher patcher) {
+  /// Returns the timestamp cache. Every read is recorded through the reservations (T1).
+  ReadCache cache() {
+    return reservations;
+  }
+
   /// Returns whether the request is older than the deduplication horizon. Such a request must not
   /// be evaluated, because it may already have taken effect.
   boolean isTooOld(TxnRef txn) {

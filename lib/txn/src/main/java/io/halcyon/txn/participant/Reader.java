@@ -148,7 +148,7 @@ final class Reader {
         });
   }
 
-  /// Returns the entries' rows that this shard owns and that have no write in flight.
+  /// Returns the entries' rows that this shard owns and that have no write in flight or reserved.
   private List<Span> joinable(@Nullable IndexJoin join, Response.Rows entries) {
     if (join == null
         || entries.rows().size() > join.entriesMax()
@@ -159,7 +159,9 @@ final class Reader {
     List<Row> first = present.subList(0, Math.min(present.size(), join.rowsMax()));
     return Lists.filter(
         Lists.map(locator.ownedRows(join.mapping(), first), Span::point),
-        point -> context.inFlight().firstBusyKey(point, entries.readAt()) == null);
+        point ->
+            context.inFlight().firstBusyKey(point, entries.readAt()) == null
+                && context.reservations().admit(point, entries.readAt(), null).isSettled());
   }
 
   private static Response.Rows response(
@@ -171,6 +173,10 @@ final class Reader {
   /// Records a read in the timestamp cache and returns the reason why it must wait, if any.
   WaitReason admit(Call call, List<Span> spans, long readAt, @Nullable Owner by) {
     if (!call.readRecorded) {
+      WaitReason reserved = awaitReservations(spans, readAt, by);
+      if (!reserved.isSettled()) {
+        return reserved;
+      }
       recordRead(spans, readAt, by);
       call.readRecorded = true;
     }
@@ -207,7 +213,7 @@ final class Reader {
 
   /// Returns the timestamp cache key for a row's identity, as opposed to its value. It sorts below
   /// all user keys: `00 | "key" | key`.
-  private static Key pin(Key key) {
+  static Key pin(Key key) {
     byte[] prefix = {0, 'k', 'e', 'y'};
     return new Key(
         ByteBuffer.allocate(prefix.length + key.bytes().length)
@@ -218,25 +224,41 @@ final class Reader {
 
   /// Records a read, so that later writes of other transactions get higher timestamps.
   void recordRead(List<Span> spans, long readAt, @Nullable Owner by) {
+    coalesced(spans).forEach(span -> context.cache().recordRead(span, readAt, by));
+  }
+
+  /// Returns the wait of a read whose recording would push a commit off its reserved timestamp.
+  private WaitReason awaitReservations(List<Span> spans, long readAt, @Nullable Owner by) {
+    if (!context.reservations().isEmpty()) {
+      for (Span span : coalesced(spans)) {
+        WaitReason wait = context.reservations().admit(span, readAt, by);
+        if (!wait.isSettled()) {
+          return wait;
+        }
+      }
+    }
+    return ParticipantStep.SETTLED;
+  }
+
+  /// Returns the spans under which a read is recorded.
+  private static List<Span> coalesced(List<Span> spans) {
     List<Span> ranges = Lists.filter(spans, span -> !span.isPoint());
     if (ranges.size() <= SEPARATE_RANGES_MAX) {
-      spans.forEach(span -> context.cache().recordRead(span, readAt, by));
-      return;
+      return spans;
     }
-    spans.stream()
-        .filter(Span::isPoint)
-        .forEach(span -> context.cache().recordRead(span, readAt, by));
+    List<Span> recorded = new ArrayList<>(Lists.filter(spans, Span::isPoint));
     Span hull = ranges.getFirst();
     for (Span range : ranges) {
       int common = Arrays.mismatch(hull.start().bytes(), range.start().bytes());
       if (common >= 0 && common < StoredKey.SQL_PREFIX_BYTES) {
-        context.cache().recordRead(hull, readAt, by);
+        recorded.add(hull);
         hull = range;
       } else {
         hull = hull.hull(range);
       }
     }
-    context.cache().recordRead(hull, readAt, by);
+    recorded.add(hull);
+    return recorded;
   }
 
   WaitReason refresh(ParticipantStep step, Call call, Request.Refresh refresh) {

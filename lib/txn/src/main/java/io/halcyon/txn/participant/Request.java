@@ -247,8 +247,8 @@ public sealed interface Request {
 
   /// Pushes `target` at its anchor, by reading its transaction record at `above`.
   ///
-  /// Responses: `Ended`, or `Pending` after `patienceMillis`. Aborts the target if its
-  /// coordinator's heartbeats have timed out.
+  /// Responses: `Ended`, or `Pending` after `patienceMillis` and after the target's reservation of
+  /// a lower timestamp. Aborts the target if its coordinator's heartbeats have timed out.
   ///
   /// @param above a pending target will commit above this timestamp; 0 queries without pushing
   /// @param patienceMillis how long to wait for a decision before pushing

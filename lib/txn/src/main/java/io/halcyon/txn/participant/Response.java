@@ -110,7 +110,8 @@ public sealed interface Response {
   /// The intents are written, and can commit at or above `at`.
   record Prepared(long at) implements Response {}
 
-  /// The commit cannot use the requested timestamp or a lower one. The request had no effect.
+  /// The commit cannot use the requested timestamp or a lower one. Nothing was written. The anchor
+  /// keeps `least` valid for a while, so that the coordinator can refresh up to it.
   record MustMove(long least) implements Response {}
 
   /// Another transaction has written a key that this transaction read or locked.

@@ -4,6 +4,7 @@ import io.halcyon.core.id.RequestId;
 import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.RequestOutcome;
+import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnOutcome.Cause;
@@ -82,9 +83,16 @@ final class TxnRecords {
             : new LastHeartbeat(step.millis(), before.waitsFor, before.reportedMillis));
   }
 
-  /// Stops tracking the heartbeats of a decided attempt.
+  /// Stops tracking the heartbeats and the reservation of a decided attempt.
   void stopTracking(TxnRef txn) {
     heard.remove(txn.id());
+    context.reservations().release(txn.id());
+  }
+
+  /// Returns whether an attempt has no recent heartbeat.
+  boolean isSilent(TxnId txn, long nowMillis) {
+    LastHeartbeat last = heard.get(txn);
+    return last == null || nowMillis - last.atMillis > config.heartbeatTimeoutMillis();
   }
 
   private void putHeartbeat(TxnId txn, LastHeartbeat heartbeat) {
@@ -134,7 +142,12 @@ final class TxnRecords {
     }
     if (push.above() > 0) {
       if (!call.readRecorded) {
-        context.cache().recordRead(recordKey(target.id()), push.above(), null);
+        Key record = recordKey(target.id());
+        WaitReason reserved = context.reservations().admit(Span.point(record), push.above(), null);
+        if (!reserved.isSettled()) {
+          return reserved;
+        }
+        context.cache().recordRead(record, push.above(), null);
         call.readRecorded = true;
       }
       if (!context.bound().covers(push.above())) {
@@ -179,7 +192,7 @@ final class TxnRecords {
       return step.drop(call);
     }
     if (at > commit.notAfter()) {
-      return step.reply(call, new Response.MustMove(Math.max(at, step.hlc())), 0);
+      return mustMove(step, call, commit, at);
     }
     RequestOutcome remembered = new RequestOutcome(txn.id(), at, commit.answer());
     return decide(
@@ -190,6 +203,20 @@ final class TxnRecords {
             new Change.PutRecord(txn, new TxnOutcome.Committed(at)),
             new Change.RememberRequest(request, txn.anchor(), remembered)),
         new Response.Ended(txn, new TxnOutcome.Committed(at), commit.answer()));
+  }
+
+  /// Refuses a commit that is possible only from `least` on, and reserves a later timestamp for it.
+  WaitReason mustMove(ParticipantStep step, Call call, Request.Commit commit, long least) {
+    long reserved =
+        context
+            .reservations()
+            .reserve(
+                commit.txn().id(),
+                commit.writes(),
+                least,
+                Math.max(least, step.hlc()),
+                step.millis());
+    return step.reply(call, new Response.MustMove(reserved), 0);
   }
 
   WaitReason abort(ParticipantStep step, Call call, TxnRef txn, Cause cause) {

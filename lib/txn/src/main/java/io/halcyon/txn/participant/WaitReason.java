@@ -27,6 +27,7 @@ sealed interface WaitReason {
   /// Another transaction holds the key's lock.
   record ForLock(Key key) implements WaitReason {}
 
-  /// A push waits for a decision that has not been proposed yet.
+  /// A push, or a read above a reserved timestamp, waits for a decision that has not been proposed
+  /// yet.
   record ForOutcome(RequestId request) implements WaitReason {}
 }

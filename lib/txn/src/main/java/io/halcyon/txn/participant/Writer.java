@@ -365,6 +365,7 @@ final class Writer {
     if (at == Long.MAX_VALUE) {
       return at;
     }
+    at = Math.max(at, context.reservations().closedFor(writer) + 1);
     for (Write write : writes) {
       at = context.cache().latest(write.key(), writer, at - 1) + 1;
       if (!write.keepsKey()) {
@@ -452,7 +453,12 @@ final class Writer {
     boolean moves = at > commit.atLeast() && !commit.mayMove();
     boolean late = !commit.writes().isEmpty() && at > commit.notAfter();
     if (moves || late) {
-      return step.reply(call, new Response.MustMove(at), 0);
+      return step.reply(call, new Response.MustMove(reserve(step, commit, at)), 0);
+    }
+    if (!commit.known().isEmpty() && !commit.writes().isEmpty()) {
+      // The coordinator has pushed in order to validate. If it must push again, those pushes count
+      // only if the timestamp stays.
+      var _ = reserve(step, commit, at);
     }
     call.readRecorded = call.readRecorded && at == call.readAt;
     call.readAt = at;
@@ -462,6 +468,12 @@ final class Writer {
     }
     new OnePhaseCommit(call, commit, materialized, at).validate(step);
     return ParticipantStep.SETTLED;
+  }
+
+  private long reserve(ParticipantStep step, Request.CommitOnePhase commit, long at) {
+    return context
+        .reservations()
+        .reserve(commit.txn().id(), commit.writes(), at, at, step.millis());
   }
 
   /// A commit that has its locks and timestamp, and is proposed if its reads are unchanged.
@@ -577,7 +589,7 @@ final class Writer {
       return step.reply(call, materialized.conflict(), materialized.conflict().at());
     }
     if (at > commit.notAfter()) {
-      return step.reply(call, new Response.MustMove(Math.max(at, step.hlc())), 0);
+      return txnRecords.mustMove(step, call, commit, at);
     }
     TxnOutcome committed = new TxnOutcome.Committed(at);
     propose(

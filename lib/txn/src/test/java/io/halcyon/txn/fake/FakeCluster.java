@@ -12,6 +12,7 @@ import io.halcyon.txn.coordinator.Isolation;
 import io.halcyon.txn.coordinator.Routing;
 import io.halcyon.txn.coordinator.TxnCommand;
 import io.halcyon.txn.coordinator.TxnResult;
+import io.halcyon.txn.participant.ParticipantConfig;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
@@ -24,7 +25,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Coordinators over shards in one thread, without faults but those a test asks for. A key's shard
@@ -40,6 +43,7 @@ public final class FakeCluster implements Routing {
     private final MemorySpillStore files = new MemorySpillStore();
     private @Nullable Class<?> fatal;
     private boolean dead;
+    private long oneWayMillis;
 
     private Session(Coordinator coordinator) {
       this.coordinator = coordinator;
@@ -56,6 +60,31 @@ public final class FakeCluster implements Routing {
     /// Says something that must get an answer of that `kind` without time, and returns it.
     public <A extends TxnResult> A say(TxnCommand command, Class<A> kind) {
       return kind.cast(Objects.requireNonNull(say(command), "no answer"));
+    }
+
+    /// Says something and lets time pass until it is answered, for at most a minute.
+    public TxnResult await(TxnCommand command) {
+      int before = answers.size();
+      say(command);
+      for (int waited = 0; answers.size() == before && waited < 60_000; waited += 10) {
+        pass(10);
+      }
+      assertThat(answers).as("answers").hasSizeGreaterThan(before);
+      return answers.getLast();
+    }
+
+    /// From now on each request and each response takes half of this time.
+    public Session withRoundTrip(long roundTripMillis) {
+      oneWayMillis = roundTripMillis / 2;
+      return this;
+    }
+
+    private void transmit(Runnable arrival) {
+      if (oneWayMillis == 0) {
+        arrival.run();
+      } else {
+        inTransit.computeIfAbsent(millis + oneWayMillis, _ -> new ArrayList<>()).add(arrival);
+      }
     }
 
     /// Spills its writes, in small blocks and for batches of 100.
@@ -128,9 +157,12 @@ public final class FakeCluster implements Routing {
             }
             sent.merge(send.request().getClass(), 1, Integer::sum);
             FakeShard shard = shard(send.shard());
-            shard.observe(hlc);
-            long call = shard.ask(send.request());
-            waiting.put(new Place(send.shard(), call), new Caller(this, send.call()));
+            long carried = Math.max(hlc, send.request().latest());
+            transmit(() -> {
+              shard.observe(carried);
+              long call = shard.ask(send.request());
+              waiting.put(new Place(send.shard(), call), new Caller(this, send.call()));
+            });
           }
         }
       }
@@ -150,6 +182,9 @@ public final class FakeCluster implements Routing {
   private final Map<ShardId, FakeShard> shards = new LinkedHashMap<>();
   private final Map<Place, Caller> waiting = new HashMap<>();
   private final List<Session> sessions = new ArrayList<>();
+  // The messages of distant sessions, by the time of their arrival.
+  private final NavigableMap<Long, List<Runnable>> inTransit = new TreeMap<>();
+  private final List<Runnable> periodic = new ArrayList<>();
   private final CoordinatorConfig config;
   private boolean ofFirstLevel;
   private long requests;
@@ -157,9 +192,13 @@ public final class FakeCluster implements Routing {
   private long hlc;
 
   public FakeCluster(CoordinatorConfig config) {
+    this(config, FakeShard.CONFIG);
+  }
+
+  public FakeCluster(CoordinatorConfig config, ParticipantConfig ofShards) {
     this.config = config;
     for (int i = 1; i <= 3; i++) {
-      shards.put(new ShardId(i), new FakeShard());
+      shards.put(new ShardId(i), new FakeShard(ofShards));
     }
   }
 
@@ -211,11 +250,25 @@ public final class FakeCluster implements Routing {
     return new TxnCommand.Commit(Value.EMPTY, false);
   }
 
+  /// Runs an action every 10 ms while time passes. It must not let time pass itself.
+  public void everyTick(Runnable action) {
+    periodic.add(action);
+  }
+
+  public long millis() {
+    return millis;
+  }
+
   /// Lets time pass, and everything happen that comes of it.
   public void pass(long duration) {
     for (long passed = 0; passed < duration; passed += 10) {
       millis += 10;
       shards.values().forEach(shard -> shard.pass(10));
+      settle();
+      periodic.forEach(Runnable::run);
+      while (!inTransit.isEmpty() && inTransit.firstKey() <= millis) {
+        inTransit.pollFirstEntry().getValue().forEach(Runnable::run);
+      }
       settle();
       for (Session session : sessions) {
         if (!session.dead) {
@@ -248,7 +301,8 @@ public final class FakeCluster implements Routing {
               caller.session.rowsReceived += rows.rows().size();
             }
             Input answered = new Input.ResponseReceived(caller.call, response);
-            caller.session.run(caller.session.coordinator.step(answered, millis));
+            Session session = caller.session;
+            session.transmit(() -> session.run(session.coordinator.step(answered, millis)));
           }
         }
       }

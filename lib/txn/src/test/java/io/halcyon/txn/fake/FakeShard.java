@@ -32,6 +32,7 @@ public final class FakeShard {
       new ParticipantConfig(1_000, 20, 500, 10, 600_000, 100);
   private static final long LEAD_MILLIS = 1_000;
 
+  private final ParticipantConfig config;
   private final FakeState state = new FakeState();
   private final LogBound bound = new LogBound(LEAD_MILLIS);
   private final List<Effect.Propose> held = new ArrayList<>();
@@ -46,9 +47,15 @@ public final class FakeShard {
   private long calls;
   private long millis = 10_000;
   private long hlc;
+  private long closed;
   private @Nullable Participant participant;
 
   public FakeShard() {
+    this(CONFIG);
+  }
+
+  public FakeShard(ParticipantConfig config) {
+    this.config = config;
     elect();
     // The first term's low-water mark is long past.
     millis += 2 * LEAD_MILLIS;
@@ -62,7 +69,7 @@ public final class FakeShard {
     bound.applied(term, bound.next(0, millis));
     participant =
         new Participant(
-            CONFIG,
+            config,
             TermBound.of(bound, term),
             state,
             new TimestampCache(1 << 10, 4, bound.lowWater(term)),
@@ -142,6 +149,17 @@ public final class FakeShard {
   public void pass(long duration) {
     millis += duration;
     step(new Input.Tick());
+  }
+
+  /// Advances the closed timestamp towards `lagMillis` behind the clock, as a leader does.
+  public void closeTimestamp(long lagMillis) {
+    closed = Math.max(closed, participant().maxClosableTimestamp(now() - (lagMillis << 16)));
+    participant().closeTimestamp(closed);
+  }
+
+  /// Returns how far a watch of this shard trails the clock.
+  public long resolvedLagMillis() {
+    return millis - (Math.min(closed, participant().intents().earliest() - 1) >> 16);
   }
 
   public FakeState state() {
