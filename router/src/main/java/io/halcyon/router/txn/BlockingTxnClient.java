@@ -34,6 +34,7 @@ public final class BlockingTxnClient {
   private final Supplier<@Nullable MessageReservation> reservations;
   private LongSupplier lockTimeoutMillis = () -> 0;
   private long syncedTimeoutMillis;
+  private long commands;
   private volatile boolean cancelled;
 
   // The result future and the command in progress. Accessed only on the strand.
@@ -153,6 +154,7 @@ public final class BlockingTxnClient {
   /// @throws HalcyonException if the command is cancelled or the transaction is aborted from
   ///   outside
   public TxnResult execute(TxnCommand command) {
+    commands++;
     CompletableFuture<TxnResult> future = new CompletableFuture<>();
     MessageReservation reservation = reservations.get();
     if (command instanceof TxnCommand.Lock || command instanceof TxnCommand.Commit) {
@@ -169,6 +171,11 @@ public final class BlockingTxnClient {
     return OpenSession.awaitCancellable(
         () -> RunningStatement.during(phase(command), waits, () -> await(future)),
         () -> driver.strand().execute(this::onCancelTick));
+  }
+
+  /// Returns how many commands were passed to {@link #execute}.
+  public long commands() {
+    return commands;
   }
 
   private void syncLockTimeout() {

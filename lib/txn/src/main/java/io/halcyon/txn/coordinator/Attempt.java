@@ -341,8 +341,17 @@ final class Attempt {
   }
 
   /// Begins a new attempt of the same request.
-  void restart() {
-    contended.addAll(writes.keys());
+  ///
+  /// @param replay see {@link TxnCommand.Restart}
+  void restart(boolean replay) {
+    if (!replay) {
+      contended.addAll(writes.keys());
+    }
+    if (replay && !preparing && !superseded) {
+      locks.release(0);
+    } else {
+      locks.clear();
+    }
     number++;
     restarts++;
     // The old buffer may still be read to remove its intents.
@@ -352,7 +361,6 @@ final class Attempt {
     assumedAbsent.clear();
     patched = null;
     reads.clear();
-    locks.clear();
     rows = new TxnRowCache();
     readAt = givenReadAt;
     hasRead = false;

@@ -31,7 +31,11 @@ public record Conflict(
     /// The transaction could not commit before its deadline timestamp (40001).
     TOO_LATE,
     /// A lock expired, or was lost to a change of leader or a move of its key (40001).
-    LOCK_LOST
+    LOCK_LOST;
+
+    boolean losesLocks() {
+      return this == DEADLOCK || this == ABORTED_BY_OTHER || this == LOCK_LOST;
+    }
   }
 
   static Conflict of(Kind kind, @Nullable TxnRef other, @Nullable Key key, long at) {

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// | open | `Commit` | ended: `Committed`, `Failed`, `Ambiguous`; or must restart |
 /// | open, committing | `ClientAbandoned`, while waiting for a lock | ended: `RolledBack` |
 /// | open | conflict, deadlock, or abort by another party | must restart: `MustRestart` |
-/// | must restart | `Restart` | open, a new attempt with the same age and locks |
+/// | open, must restart | `Restart` | open, a new attempt with the same age and locks |
 /// | open, must restart | `Rollback` | ended: `RolledBack` |
 /// | open, must restart | idle timeout or lifetime exceeded | ended |
 /// | open, older than its lifetime | a command that [makes it a writer][#becomesWriterWith] | ended |
@@ -235,6 +235,13 @@ public final class Coordinator {
   /// Returns whether the transaction has ended. Background cleanup may still be in progress.
   public boolean hasEnded() {
     return context.hasEnded();
+  }
+
+  /// Returns whether the transaction is known to hold its locks no longer, for another reason than
+  /// a failed commit.
+  public boolean hasLostLocks() {
+    Conflict failure = context.attempt().failure();
+    return context.hasEnded() || (failure != null && failure.kind().losesLocks());
   }
 
   /// Returns whether a commit is in progress.
@@ -475,14 +482,14 @@ public final class Coordinator {
       case TxnCommand.Rollback _ -> {
         context.rollBack(step, new TxnResult.RolledBack());
       }
-      case TxnCommand.Restart _ -> {
+      case TxnCommand.Restart restart -> {
         context.releaseSpeculative(step);
         committing = null;
         if (attempt.superseded()) {
           context.releaseLocks(step);
           attempt.lockShards().clear();
         }
-        attempt.restart();
+        attempt.restart(restart.replay());
         context.returnResult(step, new TxnResult.Done());
       }
     }

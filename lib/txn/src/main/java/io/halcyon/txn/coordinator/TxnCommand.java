@@ -234,7 +234,15 @@ public sealed interface TxnCommand {
   /// command is a commit that may already have succeeded. Result: `RolledBack`.
   record Rollback() implements TxnCommand {}
 
-  /// After `MustRestart`, starts a new attempt with the same age and the previous attempt's locks.
-  /// Result: `Done`.
-  record Restart() implements TxnCommand {}
+  /// Starts a new attempt with the same age and the previous attempt's locks. Result: `Done`.
+  ///
+  /// @param replay false if the client runs the transaction again; its reads of the keys that the
+  ///   previous attempt wrote then take locks. True if the client does not learn of the restart,
+  ///   and so still relies on its locks: the commit verifies them, unless a failed commit has
+  ///   released them.
+  record Restart(boolean replay) implements TxnCommand {
+    public Restart() {
+      this(false);
+    }
+  }
 }

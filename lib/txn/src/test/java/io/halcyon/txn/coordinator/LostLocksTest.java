@@ -79,4 +79,37 @@ class LostLocksTest {
 
     assertThat(txn.say(commit())).isInstanceOf(TxnResult.MustRestart.class);
   }
+
+  @Test
+  void aReplayKeepsItsLocksAndCommitsUnderThem() {
+    FakeCluster cluster = cluster();
+    Session txn = cluster.begin(Isolation.SERIALIZABLE);
+    txn.say(lock("b1", LockMode.EXCLUSIVE), TxnResult.Locked.class);
+    txn.say(lock("c1", LockMode.EXCLUSIVE), TxnResult.Locked.class);
+
+    txn.say(new TxnCommand.Restart(true), TxnResult.Done.class);
+
+    Session other = cluster.begin(Isolation.SERIALIZABLE);
+    other.say(lock("b1", LockMode.SHARED), TxnResult.Refused.class);
+    txn.say(lock("b1", LockMode.EXCLUSIVE), TxnResult.Locked.class);
+    txn.say(put("b1", "mine"));
+    txn.say(commit(), TxnResult.Committed.class);
+    other.say(lock("c1", LockMode.SHARED), TxnResult.Locked.class);
+  }
+
+  @Test
+  void aReplayDoesNotHideALockThatWasLostBeforeIt() {
+    FakeCluster cluster = cluster();
+    Session txn = cluster.begin(Isolation.SERIALIZABLE);
+    txn.say(lock("b1", LockMode.EXCLUSIVE), TxnResult.Locked.class);
+    cluster.shardOf("b1").elect();
+
+    txn.say(new TxnCommand.Restart(true), TxnResult.Done.class);
+    txn.say(lock("b1", LockMode.EXCLUSIVE), TxnResult.Locked.class);
+    txn.say(put("a1", "mine"));
+
+    assertThat(txn.say(commit(), TxnResult.MustRestart.class).conflict().kind())
+        .isEqualTo(Conflict.Kind.LOCK_LOST);
+    assertThat(txn.coordinator().hasLostLocks()).isTrue();
+  }
 }

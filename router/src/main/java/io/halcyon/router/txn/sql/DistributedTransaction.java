@@ -71,6 +71,9 @@ final class DistributedTransaction implements StorageTransaction {
   private final Coordinator coordinator;
   private final TransactionsConfig config;
   private final long spillBytes;
+  private final long commandsAtBegin;
+  // Whether {@link #restart} has given the coordinator to another transaction.
+  private boolean handedOver;
   private long unspilledBytes;
   private boolean large;
   private long readTimestamp;
@@ -97,9 +100,22 @@ final class DistributedTransaction implements StorageTransaction {
     this.driver = driver;
     this.txnClient = new BlockingTxnClient(driver, reservations);
     this.coordinator = driver.coordinator();
+    this.commandsAtBegin = 0;
     driver.markRequestIdInternal();
     driver.markKeysAsSql();
     driver.setFanOut(fanOut);
+  }
+
+  /// Creates the next attempt of a transaction whose coordinator has restarted.
+  private DistributedTransaction(DistributedTransaction previous) {
+    this.reservations = previous.reservations;
+    this.bulk = previous.bulk;
+    this.config = previous.config;
+    this.spillBytes = previous.spillBytes;
+    this.driver = previous.driver;
+    this.txnClient = previous.txnClient;
+    this.coordinator = previous.coordinator;
+    this.commandsAtBegin = txnClient.commands();
   }
 
   /// Sets the snapshot that the coordinator was started with. Called before the first read.
@@ -557,7 +573,29 @@ final class DistributedTransaction implements StorageTransaction {
 
   @Override
   public void rollback() {
-    txnClient.rollback();
+    if (!handedOver) {
+      txnClient.rollback();
+    }
+  }
+
+  /// A transaction that has spilled is not restarted, because its files would stay until the end.
+  @Override
+  public @Nullable StorageTransaction restart() {
+    if (large
+        || handedOver
+        || !txnClient.callOnStrand(() -> coordinator.isWriter() && !coordinator.hasLostLocks())) {
+      return null;
+    }
+    if (txnClient.commands() > commandsAtBegin) {
+      txnClient.run(new TxnCommand.Restart(true));
+    }
+    handedOver = true;
+    return new DistributedTransaction(this);
+  }
+
+  @Override
+  public boolean hasLostLocks() {
+    return txnClient.callOnStrand(coordinator::hasLostLocks);
   }
 
   @Override

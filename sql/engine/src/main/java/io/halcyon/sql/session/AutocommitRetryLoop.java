@@ -132,7 +132,10 @@ final class AutocommitRetryLoop {
         || attempt == RETRIES
         || !RETRYABLE.contains(e.sqlState())
         || !engine.revertAdvisoryLocks()) {
-      notices.sendTo(client);
+      // The replay of a transaction would raise the notices again.
+      if (retryable || !RETRYABLE.contains(e.sqlState())) {
+        notices.sendTo(client);
+      }
       throw e;
     }
     statistics.retried(e);

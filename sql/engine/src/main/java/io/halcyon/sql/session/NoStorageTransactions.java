@@ -32,6 +32,11 @@ enum NoStorageTransactions implements TransactionControl {
   public void abort() {}
 
   @Override
+  public boolean restart() {
+    throw new IllegalStateException("a transaction without storage has no conflicts");
+  }
+
+  @Override
   public void savepoint(String name) {}
 
   @Override

@@ -31,6 +31,8 @@ final class SessionTransaction {
   private final LongSupplier nowMicros;
   private final Listener listener;
   private SessionState state = SessionState.IDLE;
+  // Whether the transaction has failed to commit, and so ends with its error.
+  private boolean commitFailed;
   private long transactionMicros;
   private long statementMicros;
 
@@ -84,35 +86,27 @@ final class SessionTransaction {
     }
   }
 
-  /// Commits the implicit transaction, if one is in progress.
+  /// Commits the implicit transaction, if one is in progress. See {@link #commit}.
   void commitImplicit() {
     if (state == SessionState.IMPLICIT) {
-      try {
-        commit();
-      } catch (SqlError e) {
-        onStatementFailed();
-        throw e;
-      }
+      commit();
     }
   }
 
-  /// Handles a failed statement: rolls back an implicit transaction, or marks an explicit one as
-  /// failed.
+  /// Handles a failed statement: rolls back an implicit transaction or one that failed to commit,
+  /// and marks any other as failed.
   void onStatementFailed() {
     notices.clear();
-    switch (state) {
-      case IMPLICIT -> {
-        engine.rollback();
-        onTransactionEnd(false);
-      }
-      case EXPLICIT -> {
-        state = state.fail();
-        engine.abort();
-      }
-      case IDLE, FAILED -> {
-        // Nothing changes.
-      }
+    if (endsWithError()) {
+      rollback();
+    } else if (state == SessionState.EXPLICIT) {
+      state = state.fail();
+      engine.abort();
     }
+  }
+
+  private boolean endsWithError() {
+    return state == SessionState.IMPLICIT || commitFailed;
   }
 
   void beginImplicit() {
@@ -154,16 +148,16 @@ final class SessionTransaction {
     }
   }
 
+  /// Commits. After an error, the transaction keeps its locks until the caller restarts it or calls
+  /// {@link #onStatementFailed}.
   void commit() {
-    boolean committed = false;
+    commitFailed = true;
     // Unlike in PostgreSQL, the commit writes rows and waits for other transactions, so it is
     // timed.
     try (var _ = statementTimeout.get()) {
       engine.commit(contexts);
-      committed = true;
-    } finally {
-      onTransactionEnd(committed);
     }
+    onTransactionEnd(true);
   }
 
   /// Rolls back the transaction.
@@ -173,6 +167,7 @@ final class SessionTransaction {
   }
 
   private void onTransactionEnd(boolean committed) {
+    commitFailed = false;
     listener.onEnd(committed);
     settings.end(committed);
     state = state.end();
@@ -213,7 +208,11 @@ final class SessionTransaction {
 
   /// Rolls back an autocommit statement that is about to be retried.
   void rollBackForRetry() {
-    onStatementFailed();
+    notices.clear();
+    if (state != SessionState.IDLE) {
+      var _ = engine.restart();
+      onTransactionEnd(false);
+    }
     transactionMicros = nowMicros.getAsLong();
   }
 

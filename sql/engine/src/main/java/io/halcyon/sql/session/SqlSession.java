@@ -210,7 +210,12 @@ public final class SqlSession implements AutoCloseable {
 
   /// Commits the implicit transaction, if one is in progress.
   public void commitImplicit() {
-    transaction.commitImplicit();
+    try {
+      transaction.commitImplicit();
+    } catch (SqlError e) {
+      onStatementFailed();
+      throw e;
+    }
   }
 
   /// Sends the client the notices of the statement that has just succeeded.

@@ -19,13 +19,21 @@ public interface TransactionControl {
   /// transaction however it ends.
   void detach(Rows rows);
 
-  /// Commits. The transaction has ended even if this throws.
+  /// Commits. If this throws, the caller must call {@link #rollback} or {@link #restart}.
   ///
   /// @param context called if deferred constraints must be checked
   void commit(Supplier<SessionContext> context);
 
   /// Rolls back the transaction.
   void rollback();
+
+  /// Rolls back an attempt that has failed for a conflict. The next {@link #begin} starts another
+  /// attempt of the same transaction. That one keeps the advisory locks and, where possible, the
+  /// row locks and the place in their queues.
+  ///
+  /// @return false if the transaction has given up locks that its statements asked for explicitly,
+  ///   before the client asked for the commit
+  boolean restart();
 
   void savepoint(String name);
 

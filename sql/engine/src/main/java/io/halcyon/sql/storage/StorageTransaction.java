@@ -221,6 +221,20 @@ public interface StorageTransaction {
   /// Rolls back the transaction. Does nothing if it has ended.
   void rollback();
 
+  /// Drops the reads and writes after a conflict, and hands the transaction's age and row locks to
+  /// a new one. This one has then ended. After a failed commit, some of the locks are released.
+  ///
+  /// @return null, without effect, if the transaction has nothing to hand over
+  default @Nullable StorageTransaction restart() {
+    return null;
+  }
+
+  /// Returns whether a conflict has taken the transaction's locks from it, as a deadlock or a
+  /// failover does.
+  default boolean hasLostLocks() {
+    return false;
+  }
+
   /// Returns the timestamp of the snapshot; 0 before the first read.
   long readTimestamp();
 

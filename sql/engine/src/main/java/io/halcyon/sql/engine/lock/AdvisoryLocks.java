@@ -71,6 +71,7 @@ public final class AdvisoryLocks implements AutoCloseable {
   // retried, for example because it released an earlier lock.
   private final List<AdvisoryLock> acquiredSinceMark = new ArrayList<>();
   private boolean irreversible;
+  private boolean reverted;
   // The process ids of the sessions that blocked the last lock attempt.
   private List<Integer> blockers = List.of();
 
@@ -274,11 +275,13 @@ public final class AdvisoryLocks implements AutoCloseable {
   public void mark() {
     acquiredSinceMark.clear();
     irreversible = false;
+    reverted = false;
   }
 
   /// See {@link EngineSession#revertAdvisoryLocks}.
   public boolean revert() {
     if (!irreversible) {
+      reverted |= !acquiredSinceMark.isEmpty();
       List.copyOf(acquiredSinceMark).forEach(this::unlock);
     }
     return !irreversible;
@@ -306,6 +309,14 @@ public final class AdvisoryLocks implements AutoCloseable {
 
   public void release(String name) {
     savepoints.release(name);
+  }
+
+  /// Keeps the transaction-level locks for the transaction's next attempt, until that ends.
+  ///
+  /// @return false if {@link #revert} has released a lock, for which that attempt may have to wait
+  public boolean onRestart() {
+    savepoints.clear();
+    return !reverted;
   }
 
   /// Releases all transaction-level locks.

@@ -15,6 +15,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.pgcatalog.schema.RelationArgument;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
@@ -30,6 +31,9 @@ public final class SessionSequences {
   private final SequenceReservations reservations;
   // The id of the sequence that `nextval` was last called for.
   private @Nullable Integer last;
+  // What `taken` and `last` were before the transaction changed them, for its next attempt.
+  private final Map<Integer, @Nullable Long> takenBefore = new HashMap<>();
+  private @Nullable Integer lastBefore;
 
   /// @param readOnly whether the current transaction is read-only
   /// @param waiting called periodically while waiting for values; may throw
@@ -78,7 +82,7 @@ public final class SessionSequences {
         observed,
         waiting,
         value -> {
-          taken.put(sequence.id(), value);
+          setCurrent(sequence.id(), value);
           last = sequence.id();
         });
   }
@@ -134,8 +138,27 @@ public final class SessionSequences {
   }
 
   public void forget() {
-    taken.clear();
+    List.copyOf(taken.keySet()).forEach(sequence -> setCurrent(sequence, null));
     last = null;
+  }
+
+  private void setCurrent(int sequence, @Nullable Long value) {
+    Long before = value == null ? taken.remove(sequence) : taken.put(sequence, value);
+    if (!takenBefore.containsKey(sequence)) {
+      takenBefore.put(sequence, before);
+    }
+  }
+
+  /// Gives `currval` and `lastval` the values that they had when the transaction began.
+  public void onRestart() {
+    takenBefore.forEach((sequence, before) -> taken.compute(sequence, (_, _) -> before));
+    takenBefore.clear();
+    last = lastBefore;
+  }
+
+  public void onTransactionEnd() {
+    takenBefore.clear();
+    lastBefore = last;
   }
 
   public long last(CatalogSnapshot catalog, @Nullable PrivilegeChecker privileges) {
@@ -163,7 +186,7 @@ public final class SessionSequences {
     reservations.returnUnused();
     store.set(sequence, to.last(), to.called());
     if (to.called()) {
-      taken.put(sequence.id(), to.last());
+      setCurrent(sequence.id(), to.last());
     }
   }
 }

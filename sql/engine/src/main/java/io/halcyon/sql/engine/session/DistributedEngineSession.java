@@ -22,6 +22,7 @@ import io.halcyon.sql.engine.prepare.StatementPreparer;
 import io.halcyon.sql.engine.schemachange.Backfills;
 import io.halcyon.sql.engine.schemachange.JobControl;
 import io.halcyon.sql.engine.schemachange.Jobs;
+import io.halcyon.sql.engine.transaction.Attempts;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.engine.transaction.HalloweenProtection;
 import io.halcyon.sql.engine.transaction.ModificationCounts;
@@ -70,6 +71,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
   private final DdlRunner ddl;
   private final StatementDispatcher dispatcher;
   private final OpenStatements openStatements = new OpenStatements();
+  private final Attempts attempts = new Attempts();
   private TransactionState state = TransactionState.initial();
   // The mode of the current transaction, or else of the previous one.
   private TransactionMode mode = TransactionMode.DEFAULT;
@@ -365,7 +367,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
     EngineTransaction transaction = currentTransaction;
     currentTransaction = null;
     if (transaction != null) {
-      transaction.end();
+      attempts.discard(transaction);
     }
   }
 
@@ -488,7 +490,8 @@ public final class DistributedEngineSession implements EngineSession, StatementS
   private EngineTransaction currentTransaction(TransactionMode ifNew) {
     EngineTransaction transaction = currentTransaction;
     if (transaction == null) {
-      transaction = install(transactions.begin(database, ifNew, temporary, services::timeout));
+      transaction =
+          install(attempts.begin(transactions, database, ifNew, temporary, services::timeout));
       transaction.storage().lockTimeout(() -> services.timeout().lockTimeoutMillis());
       transaction.chooseLockingPolicy(state.isImplicit(), retryEscalation.isRetry());
     }
@@ -513,32 +516,30 @@ public final class DistributedEngineSession implements EngineSession, StatementS
   @Override
   public void commit(Supplier<SessionContext> sessionContext) {
     EngineTransaction transaction = currentTransaction;
-    try {
-      translatingErrors(() -> {
-        if (transaction != null && transaction.anyDeferred()) {
-          checks(transaction, sessionContext.get()).checkAllDeferred();
-        }
-        openStatements.beforeCommit();
-        if (transaction == null) {
-          notifications().beforeCommit(null, mode.readOnly());
-          notifications().afterCommit(0);
-          openStatements.afterCommit();
-          return true;
-        }
-        temporary.beforeCommit(transaction);
-        notifications().beforeCommit(transaction.storage(), transaction.mode().readOnly());
-        long at = commitUnderAdvisoryLocks(transaction);
-        temporary.afterCommit(transaction);
-        notifications().afterCommit(at);
+    attempts.onCommit();
+    translatingErrors(() -> {
+      if (transaction != null && transaction.anyDeferred()) {
+        checks(transaction, sessionContext.get()).checkAllDeferred();
+      }
+      openStatements.beforeCommit();
+      if (transaction == null) {
+        notifications().beforeCommit(null, mode.readOnly());
+        notifications().afterCommit(0);
         openStatements.afterCommit();
-        modifications.add(transaction.changedRows());
-        transaction.tables().counts().committed();
         return true;
-      });
-    } finally {
-      // Only cleans up if the transaction has committed.
-      rollback();
-    }
+      }
+      temporary.beforeCommit(transaction);
+      notifications().beforeCommit(transaction.storage(), transaction.mode().readOnly());
+      long at = commitUnderAdvisoryLocks(transaction);
+      temporary.afterCommit(transaction);
+      notifications().afterCommit(at);
+      openStatements.afterCommit();
+      modifications.add(transaction.changedRows());
+      transaction.tables().counts().committed();
+      return true;
+    });
+    // Only cleans up, since the transaction has committed.
+    rollback();
     if (transaction != null) {
       transaction
           .applyTablespaces()
@@ -557,21 +558,35 @@ public final class DistributedEngineSession implements EngineSession, StatementS
     }
   }
 
-  private void endTransaction() {
+  /// Ends the session's part of an attempt, and returns the attempt; null if it had not begun.
+  private @Nullable EngineTransaction leaveAttempt() {
     EngineTransaction transaction = currentTransaction;
     currentTransaction = null;
     services.onTransactionEnd();
     state = state.end();
     retryEscalation.onEnd();
     openStatements.onTransactionEnd();
+    notifications().onTransactionEnd();
+    return transaction;
+  }
+
+  private void endTransaction() {
     try {
-      if (transaction != null) {
-        transaction.end();
-      }
+      attempts.end(leaveAttempt());
     } finally {
-      notifications().onTransactionEnd();
+      services.sequences().onTransactionEnd();
       services.locks().transactionEnded();
     }
+  }
+
+  @Override
+  public boolean restart() {
+    return translatingErrors(() -> {
+      services.sequences().onRestart();
+      // No deadlock detector sees a wait for an advisory lock by the holder of row locks.
+      boolean keepLocks = services.locks().onRestart();
+      return attempts.restart(leaveAttempt(), keepLocks);
+    });
   }
 
   @Override

@@ -145,6 +145,10 @@ public final class DistributedSessionServices extends CatalogServices
     return locks;
   }
 
+  SessionSequences sequences() {
+    return sequences;
+  }
+
   SequenceReservations reservations() {
     return sequences.reservations();
   }

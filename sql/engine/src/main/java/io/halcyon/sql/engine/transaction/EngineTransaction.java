@@ -85,6 +85,7 @@ public final class EngineTransaction implements DdlTransaction {
   private boolean ddlStarted;
 
   private boolean restartable = true;
+  private boolean explicitLocks;
 
   /// @param timeout supplies the current statement's lock timeout
   /// @param cluster the storage, for work outside this transaction
@@ -155,6 +156,16 @@ public final class EngineTransaction implements DdlTransaction {
 
   private void requireLockingAllowed(LockStrength strength) {
     WriteAccess.require(mode(), "SELECT FOR " + strength.words());
+    explicitLocks = true;
+  }
+
+  /// Returns whether a locking clause or `LOCK TABLE` has asked for locks.
+  boolean hasExplicitLocks() {
+    return explicitLocks;
+  }
+
+  void markLocksInherited() {
+    storage.markLocksInherited();
   }
 
   /// See {@link SchemaBoundTransaction#scannedTableOf}.
@@ -392,6 +403,7 @@ public final class EngineTransaction implements DdlTransaction {
   /// released, this transaction fails if another has written meanwhile; otherwise the later writers
   /// fail.
   public void runLockTable(List<Integer> ids, boolean nowait) {
+    explicitLocks = true;
     lockTablesExclusive(ids, false, nowait ? timeout().noWait() : timeout(), () -> {});
     var _ = switchToLatestCatalog();
     beginDdl();
@@ -659,6 +671,16 @@ public final class EngineTransaction implements DdlTransaction {
       rowVersion = RowVersions.next();
     }
     return rowVersion;
+  }
+
+  /// Returns the version of the rows written so far; {@link RowVersions#NONE} if there are none.
+  int assignedRowVersion() {
+    return rowVersion;
+  }
+
+  /// Gives rows the version of an earlier attempt, which the client may have read as `xmin`.
+  void reuseRowVersion(int version) {
+    rowVersion = version;
   }
 
   public boolean anyDeferred() {

@@ -105,6 +105,16 @@ abstract class ForwardingTransaction implements StorageTransaction {
   }
 
   @Override
+  public @Nullable StorageTransaction restart() {
+    return inner.restart();
+  }
+
+  @Override
+  public boolean hasLostLocks() {
+    return inner.hasLostLocks();
+  }
+
+  @Override
   public void cancel() {
     inner.cancel();
   }

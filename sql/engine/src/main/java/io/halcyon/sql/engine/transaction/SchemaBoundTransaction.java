@@ -186,6 +186,11 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     return lockRequests > 0;
   }
 
+  /// Records that an earlier attempt has left its locks to this one.
+  void markLocksInherited() {
+    lockRequests++;
+  }
+
   /// Returns the number of lock requests so far.
   long lockRequests() {
     return lockRequests;

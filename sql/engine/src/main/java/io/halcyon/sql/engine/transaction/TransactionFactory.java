@@ -80,6 +80,20 @@ public final class TransactionFactory {
         storage.beginForClient(mode), database, mode, temporary, timeout, mode.readAt() == null);
   }
 
+  /// Begins the next attempt of a session's transaction.
+  ///
+  /// @param restarted the result of {@link StorageTransaction#restart}
+  public EngineTransaction beginAgain(
+      StorageTransaction restarted,
+      int database,
+      TransactionMode mode,
+      TemporaryTables temporary,
+      Supplier<LockWaitTimeout> timeout) {
+    EngineTransaction transaction = begin(restarted, database, mode, temporary, timeout, true);
+    transaction.markLocksInherited();
+    return transaction;
+  }
+
   /// Begins the transaction of a single read-only statement at the current time.
   public EngineTransaction beginQuery(
       int database,

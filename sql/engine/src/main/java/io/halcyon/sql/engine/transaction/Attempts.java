@@ -1,0 +1,119 @@
+package io.halcyon.sql.engine.transaction;
+
+import io.halcyon.sql.encoding.RowVersions;
+import io.halcyon.sql.engine.lock.LockWaitTimeout;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TransactionMode;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Begins and ends the attempts of a session's transaction, and passes from each to the next what
+/// outlasts a conflict: the row locks, with the transaction's age, and the row version
+/// (docs/internals/replay.md#locks). Owned by the session's thread.
+public final class Attempts {
+  private record Restarted(StorageTransaction storage, TransactionMode mode) {}
+
+  // The holder of the locks between two attempts.
+  private @Nullable Restarted restarted;
+  // Whether the current attempt holds the locks of an earlier one.
+  private boolean inherited;
+  private boolean explicitLocks;
+  private boolean committing;
+  // Whether a commit has failed with the locks intact. The client relies on them no longer.
+  private boolean locksWaived;
+  private int rowVersion = RowVersions.NONE;
+
+  /// Begins the first or a later attempt.
+  public EngineTransaction begin(
+      TransactionFactory transactions,
+      int database,
+      TransactionMode mode,
+      TemporaryTables temporary,
+      Supplier<LockWaitTimeout> timeout) {
+    Restarted previous = restarted;
+    inherited = previous != null && previous.mode().hasSameSnapshotRules(mode);
+    EngineTransaction transaction;
+    if (previous != null && inherited) {
+      restarted = null;
+      transaction = transactions.beginAgain(previous.storage(), database, mode, temporary, timeout);
+    } else {
+      // The new transaction would wait for these locks.
+      releaseLocks();
+      transaction = transactions.begin(database, mode, temporary, timeout);
+    }
+    transaction.reuseRowVersion(rowVersion);
+    return transaction;
+  }
+
+  /// Ends an attempt that has read nothing, so that another can take its place.
+  public void discard(EngineTransaction transaction) {
+    if (inherited) {
+      var _ = endAttempt(transaction, true);
+    } else {
+      transaction.end();
+    }
+  }
+
+  /// Records that the client has asked for the commit.
+  public void onCommit() {
+    committing = true;
+  }
+
+  /// Ends an attempt after a conflict.
+  ///
+  /// @param keepLocks false if the next attempt may wait for a transaction that waits for them
+  /// @return as {@link io.halcyon.sql.statement.TransactionControl#restart}
+  public boolean restart(@Nullable EngineTransaction transaction, boolean keepLocks) {
+    if (transaction == null) {
+      return true;
+    }
+    rowVersion = transaction.assignedRowVersion();
+    explicitLocks |= transaction.hasExplicitLocks();
+    boolean lost = explicitLocks && transaction.storage().hasLostLocks();
+    locksWaived |= committing && !lost;
+    boolean kept = endAttempt(transaction, keepLocks);
+    return !explicitLocks || locksWaived || kept;
+  }
+
+  /// Returns whether the locks are kept. A transaction with DDL keeps none: it may hold the lock of
+  /// the whole catalog, for which all other DDL would wait.
+  private boolean endAttempt(EngineTransaction transaction, boolean keepLocks) {
+    inherited = false;
+    try {
+      StorageTransaction next =
+          keepLocks && !transaction.edit().hasChanges() ? transaction.storage().restart() : null;
+      if (next != null) {
+        restarted = new Restarted(next, transaction.mode());
+      }
+      return next != null;
+    } finally {
+      transaction.end();
+    }
+  }
+
+  /// Ends the transaction, rolling it back unless it has committed.
+  ///
+  /// @param transaction its current attempt, if that has begun
+  public void end(@Nullable EngineTransaction transaction) {
+    inherited = false;
+    explicitLocks = false;
+    committing = false;
+    locksWaived = false;
+    rowVersion = RowVersions.NONE;
+    try {
+      releaseLocks();
+    } finally {
+      if (transaction != null) {
+        transaction.end();
+      }
+    }
+  }
+
+  private void releaseLocks() {
+    Restarted previous = restarted;
+    restarted = null;
+    if (previous != null) {
+      previous.storage().rollback();
+    }
+  }
+}
