@@ -53,6 +53,7 @@ import io.halcyon.raftstorage.engine.read.StoredRecord;
 import io.halcyon.raftstorage.engine.read.Version;
 import io.halcyon.raftstorage.engine.read.WriteWatermarks;
 import io.halcyon.raftstorage.engine.rocks.Database;
+import io.halcyon.raftstorage.engine.rocks.RangeSizes;
 import io.halcyon.raftstorage.engine.rocks.ReadErrors;
 import io.halcyon.raftstorage.engine.rocks.ReadScope;
 import io.halcyon.raftstorage.engine.rocks.StoreGate;
@@ -608,8 +609,10 @@ public final class ShardStore implements SstWriter, AutoCloseable {
   }
 
   /// Returns the approximate size of the newest versions of a range, in files and memtables.
-  public long bytesOf(byte[] start, byte[] end) {
-    return guarded(() -> StoreProperties.bytesOf(database, start, end));
+  ///
+  /// @param recordsMax bounds the work: how many records in memtables are measured; at least 1
+  public long bytesOf(byte[] start, byte[] end, int recordsMax) {
+    return guarded(() -> RangeSizes.bytesOf(database, start, end, recordsMax));
   }
 
   /// Stops the store because a file of one of its checkpoints, which are hard links, is unreadable.

@@ -45,6 +45,24 @@ class ShardStoreTest {
   }
 
   @Test
+  void theSizeOfARangeDoesNotDependOnTheRecordsBesideIt() {
+    db.apply(entry -> {
+      for (int i = 1000; i < 1500; i++) {
+        StoreFixture.put(entry, "a" + i, 10, "");
+      }
+      for (int i = 10; i < 20; i++) {
+        StoreFixture.put(entry, "b" + i, 10, "x".repeat(5_000));
+      }
+    });
+
+    assertThat(db.store.bytesOf(bytes("a"), bytes("b"), 1_000)).isBetween(2_500L, 15_000L);
+    assertThat(db.store.bytesOf(bytes("b"), bytes("c"), 1_000)).isBetween(50_000L, 51_000L);
+    assertThat(db.store.bytesOf(bytes("c"), bytes("d"), 1_000)).isZero();
+    // RocksDB counts so few records exactly.
+    assertThat(db.store.bytesOf(bytes("b"), bytes("c"), 2)).isBetween(45_000L, 56_000L);
+  }
+
+  @Test
   void aReadSeesTheVersionThatWasCurrentAtItsTimestamp() {
     db.put("k", 10, "a");
     db.put("k", 20, "b");

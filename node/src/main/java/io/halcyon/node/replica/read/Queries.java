@@ -43,6 +43,11 @@ final class Queries {
   private static final int SCAN_BYTES_MAX = 4 << 20;
   private static final int RESPONSE_BYTES_MAX = 8 << 20;
   private static final int PREFIXES_MAX = 1_000;
+
+  /// The records that a size request measures, over all of its prefixes: a few milliseconds of
+  /// work.
+  private static final int SIZE_RECORDS_MAX = 16_384;
+
   private static final byte[] NO_VALUE = {};
 
   private Queries() {}
@@ -245,7 +250,7 @@ final class Queries {
             new Failure.Invalid(
                 "a size is of at most " + PREFIXES_MAX + " prefixes of stored keys"));
       }
-      bytes += data.store().bytesOf(start, end);
+      bytes += data.store().bytesOf(start, end, SIZE_RECORDS_MAX / request.getPrefixesCount());
     }
     long owned = Math.round(bytes * purge.ownedFraction());
     return CallResult.newBuilder().setShardSize(owned).build().toByteArray();

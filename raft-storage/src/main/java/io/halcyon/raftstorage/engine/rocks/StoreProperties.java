@@ -1,11 +1,5 @@
 package io.halcyon.raftstorage.engine.rocks;
 
-import io.halcyon.raftstorage.engine.format.ColumnFamily;
-import java.util.List;
-import org.rocksdb.Range;
-import org.rocksdb.SizeApproximationFlag;
-import org.rocksdb.Slice;
-
 /// Names of the RocksDB properties that are reported.
 public final class StoreProperties {
   public static final String MEMTABLE_BYTES = "rocksdb.cur-size-all-mem-tables";
@@ -22,17 +16,5 @@ public final class StoreProperties {
 
   public static String filesAtLevel(int level) {
     return "rocksdb.num-files-at-level" + level;
-  }
-
-  public static long bytesOf(Database database, byte[] start, byte[] end) {
-    try (Slice first = new Slice(start);
-        Slice behind = new Slice(end)) {
-      return database.rocks()
-          .getApproximateSizes(
-              database.handle(ColumnFamily.NEWEST),
-              List.of(new Range(first, behind)),
-              SizeApproximationFlag.INCLUDE_FILES,
-              SizeApproximationFlag.INCLUDE_MEMTABLES)[0];
-    }
   }
 }
