@@ -21,6 +21,9 @@ router:
   contacts: [a:7410, b:7410, c:7410]
   listen:
     host: 0.0.0.0
+  sql:
+    # read-committed suits applications that never retry a transaction.
+    default-isolation: serializable
   tls:
     ca: /etc/halcyon/ca.crt
     cert: /etc/halcyon/router.crt

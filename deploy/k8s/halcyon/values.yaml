@@ -67,6 +67,9 @@ node:
 router:
   replicas: 2
   memoryMiB: 1024
+  # The isolation level of SQL transactions that name none: serializable, repeatable-read, or read-committed for
+  # applications that never retry.
+  defaultIsolation: serializable
   # Disk space for statements over more rows than there is memory for.
   spillMiB: 8192
   # The storage class of that space, for instance an encrypted one. Empty: the machine's disk.

@@ -17,6 +17,13 @@ images:
   - name: halcyon
     newName: registry.example.com/halcyon
     newTag: 0.3.0
+# For applications that never retry a transaction, uncomment this patch.
+# patches:
+#   - target: {kind: Deployment, name: halcyon-router}
+#     patch: |-
+#       - op: add
+#         path: /spec/template/spec/containers/0/env/-
+#         value: {name: HALCYON_ROUTER_SQL_DEFAULT_ISOLATION, value: read-committed}
 generatorOptions:
   disableNameSuffixHash: true
 secretGenerator:

@@ -62,6 +62,11 @@ spec:
           value: region={{ $labels.region }},zone={{ $labels.zone }}
         - name: HALCYON_ROUTER_SQL_SPILL_BYTES_MAX
           value: {{ mul .Values.router.spillMiB 1048576 | quote }}
+        {{- /* Omitted by default, because images before 0.3.0 refuse the variable. */}}
+        {{- if ne (lower (default "serializable" .Values.router.defaultIsolation)) "serializable" }}
+        - name: HALCYON_ROUTER_SQL_DEFAULT_ISOLATION
+          value: {{ .Values.router.defaultIsolation | quote }}
+        {{- end }}
         {{- include "halcyon.tlsSettings" (dict "root" . "part" "router") | nindent 8 }}
         {{- if .Values.tls.enabled }}
         - name: HALCYON_ROUTER_CONSOLE_HTTPS_PORT

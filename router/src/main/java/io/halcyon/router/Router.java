@@ -40,6 +40,7 @@ import io.halcyon.router.lease.LeaseExpiry;
 import io.halcyon.router.lease.Locks;
 import io.halcyon.router.metrics.RouterMetrics;
 import io.halcyon.router.notify.ClusterNotifications;
+import io.halcyon.router.peers.ClusterIsolation;
 import io.halcyon.router.peers.ClusterSessions;
 import io.halcyon.router.peers.ClusterStatistics;
 import io.halcyon.router.peers.ClusterTransactions;
@@ -51,6 +52,7 @@ import io.halcyon.router.rpc.ClusterLink;
 import io.halcyon.router.rpc.RouterServer;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.sql.EventLoopTimeouts;
+import io.halcyon.router.sql.SerializationFailures;
 import io.halcyon.router.sql.SqlConfig;
 import io.halcyon.router.sql.SqlServices;
 import io.halcyon.router.sql.SqlSessions;
@@ -237,12 +239,19 @@ public final class Router implements AutoCloseable {
             dispatcher, cluster.shardStreams(), loops::next, config.retry(), config.watch());
     RouterGauges.register(metrics, watches, admission, view);
     RouterGauges.register(metrics, transactions, txnSessions);
+    PeerRouters peers = cluster.peerRouters(this::name);
+    SerializationFailures failures = new SerializationFailures(clock);
+    ClusterIsolation isolation =
+        new ClusterIsolation(
+            peers, this::shownAddress, config.sql().defaultIsolation().sqlName(), failures::recent);
     ClusterAdmin operators =
         new ClusterAdmin(
             view,
             cluster.nodeAdmin(),
             clock,
-            () -> cluster.routers(Build.CURRENT.router(id, shownAddress()).build()));
+            () ->
+                isolation.addTo(
+                    () -> cluster.routers(Build.CURRENT.router(id, shownAddress()).build())));
     admin = operators;
     BulkAccess bulk = new BulkAccess(dispatcher, clock, config.admission().ingestBytesMax());
     TransactionStorage storage =
@@ -275,9 +284,9 @@ public final class Router implements AutoCloseable {
     TransactionAdmin transactionAdmin =
         new TransactionAdmin(
             transactions, shards, clock, this::shownAddress, keyNames::ofCachedCatalog);
-    PeerRouters peers = cluster.peerRouters(this::name);
     SharedSettings settings =
-        new SharedSettings(view, operators, peers, statements, clock, this::shownAddress);
+        new SharedSettings(
+            view, operators, peers, statements, clock, this::shownAddress, isolation);
     Activity activity = new Activity(statements, transactions.conflicts(), keyNames);
     LocalReports reports = new LocalReports(this::name, startSampler(metrics, tls), activity);
     PeerRequestHandler localHandler =
@@ -298,7 +307,8 @@ public final class Router implements AutoCloseable {
             access,
             open,
             new ClusterSessions(localHandler, peers),
-            PreparedMemory.ofHeap());
+            PreparedMemory.ofHeap(),
+            failures);
     sqlServices = services;
     metrics.gauge(
         "halcyon.router.sql.prepared.bytes",

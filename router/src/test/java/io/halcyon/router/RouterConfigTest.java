@@ -11,6 +11,7 @@ import io.halcyon.router.kv.AdmissionConfig;
 import io.halcyon.router.kv.KvConfig;
 import io.halcyon.router.kv.ScanConfig;
 import io.halcyon.router.pgwire.PostgresConfig;
+import io.halcyon.router.sql.DefaultIsolation;
 import io.halcyon.router.sql.SqlConfig;
 import io.halcyon.router.transact.TransactionsConfig;
 import io.halcyon.router.watch.WatchConfig;
@@ -94,6 +95,7 @@ class RouterConfigTest {
             catalog-lease: 39s
             job-lease: 44s
             statistics: false
+            default-isolation: Read Committed
         """;
 
     assertThat(
@@ -142,7 +144,8 @@ class RouterConfigTest {
                     41,
                     Duration.ofSeconds(39),
                     Duration.ofSeconds(44),
-                    false),
+                    false,
+                    DefaultIsolation.READ_COMMITTED),
                 new PostgresConfig(
                     false, 34, 350_000, 360_000, Duration.ofSeconds(36), Duration.ofSeconds(37)),
                 new ConsoleConfig(42, Duration.ofMillis(43)),

@@ -148,6 +148,16 @@ class ChartPodsTest {
   }
 
   @Test
+  void routersGetADefaultIsolationOtherThanSerializable() {
+    String variable = "HALCYON_ROUTER_SQL_DEFAULT_ISOLATION";
+    String yaml = render("router: {defaultIsolation: read committed}");
+
+    assertThat(ChartTest.environment(pod(yaml, "router").getContainers().getFirst(), variable))
+        .isEqualTo("read committed");
+    assertThat(render("router: {replicas: 2}")).doesNotContain(variable);
+  }
+
+  @Test
   void nodesAndRoutersGetTheirLabels() {
     String yaml = render("node: {labels: {region: eu, disk: ssd}}\nrouter: {labels: {zone: eu-1}}");
     Container node = pod(yaml, "node").getContainers().getFirst();

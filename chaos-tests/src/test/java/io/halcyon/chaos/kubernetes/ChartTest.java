@@ -322,6 +322,7 @@ class ChartTest {
         "service.type=External",
         "backup.place=ftp://backups",
         "backup.keep=forever",
+        "router.defaultIsolation=snapshot",
         "node.settings.data=/tmp"
       })
   void valuesThatMeanNothingAreRefused(String setting) {

@@ -172,8 +172,8 @@ public final class SqlClient {
         });
   }
 
-  /// Runs a transaction with automatic retries. It is serializable unless the body or the session's
-  /// settings select another isolation level.
+  /// Runs a transaction with automatic retries. It has the session's default isolation level, which
+  /// is serializable unless the cluster, database, role or options choose another.
   ///
   /// The client runs the body again after a serialization failure or deadlock, or if the router
   /// becomes unavailable before the commit. It retries with jittered backoff, within the client's

@@ -47,6 +47,20 @@ public final class HalcyonContainer extends GenericContainer<HalcyonContainer> {
     setWaitStrategy(Wait.forHttp("/readyz").forPort(HTTP_PORT).withStartupTimeout(STARTUP_MAX));
   }
 
+  /// Sets the isolation level of SQL transactions that name none. Call it before the start.
+  ///
+  /// @param level `serializable` (the default), `repeatable-read` or `read-committed`
+  /// @throws IllegalArgumentException if it is none of these
+  public HalcyonContainer withDefaultIsolation(String level) {
+    // The router would refuse it too, but the caller would see only a container that has exited.
+    if (!level.matches("(?i)serializable|repeatable[-_ ]read|read[-_ ]committed")) {
+      throw new IllegalArgumentException(
+          "the default isolation is not one of serializable, repeatable-read, read-committed: "
+              + level);
+    }
+    return withEnv("HALCYON_ROUTER_SQL_DEFAULT_ISOLATION", level);
+  }
+
   /// Returns a client that all callers share; stopping the container closes it.
   ///
   /// @throws IllegalStateException if the container has not been started

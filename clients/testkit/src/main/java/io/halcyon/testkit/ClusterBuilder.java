@@ -2,6 +2,7 @@ package io.halcyon.testkit;
 
 import io.halcyon.node.NodeConfig;
 import io.halcyon.router.RouterConfig;
+import io.halcyon.router.sql.DefaultIsolation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +20,7 @@ public final class ClusterBuilder {
   private @Nullable Path directory;
   private ClusterPorts.Choice ports = ClusterPorts.Choice.FREE;
   private boolean tls;
+  private @Nullable DefaultIsolation isolation;
   private Duration readyWithin = Duration.ofSeconds(60);
   private UnaryOperator<NodeConfig> nodeSettings = UnaryOperator.identity();
   private UnaryOperator<RouterConfig> routerSettings = UnaryOperator.identity();
@@ -68,6 +70,12 @@ public final class ClusterBuilder {
     return this;
   }
 
+  /// Sets the isolation level of SQL transactions that name none; SERIALIZABLE by default.
+  public ClusterBuilder defaultIsolation(DefaultIsolation level) {
+    isolation = level;
+    return this;
+  }
+
   /// Sets how long {@link #start} waits for the cluster to become ready; 60 s by default.
   public ClusterBuilder readyWithin(Duration timeout) {
     readyWithin = timeout;
@@ -101,6 +109,14 @@ public final class ClusterBuilder {
             tls,
             readyWithin,
             nodeSettings,
-            routerSettings));
+            withIsolation(routerSettings, isolation)));
+  }
+
+  private static UnaryOperator<RouterConfig> withIsolation(
+      UnaryOperator<RouterConfig> change, @Nullable DefaultIsolation level) {
+    return given -> {
+      RouterConfig changed = change.apply(given);
+      return level == null ? changed : changed.withSql(changed.sql().withDefaultIsolation(level));
+    };
   }
 }

@@ -78,7 +78,10 @@ public final class HalcyonExtension implements ParameterResolver, AfterAllCallba
                 new ParameterResolutionException(
                     owner.getName() + " needs the annotation @HalcyonTest"));
     try {
-      return Halcyon.cluster(wanted.nodes()).shards(wanted.shards()).start();
+      return Halcyon.cluster(wanted.nodes())
+          .shards(wanted.shards())
+          .defaultIsolation(wanted.defaultIsolation())
+          .start();
     } catch (IOException e) {
       throw new ParameterResolutionException("the cluster does not start: " + e.getMessage(), e);
     }

@@ -1,5 +1,6 @@
 package io.halcyon.testkit;
 
+import io.halcyon.router.sql.DefaultIsolation;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -29,4 +30,7 @@ public @interface HalcyonTest {
 
   /// The number of data shards.
   int shards() default 1;
+
+  /// The isolation level of SQL transactions that name none.
+  DefaultIsolation defaultIsolation() default DefaultIsolation.SERIALIZABLE;
 }

@@ -20,6 +20,8 @@ public final class HealthChecks {
     List<Finding> findings = new ArrayList<>(ClusterDiagnostics.of(cluster));
     findings.addAll(
         BackupFindings.of(cluster.getState().getHistory(), cluster.getNowMillis(), audience));
+    findings.addAll(
+        IsolationFindings.of(cluster.getState(), cluster.getRouters().getIsolationList()));
     // SQL would wait for a shard that has no leader.
     if (findings.stream().noneMatch(each -> each.severity() == Finding.Severity.CRITICAL)) {
       for (SqlCheck check : SqlCheck.values()) {

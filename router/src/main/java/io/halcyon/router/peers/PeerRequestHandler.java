@@ -57,7 +57,7 @@ public final class PeerRequestHandler implements Function<RouterQuestion, Router
           answer.addAllRowLocks(transactionAdmin.rowLocks().join());
         }
       }
-      case GET_APPLIED_SETTINGS -> answer.setAppliedSettings(settings.applied());
+      case GET_APPLIED_SETTINGS -> answer.mergeFrom(settings.applied());
       case CONSOLE_REPORT -> answer.setConsoleReport(console.apply(question.getConsoleReport()));
       case LIST_OLD_READERS -> answer.setOldReaders(oldReaders.get());
       case SIGNAL_SESSION -> answer.setSignalled(signal(question.getSignalSession()));

@@ -17,6 +17,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.settings.SystemSettingRules;
 import io.halcyon.sql.settings.SystemSettings;
+import io.halcyon.sql.settings.TransactionModes;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -26,13 +27,14 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Applies the settings of `ALTER SYSTEM` at this router. They are part of the cluster state, which
-/// every router follows and has before it serves. Thread-safe.
+/// Applies the settings of `ALTER SYSTEM` at this router, over its configured default isolation.
+/// They are part of the cluster state, which every router follows and has before it serves.
+/// Thread-safe.
 public final class SharedSettings implements SystemSettings {
   private static final Duration STORE_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(15);
   private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
-  private static final RouterQuestion APPLIED =
+  static final RouterQuestion APPLIED =
       RouterQuestion.newBuilder()
           .setGetAppliedSettings(RouterQuestion.GetAppliedSettings.getDefaultInstance())
           .build();
@@ -43,6 +45,7 @@ public final class SharedSettings implements SystemSettings {
   private final StatementLog statements;
   private final PhysicalClock clock;
   private final Supplier<String> address;
+  private final ClusterIsolation isolation;
 
   private volatile Values values = Values.NONE;
   private volatile long version = -1;
@@ -54,13 +57,15 @@ public final class SharedSettings implements SystemSettings {
       PeerRouters peers,
       StatementLog statements,
       PhysicalClock clock,
-      Supplier<String> address) {
+      Supplier<String> address,
+      ClusterIsolation isolation) {
     this.view = view;
     this.admin = admin;
     this.peers = peers;
     this.statements = statements;
     this.clock = clock;
     this.address = address;
+    this.isolation = isolation;
   }
 
   /// Called for every request of a session, so a change applies before the next statement.
@@ -78,6 +83,9 @@ public final class SharedSettings implements SystemSettings {
       return;
     }
     Map<String, String> altered = new HashMap<>();
+    if (!isolation.configured().equals(ClusterIsolation.BUILT_IN)) {
+      altered.put(TransactionModes.DEFAULT_ISOLATION, isolation.configured());
+    }
     state
         .getSettingsMap()
         .forEach((key, value) -> {
@@ -98,11 +106,15 @@ public final class SharedSettings implements SystemSettings {
     version = state.getVersion();
   }
 
-  RouterAnswer.AppliedSettings applied() {
+  /// Returns this router's response to {@link #APPLIED}.
+  RouterAnswer applied() {
     apply(view.current().state());
-    return RouterAnswer.AppliedSettings.newBuilder()
-        .setRouter(address.get())
-        .setStateVersion(version)
+    return RouterAnswer.newBuilder()
+        .setAppliedSettings(
+            RouterAnswer.AppliedSettings.newBuilder()
+                .setRouter(address.get())
+                .setStateVersion(version))
+        .setIsolation(isolation.local())
         .build();
   }
 
@@ -149,8 +161,7 @@ public final class SharedSettings implements SystemSettings {
       return List.of();
     }
     long deadline = clock.monotonicNanos() + APPLY_TIMEOUT.toNanos();
-    PeerRouters routers =
-        peers.withLocal(_ -> RouterAnswer.newBuilder().setAppliedSettings(applied()).build());
+    PeerRouters routers = peers.withLocal(_ -> applied());
     PeerRouters.Responses responses = routers.broadcast(APPLIED, _ -> false);
     // The router that ran ALTER SYSTEM has waited for the new state, so the newest version includes
     // the change.

@@ -452,7 +452,8 @@ final class PostgresConnection implements OpenSession.Control {
     private void reportError(Message message, SqlError error, String sql) {
       boolean simple = message.type() == 'Q';
       session.onStatementFailed();
-      client.error("ERROR", session.withTimeoutReason(error), simple ? sql : extended.text());
+      SqlError sent = server.services().sql().forClient(session, error);
+      client.error("ERROR", sent, simple ? sql : extended.text());
       if (needsReadyForQuery(message)) {
         extended.onTransactionEnd();
         client.skipToSync(false);

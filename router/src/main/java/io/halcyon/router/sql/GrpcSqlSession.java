@@ -333,7 +333,7 @@ public final class GrpcSqlSession implements OpenSession.Control {
       }
     } catch (SqlError e) {
       session.onStatementFailed();
-      end.setError(Errors.detail(session.withTimeoutReason(e), sql));
+      end.setError(Errors.detail(services.forClient(session, e), sql));
     } catch (ClientGone | MessageClient.OutOfOrder e) {
       throw e;
     } catch (RuntimeException | StackOverflowError | LinkageError | InvariantViolation e) {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param catalogLease for how long transactions go by this router's copy of the catalog
 /// @param jobLease for how long a job stays this router's without a heartbeat
 /// @param statistics whether statements, scans and writes are counted
+/// @param defaultIsolation the level of transactions for which nothing else chooses one
 @Describe("SQL, over both gRPC and the PostgreSQL protocol.")
 public record SqlConfig(
     @Describe("Maximum concurrent SQL sessions over gRPC; more are rejected (Overloaded).")
@@ -46,7 +47,12 @@ public record SqlConfig(
     @Describe(
             "Whether this router counts statements, scans and writes for the pg_stat views. "
                 + "Unused indexes are not reported while any router has it off.")
-        boolean statistics) {
+        boolean statistics,
+    @Describe(
+            "Isolation level of SQL transactions that name none; read-committed suits applications "
+                + "that never retry. ALTER SYSTEM, databases, roles and sessions override it. Give "
+                + "all routers the same value. The flag --default-isolation sets it too.")
+        DefaultIsolation defaultIsolation) {
   private static final Duration LEASE_MAX = Duration.ofMinutes(1);
 
   /// Timestamps may be a second ahead after a change of leader.
@@ -88,5 +94,40 @@ public record SqlConfig(
       throw new IllegalArgumentException(
           "router.sql.job-lease must be between 3s and 1m: " + jobLease);
     }
+  }
+
+  /// Creates settings with SERIALIZABLE as the default isolation.
+  public SqlConfig(
+      int sessionsMax,
+      long statementBytesMax,
+      long memoryBytesMax,
+      @Nullable Path spillDirectory,
+      long spillBytesMax,
+      Duration catalogLease,
+      Duration jobLease,
+      boolean statistics) {
+    this(
+        sessionsMax,
+        statementBytesMax,
+        memoryBytesMax,
+        spillDirectory,
+        spillBytesMax,
+        catalogLease,
+        jobLease,
+        statistics,
+        DefaultIsolation.SERIALIZABLE);
+  }
+
+  public SqlConfig withDefaultIsolation(DefaultIsolation level) {
+    return new SqlConfig(
+        sessionsMax,
+        statementBytesMax,
+        memoryBytesMax,
+        spillDirectory,
+        spillBytesMax,
+        catalogLease,
+        jobLease,
+        statistics,
+        level);
   }
 }

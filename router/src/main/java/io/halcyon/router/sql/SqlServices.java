@@ -10,6 +10,7 @@ import io.halcyon.sql.auth.login.SessionStartup;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.engine.SqlEngine;
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.SqlSession;
@@ -26,6 +27,7 @@ import java.util.function.IntSupplier;
 /// @param access authenticates and authorizes clients
 /// @param open the sessions of this router
 /// @param clusterSessions the sessions of all routers
+/// @param failures the serialization failures that were sent to clients
 public record SqlServices(
     SqlEngine engine,
     PhysicalClock clock,
@@ -35,13 +37,13 @@ public record SqlServices(
     Access access,
     OpenSessions open,
     ClusterSessions clusterSessions,
-    PreparedMemory prepared) {
+    PreparedMemory prepared,
+    SerializationFailures failures) {
   /// Creates a session that the calling thread will serve. Blocks.
   ///
   /// @param database the name that the client sent; empty for the default database
   /// @param requestedSettings the settings that the client sent
-  /// @throws io.halcyon.sql.error.SqlError if the caller may not connect to that database, or a
-  ///   setting is invalid
+  /// @throws SqlError if the caller may not connect to that database, or a setting is invalid
   public OpenSession session(
       Caller caller,
       String database,
@@ -51,6 +53,7 @@ public record SqlServices(
     SessionStartup startup = engine.admit(database, caller.name(), caller.authenticated());
     DatabaseDescriptor found = startup.database();
     Settings settings = new Settings(caller.name(), startup.settings(requestedSettings));
+    settings.sources(startup.sources(requestedSettings));
     settings.locale(found.collation());
     settings.follow(system);
     AuditAndQuotaHook auditHook = access.oversight(caller, found);
@@ -60,6 +63,12 @@ public record SqlServices(
     SqlSession session = unlisted(settings, identity);
     session.statistics().countIn(engine.counters());
     return open.open(session, caller.from(), control);
+  }
+
+  /// Returns a statement's error as its client should see it. Called once for each error, just
+  /// before it is sent.
+  public SqlError forClient(SqlSession session, SqlError error) {
+    return failures.onSent(session.withTimeoutReason(error), session.settings().lastIsolation());
   }
 
   /// Creates an internal session that is not listed.

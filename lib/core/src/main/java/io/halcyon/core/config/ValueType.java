@@ -106,7 +106,8 @@ record ValueType(String name, Function<RawValue, Object> read, Function<Object, 
     return new ValueType(
         "one of " + choices,
         raw -> {
-          Object constant = constants.get(text(raw).toLowerCase(Locale.ROOT).replace('_', '-'));
+          Object constant =
+              constants.get(text(raw).toLowerCase(Locale.ROOT).replaceAll("[_ ]", "-"));
           if (constant == null) {
             throw new IllegalArgumentException("not one of " + choices);
           }

@@ -56,6 +56,8 @@ public final class Settings {
   private SortedMap<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   // Null between transactions.
   private @Nullable TransactionMode mode;
+  // The mode of the last transaction that has ended in the current request, if any.
+  private @Nullable TransactionMode endedMode;
   private Consumer<TransactionMode> changeMode = _ -> {};
   // The values to restore on rollback. Null until the transaction changes a setting, which few do.
   private @Nullable SortedMap<String, String> beforeTransaction;
@@ -77,6 +79,7 @@ public final class Settings {
   // The settings that override ALTER SYSTEM: connection parameters, and those assigned by SET
   // since.
   private final Set<String> connectionSettings;
+  private Map<String, String> connectionSources = Map.of();
   private Set<String> assigned = Set.of();
   private Set<String> assignedBeforeTransaction = Set.of();
 
@@ -108,12 +111,20 @@ public final class Settings {
     refresh();
   }
 
+  /// Sets the `pg_settings.source` of the settings that were given to the constructor. Called
+  /// before the first statement.
+  public void sources(Map<String, String> byName) {
+    connectionSources = byName;
+  }
+
   public SystemSettings system() {
     return system;
   }
 
-  /// Applies changes made by `ALTER SYSTEM`, unless a transaction is in progress.
+  /// Applies changes made by `ALTER SYSTEM`, unless a transaction is in progress. Called at the
+  /// start of each request.
   public void refresh() {
+    endedMode = null;
     SystemSettings.Values now = system.current();
     if (mode != null || now.equals(applied)) {
       return;
@@ -144,8 +155,13 @@ public final class Settings {
     if (assigned.contains(name)) {
       return "session";
     }
-    if (applied.altered().containsKey(name) && !beforeLocal.containsKey(name)) {
-      return connectionSettings.contains(name) ? "client" : "configuration file";
+    if (!beforeLocal.containsKey(name)) {
+      if (connectionSettings.contains(name)) {
+        return connectionSources.getOrDefault(name, "client");
+      }
+      if (applied.altered().containsKey(name)) {
+        return "configuration file";
+      }
     }
     return applied.ofRouter().containsKey(name) ? "default" : null;
   }
@@ -209,6 +225,12 @@ public final class Settings {
   /// Returns the mode of the current transaction, or else the default for the next one.
   public TransactionMode mode() {
     return mode == null ? TransactionModes.ofSettings(this) : mode;
+  }
+
+  /// Returns the isolation level of the current transaction, or else of the last one in this
+  /// request. An error that has ended its transaction belongs to that level.
+  public TransactionMode.Isolation lastIsolation() {
+    return (mode == null && endedMode != null ? endedMode : mode()).isolation();
   }
 
   /// Changes the mode of the current transaction.
@@ -496,6 +518,7 @@ public final class Settings {
     } else if (!beforeLocal.isEmpty()) {
       mutableValues().putAll(beforeLocal);
     }
+    endedMode = mode;
     mode = null;
     savepoints.clear();
     saved = null;

@@ -10,7 +10,7 @@ public interface SystemSettings {
   /// For sessions without a cluster, and a router's internal sessions.
   SystemSettings NONE = new SystemSettings() {};
 
-  /// @param altered the values that `ALTER SYSTEM` has set
+  /// @param altered the values that `ALTER SYSTEM` has set, or else the router's configuration
   /// @param ofRouter the effective values of the settings that no session can override
   record Values(Map<String, String> altered, Map<String, String> ofRouter) {
     public static final Values NONE = new Values(Map.of(), Map.of());

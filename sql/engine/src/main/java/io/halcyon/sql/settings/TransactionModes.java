@@ -7,6 +7,9 @@ import java.util.List;
 
 /// Converts between transaction modes and the statements and settings that specify them. Stateless.
 public final class TransactionModes {
+  /// The setting that holds the isolation level of new transactions.
+  public static final String DEFAULT_ISOLATION = "default_transaction_isolation";
+
   private static final String ISOLATION = "transaction_isolation";
   private static final String READ_ONLY = "transaction_read_only";
   private static final String DEFERRABLE = "transaction_deferrable";
@@ -34,7 +37,7 @@ public final class TransactionModes {
 
   static TransactionMode ofSettings(Settings settings) {
     return new TransactionMode(
-        isolation(settings.get("default_transaction_isolation")),
+        isolation(settings.get(DEFAULT_ISOLATION)),
         settings.get("default_transaction_read_only").equals("on"),
         settings.get("default_transaction_deferrable").equals("on"),
         null);
@@ -86,7 +89,7 @@ public final class TransactionModes {
             ISOLATION_LEVEL_REPEATABLE_READ,
             ISOLATION_LEVEL_SERIALIZABLE -> {
           String words = mode.name().substring("ISOLATION_LEVEL_".length()).replace('_', ' ');
-          settings.set("default_transaction_isolation", words.toLowerCase(java.util.Locale.ROOT));
+          settings.set(DEFAULT_ISOLATION, words.toLowerCase(java.util.Locale.ROOT));
         }
         case READ_ONLY -> settings.set("default_transaction_read_only", "on");
         case READ_WRITE -> settings.set("default_transaction_read_only", "off");

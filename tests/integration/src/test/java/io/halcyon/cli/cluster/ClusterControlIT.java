@@ -75,7 +75,7 @@ class ClusterControlIT {
             .map(name ->
                 new Member(name, FreePorts.take(), FreePorts.take(), FreePorts.take(), 0, 0))
             .toList();
-    return new ClusterManifest(1, 1, config.toString(), tls, members);
+    return new ClusterManifest(1, 1, config.toString(), tls, members, null);
   }
 
   private ClusterControl open(ClusterManifest cluster) throws IOException {

@@ -5,6 +5,7 @@ import io.halcyon.chaos.launcher.Processes;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.router.sql.DefaultIsolation;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -73,7 +74,7 @@ final class ClusterControl implements AutoCloseable {
               + place
               + "`");
     }
-    return open(place, terminal, new ClusterManifest(1, 1, "", false, List.of()));
+    return open(place, terminal, new ClusterManifest(1, 1, "", false, List.of(), null));
   }
 
   ClusterManifest cluster() {
@@ -84,6 +85,18 @@ final class ClusterControl implements AutoCloseable {
   synchronized void add(Member member) throws IOException {
     cluster = cluster.with(member);
     cluster.save(directory);
+  }
+
+  /// Sets the default isolation of the routers that start from now on, and saves the manifest.
+  ///
+  /// @return the running routers that may have another level
+  synchronized List<String> defaultIsolation(DefaultIsolation level) throws IOException {
+    if (level == cluster.defaultIsolation()) {
+      return List.of();
+    }
+    cluster = cluster.with(level);
+    cluster.save(directory);
+    return names(running(cluster.routers()));
   }
 
   /// Validates the settings of a new cluster and saves its manifest.

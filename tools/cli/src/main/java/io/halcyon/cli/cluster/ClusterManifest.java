@@ -1,14 +1,17 @@
 package io.halcyon.cli.cluster;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import io.halcyon.core.file.DurableFiles;
 import io.halcyon.core.file.StrictFiles;
+import io.halcyon.router.sql.DefaultIsolation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// The state that `halcyon cluster` persists for a cluster of local processes, in `cluster.json` in
 /// the data directory. Immutable.
@@ -16,8 +19,15 @@ import java.util.Optional;
 /// @param config the settings file of all processes; empty for none
 /// @param firstNodes the initial node count
 /// @param tls whether connections use TLS, with the certificates in the same directory
+/// @param defaultIsolation the routers' flag; null for none. It is then omitted from the file,
+///   which earlier releases can thus still read
 public record ClusterManifest(
-    int shards, int firstNodes, String config, boolean tls, List<Member> members) {
+    int shards,
+    int firstNodes,
+    String config,
+    boolean tls,
+    List<Member> members,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DefaultIsolation defaultIsolation) {
   static final String HOST = "127.0.0.1";
   private static final String FILE = "cluster.json";
   private static final ObjectMapper JSON =
@@ -66,7 +76,11 @@ public record ClusterManifest(
     } else {
       changed.set(index, member);
     }
-    return new ClusterManifest(shards, firstNodes, config, tls, changed);
+    return new ClusterManifest(shards, firstNodes, config, tls, changed, defaultIsolation);
+  }
+
+  ClusterManifest with(DefaultIsolation level) {
+    return new ClusterManifest(shards, firstNodes, config, tls, members, level);
   }
 
   /// Returns the certificate directory of a cluster.

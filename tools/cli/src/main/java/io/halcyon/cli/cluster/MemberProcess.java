@@ -111,6 +111,9 @@ final class MemberProcess {
     if (cluster.tls()) {
       arguments.addAll(tlsFlags(member, ClusterManifest.certificates(directory).toAbsolutePath()));
     }
+    if (!member.isNode() && cluster.defaultIsolation() != null) {
+      arguments.add("--default-isolation=" + cluster.defaultIsolation());
+    }
     if (!cluster.config().isEmpty()) {
       arguments.add("--config=" + cluster.config());
     }

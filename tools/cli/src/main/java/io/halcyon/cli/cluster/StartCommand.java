@@ -2,6 +2,8 @@ package io.halcyon.cli.cluster;
 
 import io.halcyon.cli.connection.TlsExports;
 import io.halcyon.cli.output.Terminal;
+import io.halcyon.cli.server.IsolationOption;
+import io.halcyon.router.sql.DefaultIsolation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,6 +75,8 @@ final class StartCommand implements Callable<Integer> {
       description = "Use TLS for all connections of a new cluster, and create the certificates.")
   private boolean tls;
 
+  @Mixin private final IsolationOption isolation = new IsolationOption();
+
   StartCommand(Terminal terminal) {
     this.terminal = terminal;
   }
@@ -90,15 +94,29 @@ final class StartCommand implements Callable<Integer> {
             nodes,
             settings == null ? "" : settings.toAbsolutePath().toString(),
             tls,
-            List.of());
+            List.of(),
+            isolation.level());
     try (var control = ClusterControl.open(data.directory, terminal, founded)) {
       if (control.cluster().members().isEmpty()) {
         control.found(withMembers(founded));
       } else {
         control.checkSettings(control.cluster().members());
+        changeIsolation(control);
       }
       start(control);
       return 0;
+    }
+  }
+
+  private void changeIsolation(ClusterControl control) throws IOException {
+    DefaultIsolation level = isolation.level();
+    List<String> running = level == null ? List.of() : control.defaultIsolation(level);
+    if (!running.isEmpty()) {
+      terminal
+          .out()
+          .println(
+              "Running routers keep their default isolation until: halcyon cluster restart "
+                  + String.join(" ", running));
     }
   }
 

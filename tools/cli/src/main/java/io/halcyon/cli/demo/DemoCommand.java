@@ -5,12 +5,14 @@ import io.halcyon.cli.dataset.DataSet;
 import io.halcyon.cli.output.Logs;
 import io.halcyon.cli.output.Progress;
 import io.halcyon.cli.output.Terminal;
+import io.halcyon.cli.server.IsolationOption;
 import io.halcyon.cli.shell.Shell;
 import io.halcyon.cli.transfer.Importer;
 import io.halcyon.cli.transfer.Pair;
 import io.halcyon.cli.transfer.PairSource;
 import io.halcyon.cli.transfer.PairSources;
 import io.halcyon.client.HalcyonClient;
+import io.halcyon.router.sql.DefaultIsolation;
 import io.halcyon.testkit.ClusterBuilder;
 import io.halcyon.testkit.ClusterPorts;
 import io.halcyon.testkit.EmbeddedCluster;
@@ -24,6 +26,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// Starts an in-process cluster, loads a sample data set and opens a shell.
@@ -77,6 +80,8 @@ public final class DemoCommand implements Callable<Integer> {
       description = "Use TLS for all connections; the certificates are in the data directory.")
   private boolean tls;
 
+  @Mixin private final IsolationOption isolation = new IsolationOption();
+
   public DemoCommand(Terminal terminal) {
     this.terminal = terminal;
   }
@@ -118,6 +123,10 @@ public final class DemoCommand implements Callable<Integer> {
     }
     if (tls) {
       builder.tls();
+    }
+    DefaultIsolation level = isolation.level();
+    if (level != null) {
+      builder.defaultIsolation(level);
     }
     if (!freePorts) {
       builder.usualPorts();

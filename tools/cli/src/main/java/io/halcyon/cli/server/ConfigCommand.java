@@ -35,6 +35,7 @@ public final class ConfigCommand implements Callable<Integer> {
   private ServerRole server = ServerRole.NODE;
 
   @Mixin private final ConfigOptions configuration = new ConfigOptions();
+  @Mixin private final IsolationOption isolation = new IsolationOption();
   @Unmatched private List<String> flags = new ArrayList<>();
 
   @Option(names = "--changed", description = "Only settings that differ from their defaults.")
@@ -55,7 +56,8 @@ public final class ConfigCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     String prefix = server.group() + ".";
     Printer printer = new Printer(terminal, format);
-    for (Setting setting : configuration.load(Set.of(server), System.getenv(), flags).settings()) {
+    for (Setting setting :
+        configuration.load(Set.of(server), System.getenv(), isolation.after(flags)).settings()) {
       if (setting.key().startsWith(prefix)
           && !(changed && setting.layer() == Setting.Layer.DEFAULT)) {
         printer.row(

@@ -15,6 +15,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Unmatched;
 
 /// The node process.
@@ -43,6 +44,7 @@ public final class NodeCommand implements Callable<Integer> {
   @Mixin private final ConfigOptions configuration = new ConfigOptions();
   @Unmatched private List<String> flags = new ArrayList<>();
   @Mixin private final LogOption logs = new LogOption();
+  @Mixin private final IsolationOption isolation = new IsolationOption();
 
   @Option(names = "--with-router", description = "Also run a router in this process.")
   private boolean withRouter;
@@ -60,11 +62,16 @@ public final class NodeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    if (isolation.level() != null && !withRouter) {
+      throw new ParameterException(
+          configuration.spec.commandLine(),
+          "--default-isolation is a flag of routers; it needs --with-router");
+    }
     Configured<ServerConfig> config =
         configuration.load(
             withRouter ? Set.of(ServerRole.NODE, ServerRole.ROUTER) : Set.of(ServerRole.NODE),
             System.getenv(),
-            flags);
+            isolation.after(flags));
     terminal.flush();
     Logs.forServer(logs.json());
     ServerProcess.logBuild();

@@ -23,7 +23,8 @@ import picocli.CommandLine.Unmatched;
       "`halcyon config router` shows them all. On SIGTERM the router finishes in-flight"
           + " requests, then exits with code 0."
     },
-    customSynopsis = "halcyon router [--config=FILE] [--log=text|json] [--router.KEY=VALUE...]",
+    customSynopsis =
+        "halcyon router [--config=FILE] [--log=text|json] [--default-isolation=LEVEL] [--router.KEY=VALUE...]",
     footerHeading = "%nExamples:%n",
     footer = {
       "  halcyon router --router.contacts=a:7410,b:7410 --router.listen.host=0.0.0.0",
@@ -35,6 +36,7 @@ public final class RouterCommand implements Callable<Integer> {
   @Mixin private final ConfigOptions configuration = new ConfigOptions();
   @Unmatched private List<String> flags = new ArrayList<>();
   @Mixin private final LogOption logs = new LogOption();
+  @Mixin private final IsolationOption isolation = new IsolationOption();
 
   public RouterCommand(Terminal terminal) {
     this.terminal = terminal;
@@ -43,7 +45,7 @@ public final class RouterCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Configured<ServerConfig> config =
-        configuration.load(Set.of(ServerRole.ROUTER), System.getenv(), flags);
+        configuration.load(Set.of(ServerRole.ROUTER), System.getenv(), isolation.after(flags));
     terminal.flush();
     Logs.forServer(logs.json());
     ServerProcess.logBuild();

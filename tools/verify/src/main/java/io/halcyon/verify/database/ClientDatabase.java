@@ -21,6 +21,10 @@ import java.util.concurrent.ConcurrentHashMap;
 /// A Halcyon cluster, through the Java client: all keys below a prefix. Each router is the first
 /// choice of one connection; every connection knows all routers and fails over.
 public final class ClientDatabase implements Database {
+  /// The checkers assume this level, whatever the cluster's default is.
+  static final SqlOptions SERIALIZABLE =
+      SqlOptions.DEFAULT.with("default_transaction_isolation", "serializable");
+
   private static final int ERASED_AT_A_TIME = 500;
   private static final String PROBE = "probe";
 
@@ -36,7 +40,7 @@ public final class ClientDatabase implements Database {
   /// @throws IllegalArgumentException if an address or the timeout is wrong
   public ClientDatabase(Endpoints routers, String prefix, Duration timeout) {
     this.prefix = prefix;
-    this.options = SqlOptions.DEFAULT.withStatementTimeout(timeout);
+    this.options = SERIALIZABLE.withStatementTimeout(timeout);
     for (int i = 0; i < routers.addresses().size(); i++) {
       List<String> addresses = new ArrayList<>(routers.addresses());
       Collections.rotate(addresses, -i);

@@ -79,7 +79,8 @@ final class ClientSession implements Session {
 
   @Override
   public Tables tables() {
-    return new SqlTables(client.sql().withoutDeadline(), SqlSchema.of(prefix));
+    return new SqlTables(
+        client.sql().withoutDeadline().with(ClientDatabase.SERIALIZABLE), SqlSchema.of(prefix));
   }
 
   private static List<byte[]> bytes(List<String> keys, String prefix) {

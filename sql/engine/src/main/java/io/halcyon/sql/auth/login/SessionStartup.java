@@ -10,12 +10,17 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.settings.PlpgsqlSettings;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /// The database and initial settings of a session that has been authorized to connect.
 ///
 /// @param stored the settings stored for its role and its database
+/// @param storedSources where each of those is stored, as `pg_settings.source` names it
 public record SessionStartup(
-    DatabaseDescriptor database, Map<String, String> stored, boolean superuser) {
+    DatabaseDescriptor database,
+    Map<String, String> stored,
+    Map<String, String> storedSources,
+    boolean superuser) {
   /// Authorizes a user to connect to a database.
   ///
   /// @param name the database name; empty for the default database
@@ -52,13 +57,19 @@ public record SessionStartup(
     }
     // Later entries take precedence, as in PostgreSQL.
     Map<String, String> stored = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-    stored.putAll(catalog.publicRole().settings());
-    stored.putAll(database.settingsOf(catalog.publicRole()));
+    Map<String, String> sources = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    BiConsumer<String, Map<String, String>> add =
+        (source, settings) -> {
+          stored.putAll(settings);
+          settings.keySet().forEach(setting -> sources.put(setting, source));
+        };
+    add.accept("global", catalog.publicRole().settings());
+    add.accept("database", database.settingsOf(catalog.publicRole()));
     if (role != null) {
-      stored.putAll(role.settings());
-      stored.putAll(database.settingsOf(role));
+      add.accept("user", role.settings());
+      add.accept("database user", database.settingsOf(role));
     }
-    return new SessionStartup(database, stored, privilegeChecker.isSuperuser());
+    return new SessionStartup(database, stored, sources, privilegeChecker.isSuperuser());
   }
 
   /// Returns the session's initial settings.
@@ -71,5 +82,13 @@ public record SessionStartup(
     all.putAll(stored);
     all.putAll(requested);
     return all;
+  }
+
+  /// Returns the sources of the stored settings that the connection request does not override.
+  public Map<String, String> sources(Map<String, String> requested) {
+    Map<String, String> sources = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    sources.putAll(storedSources);
+    requested.keySet().forEach(sources::remove);
+    return sources;
   }
 }
