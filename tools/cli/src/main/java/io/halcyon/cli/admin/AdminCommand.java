@@ -107,7 +107,7 @@ public final class AdminCommand implements Runnable {
 
     @Override
     public Integer call() {
-      int shardId = (int) options.number(shard, 's');
+      int shardId = options.shard(shard);
       long nodeId = options.number(node, 'n');
       try (var admin = options.connect()) {
         admin.transferLeader(shardId, nodeId);

@@ -72,4 +72,13 @@ final class AdminOptions {
           spec.commandLine(), "write a number, or for instance " + letter + "1: " + typed);
     }
   }
+
+  /// Reads `3` or `s3`.
+  int shard(String typed) {
+    long id = number(typed, 's');
+    if (id < 0 || id > Integer.MAX_VALUE) {
+      throw wrong("there is no shard s" + Long.toUnsignedString(id));
+    }
+    return (int) id;
+  }
 }

@@ -76,7 +76,7 @@ final class CompareReplicasCommand implements Callable<Integer> {
   }
 
   private List<Integer> shards() {
-    List<Long> wanted = named.stream().map(name -> options.number(name, 's')).toList();
+    List<Integer> wanted = named.stream().map(options::shard).toList();
     List<Integer> all;
     try (var admin = options.connect()) {
       all = admin.cluster().getState().getShardsList().stream().map(ShardRecord::getId).toList();
@@ -84,12 +84,12 @@ final class CompareReplicasCommand implements Callable<Integer> {
     if (all.isEmpty()) {
       throw new HalcyonException(new Failure.Unavailable("the router has reached no node"));
     }
-    for (long shard : wanted) {
-      if (all.stream().noneMatch(each -> each == shard)) {
-        throw options.wrong("there is no shard s" + Long.toUnsignedString(shard));
+    for (int shard : wanted) {
+      if (!all.contains(shard)) {
+        throw options.wrong("there is no shard s" + shard);
       }
     }
-    return all.stream().filter(shard -> wanted.isEmpty() || wanted.contains((long) shard)).toList();
+    return all.stream().filter(shard -> wanted.isEmpty() || wanted.contains(shard)).toList();
   }
 
   /// Reports a failure as an incomplete result, so that the other shards are still compared.

@@ -278,7 +278,7 @@ final class ShardCommand implements Runnable {
 
     @Override
     public Integer call() {
-      int id = (int) options.number(shard, 's');
+      int id = options.shard(shard);
       return completion.change(
           options,
           terminal,
@@ -326,7 +326,7 @@ final class ShardCommand implements Runnable {
 
     @Override
     public Integer call() {
-      int id = (int) options.number(shard, 's');
+      int id = options.shard(shard);
       return pace.change(
           options,
           terminal,
@@ -359,7 +359,7 @@ final class ShardCommand implements Runnable {
     @Override
     public Integer call() {
       long token = StoredKey.token(StoredKey.kv(key.getBytes(StandardCharsets.UTF_8)));
-      int shard = (int) options.number(to, 's');
+      int shard = options.shard(to);
       return pace.change(
           options,
           terminal,
