@@ -29,7 +29,7 @@ class PackageCyclesTest {
 
   @Test
   void packagesHaveNoCycles() throws IOException {
-    for (Path file : Modules.mainSources(Path.of("..", ".."))) {
+    for (Path file : Modules.mainSources(Modules.root())) {
       addSource(Files.readString(file));
     }
     assertThat(dependencies.get("sql.parser")).contains("sql.ast");

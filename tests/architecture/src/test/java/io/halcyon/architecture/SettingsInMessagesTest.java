@@ -44,7 +44,7 @@ class SettingsInMessagesTest {
   void everySettingThatIsNamedExists() throws IOException {
     List<String> named = new ArrayList<>();
     List<String> unknown = new ArrayList<>();
-    for (Path source : Modules.mainSources(Path.of("..", ".."))) {
+    for (Path source : Modules.mainSources(Modules.root())) {
       for (String name : settingsIn(Files.readString(source))) {
         named.add(name);
         if (!exists(name)) {

@@ -1,5 +1,6 @@
 package io.halcyon.cli.manual;
 
+import io.halcyon.core.testing.Modules;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -12,7 +13,7 @@ import java.util.Set;
 
 /// The files of this repository, without build output.
 final class Repository {
-  static final Path ROOT = Path.of("..", "..").toAbsolutePath().normalize();
+  static final Path ROOT = Modules.root();
 
   private static final Set<String> GENERATED = Set.of(".git", "target", "node_modules");
 
