@@ -77,11 +77,11 @@ public final class HalcyonExtension implements ParameterResolver, AfterAllCallba
             .orElseThrow(() ->
                 new ParameterResolutionException(
                     owner.getName() + " needs the annotation @HalcyonTest"));
+    ClusterBuilder builder = Halcyon.cluster(wanted.nodes()).shards(wanted.shards());
+    AnnotationSupport.findAnnotation(owner, WithDefaultIsolation.class)
+        .ifPresent(level -> builder.defaultIsolation(level.value()));
     try {
-      return Halcyon.cluster(wanted.nodes())
-          .shards(wanted.shards())
-          .defaultIsolation(wanted.defaultIsolation())
-          .start();
+      return builder.start();
     } catch (IOException e) {
       throw new ParameterResolutionException("the cluster does not start: " + e.getMessage(), e);
     }

@@ -1,6 +1,5 @@
 package io.halcyon.testkit;
 
-import io.halcyon.router.sql.DefaultIsolation;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -30,7 +29,4 @@ public @interface HalcyonTest {
 
   /// The number of data shards.
   int shards() default 1;
-
-  /// The isolation level of SQL transactions that name none.
-  DefaultIsolation defaultIsolation() default DefaultIsolation.SERIALIZABLE;
 }

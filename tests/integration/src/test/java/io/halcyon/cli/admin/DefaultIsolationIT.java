@@ -16,6 +16,7 @@ import io.halcyon.router.RouterConfig;
 import io.halcyon.router.sql.DefaultIsolation;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.HalcyonTest;
+import io.halcyon.testkit.WithDefaultIsolation;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -25,7 +26,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// A cluster whose routers default to READ COMMITTED.
-@HalcyonTest(nodes = 1, defaultIsolation = DefaultIsolation.READ_COMMITTED)
+@HalcyonTest(nodes = 1)
+@WithDefaultIsolation(DefaultIsolation.READ_COMMITTED)
 class DefaultIsolationIT {
   private static final String SETTING = "router.sql.default-isolation";
   private static final String SHOW = "show transaction_isolation";
