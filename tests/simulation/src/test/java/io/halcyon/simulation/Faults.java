@@ -2,14 +2,19 @@ package io.halcyon.simulation;
 
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.runtime.Lists;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /// Injects seeded faults: crashes and restarts of one or all nodes, pauses, partitions, message
-/// loss and delay, clock skew and jumps, and spurious elections. It heals all faults at the end.
+/// loss and delay, clock skew and jumps, and spurious elections. At the end it heals all faults, or
+/// only those of a quorum.
 final class Faults {
   private enum Fault {
     CRASH,
@@ -24,6 +29,16 @@ final class Faults {
     SKEW,
     JUMP,
     CAMPAIGN
+  }
+
+  /// The fault that a node outside the healed quorum keeps.
+  private enum Remaining {
+    DOWN,
+    ISOLATED,
+    /// The node receives messages, but those that it sends are lost.
+    SEND_BLOCKED,
+    /// The node reaches only some of the others.
+    PARTLY_CONNECTED
   }
 
   private final SimulatedCluster cluster;
@@ -60,12 +75,64 @@ final class Faults {
 
   /// Ends all faults and restarts the machines that are down.
   void heal() {
+    healExcept(Set.of());
+  }
+
+  private void healExcept(Set<NodeId> faulty) {
     process.kill();
-    cluster.stopFaults();
+    cluster.stopFaults(faulty);
     cluster.network().heal();
     for (Machine machine : cluster.machines()) {
       machine.clock().setOffset(cluster.skew());
-      machine.start();
+      if (!faulty.contains(machine.id())) {
+        machine.start();
+      }
+    }
+  }
+
+  /// In half of the runs, heals only a majority of each shard and of the grantors. The other nodes
+  /// stay faulty until [#heal], so that their return cannot end a livelock by chance.
+  void healAtLeastAQuorum() {
+    Set<NodeId> faulty = new TreeSet<>();
+    for (int tries = cluster.checksLiveness() && scheduler.chance(0.5) ? 4 : 0;
+        tries > 0;
+        tries--) {
+      NodeId candidate = machine().id();
+      if (isQuorum(node -> !node.equals(candidate) && !faulty.contains(node))) {
+        faulty.add(candidate);
+      }
+    }
+    healExcept(faulty);
+    faulty.forEach(this::keepFaulty);
+  }
+
+  private boolean isQuorum(Predicate<NodeId> nodes) {
+    return cluster.floorOracle().areQuorum(nodes)
+        && SimulatedCluster.SHARDS.stream()
+            .map(cluster::voters)
+            .allMatch(voters -> voters.stream().filter(nodes).count() > voters.size() / 2);
+  }
+
+  private void keepFaulty(NodeId node) {
+    // The member floor needs a link between any two members.
+    boolean relays =
+        cluster.floorMode() == FloorMode.QUORUM || cluster.floorMode() == FloorMode.AGGREGATED;
+    List<Remaining> faults =
+        Lists.filter(
+            List.of(Remaining.values()), each -> relays || each != Remaining.PARTLY_CONNECTED);
+    Remaining fault = faults.get(scheduler.random().nextInt(faults.size()));
+    cluster.trace(node, "stays " + fault);
+    if (fault == Remaining.DOWN) {
+      cluster.machine(node).crash();
+      return;
+    }
+    for (NodeId other : others(List.of(node))) {
+      if (fault != Remaining.PARTLY_CONNECTED || scheduler.chance(0.4)) {
+        cluster.network().cut(node, other, Long.MAX_VALUE);
+        if (fault != Remaining.SEND_BLOCKED) {
+          cluster.network().cut(other, node, Long.MAX_VALUE);
+        }
+      }
     }
   }
 

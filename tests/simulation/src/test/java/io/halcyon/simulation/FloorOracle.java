@@ -5,12 +5,14 @@ import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.txn.floor.Floor;
 import io.halcyon.txn.floor.Grantors;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Checks the steps of the floor's proof. A broken step is detectable in far more runs than the
 /// stale read that it permits.
@@ -19,6 +21,7 @@ final class FloorOracle {
   // The greatest timestamp shown under each set of members.
   private final Map<Set<Incarnation>, Long> shownByMembers = new HashMap<>();
   private Grantors committed = Grantors.NONE;
+  private final List<Grantors> proposed = new ArrayList<>();
   private long floorMax;
 
   FloorOracle(SimulatedCluster cluster) {
@@ -43,6 +46,20 @@ final class FloorOracle {
           "floor above the clocks of most grantors",
           floor);
     }
+  }
+
+  void proposed(Grantors grantors) {
+    proposed.add(grantors);
+  }
+
+  /// Returns whether the given nodes are a majority of the grantors, now and after any change that
+  /// may still commit.
+  boolean areQuorum(Predicate<NodeId> nodes) {
+    return Stream.concat(
+            Stream.of(committed.enabled() ? committed : cluster.firstGrantors()),
+            proposed.stream().filter(next -> next.epoch() > committed.epoch()))
+        .allMatch(
+            grantors -> majority(grantors.current(), nodes) && majority(grantors.next(), nodes));
   }
 
   /// Records a grantor configuration that the system shard has committed.

@@ -50,7 +50,9 @@ final class GroupSimulation implements TokenMover.Records {
     NO_FENCE("a scan missed a shard"),
     NO_BOUND("a write below a scan"),
     NO_RELEASE("two shards serve a token"),
-    NO_INTENT_CHECK("an intent lost its transaction record");
+    NO_INTENT_CHECK("an intent lost its transaction record"),
+    /// New shards adopt the ring only from stale states, never from the last one.
+    NO_LAST_INSTALL("liveness: a write was refused");
 
     final String violation;
 
@@ -77,6 +79,11 @@ final class GroupSimulation implements TokenMover.Records {
   /// An intent on the unpinned shard.
   private record Intent(int anchorShard, long millis) {}
 
+  private static final long FAULTS_END_MILLIS = 1_600;
+
+  /// A removal waits for the GC window and two polls, and then takes two steps.
+  private static final int RECOVERY_ROUNDS = 20;
+
   private final Random random;
   private final @Nullable Mutant mutant;
   private final List<GroupLifecycle> idleDrivers = new ArrayList<>();
@@ -89,6 +96,7 @@ final class GroupSimulation implements TokenMover.Records {
   private @Nullable Intent intent;
   private long millis = 1_000;
   private long scannedAt;
+  private boolean healed;
 
   GroupSimulation(long seed, @Nullable Mutant mutant) {
     this.random = new Random(seed);
@@ -117,10 +125,31 @@ final class GroupSimulation implements TokenMover.Records {
 
   /// Runs the simulation and returns the number of deleted shards.
   int run() {
-    while (millis < 1_600) {
+    while (millis < FAULTS_END_MILLIS) {
       step();
     }
+    checkLiveness();
     return shards.size() - current().getShardsCount();
+  }
+
+  /// Requires that, without faults, one driver completes every creation and removal, and that a
+  /// current router's requests then succeed.
+  private void checkLiveness() {
+    healed = true;
+    intent = null;
+    for (int round = 0; round < RECOVERY_ROUNDS; round++) {
+      millis++;
+      drive();
+      install(current());
+    }
+    ShardMap map = map(states.size() - 1);
+    for (PlacementRule rule : current().getPlacement().getRulesList()) {
+      assertThat(rule.getPhase())
+          .as("liveness: group %d is stuck", rule.getGroup())
+          .isEqualTo(PlacementRule.Phase.ACTIVE);
+      assertThat(write(map, rule.getGroup())).as(Mutant.NO_LAST_INSTALL.violation).isTrue();
+    }
+    assertThat(scan(map)).as("liveness: a scan was refused").isTrue();
   }
 
   private void step() {
@@ -179,6 +208,9 @@ final class GroupSimulation implements TokenMover.Records {
   }
 
   private void install(ClusterState seen) {
+    if (mutant == Mutant.NO_LAST_INSTALL && seen.getVersion() == current().getVersion()) {
+      return;
+    }
     for (ShardRecord record : seen.getShardsList()) {
       Shard shard = shard(record.getId());
       if (shard.epoch() == 0
@@ -191,8 +223,8 @@ final class GroupSimulation implements TokenMover.Records {
     }
   }
 
-  /// Reads all keys, as a backup does.
-  private void scan(ShardMap map) {
+  /// Reads all keys, as a backup does, and returns whether the shards served the scan.
+  private boolean scan(ShardMap map) {
     List<Integer> asked = map.shardsOf(new byte[0], null);
     if (asked.stream().allMatch(id -> shard(id).epoch() == map.ownedEpoch(id))) {
       scannedAt = millis;
@@ -200,10 +232,13 @@ final class GroupSimulation implements TokenMover.Records {
       assertThat(Set.copyOf(current().getRing().getShardsList()))
           .as(Mutant.NO_FENCE.violation)
           .allMatch(id -> asked.contains(id) || !shard(id).written);
+      return true;
     }
+    return false;
   }
 
-  private void write(ShardMap map, int group) {
+  /// Returns whether a shard accepted the write.
+  private boolean write(ShardMap map, int group) {
     long token = PlacementGroups.token(group, random.nextLong());
     List<Integer> serving =
         Lists.filter(
@@ -220,7 +255,9 @@ final class GroupSimulation implements TokenMover.Records {
       assertThat(shard(id).clock + 1).as(Mutant.NO_BOUND.violation).isGreaterThan(scannedAt);
       shard(id).written = true;
       intent = intent == null ? new Intent(id, millis) : intent;
+      return true;
     }
+    return false;
   }
 
   private MoveTokensResponse own(MoveTokensRequest request) {
@@ -261,11 +298,11 @@ final class GroupSimulation implements TokenMover.Records {
 
   private void disturb() {
     for (int steps = random.nextInt(12) == 0 ? random.nextInt(40) : 0;
-        steps > 0 && millis < 1_600;
+        steps > 0 && millis < FAULTS_END_MILLIS;
         steps--) {
       step();
     }
-    if (random.nextInt(12) == 0) {
+    if (!healed && random.nextInt(12) == 0) {
       throw new HalcyonException(new Failure.Unavailable("no answer"));
     }
   }

@@ -29,7 +29,8 @@ final class IngestionSimulation {
     FILE_DELETED_ONCE_APPLIED,
     LINKED_OVER_MEMTABLE,
     STAGED_TIMESTAMP_CLOSED,
-    HELD_ACROSS_OWNERSHIP
+    HELD_ACROSS_OWNERSHIP,
+    FILE_NOT_RESENT
   }
 
   private static final int STEPS = 2_000;
@@ -144,7 +145,7 @@ final class IngestionSimulation {
 
   private void lead(Replica leader, Replica other) {
     switch (random.nextInt(40)) {
-      case 0, 1, 2 -> stage(leader);
+      case 0, 1, 2 -> stage(leader, random.nextInt(KEYS));
       case 3, 4, 5 ->
           leader.held.stream()
               .filter(load -> other.term == leader.term && leader.files.contains(load.file))
@@ -177,8 +178,7 @@ final class IngestionSimulation {
     replica.held.clear();
   }
 
-  private void stage(Replica leader) {
-    int key = random.nextInt(KEYS);
+  private void stage(Replica leader, int key) {
     if (!isLocked(leader, key) && !exists(leader, key)) {
       clock++;
       Load load = new Load(new SstFile(clock, 1, 0), key, clock, epoch(leader.log));
@@ -274,7 +274,9 @@ final class IngestionSimulation {
           && !follower.retention.claim(load.file, next)
           && mutant != Mutant.FOLLOWER_APPENDS_WITHOUT_FILE) {
         check(leader.files.contains(load.file), "a file is missing at the leader");
-        store(follower, load.file);
+        if (mutant != Mutant.FILE_NOT_RESENT) {
+          store(follower, load.file);
+        }
         return;
       }
       follower.log.subList(next, follower.log.size()).clear();
@@ -377,27 +379,47 @@ final class IngestionSimulation {
     }
   }
 
-  /// Checks that, without faults, every replica applies all entries and then deletes all files.
+  /// Checks that two voters alone commit a new load, and that all replicas then apply all entries
+  /// and delete all files.
   private void converge() {
-    List<Replica> byRecency =
-        voters.stream().sorted(Comparator.comparingLong(Replica::recency)).toList();
-    Replica leader = byRecency.getLast();
-    elect(leader, byRecency.getFirst());
-    for (int round = 0; round < STEPS; round++) {
-      if (round < STEPS / 10) {
-        close(leader);
-      }
-      for (Replica replica : replicas) {
+    List<Replica> quorum = new ArrayList<>(voters);
+    quorum.remove(any(voters));
+    quorum.sort(Comparator.comparingLong(Replica::recency));
+    Replica leader = quorum.getLast();
+    elect(leader, quorum.getFirst());
+    catchUp(leader, quorum);
+
+    int before = loads;
+    stage(leader, KEYS);
+    propose(leader);
+    catchUp(leader, quorum);
+    check(loads == before + 1, "liveness: a load of an unused key has not committed");
+
+    // A file's claim ends when the log is purged beyond the longest log that may have named it.
+    int longest = replicas.stream().mapToInt(replica -> replica.log.size()).max().orElseThrow();
+    while (leader.log.size() <= longest) {
+      close(leader);
+    }
+    catchUp(leader, replicas);
+    for (Replica replica : replicas) {
+      replica.purged = replica.store.applied;
+      expire(replica);
+      check(replica.files.isEmpty(), "liveness: a file is never deleted");
+    }
+  }
+
+  /// Requires that the replicas apply the leader's log in three rounds for each entry: one to send
+  /// a file, one to append and one to apply.
+  private void catchUp(Replica leader, List<Replica> healthy) {
+    for (int round = 0;
+        healthy.stream().anyMatch(replica -> replica.store.applied < leader.log.size());
+        round++) {
+      check(round < 3 * leader.log.size(), "liveness: a replica is stuck");
+      for (Replica replica : healthy) {
         replicate(leader, replica);
         apply(replica);
       }
       commit(leader);
-    }
-    for (Replica replica : replicas) {
-      check(replica.store.applied == leader.log.size(), "a replica is stuck");
-      replica.purged = replica.store.applied;
-      expire(replica);
-      check(replica.files.isEmpty(), "a file is never deleted");
     }
   }
 

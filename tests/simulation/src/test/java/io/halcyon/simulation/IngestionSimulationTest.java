@@ -23,7 +23,8 @@ class IngestionSimulationTest {
     "FILE_DELETED_ONCE_APPLIED, a file is missing at the leader",
     "LINKED_OVER_MEMTABLE, diverged",
     "STAGED_TIMESTAMP_CLOSED, below a closed timestamp",
-    "HELD_ACROSS_OWNERSHIP, keys that the shard gave up"
+    "HELD_ACROSS_OWNERSHIP, keys that the shard gave up",
+    "FILE_NOT_RESENT, a replica is stuck"
   })
   void everyRuleIsNeeded(Mutant mutant, String violation) {
     assertThatThrownBy(

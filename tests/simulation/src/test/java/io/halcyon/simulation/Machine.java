@@ -18,6 +18,7 @@ final class Machine {
   private final Map<ShardId, RaftMember> rafts = new TreeMap<>();
   private long durableHlc;
   private long incarnations;
+  private long stepNanos;
   private @Nullable NodeProcess process;
 
   Machine(SimulatedCluster cluster, NodeId id, VirtualClock clock) {
@@ -57,8 +58,17 @@ final class Machine {
   void receive(Consumer<NodeProcess> message) {
     NodeProcess running = process;
     if (running != null) {
-      cluster.scheduler().after(0, running.process(), () -> message.accept(running));
+      cluster.scheduler().after(stepNanos, running.process(), () -> message.accept(running));
     }
+  }
+
+  /// Delays every message that the node receives and every step that it takes.
+  void slowDown(long nanos) {
+    stepNanos = nanos;
+  }
+
+  long stepNanos() {
+    return stepNanos;
   }
 
   NodeId id() {

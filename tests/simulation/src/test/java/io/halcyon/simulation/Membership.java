@@ -1,7 +1,6 @@
 package io.halcyon.simulation;
 
 import io.halcyon.core.id.Incarnation;
-import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.simulation.SystemReplica.Status;
 import io.halcyon.txn.floor.Floor;
@@ -336,13 +335,8 @@ final class Membership {
   /// Sends a request to a node that believes it leads the system shard, or to a random voter. A
   /// non-leader does not respond.
   private void toSystem(SystemRequest request) {
-    List<NodeId> voters = cluster.voters(ShardId.SYSTEM);
-    List<NodeId> leaders =
-        voters.stream().filter(voter -> cluster.believesToLead(voter, ShardId.SYSTEM)).toList();
-    List<NodeId> from = leaders.isEmpty() || cluster.scheduler().chance(0.1) ? voters : leaders;
-    NodeId asked = from.get(cluster.scheduler().random().nextInt(from.size()));
     node.send(
-        cluster.machine(asked),
+        cluster.machine(cluster.route(ShardId.SYSTEM)),
         leader -> {
           SystemReplica replica = leader.system();
           if (replica != null) {

@@ -23,7 +23,7 @@ final class NodeProcess {
   private static final long HLC_BOUND_LEAD_MILLIS = 100;
 
   /// The maximum time that a response waits for the floor.
-  private static final long HELD_BACK_MAX_NANOS = 3_000 * Scheduler.MILLI;
+  private static final long HELD_BACK_MAX_MILLIS = 3_000;
 
   private final SimulatedCluster cluster;
   private final Machine machine;
@@ -124,7 +124,8 @@ final class NodeProcess {
       Set<Incarnation> members =
           floor != null && grantors.needsMemberFloor() ? floor.members() : Set.of();
       later(() -> checkLease(shown, session, members, answer));
-    } else if (cluster.scheduler().now() - sinceNanos < HELD_BACK_MAX_NANOS) {
+    } else if (cluster.scheduler().now() - sinceNanos
+        < cluster.scheduler().nanos(HELD_BACK_MAX_MILLIS)) {
       ping(shown);
       if (cluster.floorMode() != FloorMode.MEMBERS && cluster.scheduler().chance(0.2)) {
         lagging(shown).forEach(this::askThroughRelay);
@@ -222,7 +223,7 @@ final class NodeProcess {
 
   /// Runs a step after a random, usually short, delay.
   void later(Runnable step) {
-    cluster.scheduler().after(cluster.pause(), process, step);
+    cluster.scheduler().after(cluster.pause() + machine.stepNanos(), process, step);
   }
 
   /// Retries a waiting step after a short delay.

@@ -27,7 +27,8 @@ final class Oracle {
   private final SimulatedCluster cluster;
   private final Map<ShardId, ShardLog> logs = new HashMap<>();
   private final Map<String, Long> readServed = new HashMap<>();
-  private final Map<NodeId, Long> clocks = new HashMap<>();
+  private final long[] clocks = new long[SimulatedCluster.MACHINES];
+  private final NodeProcess[] members = new NodeProcess[SimulatedCluster.MACHINES];
   private final History history = new History();
   // Per node, the greatest incarnation that has been declared down or superseded.
   private final Map<NodeId, Long> gone = new HashMap<>();
@@ -134,16 +135,17 @@ final class Oracle {
 
   /// Checks the invariants that must hold at all times.
   void afterEvent() {
-    NodeProcess[] serving = new NodeProcess[cluster.machines().size()];
+
     int count = 0;
     for (Machine machine : cluster.machines()) {
       NodeProcess node = machine.running();
       if (node == null) {
         continue;
       }
+      int index = SimulatedCluster.indexOf(machine.id());
       long clock = node.hlc().peek();
-      Long before = clocks.put(machine.id(), clock);
-      check(before == null || clock >= before, "clock went back", machine.id(), clock);
+      check(clock >= clocks[index], "clock went back", machine.id(), clock);
+      clocks[index] = clock;
       if (node.serving()) {
         check(clock >= shownMax, "serves below what was shown", machine.id(), clock);
         cluster.floorOracle().serving(node);
@@ -151,16 +153,16 @@ final class Oracle {
       if (node.member()) {
         Incarnation self = node.membership().self();
         check(self != null && !gone(self), "serves although declared down", self, clock);
-        serving[count++] = node;
+        members[count++] = node;
       }
     }
     for (int i = 0; i < count; i++) {
       for (int j = 0; j < count; j++) {
         check(
-            i == j || knows(serving[i], serving[j]),
+            i == j || knows(members[i], members[j]),
             "not in the floor set of",
-            serving[j].id(),
-            serving[i].id());
+            members[j].id(),
+            members[i].id());
       }
     }
   }
@@ -169,6 +171,13 @@ final class Oracle {
     Floor floor = node.membership().floor();
     Incarnation named = other.membership().self();
     return floor != null && named != null && floor.has(named);
+  }
+
+  /// Boxes the number only if the check fails, since most checks run after every event.
+  private void check(boolean holds, String broken, @Nullable Object where, long what) {
+    if (!holds) {
+      check(false, broken, where, Long.toString(what));
+    }
   }
 
   private void check(boolean holds, String broken, @Nullable Object where, Object what) {

@@ -104,7 +104,13 @@ public enum ProtocolMutation {
   /// C4: the upgrade completes before every member knows of it.
   UPGRADE_NOT_ACKNOWLEDGED(FloorMode.UPGRADE),
   /// C4: the member floor ends when the upgrade begins.
-  UPGRADE_DROPS_MEMBER_FLOOR(FloorMode.UPGRADE);
+  UPGRADE_DROPS_MEMBER_FLOOR(FloorMode.UPGRADE),
+  /// Liveness: a follower learns of commits only with later entries, so it lags on an idle shard.
+  HEARTBEAT_WITHOUT_COMMIT_INDEX,
+  /// Liveness: the member floor waits for a silent node until it returns.
+  NEVER_DECLARED_DOWN,
+  /// Liveness: the quorum floor waits for a silent lease holder until it returns.
+  GRANTS_NEVER_EXPIRE(FloorMode.QUORUM);
 
   /// The floor mode in which the mutation is tested.
   final FloorMode floorMode;
@@ -115,5 +121,10 @@ public enum ProtocolMutation {
 
   ProtocolMutation(FloorMode floorMode) {
     this.floorMode = floorMode;
+  }
+
+  /// Returns whether the mutation breaks no invariant, and only prevents progress.
+  boolean ofLiveness() {
+    return compareTo(HEARTBEAT_WITHOUT_COMMIT_INDEX) >= 0;
   }
 }

@@ -20,7 +20,8 @@ class ProtocolMutationTest {
     boolean caught =
         LongStream.concat(
                 LongStream.of(detectingSeed(mutation)), LongStream.rangeClosed(1, SEEDS_MAX))
-            .anyMatch(seed -> Simulation.run(seed, mutations, false).violation().isPresent());
+            .mapToObj(seed -> Simulation.run(seed, mutations, false).violation())
+            .anyMatch(violation -> LivenessCheck.detects(violation, mutation.ofLiveness()));
     assertThat(caught).as(mutation + " is caught").isTrue();
   }
 

@@ -155,6 +155,19 @@ final class RaftMember {
     return process != null && role == Role.LEADER;
   }
 
+  /// Returns whether this member leads and has applied an entry of its own term.
+  boolean isEstablishedLeader() {
+    return leads() && applied > 0 && log.get(applied - 1).term() == term;
+  }
+
+  long term() {
+    return term;
+  }
+
+  int applied() {
+    return applied;
+  }
+
   ShardId shard() {
     return shard;
   }
@@ -177,7 +190,13 @@ final class RaftMember {
   }
 
   private void electionTick() {
-    if (role != Role.LEADER && cluster.scheduler().now() - lastContactNanos > electionTimeout()) {
+    if (cluster.isFaulty(id)) {
+      // Ratis has pre-votes, and a leader without a majority steps down. Temporary faults go
+      // without
+      // both, because spurious elections and deposed leaders test more.
+      stepDown();
+    } else if (role != Role.LEADER
+        && cluster.scheduler().now() - lastContactNanos > electionTimeout()) {
       campaign();
     }
     schedule(cluster.scheduler().between(30, 120), this::electionTick);
@@ -191,7 +210,7 @@ final class RaftMember {
     if (role == Role.LEADER) {
       replicate();
     }
-    schedule(30 * Scheduler.MILLI, this::heartbeat);
+    schedule(cluster.scheduler().nanos(30), this::heartbeat);
   }
 
   private void voteRequested(NodeId candidate, long candidateTerm, long lastTerm, int length) {
@@ -259,7 +278,10 @@ final class RaftMember {
       }
     }
     int match = from + entries.size();
-    commit(Math.min(leaderCommitted, match));
+    if (!entries.isEmpty()
+        || !cluster.hasMutation(ProtocolMutation.HEARTBEAT_WITHOUT_COMMIT_INDEX)) {
+      commit(Math.min(leaderCommitted, match));
+    }
     send(leader, other -> other.appended(id, leaderTerm, match));
   }
 
@@ -285,8 +307,12 @@ final class RaftMember {
     }
     term = seen;
     votedFor = null;
+    stepDown();
+  }
+
+  private void stepDown() {
     if (role == Role.LEADER) {
-      cluster.trace(id, shard, "deposed by", seen);
+      cluster.trace(id, shard, "steps down in", term);
       announce(Listener::leadershipLost);
     }
     role = Role.FOLLOWER;

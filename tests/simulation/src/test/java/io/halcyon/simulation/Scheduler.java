@@ -21,12 +21,19 @@ final class Scheduler {
 
   private final PriorityQueue<Event> queue = new PriorityQueue<>();
   private final RandomGenerator random;
+  private final int timeScale;
   private long nowNanos;
   private long created;
   private long executed;
 
   Scheduler(RandomGenerator random) {
+    this(random, 1);
+  }
+
+  /// @param timeScale the factor by which [#nanos] and [#between] stretch durations
+  Scheduler(RandomGenerator random, int timeScale) {
     this.random = random;
+    this.timeScale = timeScale;
   }
 
   long now() {
@@ -45,9 +52,14 @@ final class Scheduler {
     return random.nextDouble() < probability;
   }
 
-  /// Returns a random duration between the two bounds, in nanoseconds.
+  /// Returns a duration in nanoseconds, stretched by the time scale.
+  long nanos(long millis) {
+    return millis * timeScale * MILLI;
+  }
+
+  /// Returns a random duration between the two bounds, in nanoseconds, stretched by the time scale.
   long between(long leastMillis, long mostMillis) {
-    return random.nextLong(leastMillis * MILLI, mostMillis * MILLI + 1);
+    return random.nextLong(nanos(leastMillis), nanos(mostMillis) + 1);
   }
 
   /// Schedules `action`. It is dropped if its process has been killed by then, and delayed while

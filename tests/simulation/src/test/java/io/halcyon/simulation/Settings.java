@@ -8,20 +8,23 @@ package io.halcyon.simulation;
 /// @param clockOffsetMillis the greatest clock offset that a receiver tolerates
 /// @param faultMillis how long faults are injected
 /// @param healMillis how long the healed cluster has to finish pending operations
+/// @param timeScale the factor that stretches every timer and fault of the run, and the settings
+///   above except the two of the clock. At 10, timeouts are about as long as in production
 record Settings(
     long leaseMillis,
     long marginMillis,
     long boundLeadMillis,
     long clockOffsetMillis,
     long faultMillis,
-    long healMillis) {
-  static final Settings DEFAULT = new Settings(250, 40, 200, 100, 3_500, 5_000);
+    long healMillis,
+    int timeScale) {
+  static final Settings DEFAULT = new Settings(250, 40, 200, 100, 3_500, 5_000, 1);
 
   long leaseNanos() {
-    return leaseMillis * Scheduler.MILLI;
+    return leaseMillis * timeScale * Scheduler.MILLI;
   }
 
   long marginNanos() {
-    return marginMillis * Scheduler.MILLI;
+    return marginMillis * timeScale * Scheduler.MILLI;
   }
 }

@@ -1,6 +1,5 @@
 package io.halcyon.simulation;
 
-import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.simulation.ClientRequest.Kind;
 import io.halcyon.simulation.History.Invocation;
@@ -23,6 +22,7 @@ final class SimulatedClient {
   private long attempts;
   private long lastSeen;
   private boolean stopped;
+  private boolean probing;
   private @Nullable Invocation current;
 
   SimulatedClient(SimulatedCluster cluster, int number) {
@@ -39,8 +39,11 @@ final class SimulatedClient {
     stopped = true;
   }
 
-  boolean idle() {
-    return current == null;
+  /// Sends one operation without retries. A refusal is a violation.
+  void probe(Kind kind, String key) {
+    stopped = true;
+    probing = true;
+    invoke(kind, key);
   }
 
   @Nullable Invocation waitingFor() {
@@ -52,10 +55,14 @@ final class SimulatedClient {
       return;
     }
     RandomGenerator random = cluster.scheduler().random();
+    Kind kind = KINDS.get(random.nextInt(KINDS.size()));
+    invoke(kind, SimulatedCluster.KEYS.get(random.nextInt(SimulatedCluster.KEYS.size())));
+  }
+
+  private void invoke(Kind kind, String key) {
+    RandomGenerator random = cluster.scheduler().random();
     operations++;
     long id = number * 1_000_000L + operations;
-    Kind kind = KINDS.get(random.nextInt(KINDS.size()));
-    String key = SimulatedCluster.KEYS.get(random.nextInt(SimulatedCluster.KEYS.size()));
     // Small values recur, so that a late attempt may match a value that an earlier attempt did not.
     long value = random.nextBoolean() ? random.nextInt(3) : id * 1_000;
     long expected = random.nextBoolean() ? random.nextInt(3) : lastSeen;
@@ -91,7 +98,7 @@ final class SimulatedClient {
     cluster
         .network()
         .send(
-            cluster.machine(choose(shard)),
+            cluster.machine(cluster.route(shard)),
             node -> {
               DataReplica replica = node.replica(shard);
               if (replica == null) {
@@ -105,16 +112,8 @@ final class SimulatedClient {
         .after(cluster.scheduler().between(30, 200), process, () -> retry(invocation, attempt));
   }
 
-  private NodeId choose(ShardId shard) {
-    List<NodeId> voters = cluster.voters(shard);
-    List<NodeId> leaders =
-        voters.stream().filter(voter -> cluster.believesToLead(voter, shard)).toList();
-    List<NodeId> from = leaders.isEmpty() || cluster.scheduler().chance(0.1) ? voters : leaders;
-    return from.get(cluster.scheduler().random().nextInt(from.size()));
-  }
-
   private void retry(Invocation invocation, long attempt) {
-    if (invocation.equals(current) && attempts == attempt) {
+    if (!probing && invocation.equals(current) && attempts == attempt) {
       attempt(invocation);
     }
   }
@@ -124,6 +123,9 @@ final class SimulatedClient {
       return;
     }
     if (outcome == null) {
+      if (probing) {
+        throw LivenessCheck.violation("a probe was refused: " + invocation);
+      }
       cluster
           .scheduler()
           .after(cluster.scheduler().between(1, 20), process, () -> retry(invocation, attempt));

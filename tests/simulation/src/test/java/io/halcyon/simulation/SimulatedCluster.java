@@ -3,16 +3,18 @@ package io.halcyon.simulation;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.txn.floor.Grantors;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The simulated cluster of one run: five machines that host the system shard and two data shards.
@@ -21,28 +23,30 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedCluster {
   static final ShardId FIRST = new ShardId(1);
   static final ShardId SECOND = new ShardId(2);
+  static final List<ShardId> SHARDS = List.of(ShardId.SYSTEM, FIRST, SECOND);
   static final List<String> KEYS = List.of("a", "b", "c", "d");
 
-  private static final int MACHINES = 5;
+  static final int MACHINES = 5;
 
   private final Settings settings;
-  private final Set<ProtocolMutation> mutations;
+  private final Set<ProtocolMutation> mutations = EnumSet.noneOf(ProtocolMutation.class);
   private final Trace trace;
   private final Scheduler scheduler;
   private final Network network;
   private final Oracle oracle;
-  private final Map<NodeId, Machine> machines = new TreeMap<>();
+  private final List<Machine> machines = new ArrayList<>();
   private final Map<ShardId, List<NodeId>> voters = new LinkedHashMap<>();
   private final double lateNotices;
   private final double longPauses;
   private final FloorOracle floorOracle = new FloorOracle(this);
   private FloorMode floorMode;
   private boolean faultsActive = true;
+  private Set<NodeId> faulty = Set.of();
   private @Nullable TxnSimulationContext transactions;
 
   SimulatedCluster(long seed, Settings settings, Set<ProtocolMutation> mutations, Trace trace) {
     this.settings = settings;
-    this.mutations = Set.copyOf(mutations);
+    this.mutations.addAll(mutations);
     this.trace = trace;
     this.floorMode =
         mutations.stream()
@@ -50,7 +54,7 @@ final class SimulatedCluster {
             .map(mutation -> mutation.floorMode)
             .findFirst()
             .orElse(FloorMode.of(seed));
-    this.scheduler = new Scheduler(Randomness.seeded(seed));
+    this.scheduler = new Scheduler(Randomness.seeded(seed), settings.timeScale());
     this.network = new Network(scheduler);
     this.oracle = new Oracle(this);
     this.longPauses = scheduler.chance(0.5) ? 0.002 : scheduler.random().nextDouble() * 0.04;
@@ -58,7 +62,7 @@ final class SimulatedCluster {
     for (int i = 1; i <= MACHINES; i++) {
       double rate = 1 + (scheduler.random().nextDouble() - 0.5) * 0.06;
       VirtualClock clock = new VirtualClock(scheduler, rate, skew());
-      machines.put(new NodeId(i), new Machine(this, new NodeId(i), clock));
+      machines.add(new Machine(this, new NodeId(i), clock));
     }
     group(ShardId.SYSTEM, 1, 2, 3);
     group(FIRST, 1, 2, 4);
@@ -77,6 +81,13 @@ final class SimulatedCluster {
   void withoutSecondShard() {
     machines().forEach(machine -> machine.rafts().remove(SECOND));
     voters.put(SECOND, voters(FIRST));
+  }
+
+  /// Runs all events up to a time, and checks the invariants after each.
+  void runUntil(long nanos) {
+    while (scheduler.step(nanos)) {
+      oracle.afterEvent();
+    }
   }
 
   /// Returns a random clock offset within the skew that nodes tolerate.
@@ -162,8 +173,40 @@ final class SimulatedCluster {
     return faultsActive;
   }
 
-  void stopFaults() {
+  /// Stops new faults.
+  ///
+  /// @param remaining the nodes whose faults stay
+  void stopFaults(Set<NodeId> remaining) {
     faultsActive = false;
+    faulty = remaining;
+  }
+
+  /// Returns whether a node has kept a fault when the others were healed.
+  boolean isFaulty(NodeId node) {
+    return faulty.contains(node);
+  }
+
+  /// Returns a shard's voters, without those that have kept a fault.
+  List<NodeId> healthyVoters(ShardId shard) {
+    return faulty.isEmpty()
+        ? voters(shard)
+        : Lists.filter(voters(shard), voter -> !isFaulty(voter));
+  }
+
+  /// Returns a node that believes that it leads a shard, or any voter. During faults, requests also
+  /// go to a wrong node at random.
+  NodeId route(ShardId shard) {
+    List<NodeId> all = healthyVoters(shard);
+    List<NodeId> leaders = Lists.filter(all, voter -> believesToLead(voter, shard));
+    List<NodeId> from =
+        leaders.isEmpty() || (faultsActive && scheduler.chance(0.1)) ? all : leaders;
+    return from.get(scheduler.random().nextInt(from.size()));
+  }
+
+  /// Returns false if a mutation breaks safety. An invariant must detect it, not a failed probe.
+  boolean checksLiveness() {
+    return mutations.stream().allMatch(ProtocolMutation::ofLiveness)
+        && (transactions == null || transactions.checksLiveness());
   }
 
   boolean believesToLead(NodeId node, ShardId shard) {
@@ -172,15 +215,15 @@ final class SimulatedCluster {
   }
 
   Machine machine(NodeId id) {
-    Machine machine = machines.get(id);
-    if (machine == null) {
-      throw new IllegalArgumentException("no such machine: " + id);
-    }
-    return machine;
+    return machines.get(indexOf(id));
+  }
+
+  static int indexOf(NodeId id) {
+    return Math.toIntExact(id.value() - 1);
   }
 
   Collection<Machine> machines() {
-    return machines.values();
+    return machines;
   }
 
   List<NodeId> voters(ShardId shard) {

@@ -62,7 +62,7 @@ final class SimulatedLeases {
           startNanos);
     }
     publish();
-    node.every(leaseNanos / Scheduler.MILLI / 4, this::tick);
+    node.every(leaseNanos / cluster.scheduler().nanos(1) / 4, this::tick);
   }
 
   void adopt(Grantors newer) {
@@ -146,11 +146,13 @@ final class SimulatedLeases {
   }
 
   private void tick() {
-    grantor.expire(
-        now()
-            + (cluster.hasMutation(ProtocolMutation.GRANT_WITHOUT_MARGIN)
-                ? cluster.settings().leaseNanos() / 10
-                : 0));
+    if (!cluster.hasMutation(ProtocolMutation.GRANTS_NEVER_EXPIRE)) {
+      grantor.expire(
+          now()
+              + (cluster.hasMutation(ProtocolMutation.GRANT_WITHOUT_MARGIN)
+                  ? cluster.settings().leaseNanos() / 10
+                  : 0));
+    }
     publish();
     holdersAtTick = holders;
     if (!grantors.enabled()) {
@@ -160,8 +162,8 @@ final class SimulatedLeases {
         cluster.believesToLead(node.id(), SimulatedCluster.FIRST)
             || cluster.believesToLead(node.id(), SimulatedCluster.SECOND);
     // Safety must not depend on which nodes request leases, so a node occasionally does the
-    // opposite.
-    if (leads != cluster.scheduler().chance(0.04)) {
+    // opposite during faults.
+    if (leads != (cluster.faultsActive() && cluster.scheduler().chance(0.04))) {
       requested = true;
       var request = new LeaseRequest(node.hlc().now(), grantors.epoch(), now(), leaseNanos);
       grantors

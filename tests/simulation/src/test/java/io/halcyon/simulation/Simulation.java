@@ -2,17 +2,22 @@ package io.halcyon.simulation;
 
 import io.halcyon.core.failure.InvariantViolation;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Runs a small cluster under faults in virtual time. The seed determines the whole run.
 ///
 /// There are five nodes, a system shard, two data shards, and a few clients with single-key
 /// operations. The rules in `txn` and the hybrid clock are production code. Raft ({@link
 /// RaftMember}), the network, disks and clocks are modelled. {@link Oracle} and {@link History}
-/// check the invariants, and every operation in progress must finish once the faults have ended.
+/// check the invariants, and {@link LivenessCheck} the progress once the faults have ended.
 public final class Simulation {
   private static final int CLIENTS_MAX = 7;
 
@@ -74,23 +79,41 @@ public final class Simulation {
       clients.add(new SimulatedClient(cluster, i));
     }
     clients.forEach(SimulatedClient::start);
-    long faultsEnd = settings.faultMillis() * Scheduler.MILLI;
-    while (scheduler.step(faultsEnd)) {
-      cluster.oracle().afterEvent();
-    }
-    faults.heal();
+    cluster.runUntil(scheduler.nanos(settings.faultMillis()));
+    faults.healAtLeastAQuorum();
     clients.forEach(SimulatedClient::stop);
-    long end = faultsEnd + settings.healMillis() * Scheduler.MILLI;
-    while (!clients.stream().allMatch(SimulatedClient::idle) && scheduler.step(end)) {
-      cluster.oracle().afterEvent();
-    }
-    for (SimulatedClient client : clients) {
-      if (client.waitingFor() != null) {
-        StringBuilder state = new StringBuilder();
-        cluster.machines().forEach(machine -> state.append(machine.describe()));
-        throw new InvariantViolation("not finished after healing: " + client.waitingFor() + state);
-      }
-    }
+    LivenessCheck liveness = new LivenessCheck(cluster);
+    liveness.await(
+        settings.healMillis(), "an operation has not finished", () -> unfinished(clients));
     cluster.oracle().history().verify();
+    if (cluster.checksLiveness()) {
+      liveness.awaitStability();
+      probe(cluster, liveness);
+      liveness.awaitFullRecovery(faults);
+      cluster.oracle().history().verify();
+    }
+  }
+
+  /// Sends each kind of operation for each key once. All must be answered.
+  private static void probe(SimulatedCluster cluster, LivenessCheck liveness) {
+    Map<String, SimulatedClient> probers = new TreeMap<>();
+    for (String key : SimulatedCluster.KEYS) {
+      probers.put(key, new SimulatedClient(cluster, CLIENTS_MAX + 1 + probers.size()));
+    }
+    for (ClientRequest.Kind kind : ClientRequest.Kind.values()) {
+      probers.forEach((key, client) -> client.probe(kind, key));
+      liveness.await(
+          LivenessCheck.PROBE_MILLIS,
+          "a probe has not finished",
+          () -> unfinished(probers.values()));
+    }
+  }
+
+  private static @Nullable Object unfinished(Collection<SimulatedClient> clients) {
+    return clients.stream()
+        .map(SimulatedClient::waitingFor)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
   }
 }

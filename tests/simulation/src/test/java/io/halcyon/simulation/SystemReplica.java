@@ -210,13 +210,14 @@ final class SystemReplica implements RaftMember.Listener {
             cluster.hasMutation(ProtocolMutation.NO_JOINT_CONFIGURATION)
                 ? new Grantors(grantors.epoch() + 1, target, List.of(), node.hlc().tick())
                 : grantors.changingTo(target);
+        cluster.floorOracle().proposed(next);
         propose(new Effect.SetGrantors(next), () -> {});
       }
     }
   }
 
   private void declare() {
-    if (!ready) {
+    if (!ready || cluster.hasMutation(ProtocolMutation.NEVER_DECLARED_DOWN)) {
       return;
     }
     Set<Incarnation> standing = new HashSet<>();
@@ -237,7 +238,8 @@ final class SystemReplica implements RaftMember.Listener {
   /// draw changes what a seed replays.
   private MemberHealth vitality(Incarnation member) {
     long wait = cluster.settings().leaseNanos() + cluster.settings().marginNanos();
-    return now() - electedNanos < wait && cluster.scheduler().between(0, 4) < Scheduler.MILLI
+    return now() - electedNanos < wait
+            && cluster.scheduler().between(0, 4) < cluster.scheduler().nanos(1)
         ? MemberHealth.DEAD
         : MemberHealth.SILENT;
   }

@@ -38,10 +38,6 @@ final class TxnClient {
     stopped = true;
   }
 
-  boolean idle() {
-    return current == null;
-  }
-
   @Nullable TxnProgram waitingFor() {
     return current;
   }

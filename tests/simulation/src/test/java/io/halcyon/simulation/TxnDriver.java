@@ -183,6 +183,10 @@ final class TxnDriver {
       case TxnResult.Rows rows -> saw(rows.readAt(), rows.rows());
       case TxnResult.Locked locked -> locked(locked);
       case TxnResult.Done _, TxnResult.Refused _ -> {}
+      case TxnResult.MustRestart _ when program.isProbe() -> {
+        end = result;
+        return null;
+      }
       case TxnResult.MustRestart _
           when (!presumed.isEmpty() || patch != null)
               && coordinator.id().coordinator() % 2 == 0 -> {
@@ -300,6 +304,9 @@ final class TxnDriver {
     committing = true;
     commitNanos = context.nowNanos();
     boolean remember = !context.hasMutation(TxnMutation.FORGET_REFUSED_REQUEST);
+    if (program.onConflict() != TxnProgram.OnConflict.RESTART) {
+      return new TxnCommand.Commit(report(), remember);
+    }
     long snapshot = seen.stream().mapToLong(Seen::readAt).max().orElse(0);
     int hash = program.request().hashCode();
     // In a quarter of the programs, the first attempt must commit shortly after its snapshot. Some

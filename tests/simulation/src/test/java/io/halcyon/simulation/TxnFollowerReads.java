@@ -1,5 +1,6 @@
 package io.halcyon.simulation;
 
+import io.halcyon.node.replica.state.ClosedTimestampPolicy;
 import io.halcyon.txn.participant.ClosedReader;
 import io.halcyon.txn.participant.Participant;
 import io.halcyon.txn.participant.Request;
@@ -14,6 +15,7 @@ import java.util.List;
 /// any later commit below a read.
 final class TxnFollowerReads {
   private static final long INTERVAL_MILLIS = 40;
+  private static final long WATCH_INTERVAL_MILLIS = 5;
 
   private final TxnSimulationContext context;
   private final NodeProcess node;
@@ -27,6 +29,9 @@ final class TxnFollowerReads {
     if (context.followerReads()) {
       node.every(INTERVAL_MILLIS, this::awaitFloor);
       node.every(INTERVAL_MILLIS, this::read);
+    }
+    if (context.watched()) {
+      node.every(WATCH_INTERVAL_MILLIS, this::closeForWatch);
     }
   }
 
@@ -49,6 +54,18 @@ final class TxnFollowerReads {
         participant.closeTimestamp(timestamp);
       }
       replica.propose(new LogEntry.Effect.Closed(timestamp), _ -> {});
+    }
+  }
+
+  /// Closes as closely behind the clock as a leader does for a watch. An entry is proposed only to
+  /// renew the bound.
+  private void closeForWatch() {
+    long wanted = node.hlc().tick() - ClosedTimestampPolicy.PROMPT_LAG;
+    Participant participant = replica.closing(wanted);
+    if (participant != null) {
+      participant.closeTimestamp(participant.maxClosableTimestamp(wanted));
+    } else if (replica.leads() && !replica.ownership().busy() && replica.proposals() == 0) {
+      replica.propose(new LogEntry.Effect.Nothing(), _ -> {});
     }
   }
 

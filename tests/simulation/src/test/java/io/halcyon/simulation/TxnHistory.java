@@ -62,8 +62,9 @@ final class TxnHistory {
             driver.patch()));
   }
 
+  /// Returns the number of commits, without probes.
   int count() {
-    return committed.size();
+    return (int) committed.stream().filter(each -> !each.program.isProbe()).count();
   }
 
   void verify() {

@@ -306,7 +306,7 @@ final class TxnMover {
       cluster
           .scheduler()
           .after(
-              TIMEOUT_MILLIS * Scheduler.MILLI,
+              cluster.scheduler().nanos(TIMEOUT_MILLIS),
               alive,
               () -> {
                 if (once.first()) {

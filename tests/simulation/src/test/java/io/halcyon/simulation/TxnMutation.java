@@ -162,6 +162,13 @@ public enum TxnMutation {
   /// An erasure removes commit records without waiting for older intents.
   ERASE_DESPITE_INTENTS,
 
+  /// Liveness: a call that has waited for a lock gets it, but is not answered until it is resent.
+  LOCK_WAITER_NOT_WOKEN,
+
+  /// Liveness: a router does not resend a read that a former leader has refused.
+  REFUSED_READ_NOT_RESENT,
+  /// Liveness: a commit that must move its timestamp is aborted instead.
+  MOVED_COMMIT_ABORTED,
   /// R1: the source serves moving keys until the ring assigns them to the target.
   MOVE_WITHOUT_FREEZE,
   /// C1: the target may write below reads that the source has served.
@@ -222,6 +229,11 @@ public enum TxnMutation {
   /// Returns whether the mutation concerns asynchronous reads or paging.
   public boolean ofSlowDisks() {
     return compareTo(READ_WITHOUT_SNAPSHOT) >= 0 && compareTo(EARLIER_INTENTS_NOT_INDEXED) <= 0;
+  }
+
+  /// Returns whether the mutation breaks no invariant, and only prevents progress.
+  public boolean ofLiveness() {
+    return compareTo(LOCK_WAITER_NOT_WOKEN) >= 0 && compareTo(MOVED_COMMIT_ABORTED) <= 0;
   }
 
   /// Returns whether the mutation concerns erasures.

@@ -31,7 +31,7 @@ class TxnMutationTest {
         LongStream.concat(
                 LongStream.of(detectingSeed(mutation)), LongStream.rangeClosed(1, SEEDS_MAX))
             .mapToObj(seed -> run(seed, mutation))
-            .anyMatch(result -> result.violation().isPresent());
+            .anyMatch(result -> LivenessCheck.detects(result.violation(), mutation.ofLiveness()));
     assertThat(caught).as(mutation + " is caught").isTrue();
   }
 
@@ -84,7 +84,7 @@ class TxnMutationTest {
 
   private static TxnSimulation.Result run(long seed, TxnMutation mutation) {
     Set<TxnMutation> mutations = EnumSet.of(mutation);
-    if (mutation.ofFollowerReads()) {
+    if (mutation.ofFollowerReads() || mutation == TxnMutation.MOVED_COMMIT_ABORTED) {
       return TxnSimulation.runReadingAtFollowers(seed, mutations, false);
     }
     if (mutation.ofSplits()) {

@@ -19,7 +19,16 @@ import org.jspecify.annotations.Nullable;
 /// A client's transaction: a list of steps, some of which depend on earlier reads.
 ///
 /// @param anchor the anchor key, which all attempts share
-record TxnProgram(RequestId request, Key anchor, Isolation isolation, List<Step> steps) {
+record TxnProgram(
+    RequestId request, Key anchor, Isolation isolation, List<Step> steps, OnConflict onConflict) {
+  /// What the session does after a conflict.
+  enum OnConflict {
+    /// It runs the program again, and the client sees only the last attempt.
+    RESTART,
+    /// It ends, because the program is a probe that must not have a conflict.
+    FAIL
+  }
+
   /// One step of a program.
   sealed interface Step {
     /// Issues a command unchanged.
@@ -48,6 +57,14 @@ record TxnProgram(RequestId request, Key anchor, Isolation isolation, List<Step>
 
   TxnProgram {
     steps = List.copyOf(steps);
+  }
+
+  TxnProgram(RequestId request, Key anchor, Isolation isolation, List<Step> steps) {
+    this(request, anchor, isolation, steps, OnConflict.RESTART);
+  }
+
+  boolean isProbe() {
+    return onConflict == OnConflict.FAIL;
   }
 
   /// Returns the key of a program that is a single operation; null if it is a transaction.

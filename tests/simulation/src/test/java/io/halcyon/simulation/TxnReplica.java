@@ -82,7 +82,7 @@ final class TxnReplica implements RaftMember.Listener {
     this.ownership = new TxnTokenOwnership(context, node, raft, this);
     this.handover = new TxnHandover(cluster, context, node, raft, this);
     this.followerReads = new TxnFollowerReads(context, node, this);
-    node.every(context.participants().tickMillis(), () -> step(new Input.Tick(), null));
+    node.every(TxnSimulationContext.TICK_MILLIS, () -> step(new Input.Tick(), null));
   }
 
   long appliedTerm() {
@@ -313,8 +313,14 @@ final class TxnReplica implements RaftMember.Listener {
     }
     evaluating = null;
     Input lost = Objects.requireNonNull(leader.disk).reservationLost(effects);
+    // A completed commit releases locks, which wakes their waiters.
+    boolean losesWakeUps =
+        input instanceof Input.ProposalCompleted
+            && context.hasMutation(TxnMutation.LOCK_WAITER_NOT_WOKEN);
     for (Effect effect : effects) {
-      perform(leader, effect);
+      if (!(losesWakeUps && effect instanceof Effect.Reply(_, Response.Locked _, _, _))) {
+        perform(leader, effect);
+      }
     }
     if (lost != null) {
       step(lost, null);
@@ -426,6 +432,7 @@ final class TxnReplica implements RaftMember.Listener {
     if (waiting == null) {
       return;
     }
+
     if (waiting.request instanceof Request.Push
         && reply.response() instanceof Response.Pending(long above, _, _)
         && above > 0) {

@@ -2,6 +2,7 @@ package io.halcyon.simulation;
 
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.Effect;
 import io.halcyon.txn.coordinator.Input;
@@ -12,10 +13,13 @@ import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnRef;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +36,9 @@ final class TxnRouter {
   private final Map<Long, Consumer<TxnResult>> clients = new HashMap<>();
   private final Map<ShardId, NodeId> leader = new HashMap<>();
   private final Map<ShardId, NodeId> leaderBefore = new HashMap<>();
+  // The shards to which a request has been misrouted since the probes began.
+  private final Set<ShardId> misrouted = new HashSet<>();
+  private final List<TxnProgram> singles = new ArrayList<>();
   private long created;
   private long hlcSeen;
   private double crashChance;
@@ -63,6 +70,7 @@ final class TxnRouter {
     process = new SimulatedProcess();
     drivers.clear();
     clients.clear();
+    singles.clear();
     hlcSeen = 0;
     tick();
   }
@@ -82,7 +90,9 @@ final class TxnRouter {
     long name = cluster.scheduler().random().nextLong(1L << 40);
     Key single = program.single();
     if (single != null) {
-      new TxnSingle(this, program, single, name, client).start();
+      singles.add(program);
+      new TxnSingle(this, program, single, name, client.andThen(_ -> singles.remove(program)))
+          .start();
       return;
     }
     TxnRouting routing = new TxnRouting(context, this::ring, context.writesWithDecision());
@@ -100,13 +110,18 @@ final class TxnRouter {
     issue(id, driver, driver.next(null));
   }
 
+  /// Returns whether every request and its cleanup have finished.
+  boolean idle() {
+    return drivers.isEmpty() && singles.isEmpty();
+  }
+
   TxnSimulationContext context() {
     return context;
   }
 
   /// Returns this router's view of the ring, which is sometimes stale.
   private TxnRing.Version ring() {
-    if (!context.moving()) {
+    if (!context.moving() || context.probing()) {
       return context.ring().current();
     }
     if (known == null || cluster.scheduler().chance(0.7)) {
@@ -266,53 +281,67 @@ final class TxnRouter {
 
   private void call(
       long id, TxnDriver driver, Effect.Send send, Request request, TxnMutants mutants) {
-    boolean[] answered = {false};
-    deliver(
+    long epoch = driver.routing().epoch(request, send.shard());
+    call(
         send.shard(),
         request,
-        driver.routing().epoch(request, send.shard()),
+        epoch,
         response -> {
-          if (!answered[0]) {
-            answered[0] = true;
-            count(response == null ? null : TxnCoveragePoint.of(request, response));
-            if (response == null) {
-              driver.routing().refused(request);
-            }
-            input(
-                id,
-                driver,
-                response == null
-                    ? new Input.RequestFailed(send.call())
-                    : new Input.ResponseReceived(send.call(), mutants.rewritten(response)));
+          if (response != null) {
+            count(TxnCoveragePoint.of(request, response));
+            input(id, driver, new Input.ResponseReceived(send.call(), mutants.rewritten(response)));
+          } else if (!context.hasMutation(TxnMutation.REFUSED_READ_NOT_RESENT)
+              || !(request instanceof Request.Read)) {
+            driver.routing().refused(request);
+            input(id, driver, new Input.RequestFailed(send.call()));
           }
-        });
-    cluster
-        .scheduler()
-        .after(
-            cluster.scheduler().between(60, 200),
-            process,
-            () -> {
-              if (!answered[0]) {
-                answered[0] = true;
-                input(id, driver, new Input.RequestFailed(send.call()));
-              }
-            });
+        },
+        () -> input(id, driver, new Input.RequestFailed(send.call())));
   }
 
   /// Sends a request. `reply` gets the response, or null on a refusal or timeout.
   void call(ShardId shard, Request request, Consumer<@Nullable Response> reply) {
+    call(
+        shard,
+        request,
+        context.ring().current().ownedEpoch(shard),
+        reply,
+        () -> reply.accept(null));
+  }
+
+  /// Calls either `reply` or `timedOut`, once. A stable cluster must answer, because a retry would
+  /// hide a lost wake-up.
+  private void call(
+      ShardId shard,
+      Request request,
+      long epoch,
+      Consumer<@Nullable Response> reply,
+      Runnable timedOut) {
+    Scheduler scheduler = cluster.scheduler();
+    boolean stable = context.probing();
     boolean[] answered = {false};
-    Consumer<@Nullable Response> once =
+    deliver(
+        shard,
+        request,
+        epoch,
         response -> {
           if (!answered[0]) {
             answered[0] = true;
             reply.accept(response);
           }
-        };
-    deliver(shard, request, context.ring().current().ownedEpoch(shard), once);
-    cluster
-        .scheduler()
-        .after(cluster.scheduler().between(60, 200), process, () -> once.accept(null));
+        });
+    scheduler.after(
+        stable ? scheduler.nanos(LivenessCheck.PROBE_MILLIS / 2) : scheduler.between(60, 200),
+        process,
+        () -> {
+          if (!answered[0]) {
+            if (stable) {
+              throw LivenessCheck.violation(shard + " has not answered " + request);
+            }
+            answered[0] = true;
+            timedOut.run();
+          }
+        });
   }
 
   /// Runs a step after a short delay.
@@ -363,24 +392,30 @@ final class TxnRouter {
 
   /// Returns the leader or, like a router with a stale route, the previous leader.
   private NodeId choose(ShardId shard) {
-    List<NodeId> voters = cluster.voters(shard);
+    List<NodeId> voters = cluster.healthyVoters(shard);
     List<NodeId> leaders =
         voters.stream().filter(voter -> cluster.believesToLead(voter, shard)).toList();
+    if (context.probing() && misrouted.add(shard)) {
+      // Only the first route is stale, so that no probe fails by chance.
+      return Lists.filter(voters, voter -> !leaders.contains(voter)).getFirst();
+    }
+    if (context.probing()) {
+      return cluster.route(shard);
+    }
     NodeId known = leader.get(shard);
     if (!leaders.isEmpty() && (known == null || !leaders.contains(known))) {
       leader.put(shard, leaders.getFirst());
       leaderBefore.put(shard, known == null ? leaders.getFirst() : known);
     }
     NodeId before = leaderBefore.get(shard);
-    if (before != null && cluster.scheduler().chance(STALE_ROUTE)) {
+    if (before != null && !cluster.isFaulty(before) && cluster.scheduler().chance(STALE_ROUTE)) {
       return before;
     }
-    List<NodeId> from = leaders.isEmpty() || cluster.scheduler().chance(0.1) ? voters : leaders;
-    return from.get(cluster.scheduler().random().nextInt(from.size()));
+    return cluster.route(shard);
   }
 
   @Override
   public String toString() {
-    return "router " + number + " " + drivers.values();
+    return "router " + number + " " + drivers.values() + singles;
   }
 }

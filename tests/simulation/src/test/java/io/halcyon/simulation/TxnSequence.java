@@ -60,8 +60,7 @@ final class TxnSequence {
   }
 
   private void take() {
-    long created = VirtualClock.EPOCH_MILLIS + scheduler.now() / Scheduler.MILLI;
-    TxnRef txn = new TxnRef(new TxnId(new RequestId(1, ++requests, created), requests, 0), KEY);
+    TxnRef txn = nextTxn();
     long above = greatest;
     int count = scheduler.random().nextInt(1, COUNT_MAX + 1);
     if (scheduler.chance(0.02)) {
@@ -75,6 +74,36 @@ final class TxnSequence {
             returned(VALUES.take(state(rows.rows()), count), above);
           }
         });
+  }
+
+  /// Requires that a request through each router gets a value.
+  void probe(LivenessCheck liveness) {
+    for (TxnRouter router : context.routers()) {
+      long before = greatest;
+      probe(router, new Request.NextValues(nextTxn(), VALUES, 1), before);
+      liveness.await(
+          LivenessCheck.PROBE_MILLIS,
+          "a sequence has given no value",
+          () -> greatest == before ? router : null);
+    }
+  }
+
+  private void probe(TxnRouter router, Request.NextValues request, long above) {
+    router.call(
+        context.shardOf(KEY),
+        request,
+        response -> {
+          if (response instanceof Response.Rows rows) {
+            returned(VALUES.take(state(rows.rows()), 1), above);
+          } else {
+            router.soon(() -> probe(router, request, above));
+          }
+        });
+  }
+
+  private TxnRef nextTxn() {
+    long created = VirtualClock.EPOCH_MILLIS + scheduler.now() / Scheduler.MILLI;
+    return new TxnRef(new TxnId(new RequestId(1, ++requests, created), requests, 0), KEY);
   }
 
   private void takeInTransaction(TxnRef txn, int count, long above) {

@@ -2,18 +2,19 @@ package io.halcyon.simulation;
 
 import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.core.id.NodeId;
-import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.txn.coordinator.Isolation;
 import io.halcyon.txn.coordinator.TxnCommand;
+import io.halcyon.txn.record.Key;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Runs transactions on a small cluster under faults in virtual time. The seed determines the whole
 /// run.
@@ -21,11 +22,15 @@ import java.util.stream.Collectors;
 /// There are five nodes, a system shard, two data shards, three routers that crash, and clients
 /// that retry their requests at other routers. The rules C1 to C3, the participant and the
 /// coordinator in `txn` are production code. Raft, the network, disks and clocks are modelled.
-/// {@link TxnOracle} and {@link TxnHistory} check the invariants. In addition, all work in progress
-/// must finish once the faults have ended, and crashed coordinators must leave nothing locked.
+/// {@link TxnOracle} and {@link TxnHistory} check the invariants. Once the faults have ended, all
+/// work in progress must finish ({@link LivenessCheck}), and new requests must succeed ({@link
+/// TxnProbes}).
 public final class TxnSimulation {
   // The bound's lead is short, so that deposed leaders outlive it.
-  private static final Settings SETTINGS = new Settings(250, 40, 50, 100, 3_500, 5_000);
+  private static final Settings SETTINGS = new Settings(250, 40, 50, 100, 3_500, 5_000, 1);
+
+  // Slow links need timeouts and clock settings like those of production.
+  private static final Settings LONG_TIMEOUTS = new Settings(250, 40, 1_000, 500, 3_500, 5_000, 10);
   private static final int CLIENTS_MAX = 6;
   private static final int ROUTERS = 3;
   // Some runs have frequent faults, and others mostly contention.
@@ -81,12 +86,22 @@ public final class TxnSimulation {
       boolean moving,
       Consumer<TxnSimulationContext> configure,
       boolean tracing) {
+    return run(seed, SETTINGS, mutations, moving, configure, tracing);
+  }
+
+  private static Result run(
+      long seed,
+      Settings settings,
+      Set<TxnMutation> mutations,
+      boolean moving,
+      Consumer<TxnSimulationContext> configure,
+      boolean tracing) {
     Trace trace = new Trace(tracing);
     Set<ProtocolMutation> protocolMutations = EnumSet.noneOf(ProtocolMutation.class);
     if (mutations.contains(TxnMutation.EFFECT_OF_OTHER_TERM)) {
       protocolMutations.add(ProtocolMutation.EFFECT_OF_OTHER_TERM);
     }
-    SimulatedCluster cluster = new SimulatedCluster(seed, SETTINGS, protocolMutations, trace);
+    SimulatedCluster cluster = new SimulatedCluster(seed, settings, protocolMutations, trace);
     TxnSimulationContext context = cluster.transactions(mutations);
     if (moving) {
       context.move();
@@ -316,6 +331,27 @@ public final class TxnSimulation {
     return run(seed, mutations, seed % 2 == 0, configure, tracing);
   }
 
+  /// Runs one seed with slow links, slow nodes and a watch. Some seeds add follower reads, cached
+  /// rows, spilled writes or moving keys.
+  public static Result runAtADistance(long seed, Set<TxnMutation> mutations, boolean tracing) {
+    Consumer<TxnSimulationContext> configure =
+        context -> {
+          context.addLatency();
+          context.watch();
+          if (seed % 2 == 0) {
+            context.holdRows();
+            context.readInOneRound();
+          }
+          if (seed % 3 == 0) {
+            context.readAtFollowers();
+          }
+          if (seed % 7 == 0) {
+            context.spill();
+          }
+        };
+    return run(seed, LONG_TIMEOUTS, mutations, seed % 5 == 0, configure, tracing);
+  }
+
   private void play() {
     Settings settings = cluster.settings();
     Scheduler scheduler = cluster.scheduler();
@@ -336,23 +372,50 @@ public final class TxnSimulation {
     for (int i = 1; i <= count; i++) {
       clients.add(new TxnClient(cluster, context, i));
     }
+    TxnSequence sequence = new TxnSequence(cluster, context, process);
     if (context.servesSequence()) {
-      new TxnSequence(cluster, context, process).start(count);
+      sequence.start(count);
     } else {
       clients.forEach(TxnClient::start);
     }
-    long faultsEnd = settings.faultMillis() * Scheduler.MILLI;
-    while (scheduler.step(faultsEnd)) {
-      cluster.oracle().afterEvent();
+    cluster.runUntil(scheduler.nanos(settings.faultMillis()));
+    recover(faults, sequence);
+  }
+
+  private void recover(Faults faults, TxnSequence sequence) {
+    if (context.splitUnfinished()) {
+      // The model lets any replica of the child start without data, so it needs all of them.
+      faults.heal();
+    } else {
+      faults.healAtLeastAQuorum();
     }
-    faults.heal();
     process.kill();
     context.calm();
     movers.forEach(TxnMover::rest);
     context.routers().forEach(router -> router.fragile(0));
     clients.forEach(TxnClient::stop);
-    finish(faultsEnd + 2 * settings.healMillis() * Scheduler.MILLI);
-    sweep();
+    LivenessCheck liveness = new LivenessCheck(cluster);
+    long healMillis = cluster.settings().healMillis();
+    liveness.await(2 * healMillis, "work in progress has not finished", this::unfinished);
+    if (cluster.checksLiveness()) {
+      verifyHistory();
+      liveness.awaitStability();
+      liveness.await(healMillis, "a coordinator has not finished", this::busyRouter);
+      context.beginProbing();
+      if (context.servesSequence()) {
+        sequence.probe(liveness);
+      } else {
+        new TxnProbes(cluster, context, liveness).run();
+      }
+      liveness.await(LivenessCheck.PROBE_MILLIS, "a probe has not cleaned up", this::busyRouter);
+      context.endProbing();
+      liveness.awaitFullRecovery(faults);
+    }
+    sweep(liveness);
+    verifyHistory();
+  }
+
+  private void verifyHistory() {
     context.oracle().history().verify();
     context.oracle().locks().verify();
   }
@@ -427,76 +490,60 @@ public final class TxnSimulation {
         });
   }
 
-  /// Runs until all work in progress has finished.
-  private void finish(long end) {
-    while (!settled() && cluster.scheduler().step(end)) {
-      cluster.oracle().afterEvent();
-    }
+  /// Returns work that began during the faults and is still in progress; null if there is none.
+  private @Nullable Object unfinished() {
     if (context.splitUnfinished()) {
-      throw new InvariantViolation("never split after healing");
+      return "the split";
     }
     if (context.ring().move() != null) {
-      throw new InvariantViolation("never moved after healing: " + context.ring().move());
+      return context.ring().move();
     }
-    for (TxnClient client : clients) {
-      if (client.waitingFor() != null) {
-        StringBuilder state = new StringBuilder();
-        cluster.machines().forEach(machine -> state.append(machine.describe()));
-        state.append(context.routers());
-        throw new InvariantViolation("not finished after healing: " + client.waitingFor() + state);
-      }
-    }
+    return clients.stream()
+        .map(TxnClient::waitingFor)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .map(program -> List.of(program, context.routers()))
+        .orElse(null);
   }
 
-  private boolean settled() {
-    return context.ring().move() == null
-        && !context.splitUnfinished()
-        && clients.stream().allMatch(TxnClient::idle);
+  private @Nullable Object busyRouter() {
+    return context.routers().stream().filter(router -> !router.idle()).findFirst().orElse(null);
   }
 
-  /// Scans all keys until no intents or records are left to clean up, as any later reader would.
-  private void sweep() {
-    Scheduler scheduler = cluster.scheduler();
+  /// Scans all keys until no intents are left, as any later reader would, and compares the replicas
+  /// with the history.
+  private void sweep(LivenessCheck liveness) {
     TxnClient sweeper = new TxnClient(cluster, context, 99);
     sweeper.stop();
     clients.add(sweeper);
     for (int round = 0; round < 10; round++) {
-      RequestId request = sweeper.nextRequest();
       TxnCommand scan = new TxnCommand.Scan(TxnSimulationContext.ALL, 100, false);
       sweeper.run(
           new TxnProgram(
-              request,
+              sweeper.nextRequest(),
               TxnSimulationContext.KEYS.getFirst(),
               Isolation.SERIALIZABLE,
               List.of(new TxnProgram.Step.Say(scan))));
-      finish(scheduler.now() + cluster.settings().healMillis() * Scheduler.MILLI);
-      long settled = scheduler.now() + 600 * Scheduler.MILLI;
-      while (scheduler.step(settled)) {
-        cluster.oracle().afterEvent();
-      }
-      if (context.oracle().leftovers() == null) {
-        match();
+      liveness.await(cluster.settings().healMillis(), "a scan has not finished", this::unfinished);
+      if (liveness.runUntil(600, () -> busyRouter() == null && context.oracle().leftovers() == null)
+          || context.oracle().leftovers() == null) {
+        match(liveness);
         return;
       }
     }
-    throw new InvariantViolation("never resolved: " + context.oracle().leftovers());
+    throw LivenessCheck.violation("never resolved: " + context.oracle().leftovers());
   }
 
-  private void match() {
+  private void match(LivenessCheck liveness) {
+    liveness.awaitCatchUp();
     for (ShardId shard : List.of(SimulatedCluster.FIRST, SimulatedCluster.SECOND)) {
+      Set<Key> keys = context.ring().current().keysOf(shard);
       for (NodeId voter : cluster.voters(shard)) {
-        NodeProcess node = cluster.machine(voter).running();
-        TxnReplica replica = node == null ? null : node.txnReplica(shard);
-        if (replica != null && cluster.believesToLead(voter, shard)) {
-          context
-              .oracle()
-              .history()
-              .matches(
-                  replica.state(),
-                  TxnSimulationContext.KEYS.stream()
-                      .filter(key -> context.shardOf(key).equals(shard))
-                      .collect(Collectors.toSet()));
-        }
+        NodeProcess node = Objects.requireNonNull(cluster.machine(voter).running());
+        context
+            .oracle()
+            .history()
+            .matches(Objects.requireNonNull(node.txnReplica(shard)).state(), keys);
       }
     }
   }

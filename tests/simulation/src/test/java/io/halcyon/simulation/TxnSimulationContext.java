@@ -7,6 +7,7 @@ import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,10 +20,11 @@ final class TxnSimulationContext {
       List.of("k0", "k1", "k2", "k3", "k4", "k5").stream().map(Key::of).toList();
   static final Span ALL = new Span(Key.of("k"), Key.of("l"));
 
+  static final long TICK_MILLIS = 10;
   private static final long CALM_MILLIS = 1_000;
 
   private final SimulatedCluster cluster;
-  private final Set<TxnMutation> mutations;
+  private final Set<TxnMutation> mutations = EnumSet.noneOf(TxnMutation.class);
   private final TxnOracle oracle;
   // Whether requests pass the deduplication horizon within the run.
   private final boolean forgets;
@@ -43,6 +45,8 @@ final class TxnSimulationContext {
   private long participantsMade;
   private boolean calm;
   private long calmNanos;
+  private boolean probing;
+  private boolean watched;
   private final Map<TxnCoveragePoint, Integer> coverage = new EnumMap<>(TxnCoveragePoint.class);
   private final List<TxnRouter> routers = new ArrayList<>();
   private final TxnRing ring = new TxnRing(KEYS);
@@ -51,7 +55,7 @@ final class TxnSimulationContext {
 
   TxnSimulationContext(SimulatedCluster cluster, Set<TxnMutation> mutations) {
     this.cluster = cluster;
-    this.mutations = Set.copyOf(mutations);
+    this.mutations.addAll(mutations);
     this.oracle = new TxnOracle(cluster);
     Scheduler scheduler = cluster.scheduler();
     this.forgets = scheduler.chance(0.3);
@@ -72,12 +76,24 @@ final class TxnSimulationContext {
     return mutations.contains(mutation);
   }
 
+  boolean checksLiveness() {
+    return mutations.stream().allMatch(TxnMutation::ofLiveness);
+  }
+
   /// Uses short timeouts, so that rare paths are taken often.
   ParticipantConfig participants() {
     boolean neverTimesOut = hasMutation(TxnMutation.WAIT_FOR_THE_DEAD);
-    return neverTimesOut
-        ? new ParticipantConfig(1_000_000, 15, 150, 10, 1_000_001, 1_000)
-        : new ParticipantConfig(300, 15, 150, 10, forgets ? 2_000 : 60_000, 1_000);
+    return new ParticipantConfig(
+        scaled(neverTimesOut ? 1_000_000 : 300),
+        scaled(15),
+        scaled(150),
+        scaled(TICK_MILLIS),
+        scaled(neverTimesOut ? 1_000_001 : forgets ? 2_000 : 60_000),
+        1_000);
+  }
+
+  private long scaled(long millis) {
+    return millis * cluster.settings().timeScale();
   }
 
   CoordinatorConfig coordinators() {
@@ -91,12 +107,12 @@ final class TxnSimulationContext {
         1 << 20,
         100,
         50,
-        60,
+        scaled(60),
         pushDelayMillis,
         0,
-        800,
-        lifetime,
-        lifetime,
+        scaled(800),
+        scaled(lifetime),
+        scaled(lifetime),
         8,
         abandoning ? 1 : 3,
         1_000,
@@ -144,6 +160,31 @@ final class TxnSimulationContext {
 
   boolean followerReads() {
     return followerReads;
+  }
+
+  /// Gives routers a round trip of up to 300 ms to the nodes. In some runs the nodes are as far
+  /// from each other, or take up to 20 ms for each step.
+  void addLatency() {
+    Scheduler scheduler = cluster.scheduler();
+    cluster.network().roundTrips(roundTrip(), scheduler.chance(0.3) ? roundTrip() : 0);
+    for (Machine machine : cluster.machines()) {
+      if (scheduler.chance(0.2)) {
+        machine.slowDown(scheduler.random().nextLong(20 * Scheduler.MILLI));
+      }
+    }
+  }
+
+  private long roundTrip() {
+    return Math.min(300, cluster.scheduler().random().nextLong(60, 400)) * Scheduler.MILLI;
+  }
+
+  /// Makes leaders close timestamps with the short lag that a watch needs.
+  void watch() {
+    watched = true;
+  }
+
+  boolean watched() {
+    return watched;
   }
 
   boolean oneRoundReads() {
@@ -238,6 +279,19 @@ final class TxnSimulationContext {
     calmNanos = cluster.scheduler().now();
   }
 
+  /// Records that the cluster is stable and idle, and that only probes run from now on.
+  void beginProbing() {
+    probing = true;
+  }
+
+  void endProbing() {
+    probing = false;
+  }
+
+  boolean probing() {
+    return probing;
+  }
+
   /// Records that a mover timed out, possibly leaving keys that no shard serves. This counts as a
   /// fault.
   void stalled() {
@@ -247,12 +301,14 @@ final class TxnSimulationContext {
   /// Returns whether the faults ended long before `bornNanos`. A transaction that starts then must
   /// not fail.
   boolean calmBefore(long bornNanos) {
-    return calm && bornNanos - calmNanos > CALM_MILLIS * Scheduler.MILLI;
+    return calm && bornNanos - calmNanos > cluster.scheduler().nanos(CALM_MILLIS);
   }
 
   /// Counts a coverage point that the run has reached.
   void count(TxnCoveragePoint coveragePoint) {
-    coverage.merge(coveragePoint, 1, Integer::sum);
+    if (!probing) {
+      coverage.merge(coveragePoint, 1, Integer::sum);
+    }
   }
 
   Map<TxnCoveragePoint, Integer> coverage() {
