@@ -160,7 +160,9 @@ public final class SystemLeader {
     long[] given = new long[2];
     ClusterState state = shard.update(before -> registered(before, request, given));
     NodeId id = new NodeId(given[0]);
-    authority.renewed(new Incarnation(id, given[1]), clock.physical().monotonicNanos());
+    if (given[1] > 0) {
+      authority.renewed(new Incarnation(id, given[1]), clock.physical().monotonicNanos());
+    }
     log.atInfo()
         .addKeyValue("node", id)
         .addKeyValue("incarnation", given[1])
@@ -203,6 +205,14 @@ public final class SystemLeader {
           new Failure.Invalid("node " + request.getNodeId() + " is not known to this cluster"));
     }
     long id = at < 0 ? nextId(before) : known.getId();
+    boolean onlyId = request.getNodeId() == 0 && request.getIncarnation() == 0;
+    if (onlyId && at >= 0) {
+      // The reservation stays, as after an invitation. If this response is lost or the node is
+      // killed before it saves its id, it must get that id again: the id has replicas.
+      given[0] = id;
+      given[1] = 0;
+      return before;
+    }
     long incarnation = Math.max(request.getIncarnation(), known.getIncarnation() + 1);
     if (request.getNodeId() != 0) {
       // The same incarnation again is a retry, if it comes from the same process.
@@ -231,7 +241,6 @@ public final class SystemLeader {
     given[1] = incarnation;
     // Below cluster version 12, all responses wait for a member's clock from its registration on
     // (C2). A node can send its clock only once it has an id.
-    boolean onlyId = request.getNodeId() == 0 && request.getIncarnation() == 0;
     if (ClusterVersions.of(before) >= ClusterVersions.PLACEMENT) {
       LabelChanges.check(before, id, request.getLabelsMap());
       known = known.toBuilder().clearLabels().build();

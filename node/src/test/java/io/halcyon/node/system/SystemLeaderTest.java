@@ -166,6 +166,18 @@ class SystemLeaderTest {
     assertThat(record(1).getLiveness()).isEqualTo(Liveness.JOINING);
   }
 
+  /// The node may be killed before it has saved its id, or the response may be lost.
+  @Test
+  void anInitialNodeThatAsksForItsIdTwiceGetsTheReservedOneTwice() {
+    register(newcomer("first:1").clearIncarnation());
+    RegisterResponse again = register(newcomer("first:1").clearIncarnation());
+
+    assertThat(again.getNodeId()).isEqualTo(1);
+    register(known(1, again.getIncarnation() + 1, "first:1"));
+    assertThat(state().getNodesList()).hasSize(1);
+    assertThat(record(1).getLiveness()).isEqualTo(Liveness.JOINING);
+  }
+
   @Test
   void aNewNodeGetsAnIdOfItsOwn() {
     register(newcomer("first:1"));
