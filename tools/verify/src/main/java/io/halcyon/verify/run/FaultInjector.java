@@ -17,4 +17,10 @@ public interface FaultInjector {
   default boolean endsRun() {
     return false;
   }
+
+  /// Returns whether the clients continue past the run's length until {@link #run} returns. It must
+  /// then keep time itself.
+  default boolean prolongsRun() {
+    return false;
+  }
 }

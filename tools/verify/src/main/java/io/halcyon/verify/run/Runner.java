@@ -14,6 +14,7 @@ import io.halcyon.verify.workload.WorkloadKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /// Runs workloads concurrently against a database while faults are injected.
 ///
@@ -135,7 +136,7 @@ public final class Runner {
                 Thread.currentThread().interrupt();
               }
             });
-    awaitEnd(running, clients);
+    awaitEnd(running, clients, () -> faultInjector.prolongsRun() && disturbing.isAlive());
     stop.signal();
     for (Thread client : clients) {
       client.join();
@@ -156,14 +157,14 @@ public final class Runner {
         .start(body);
   }
 
-  private void awaitEnd(List<WorkloadRun> running, List<Thread> clients)
+  private void awaitEnd(List<WorkloadRun> running, List<Thread> clients, BooleanSupplier prolonged)
       throws InterruptedException {
     long end = clock.monotonicNanos() + spec.length().toNanos();
-    while (clock.monotonicNanos() < end
+    while ((clock.monotonicNanos() < end || prolonged.getAsBoolean())
         && !stop.isNow()
         && clients.stream().anyMatch(Thread::isAlive)) {
-      stop.await(
-          Duration.ofNanos(Math.min(TICK.toNanos(), Math.max(1, end - clock.monotonicNanos()))));
+      long left = end - clock.monotonicNanos();
+      stop.await(left > 0 && left < TICK.toNanos() ? Duration.ofNanos(left) : TICK);
       long succeeded = 0;
       long ambiguous = 0;
       for (WorkloadRun workloadRun : running) {

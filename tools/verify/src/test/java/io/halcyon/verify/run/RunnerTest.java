@@ -105,6 +105,31 @@ class RunnerTest {
   }
 
   @Test
+  void faultsThatProlongARunKeepItsClientsRunning() throws InterruptedException {
+    FaultInjector prolonging =
+        new FaultInjector() {
+          @Override
+          public void run(Stop stop, FaultLog faults) throws InterruptedException {
+            stop.await(Duration.ofHours(1));
+          }
+
+          @Override
+          public boolean prolongsRun() {
+            return true;
+          }
+        };
+    RunSpec spec = new RunSpec(5, Duration.ofNanos(1), 1, 0, OPERATIONS, Duration.ofMinutes(1));
+    SeededScheduler nobodyWaits = new SeededScheduler(Randomness.seeded(1));
+    try (MemoryDatabase database = new MemoryDatabase(Defect.NONE, 2, nobodyWaits, true)) {
+      Verification run =
+          new Runner(spec, database, SystemClock.INSTANCE, Watcher.NONE)
+              .run(List.of(WorkloadKind.REGISTER), prolonging, JUDGE);
+
+      assertThat(run.sum(OperationStats::operations)).isGreaterThanOrEqualTo(OPERATIONS);
+    }
+  }
+
+  @Test
   void aDisturbanceThatFailsFailsTheRun() {
     assertThatThrownBy(() ->
             run(
