@@ -7,6 +7,7 @@ import io.halcyon.chaos.cluster.FileSystem;
 import io.halcyon.chaos.cluster.LocalCluster;
 import io.halcyon.chaos.cluster.LocalSpec;
 import io.halcyon.chaos.nemesis.NemesisKind;
+import io.halcyon.checker.report.Fault;
 import io.halcyon.core.testing.Seeds;
 import io.halcyon.verify.run.RunFiles;
 import io.halcyon.verify.run.RunSpec;
@@ -66,7 +67,10 @@ class ClusterChaosTest {
             NemesisKind.PAUSE_NODE,
             NemesisKind.TORN_TAIL,
             NemesisKind.READ_ERROR,
-            NemesisKind.LOG_READ_ERROR));
+            NemesisKind.LOG_READ_ERROR,
+            NemesisKind.KILL_BOOTSTRAP,
+            NemesisKind.SLOW_LINKS,
+            NemesisKind.STARVE_NODE));
   }
 
   @Test
@@ -76,7 +80,11 @@ class ClusterChaosTest {
     assertThat(obstacle).as("what this test needs of the machine").isEmpty();
     run(
         Backend.NETNS,
-        List.of(NemesisKind.ISOLATE_LEADER, NemesisKind.MAJORITY, NemesisKind.ONE_WAY));
+        List.of(
+            NemesisKind.ISOLATE_LEADER,
+            NemesisKind.MAJORITY,
+            NemesisKind.ONE_WAY,
+            NemesisKind.KILL_JOINING));
   }
 
   @Test
@@ -129,12 +137,13 @@ class ClusterChaosTest {
             Duration.ofSeconds(60));
     ChaosSpec spec =
         ChaosSpec.of(
-            traffic,
-            seconds == 0 ? WORKLOADS : List.of(WorkloadKind.values()),
-            seconds == 0 ? brief : full,
-            seconds == 0 ? 1 : 0,
-            Duration.ofMinutes(3),
-            Duration.ofSeconds(1));
+                traffic,
+                seconds == 0 ? WORKLOADS : List.of(WorkloadKind.values()),
+                seconds == 0 ? brief : full,
+                seconds == 0 ? 1 : 0,
+                Duration.ofMinutes(3),
+                Duration.ofSeconds(1))
+            .withProgressChecks(seconds > 0 || brief.contains(NemesisKind.SLOW_LINKS));
     String image = backend == Backend.CONTAINERS ? ThisBuild.image() : LocalSpec.IMAGE;
     LocalSpec cluster =
         new LocalSpec(
@@ -165,10 +174,33 @@ class ClusterChaosTest {
           .containsPattern("read error: .*\\.sst")
           .containsPattern("read error: .*/log_");
     }
+    if (brief.contains(NemesisKind.SLOW_LINKS) && seconds == 0) {
+      assertThatTheLinksWereSlow(report);
+      assertThat(report.bootstrapKills()).hasSize(5);
+      assertThat(report.progress().orElseThrow().aborts().committed()).isPositive();
+      assertThat(report.progress().orElseThrow().recoveries()).hasSize(3);
+    }
     assertThat(report.verification().workloads())
         .as(describe(report) + directory)
         .allSatisfy(
             each -> assertThat(each.decision()).as(each.headline()).isEqualTo(Decision.VALID));
+  }
+
+  /// A write needs two round trips of 112 ms at least, which a busy machine only lengthens. The
+  /// margins leave out the moments at which the delay is switched on and off.
+  private static void assertThatTheLinksWereSlow(ChaosReport report) {
+    Fault slow =
+        report.outages().stream()
+            .filter(outage -> outage.kind().equals(NemesisKind.SLOW_LINKS.title()))
+            .findAny()
+            .orElseThrow()
+            .fault();
+    long margin = (slow.toNanos() - slow.fromNanos()) / 3;
+    assertThat(report.samples())
+        .filteredOn(call -> call.write() && call.ok())
+        .filteredOn(call -> call.fromNanos() > slow.fromNanos() + margin)
+        .filteredOn(call -> call.fromNanos() < slow.toNanos() - margin)
+        .allMatch(call -> call.toNanos() - call.fromNanos() > Duration.ofMillis(200).toNanos());
   }
 
   private static String serverLogs(Path directory) throws IOException {
@@ -192,6 +224,8 @@ class ClusterChaosTest {
     report
         .byKind()
         .forEach(kind -> text.append("  ").append(String.join(", ", kind.cells())).append('\n'));
+    report.effects().forEach(effect -> text.append("  ").append(effect).append('\n'));
+    report.progressFacts().values().forEach(fact -> text.append("  ").append(fact).append('\n'));
     return text.toString();
   }
 

@@ -14,9 +14,9 @@ import java.util.random.RandomGenerator;
 /// pause before each fsync, ns | inbound delay, ns | maximum jitter, ns | heap to leave free,
 /// bytes; 0: all | heap filled, bytes | shard whose log entries are delayed; 0: none | number of
 /// delayed entries | shard whose SST files should be unreadable, plus 1; 0: none | the same, as
-/// applied by the server`. The server writes the filled heap, the number of delayed entries and the
-/// last number; the test writes the rest. One byte follows for each host of the subnet: 1 if
-/// traffic from that host is not delayed.
+/// applied by the server | number of delayed socket reads`. The server writes the filled heap, the
+/// number of delayed entries and the last two numbers; the test writes the rest. One byte follows
+/// for each host of the subnet: 1 if traffic from that host is not delayed.
 final class Controls {
   private static final int AHEAD = 0;
   private static final int TOO_FAST = 8;
@@ -30,7 +30,8 @@ final class Controls {
   private static final int ENTRIES_HELD = 72;
   private static final int UNREADABLE_WANTED = 80;
   private static final int UNREADABLE_DONE = 88;
-  private static final int NEAR = 96;
+  private static final int ARRIVALS_DELAYED = 96;
+  private static final int NEAR = 104;
   private static final int BYTES = NEAR + 256;
   private static final long MILLION = 1_000_000;
 
@@ -129,6 +130,14 @@ final class Controls {
   void delay(long leastNanos, long jitterNanos) {
     numbers.putLong(JITTER, jitterNanos);
     numbers.putLong(DELAY, leastNanos);
+  }
+
+  synchronized void countDelayedArrival() {
+    numbers.putLong(ARRIVALS_DELAYED, delayedArrivals() + 1);
+  }
+
+  long delayedArrivals() {
+    return numbers.getLong(ARRIVALS_DELAYED);
   }
 
   /// @param host the last byte of its address

@@ -41,6 +41,7 @@ public final class LateArrivals extends ChannelInboundHandlerAdapter {
       return;
     }
     late.add(message);
+    Hooks.controls().countDelayedArrival();
     context.executor().schedule(() -> arrive(context), nanos, TimeUnit.NANOSECONDS);
   }
 

@@ -80,6 +80,11 @@ public final class Machine {
     controls.delay(least.toNanos(), jitter.toNanos());
   }
 
+  /// Returns how many socket reads the server has delayed, over all its restarts.
+  public long delayedArrivals() {
+    return controls.delayedArrivals();
+  }
+
   /// Leaves the server this much of its heap for all that it holds; 0: everything. It may end of
   /// that.
   public void heapLeft(long bytes) {

@@ -13,6 +13,9 @@ import java.util.Optional;
 /// the process is in the requested state; {@link #start} does not wait until it serves. Not
 /// thread-safe: one thread drives.
 public interface ClusterDriver extends AutoCloseable {
+  /// Why a running server is not ready if its HTTP port does not respond.
+  String NO_ANSWER = "no answer";
+
   /// The state of a server's process.
   enum State {
     RUNNING,
@@ -75,6 +78,12 @@ public interface ClusterDriver extends AutoCloseable {
 
   /// Returns the servers that should be running but are not ready, each with its reported reason.
   Map<ServerId, String> unready();
+
+  /// Returns why one server is not ready; empty if it is.
+  Optional<String> unready(ServerId server);
+
+  /// Returns the process id of a running server.
+  long pid(ServerId server);
 
   /// Returns the network between the servers; empty if this kind of cluster cannot disturb it.
   Optional<Network> network();

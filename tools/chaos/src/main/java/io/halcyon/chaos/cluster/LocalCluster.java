@@ -186,7 +186,7 @@ public final class LocalCluster implements ClusterDriver {
     }
   }
 
-  /// Returns the process id of a running server.
+  @Override
   public long pid(ServerId server) {
     return server(server).pid();
   }
@@ -322,6 +322,11 @@ public final class LocalCluster implements ClusterDriver {
       }
     }
     return reasons;
+  }
+
+  @Override
+  public Optional<String> unready(ServerId server) {
+    return server(server).unready();
   }
 
   @Override

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// thread-safe.
 final class LocalServer {
   private static final Duration HTTP_TIMEOUT = Duration.ofSeconds(5);
-  private static final String NO_ANSWER = "no answer";
-  private static final Set<String> MAY_BE_ENDING = Set.of("the node is ending", NO_ANSWER);
+  private static final Set<String> MAY_BE_ENDING =
+      Set.of("the node is ending", ClusterDriver.NO_ANSWER);
   private static final Duration ENDING_MAX = Duration.ofMinutes(1);
   private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
   private static final Pattern LEADS =
@@ -136,7 +136,7 @@ final class LocalServer {
     try {
       return http().unready();
     } catch (IOException e) {
-      return Optional.of(NO_ANSWER);
+      return Optional.of(ClusterDriver.NO_ANSWER);
     }
   }
 

@@ -212,6 +212,25 @@ public sealed interface Fault {
     }
   }
 
+  /// Delays the inbound traffic of ready servers as a long distance would, and fails unless each of
+  /// them has delayed something.
+  ///
+  /// @param jitter the maximum random delay in addition to `least`
+  record SlowLinks(List<ServerId> servers, Duration least, Duration jitter, Duration length)
+      implements Fault {
+    public SlowLinks {
+      servers = List.copyOf(servers);
+    }
+  }
+
+  /// Lets a process run for only a share of the time.
+  record Starve(ServerId server, int runPercent, Duration length) implements Fault {}
+
+  /// Replaces a node as {@link Wipe} does, and kills the new node while it joins.
+  ///
+  /// @param seed determines the moments of the kills
+  record KillJoining(ServerId server, long seed) implements Fault {}
+
   /// Returns a description of the fault.
   default String describe() {
     return switch (this) {
@@ -297,6 +316,17 @@ public sealed interface Fault {
                   f.percent().values().iterator().next(),
                   f.percent().keySet().stream().map(ServerId::toString).sorted().toList(),
                   seconds(f.length()));
+      case SlowLinks f ->
+          "slow links to %s, %d to %d ms, for %s"
+              .formatted(
+                  f.servers(),
+                  f.least().toMillis(),
+                  f.least().plus(f.jitter()).toMillis(),
+                  seconds(f.length()));
+      case Starve f ->
+          "%s runs %d %% of the time for %s"
+              .formatted(f.server(), f.runPercent(), seconds(f.length()));
+      case KillJoining f -> "replace " + f.server() + ", kill -9 while it joins";
       case Delay f ->
           "network to %s takes %d to %d ms longer, for %s"
               .formatted(

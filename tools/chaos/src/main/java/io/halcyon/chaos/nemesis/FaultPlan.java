@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /// An endless sequence of faults, determined by a seed. In each round, every kind of fault occurs
-/// once, in random order and on random servers.
+/// once, in random order and on random servers. Kinds that do not [recur][NemesisKind#recurs] are
+/// left out.
 ///
 /// Each shard has three replicas, so a partition of five nodes may make a shard unavailable while
 /// it lasts.
@@ -44,6 +45,15 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
 
   private static final int DELAY_MILLIS_MIN = 5;
   private static final int DELAY_MILLIS_MAX = 100;
+
+  private static final int ROUND_TRIP_MILLIS_MIN = 150;
+  private static final int ROUND_TRIP_MILLIS_MAX = 300;
+
+  /// Longer than the grace period of the previous fault, in which aborts count as explained.
+  public static final Duration SLOWDOWN_LENGTH = Duration.ofSeconds(20);
+
+  private static final int RUN_PERCENT_MIN = 5;
+  private static final int RUN_PERCENT_MAX = 20;
 
   /// Less than `node.clock.max-offset`.
   private static final int SKEW_MILLIS_MAX = 400;
@@ -94,17 +104,25 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
   private final List<ServerId> nodes;
   private final List<ServerId> routers;
   private final List<NemesisKind> kinds;
+  private final Duration slowdown;
   private final List<NemesisKind> round = new ArrayList<>();
   private final List<Fault.Split.Victim> splitVictims = new ArrayList<>();
 
-  /// @param kinds of the faults, at least one
-  /// @throws IllegalArgumentException if there are too few servers for one of them
   public FaultPlan(long seed, List<ServerId> servers, Collection<NemesisKind> kinds) {
+    this(seed, servers, kinds, SLOWDOWN_LENGTH);
+  }
+
+  /// @param kinds of the faults, at least one
+  /// @param slowdown how long slow links and starvation last
+  /// @throws IllegalArgumentException if there are too few servers for one of them
+  public FaultPlan(
+      long seed, List<ServerId> servers, Collection<NemesisKind> kinds, Duration slowdown) {
+    this.slowdown = slowdown;
     this.random = Randomness.seeded(seed);
     this.all = List.copyOf(servers);
     this.nodes = servers.stream().filter(ServerId::isNode).toList();
     this.routers = servers.stream().filter(server -> !server.isNode()).toList();
-    this.kinds = List.copyOf(kinds);
+    this.kinds = kinds.stream().filter(NemesisKind::recurs).toList();
     if (nodes.isEmpty() || routers.isEmpty() || kinds.isEmpty()) {
       throw new IllegalArgumentException(
           "a plan needs a node, a router and a kind of fault: " + servers + ", " + kinds);
@@ -123,10 +141,10 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
     return kinds.size();
   }
 
-  /// Always true.
+  /// True unless no kind recurs.
   @Override
   public boolean hasNext() {
-    return true;
+    return !kinds.isEmpty();
   }
 
   @Override
@@ -225,6 +243,12 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
       case LOSS -> loss();
       case DELAY -> delay();
       case LAG -> new Fault.Delay(List.of(any(nodes)), LIMP_EACH, Duration.ZERO, LIMP_LENGTH);
+      case SLOW_LINKS -> slowLinks(all, roundTrip().dividedBy(2));
+      case SLOW_ROUTER -> slowLinks(List.of(any(routers)), roundTrip());
+      case STARVE_NODE -> starve(any(nodes));
+      case STARVE_ROUTER -> starve(any(routers));
+      case KILL_JOINING -> new Fault.KillJoining(any(nodes), random.nextLong());
+      case KILL_BOOTSTRAP -> throw new IllegalArgumentException(kind.title() + " does not recur");
     };
   }
 
@@ -290,6 +314,20 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
         Duration.ofMillis(least),
         Duration.ofMillis(jitter),
         cut());
+  }
+
+  private Duration roundTrip() {
+    return Duration.ofMillis(random.nextInt(ROUND_TRIP_MILLIS_MIN, ROUND_TRIP_MILLIS_MAX + 1));
+  }
+
+  /// A quarter of the delay is jitter.
+  private Fault slowLinks(List<ServerId> servers, Duration most) {
+    Duration jitter = most.dividedBy(4);
+    return new Fault.SlowLinks(servers, most.minus(jitter), jitter, slowdown);
+  }
+
+  private Fault starve(ServerId server) {
+    return new Fault.Starve(server, random.nextInt(RUN_PERCENT_MIN, RUN_PERCENT_MAX + 1), slowdown);
   }
 
   /// One node at a time is down, but the previous one may still be starting. With two of three

@@ -104,6 +104,9 @@ public record Impact(Set<Integer> shards, Set<ServerId> routers) {
       case Fault.ClockAndCut f -> List.of(f.fast());
       case Fault.Loss f -> f.percent().keySet();
       case Fault.Delay f -> f.nodes();
+      case Fault.SlowLinks f -> f.servers();
+      case Fault.Starve f -> List.of(f.server());
+      case Fault.KillJoining f -> List.of(f.server());
       case Fault.ReadError f ->
           topology.shards().get(f.choice() % topology.shards().size()).leader().stream().toList();
       // A late entry kills every router, and resharding moves keys of every shard.

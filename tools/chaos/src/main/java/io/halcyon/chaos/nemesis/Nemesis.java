@@ -50,6 +50,7 @@ public final class Nemesis {
   private final Operator operator;
   private final ReadFaults readFaults;
   private final SplitKills splitKills;
+  private final Slowdowns slowdowns;
   private final Duration timeout;
 
   /// @param timeout how long servers may take to become ready, and replicas to be rebuilt
@@ -59,6 +60,7 @@ public final class Nemesis {
     this.operator = new Operator(cluster, timeout);
     this.readFaults = new ReadFaults(cluster, timeout);
     this.splitKills = new SplitKills(cluster);
+    this.slowdowns = new Slowdowns(cluster);
   }
 
   public SplitKills splitKills() {
@@ -167,8 +169,9 @@ public final class Nemesis {
   /// Injects a fault and heals it. The processes run again when this returns, but need not serve
   /// yet.
   ///
+  /// @return the effect, for the faults that measure it
   /// @throws IllegalStateException if the cluster has no network to disturb, or the machine refuses
-  public void inflict(Fault fault) throws InterruptedException {
+  public Optional<String> inflict(Fault fault) throws InterruptedException {
     switch (aim(fault)) {
       case Fault.Kill kill -> kill(List.of(kill.server()), kill.down());
       case Fault.KillSome some -> kill(some.servers(), some.down());
@@ -287,16 +290,29 @@ public final class Nemesis {
       }
       case Fault.Loss loss ->
           disorder(new Network.Disorder(Set.of(), loss.percent()), loss.length());
-      case Fault.Delay delay -> {
-        delay
-            .nodes()
-            .forEach(node -> cluster.machine(node).slowNetwork(delay.least(), delay.jitter()));
-        elapse(delay.length());
-        delay
-            .nodes()
-            .forEach(node -> cluster.machine(node).slowNetwork(Duration.ZERO, Duration.ZERO));
+      case Fault.Delay delay ->
+          slowdowns.delay(delay.nodes(), delay.least(), delay.jitter(), delay.length());
+      case Fault.SlowLinks slow -> {
+        return Optional.of(slowdowns.slowLinks(slow));
+      }
+      case Fault.Starve starve -> {
+        return Optional.of(slowdowns.starve(starve));
+      }
+      case Fault.KillJoining joining -> {
+        return Optional.of(killJoining(joining));
       }
     }
+    return Optional.empty();
+  }
+
+  private String killJoining(Fault.KillJoining fault) throws InterruptedException {
+    // A node that is still being repaired may need the replicas that are about to be deleted.
+    cluster.awaitReady(timeout);
+    cluster.kill(fault.server());
+    cluster.erase(fault.server());
+    List<String> kills = new BootstrapKills(cluster, fault.seed(), timeout).join(fault.server());
+    operator.replaceLost(fault.server());
+    return String.join(", ", kills);
   }
 
   private void erase(Fault.Erase erase) throws InterruptedException {

@@ -1,5 +1,6 @@
 package io.halcyon.chaos.nemesis;
 
+import io.halcyon.chaos.progress.Explains;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -85,7 +86,18 @@ public enum NemesisKind {
   LOSS("loss", "loss", 1, "servers lose 5 to 30 % of the packets from other servers"),
   DELAY("delay", "delay", 2, "what one node receives, or all, arrives 5 to 100 ms later"),
   LAG("lag", "delay", 3, "what one node receives arrives 50 ms later, for half a minute"),
-  MEMORY("memory", "memory", 3, "a node's heap is full but for a few megabytes");
+  MEMORY("memory", "memory", 3, "a node's heap is full but for a few megabytes"),
+  SLOW_LINKS("slow-links", "delay", 1, "a round trip between any two servers takes up to 300 ms"),
+  SLOW_ROUTER("slow-router", "delay", 1, "a round trip from one router takes up to 300 ms"),
+  STARVE_NODE("starve-node", "cpu", 1, "a node runs only 5 to 20 % of the time"),
+  STARVE_ROUTER("starve-router", "cpu", 1, "a router runs only 5 to 20 % of the time"),
+  KILL_BOOTSTRAP(
+      "kill-bootstrap",
+      "bootstrap",
+      3,
+      "kill -9 of servers at each step of the cluster's bootstrap"),
+  KILL_JOINING(
+      "kill-joining", "bootstrap", 3, "a node is replaced, and killed twice while it joins");
 
   private final String title;
   private final String family;
@@ -115,6 +127,26 @@ public enum NemesisKind {
   /// Returns whether it needs network faults, which not every backend supports.
   public boolean needsNetwork() {
     return family.equals("partition") || family.equals("loss");
+  }
+
+  /// Returns whether it occurs in every round, rather than once at the start.
+  public boolean recurs() {
+    return this != KILL_BOOTSTRAP;
+  }
+
+  /// Returns which failures of uncontended transactions it can explain.
+  public Explains explains() {
+    return switch (this) {
+      case DELAY, LAG, SLOW_LINKS, SLOW_ROUTER, BACKUP -> Explains.NOTHING;
+      case STARVE_NODE, STARVE_ROUTER, SLOW_DISK, LIMP -> Explains.TIMEOUTS;
+      default -> Explains.EVERYTHING;
+    };
+  }
+
+  /// Returns whether throughput is checked right after it. These faults build up queues and
+  /// retries, which the next restart would remove unnoticed.
+  public boolean buildsBacklog() {
+    return this == SLOW_LINKS || this == SLOW_ROUTER || family.equals("cpu");
   }
 
   /// Returns whether each node must have a disk of its own.

@@ -50,12 +50,13 @@ final class Operator {
   }
 
   /// Decommissions the node identities that a server had before it lost its data, and waits until
-  /// their replicas have been rebuilt elsewhere.
+  /// their replicas have been rebuilt elsewhere. That includes an id that the server was given but
+  /// was killed before saving, because an erasure waits for every node that is down.
   void replaceLost(ServerId server) {
     List<MatchResult> nodes = nodes(cluster(), server);
     long newest = newest(nodes);
     nodes.stream()
-        .filter(node -> id(node) != newest && !node.group().contains("\"replicas\":0,"))
+        .filter(node -> id(node) != newest && !node.group().contains("decommissioned"))
         .forEach(node -> cluster.operate("admin", "node", "decommission", "n" + id(node), wait));
   }
 

@@ -14,6 +14,8 @@ import io.halcyon.chaos.probe.Outage;
 import io.halcyon.chaos.probe.Probe;
 import io.halcyon.chaos.probe.Sample;
 import io.halcyon.chaos.probe.ShardStalls;
+import io.halcyon.chaos.progress.ProgressMonitor;
+import io.halcyon.chaos.progress.ProgressReport;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.verify.run.FaultInjector;
@@ -47,6 +49,7 @@ final class Chaos implements FaultInjector {
   private final AdminClient admin;
   private final FaultPlan plan;
   private final Nemesis nemesis;
+  private final Optional<ProgressMonitor> monitor;
 
   /// Decides whether the next fault waits until every server is ready, or starts while some are
   /// still recovering from the previous fault.
@@ -56,19 +59,31 @@ final class Chaos implements FaultInjector {
   private final List<String> problems = new ArrayList<>();
   private List<Sample> samples = List.of();
   private Optional<String> growth = Optional.empty();
+  private final List<String> effects = new ArrayList<>();
+  private Optional<ProgressReport> progress = Optional.empty();
 
-  Chaos(ChaosSpec spec, ClusterDriver cluster, AdminClient admin) {
+  /// @param monitor empty if progress is not checked
+  Chaos(
+      ChaosSpec spec, ClusterDriver cluster, AdminClient admin, Optional<ProgressMonitor> monitor) {
+    this.monitor = monitor;
     this.admin = admin;
     this.spec = spec;
     this.cluster = cluster;
     this.nemesis = new Nemesis(cluster, spec.recoveryTimeout());
-    this.plan = new FaultPlan(spec.traffic().seed(), cluster.servers(), spec.kinds());
+    this.plan =
+        new FaultPlan(spec.traffic().seed(), cluster.servers(), spec.kinds(), spec.slowdown());
     this.timing = Randomness.seeded(~spec.traffic().seed());
   }
 
   @Override
   public boolean endsRun() {
     return spec.rounds() > 0 || spec.grows() || !problems.isEmpty();
+  }
+
+  /// Throughput must return under load: a retry storm may end when the clients do.
+  @Override
+  public boolean prolongsRun() {
+    return monitor.isPresent();
   }
 
   @Override
@@ -79,6 +94,8 @@ final class Chaos implements FaultInjector {
           grow(probe, stop, faults);
         } else {
           disturb(probe, stop, faults);
+          progress = monitor.map(each -> each.finish(faults));
+          progress.ifPresent(report -> problems.addAll(report.problems()));
         }
       } finally {
         samples = probe.samples();
@@ -92,13 +109,19 @@ final class Chaos implements FaultInjector {
     long end = faults.nowNanos() + length - Math.min(length / 10, CALM_END_NANOS_MAX);
     int most = spec.rounds() == 0 ? Integer.MAX_VALUE : spec.rounds() * plan.roundLength();
     boolean available = available(probe, faults.nowNanos(), "at the start", faults);
-    for (int i = 0; available && i < most; i++) {
+    if (available) {
+      monitor.ifPresent(each -> each.start(faults));
+    }
+    for (int i = 0; available && i < most && plan.hasNext(); i++) {
       // A fixed pause, not a wait for a condition: the next fault should hit a settled cluster
       // under load.
       if (stop.await(spec.calm()) || (spec.rounds() == 0 && faults.nowNanos() >= end)) {
-        return;
+        break;
       }
       available = one(probe, faults);
+    }
+    if (available && monitor.isPresent() && ready("after the last fault", faults)) {
+      throughputReturns("the last fault", faults);
     }
   }
 
@@ -160,25 +183,63 @@ final class Chaos implements FaultInjector {
 
   private boolean one(Probe probe, FaultLog faults) throws InterruptedException {
     FaultPlan.Planned planned = plan.next();
-
+    NemesisKind kind = planned.kind();
+    if (kind.buildsBacklog()) {
+      if (!ready("before: " + planned.fault().describe(), faults)) {
+        return false;
+      }
+    } else if (monitor.isPresent() && cluster.unready().isEmpty()) {
+      monitor.get().ready(faults.nowNanos());
+    }
     Fault fault = planned.fault();
     Topology topology;
     long number;
+    Optional<String> effect;
     try {
       fault = nemesis.aim(fault);
       topology = admin.topology();
-      number = faults.begin(fault.describe());
-      nemesis.inflict(fault);
+      String name = fault.describe();
+      monitor.ifPresent(each -> each.injected(name, faults.nowNanos(), kind.explains()));
+      number = faults.begin(name);
+      effect = nemesis.inflict(fault);
     } catch (IllegalStateException e) {
       problems.add(fault.describe() + " did not come to its end: " + e.getMessage());
       cluster.dumpThreads();
       return false;
     }
-    boolean available =
-        recovered(
-            new Healed(planned.kind(), fault, faults.healed(number), topology), probe, faults);
+    Healed healed = new Healed(kind, fault, faults.healed(number), topology);
+    effect.ifPresent(measured -> recordEffect(healed, measured, probe, faults));
+    boolean available = recovered(healed, probe, faults);
     boolean impatient = spec.rounds() == 0 && timing.nextBoolean();
-    return available && (impatient || ready("after: " + fault.describe()));
+    return available
+        && (impatient || ready("after: " + fault.describe(), faults))
+        && (!kind.buildsBacklog() || throughputReturns(fault.describe(), faults));
+  }
+
+  private void recordEffect(Healed healed, String measured, Probe probe, FaultLog faults) {
+    long from = healed.times().fromNanos();
+    long[] writes =
+        probe.samples().stream()
+            .filter(each -> each.write() && each.fromNanos() >= from)
+            .mapToLong(each -> (each.toNanos() - each.fromNanos()) / 1_000_000)
+            .sorted()
+            .toArray();
+    String effect =
+        writes.length == 0
+            ? measured
+            : "%s; the probe's writes took %d ms at the median, %d ms at the 90th percentile"
+                .formatted(measured, writes[writes.length / 2], writes[writes.length * 9 / 10]);
+    faults.report(effect);
+    effects.add(
+        String.format(Locale.ROOT, "%.1f s, %s: %s", from / 1e9, healed.times().name(), effect));
+  }
+
+  private boolean throughputReturns(String after, FaultLog faults) {
+    if (monitor.isEmpty() || monitor.get().awaitRecovery(after, faults)) {
+      return true;
+    }
+    cluster.dumpThreads();
+    return false;
   }
 
   /// Waits until the cluster is available after a fault, and records the outage.
@@ -210,9 +271,10 @@ final class Chaos implements FaultInjector {
     return available;
   }
 
-  private boolean ready(String when) {
+  private boolean ready(String when, FaultLog faults) {
     try {
       cluster.awaitReady(spec.recoveryTimeout());
+      monitor.ifPresent(each -> each.ready(faults.nowNanos()));
       return true;
     } catch (IllegalStateException e) {
       problems.add("not every server is ready " + when + ": " + e.getMessage());
@@ -246,6 +308,14 @@ final class Chaos implements FaultInjector {
 
   Optional<String> growth() {
     return growth;
+  }
+
+  List<String> effects() {
+    return List.copyOf(effects);
+  }
+
+  Optional<ProgressReport> progress() {
+    return progress;
   }
 
   List<Outage> outages() {

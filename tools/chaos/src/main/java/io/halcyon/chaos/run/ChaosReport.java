@@ -4,6 +4,7 @@ import io.halcyon.chaos.nemesis.NemesisKind;
 import io.halcyon.chaos.nemesis.SplitKills;
 import io.halcyon.chaos.probe.Outage;
 import io.halcyon.chaos.probe.Sample;
+import io.halcyon.chaos.progress.ProgressReport;
 import io.halcyon.checker.report.HtmlReport;
 import io.halcyon.checker.report.Latencies;
 import io.halcyon.verify.run.OperationStats;
@@ -27,6 +28,9 @@ import java.util.stream.Collectors;
 /// @param replicas whether the replicas were equal at the end; a difference is also listed in
 ///   `problems`
 /// @param growth a description of how the cluster grew; empty unless nodes were added
+/// @param bootstrapKills a description of each kill while the cluster was bootstrapped
+/// @param effects a description of each fault that measures its effect
+/// @param progress empty if it was not checked; its failures are also listed in `problems`
 /// @param problems failures that no checker detects: a cluster that did not recover, an unexpected
 ///   process exit, or an error in a log
 public record ChaosReport(
@@ -36,10 +40,15 @@ public record ChaosReport(
     ReplicaCheck replicas,
     SplitKills.Count splitKills,
     Optional<String> growth,
+    List<String> bootstrapKills,
+    List<String> effects,
+    Optional<ProgressReport> progress,
     List<String> problems) {
   public ChaosReport {
     outages = List.copyOf(outages);
     samples = List.copyOf(samples);
+    bootstrapKills = List.copyOf(bootstrapKills);
+    effects = List.copyOf(effects);
     problems = List.copyOf(problems);
   }
 
@@ -58,6 +67,16 @@ public record ChaosReport(
           "%d during a split, %d just after one"
               .formatted(splitKills.during(), splitKills.attempted() - splitKills.during()));
     }
+    return facts;
+  }
+
+  /// Returns the report's facts about the bootstrap, progress and recovery, by name.
+  public Map<String, String> progressFacts() {
+    Map<String, String> facts = new LinkedHashMap<>();
+    if (!bootstrapKills.isEmpty()) {
+      facts.put("bootstrap", String.join("; ", bootstrapKills));
+    }
+    progress.ifPresent(report -> facts.putAll(report.facts()));
     return facts;
   }
 
@@ -140,6 +159,7 @@ public record ChaosReport(
   /// Returns the names of the requested kinds of fault that were not injected before the run ended.
   public List<String> missed(List<NemesisKind> wanted) {
     return wanted.stream()
+        .filter(NemesisKind::recurs)
         .map(NemesisKind::title)
         .filter(kind -> outages.stream().noneMatch(outage -> outage.kind().equals(kind)))
         .toList();
@@ -166,6 +186,13 @@ public record ChaosReport(
           "Replicas",
           replicas.summary(),
           List.of("Hashed at one log index of each shard, after the last fault."));
+    }
+    progress.ifPresent(report -> report.addTo(page));
+    if (!bootstrapKills.isEmpty()) {
+      page.remark("Bootstrap", "the cluster came up after these kills", bootstrapKills);
+    }
+    if (!effects.isEmpty()) {
+      page.remark("Effects", "as measured during the faults", effects);
     }
     page.table(
         "Availability",

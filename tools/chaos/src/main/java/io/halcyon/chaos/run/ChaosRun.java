@@ -1,7 +1,11 @@
 package io.halcyon.chaos.run;
 
 import io.halcyon.chaos.cluster.ClusterDriver;
+import io.halcyon.chaos.cluster.ServerId;
 import io.halcyon.chaos.cluster.rpc.AdminClient;
+import io.halcyon.chaos.nemesis.BootstrapKills;
+import io.halcyon.chaos.nemesis.NemesisKind;
+import io.halcyon.chaos.progress.ProgressMonitor;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.rpc.Endpoints;
@@ -10,11 +14,14 @@ import io.halcyon.verify.run.Runner;
 import io.halcyon.verify.run.Verification;
 import io.halcyon.verify.run.Watcher;
 import io.halcyon.verify.workload.HistoryChecker;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Runs workloads against a dedicated cluster while injecting faults. It checks the clients'
-/// histories, the time to recover availability, and the servers' logs.
+/// histories, the time to recover, the progress of uncontended transactions, and the servers' logs.
 ///
 /// For one run; driven by one thread.
 public final class ChaosRun {
@@ -36,12 +43,13 @@ public final class ChaosRun {
   /// @throws HalcyonException if no router responds at the start
   public ChaosReport run(HistoryChecker checker) throws InterruptedException {
     try (cluster;
-        AdminClient admin = new AdminClient(cluster)) {
-      cluster.servers().stream()
-          .filter(server -> !spec.addedNodes().contains(server))
-          .forEach(cluster::start);
-      awaitStart();
-      Chaos chaos = new Chaos(spec, cluster, admin);
+        AdminClient admin = new AdminClient(cluster);
+        ProgressMonitor monitor = monitor(admin)) {
+      List<String> bootstrapKills = start();
+      if (monitor != null) {
+        monitor.setUp();
+      }
+      Chaos chaos = new Chaos(spec, cluster, admin, Optional.ofNullable(monitor));
       Verification verification;
       try (ClientDatabase database =
           new ClientDatabase(Endpoints.plain(cluster.routerAddresses()), PREFIX, spec.timeout())) {
@@ -64,13 +72,38 @@ public final class ChaosRun {
           replicas,
           chaos.splitKills(),
           chaos.growth(),
+          bootstrapKills,
+          chaos.effects(),
+          chaos.progress(),
           problems);
     }
   }
 
-  private void awaitStart() {
+  private @Nullable ProgressMonitor monitor(AdminClient admin) {
+    return spec.checksProgress()
+        ? new ProgressMonitor(
+            cluster.routerAddresses(), admin, spec.throughputWindow(), spec.recoveryTimeout())
+        : null;
+  }
+
+  /// Starts the cluster, and waits until it is ready.
+  ///
+  /// @return a description of each kill meanwhile
+  private List<String> start() throws InterruptedException {
+    List<ServerId> servers =
+        cluster.servers().stream().filter(server -> !spec.addedNodes().contains(server)).toList();
     try {
+      List<String> kills = List.of();
+      if (spec.kinds().contains(NemesisKind.KILL_BOOTSTRAP)) {
+        kills =
+            new BootstrapKills(cluster, spec.traffic().seed(), spec.startTimeout())
+                .bootstrap(servers);
+        kills.forEach(kill -> watcher.onEvent(Duration.ZERO, kill));
+      } else {
+        servers.forEach(cluster::start);
+      }
       cluster.awaitReady(spec.startTimeout());
+      return kills;
     } catch (IllegalStateException e) {
       // The thread dumps in the logs show what the processes are waiting for.
       cluster.dumpThreads();

@@ -1,6 +1,7 @@
 package io.halcyon.chaos.run;
 
 import io.halcyon.chaos.cluster.ServerId;
+import io.halcyon.chaos.nemesis.FaultPlan;
 import io.halcyon.chaos.nemesis.NemesisKind;
 import io.halcyon.verify.run.RunSpec;
 import io.halcyon.verify.workload.WorkloadKind;
@@ -21,6 +22,7 @@ import java.util.List;
 /// @param calm the pause between recovery and the next fault
 /// @param addedNodes started only once the workloads run; if there are any, the only faults are
 ///   kills during automatic splits, and the run ends when the cluster has spread over all nodes
+/// @param checksProgress whether uncontended sessions run, for the progress and recovery checks
 public record ChaosSpec(
     RunSpec traffic,
     List<WorkloadKind> workloads,
@@ -30,7 +32,11 @@ public record ChaosSpec(
     Duration startTimeout,
     Duration recoveryTimeout,
     Duration calm,
-    List<ServerId> addedNodes) {
+    List<ServerId> addedNodes,
+    boolean checksProgress) {
+  private static final Duration WINDOW_MIN = Duration.ofSeconds(1);
+  private static final Duration WINDOW_MAX = Duration.ofSeconds(10);
+
   public ChaosSpec {
     addedNodes = List.copyOf(addedNodes);
     workloads = List.copyOf(workloads);
@@ -55,12 +61,48 @@ public record ChaosSpec(
         Duration.ofSeconds(300),
         recoveryTimeout,
         calm,
-        List.of());
+        List.of(),
+        false);
   }
 
   public ChaosSpec withAddedNodes(List<ServerId> nodes) {
     return new ChaosSpec(
-        traffic, workloads, kinds, rounds, timeout, startTimeout, recoveryTimeout, calm, nodes);
+        traffic,
+        workloads,
+        kinds,
+        rounds,
+        timeout,
+        startTimeout,
+        recoveryTimeout,
+        calm,
+        nodes,
+        checksProgress);
+  }
+
+  public ChaosSpec withProgressChecks(boolean wanted) {
+    return new ChaosSpec(
+        traffic,
+        workloads,
+        kinds,
+        rounds,
+        timeout,
+        startTimeout,
+        recoveryTimeout,
+        calm,
+        addedNodes,
+        wanted);
+  }
+
+  /// Returns the time over which throughput is measured. It is short in short runs, to leave their
+  /// time to the faults.
+  Duration throughputWindow() {
+    long nanos = rounds > 0 ? 0 : traffic.length().toNanos() / 24;
+    return Duration.ofNanos(Math.clamp(nanos, WINDOW_MIN.toNanos(), WINDOW_MAX.toNanos()));
+  }
+
+  /// Returns how long slow links and starvation last. A run in rounds is meant to be brief.
+  Duration slowdown() {
+    return rounds > 0 ? FaultPlan.SLOWDOWN_LENGTH.dividedBy(5) : FaultPlan.SLOWDOWN_LENGTH;
   }
 
   boolean grows() {

@@ -44,6 +44,7 @@ class LateArrivalsTest {
     }
     pass(4);
     assertThat(received()).isEmpty();
+    assertThat(machine.delayedArrivals()).isEqualTo(PIECES);
 
     machine.slowNetwork(Duration.ZERO, Duration.ZERO);
     send(sent, PIECES);

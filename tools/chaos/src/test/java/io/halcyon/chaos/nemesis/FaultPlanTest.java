@@ -36,7 +36,8 @@ class FaultPlanTest {
     List<NemesisKind> round =
         Stream.generate(plan::next).limit(plan.roundLength()).map(FaultPlan.Planned::kind).toList();
 
-    assertThat(round).containsExactlyInAnyOrderElementsOf(ALL);
+    assertThat(round)
+        .containsExactlyInAnyOrderElementsOf(ALL.stream().filter(NemesisKind::recurs).toList());
     FaultPlan two =
         new FaultPlan(3, servers(3), List.of(NemesisKind.PAUSE_ROUTER, NemesisKind.ISOLATE_LEADER));
     assertThat(faults(two, 2))
@@ -59,6 +60,25 @@ class FaultPlanTest {
       if (fault instanceof Fault.PauseAndKill both) {
         assertThat(both.paused()).isNotEqualTo(both.killed());
       }
+    }
+  }
+
+  @Test
+  void killsDuringTheBootstrapAreInNoRound() {
+    assertThat(new FaultPlan(1, servers(3), List.of(NemesisKind.KILL_BOOTSTRAP)).hasNext())
+        .isFalse();
+  }
+
+  @Test
+  void aRoundTripOverSlowLinksTakesUpTo300Milliseconds() {
+    FaultPlan plan =
+        new FaultPlan(1, servers(3), List.of(NemesisKind.SLOW_LINKS, NemesisKind.SLOW_ROUTER));
+    for (Fault fault : faults(plan, 200)) {
+      Fault.SlowLinks slow = (Fault.SlowLinks) fault;
+      int delayedDirections = Math.min(2, slow.servers().size());
+      assertThat(slow.jitter()).isPositive();
+      assertThat(slow.least().plus(slow.jitter()).toMillis() * delayedDirections)
+          .isBetween(149L, 300L);
     }
   }
 

@@ -2,6 +2,7 @@ package io.halcyon.chaos.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.chaos.agent.Machine;
 import io.halcyon.chaos.cluster.ClusterDriver;
@@ -52,7 +53,8 @@ class NemesisTest {
             "start n2",
             "ready",
             "admin cluster -o json",
-            "admin node decommission n2 --wait=120s");
+            "admin node decommission n2 --wait=120s",
+            "admin node decommission n5 --wait=120s");
   }
 
   @Test
@@ -85,6 +87,13 @@ class NemesisTest {
     assertThat(deeds(new Fault.FullDisk(ServerId.node(1), BLINK)))
         .containsExactly("fill n1", "free n1", "revive n1");
     assertThat(deeds(new Fault.Memory(ServerId.node(1), 8, BLINK))).containsExactly("revive n1");
+  }
+
+  @Test
+  void slowLinksThatDelayNothingFail() {
+    assertThatThrownBy(
+            () -> deeds(new Fault.SlowLinks(List.of(ServerId.router(1)), BLINK, BLINK, BLINK)))
+        .hasMessage("nothing that r1 received was delayed");
   }
 
   @Test
@@ -272,6 +281,16 @@ class NemesisTest {
     }
 
     @Override
+    public Optional<String> unready(ServerId server) {
+      return Optional.empty();
+    }
+
+    @Override
+    public long pid(ServerId server) {
+      throw new IllegalStateException(server + " is no process");
+    }
+
+    @Override
     public void dumpThreads() {}
 
     @Override
@@ -304,14 +323,16 @@ class NemesisTest {
       return server + ":7410";
     }
 
-    /// Node 2 was lost twice: as node 4 it has nothing any more.
+    /// Node 2 was lost twice: as node 4 it is decommissioned. It never saved the id 5.
     @Override
     public String operate(String... command) {
       deeds.add(String.join(" ", command));
       return """
       {"clusterId":"c","nodes":[{"node":"n1","replicas":3,"rpc":"n1:7410"},\
-      {"node":"n2","replicas":3,"rpc":"n2:7410"},{"node":"n4","replicas":0,"rpc":"n2:7410"},\
-      {"node":"n5","replicas":0,"rpc":"n2:7410"}],"shards":[]}
+      {"node":"n2","replicas":3,"rpc":"n2:7410"},\
+      {"node":"n4","state":"down, decommissioned","replicas":0,"rpc":"n2:7410"},\
+      {"node":"n5","state":"down","replicas":0,"rpc":"n2:7410"},\
+      {"node":"n6","replicas":0,"rpc":"n2:7410"}],"shards":[]}
       """;
     }
 

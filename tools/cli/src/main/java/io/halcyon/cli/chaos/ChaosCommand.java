@@ -69,7 +69,8 @@ import picocli.CommandLine.Spec;
           + "faults. Default: netns if available.",
       "",
       "Exit codes: 0 valid; 1 a guarantee was violated, replicas differ or could not be"
-          + " compared, the cluster did not recover in time, or the run failed; 3 no "
+          + " compared, the cluster or its throughput did not recover in time, an uncontended"
+          + " transaction aborted without a fault to explain it, or the run failed; 3 no "
           + "violation was found but some checks were inconclusive."
     },
     footerHeading = "%nExamples:%n",
@@ -291,7 +292,9 @@ public final class ChaosCommand implements Callable<Integer> {
     LocalCluster cluster = cluster(chosen, directory, kinds);
     ChaosReport result =
         new ChaosRun(
-                ChaosSpec.of(traffic, works, kinds, 0, timeout, calm).withAddedNodes(added),
+                ChaosSpec.of(traffic, works, kinds, 0, timeout, calm)
+                    .withAddedNodes(added)
+                    .withProgressChecks(added.isEmpty() && defects.isEmpty()),
                 cluster,
                 new LiveView(terminal, traffic.length()))
             .run(new HistoryChecker(Runtime.getRuntime().maxMemory() / 2));
@@ -308,6 +311,7 @@ public final class ChaosCommand implements Callable<Integer> {
     facts.put("affected", result.stalls().summary(ShardStalls::affected));
     facts.put("unaffected", result.stalls().summary(ShardStalls::unaffected));
     facts.putAll(result.splitFacts());
+    facts.putAll(result.progressFacts());
     facts.put("replicas", result.replicas().summary());
     String found = result.replicas().equal() ? result.verification().decision().word() : "invalid";
     facts.put("result", result.problems().isEmpty() ? found : found + ", with problems");
