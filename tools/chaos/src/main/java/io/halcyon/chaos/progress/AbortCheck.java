@@ -3,12 +3,16 @@ package io.halcyon.chaos.progress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /// The verdict on the uncontended transactions of a run. A failure is *explained* if its
-/// transaction overlaps a disturbance that can cause it, or the grace period after one.
+/// transaction overlaps a disturbance that can cause it, or the grace period after one. So is the
+/// failure of a transaction whose predecessor in its session timed out with an explanation: that
+/// one may still be committing, and contend with it.
 ///
 /// @param exposed how many transactions ran while nothing could explain every failure; the check
 ///   proves nothing if there are none
@@ -29,6 +33,7 @@ public record AbortCheck(
     long explained = 0;
     long shed = 0;
     List<String> unexplained = new ArrayList<>();
+    Set<String> maybeInFlight = new HashSet<>();
     for (Attempt attempt :
         attempts.stream().sorted(Comparator.comparingLong(Attempt::toNanos)).toList()) {
       List<Disturbance> near =
@@ -36,9 +41,15 @@ public record AbortCheck(
       if (near.stream().noneMatch(each -> each.explains() == Explains.EVERYTHING)) {
         exposed++;
       }
+      boolean contended = maybeInFlight.remove(attempt.session());
       if (attempt.committed()) {
         committed++;
       } else if (near.stream().anyMatch(each -> each.explains().covers(attempt))) {
+        explained++;
+        if (attempt.outcome() == Attempt.Outcome.UNAVAILABLE) {
+          maybeInFlight.add(attempt.session());
+        }
+      } else if (contended) {
         explained++;
       } else if (attempt.outcome() == Attempt.Outcome.SHED) {
         shed++;

@@ -1,5 +1,5 @@
 /// Checks that work which can succeed does succeed. `UncontendedSessions` runs transactions that
-/// conflict with nobody, `AbortCheck` requires an explanation for each that fails, and
+/// have no contention, `AbortCheck` requires an explanation for each that fails, and
 /// `RecoveryCheck` requires that their throughput returns after faults. It knows only when faults
 /// occurred and what they can explain. Start reading at `ProgressMonitor`.
 @NullMarked

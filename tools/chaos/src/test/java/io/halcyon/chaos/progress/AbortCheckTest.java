@@ -79,6 +79,19 @@ class AbortCheckTest {
   }
 
   @Test
+  void anExplainedTimeoutMayContendWithTheNextTransactionOfItsSession() {
+    AbortCheck check =
+        AbortCheck.of(
+            List.of(
+                attempt(21, 22, Outcome.UNAVAILABLE),
+                attempt(22, 23, Outcome.ABORTED),
+                attempt(23, 24, Outcome.ABORTED)),
+            List.of(STARVATION));
+
+    assertThat(check.unexplained()).singleElement().asString().startsWith("23.00 s");
+  }
+
+  @Test
   void shedTransactionsAreCountedButFailNoRun() {
     AbortCheck check = AbortCheck.of(List.of(attempt(1, 2, Outcome.SHED)), List.of());
 
