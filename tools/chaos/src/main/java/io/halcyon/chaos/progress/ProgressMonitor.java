@@ -53,8 +53,8 @@ public final class ProgressMonitor implements AutoCloseable {
     sessions.setUp();
   }
 
-  /// Starts the sessions, and measures their fault-free rate for two windows. It measures for
-  /// longer, up to the timeout, until each session has committed.
+  /// Starts the sessions, lets them warm up for a window, and measures their fault-free rate in the
+  /// next. It takes a later window, up to the timeout, until each session has committed.
   public void start(FaultLog run) {
     Failovers failovers = new Failovers();
     readTerms(failovers, run);
@@ -63,13 +63,14 @@ public final class ProgressMonitor implements AutoCloseable {
     observers.start(TICK, _ -> tick(lastTick, run.nowNanos()));
     long from = run.nowNanos();
     sessions.start(run::nowNanos);
+    LockSupport.parkNanos(window.toNanos());
     RecoveryCheck measured;
     long now;
     do {
-      LockSupport.parkNanos(window.multipliedBy(2).toNanos());
+      LockSupport.parkNanos(window.toNanos());
       now = run.nowNanos();
-      measured = RecoveryCheck.of(sessions.names(), sessions.attempts(), from, now, window);
-    } while (!measured.read(sessions.attempts(), from, now).stalled().isEmpty()
+      measured = RecoveryCheck.of(sessions.names(), sessions.attempts(), now, window);
+    } while (!measured.read(sessions.attempts(), from, now).recovered()
         && now - from < timeout.toNanos());
     recovery = measured;
     run.report("uncontended sessions: " + measured.describeBaseline());

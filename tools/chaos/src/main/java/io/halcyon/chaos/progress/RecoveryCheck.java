@@ -35,10 +35,11 @@ record RecoveryCheck(Set<String> sessions, double baseline, Duration window) {
     }
   }
 
-  /// Takes the baseline from a time without faults.
+  /// Takes the baseline from a window without faults that ends now.
   static RecoveryCheck of(
-      Set<String> sessions, List<Attempt> attempts, long fromNanos, long toNanos, Duration window) {
-    return new RecoveryCheck(sessions, rate(attempts, fromNanos, toNanos), window);
+      Set<String> sessions, List<Attempt> attempts, long nowNanos, Duration window) {
+    return new RecoveryCheck(
+        sessions, rate(attempts, nowNanos - window.toNanos(), nowNanos), window);
   }
 
   /// Measures the window that ends now. Transactions that began before the heal do not count.

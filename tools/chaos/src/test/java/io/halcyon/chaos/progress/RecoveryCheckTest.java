@@ -30,7 +30,7 @@ class RecoveryCheckTest {
   }
 
   private RecoveryCheck.Reading at(int second) {
-    return RecoveryCheck.of(BOTH, attempts, 0, 20 * SECOND, Duration.ofSeconds(10))
+    return RecoveryCheck.of(BOTH, attempts, 20 * SECOND, Duration.ofSeconds(10))
         .read(attempts, 100 * SECOND, second * SECOND);
   }
 
@@ -54,12 +54,12 @@ class RecoveryCheckTest {
   }
 
   @Test
-  void aSlowStartOnlyLowersTheBaseline() {
+  void theWarmUpIsNotInTheBaseline() {
     commit(0, 10, 2);
     commit(10, 20, 8);
     commit(100, 110, 10);
 
-    assertThat(at(110).percent()).isEqualTo(200);
+    assertThat(at(110).percent()).isEqualTo(125);
   }
 
   @Test
