@@ -71,7 +71,9 @@ public final class RunningScan implements ShardScan {
   private final Supplier<@Nullable MessageReservation> reservations;
   private final Deque<Part> unrequested = new ArrayDeque<>();
   private final List<Part> parts = new ArrayList<>();
-  private int open;
+  // The parts whose next page is requested or has arrived, in the order of their requests.
+  private final Deque<Part> requested = new ArrayDeque<>();
+  private boolean repeatableOrder;
   private final @Nullable FanOut fanOut = OpenSession.fanOutOfThread();
   private Consumer<PageCounts> onPage = _ -> {};
 
@@ -94,6 +96,9 @@ public final class RunningScan implements ShardScan {
 
     Duration pause = PAUSE_MIN;
     @Nullable CompletableFuture<CallResult> inFlight;
+
+    /// A response that has arrived before its turn.
+    @Nullable ShardResponse early;
 
     Part(int shard, ShardMap map, @Nullable TokenSet tokens, ByteString start) {
       this.shard = shard;
@@ -126,6 +131,12 @@ public final class RunningScan implements ShardScan {
     prefetch();
   }
 
+  /// Makes the shards take turns, so that the order of the pages does not depend on which responds
+  /// first. A slow shard then delays the pages of the others.
+  public void useRepeatableOrder() {
+    repeatableOrder = true;
+  }
+
   private void add(Part part) {
     parts.add(part);
     unrequested.add(part);
@@ -154,7 +165,7 @@ public final class RunningScan implements ShardScan {
       request.addFirsts(tokens.first(range)).addLasts(tokens.last(range));
     }
     Call call = Call.newBuilder().setShardFragment(request).build();
-    open++;
+    requested.add(part);
     meter.recordRequest(part.shard);
     if (fanOut != null) {
       fanOut.sent(part.shard);
@@ -169,7 +180,7 @@ public final class RunningScan implements ShardScan {
 
   @Override
   public byte @Nullable [] next() {
-    while (open > 0 || !unrequested.isEmpty()) {
+    while (!requested.isEmpty() || !unrequested.isEmpty()) {
       Page page = page();
       onPage.accept(
           new PageCounts(
@@ -191,7 +202,7 @@ public final class RunningScan implements ShardScan {
   @Override
   public byte @Nullable [] chunkEnd() {
     List<ByteString> stops = new ArrayList<>();
-    while (open > 0 || !unrequested.isEmpty()) {
+    while (!requested.isEmpty() || !unrequested.isEmpty()) {
       stops.add(page().response.getResume());
       prefetch();
     }
@@ -211,15 +222,15 @@ public final class RunningScan implements ShardScan {
   private Page page() {
     while (true) {
       MessageReservation reservation = reservations.get();
-      if (open == 0) {
+      if (requested.isEmpty()) {
         if (reservation != null) {
           reservation.markUnused();
         }
         requestPage(unrequested.remove(), reservation);
       }
       ShardResponse answered = RunningStatement.during(Phase.READ, this::take);
-      open--;
-      if (prefetched.bytes() > (long) open * BulkAccess.PAGE_BYTES) {
+      requested.remove(answered.part);
+      if (prefetched.bytes() > (long) requested.size() * BulkAccess.PAGE_BYTES) {
         prefetched.shrink(BulkAccess.PAGE_BYTES);
       }
       try {
@@ -255,7 +266,13 @@ public final class RunningScan implements ShardScan {
     if (page.getBlockingCount() > 0) {
       meter.recordRetry();
       unblock(part, page);
-      unrequested.add(part);
+      if (repeatableOrder) {
+        // The part keeps its turn.
+        requestPage(part, reservation);
+        requested.addFirst(requested.removeLast());
+      } else {
+        unrequested.add(part);
+      }
       return null;
     }
     if (part.tokens != null && !page.getOfTokens()) {
@@ -295,6 +312,23 @@ public final class RunningScan implements ShardScan {
   }
 
   private ShardResponse take() {
+    if (!repeatableOrder) {
+      return nextResponse();
+    }
+    Part due = requested.element();
+    while (due.early == null) {
+      ShardResponse response = nextResponse();
+      if (response.part == null) {
+        return response;
+      }
+      response.part.early = response;
+    }
+    ShardResponse response = due.early;
+    due.early = null;
+    return response;
+  }
+
+  private ShardResponse nextResponse() {
     try {
       return responses.take();
     } catch (InterruptedException e) {
@@ -341,7 +375,7 @@ public final class RunningScan implements ShardScan {
 
   @Override
   public void close() {
-    open = 0;
+    requested.clear();
     unrequested.clear();
     for (Part part : parts) {
       if (part.inFlight != null) {

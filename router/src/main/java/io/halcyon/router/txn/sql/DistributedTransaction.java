@@ -273,6 +273,10 @@ final class DistributedTransaction implements StorageTransaction {
             meter == null ? new TrafficMeter() : meter,
             reservations,
             this::peek);
+    if (!driver.metadata().readOnly()) {
+      // A replay compares rows in their order, and sums of floats depend on it.
+      scan.useRepeatableOrder();
+    }
     runningScan = scan;
     return scan;
   }
