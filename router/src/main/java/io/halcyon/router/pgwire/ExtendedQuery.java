@@ -12,6 +12,7 @@ import io.halcyon.sql.parser.Script;
 import io.halcyon.sql.parser.Scripts;
 import io.halcyon.sql.session.ClientParameters;
 import io.halcyon.sql.session.NamedObjectMap;
+import io.halcyon.sql.session.PortalExecution;
 import io.halcyon.sql.session.SessionState;
 import io.halcyon.sql.session.SessionStatistics;
 import io.halcyon.sql.session.SqlSession;
@@ -21,7 +22,6 @@ import io.halcyon.sql.statement.Cursor;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.type.SqlType;
-import io.halcyon.sql.value.Batch;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,7 +81,7 @@ final class ExtendedQuery {
     final Parsed parsed;
     final @Nullable Object[] parameters;
     final int[] formats;
-    @Nullable Cursor cursor;
+    @Nullable PortalExecution rows;
     SessionStatistics.@Nullable Execution execution;
     // The unsent rows of a statement that the session executes itself, once it has started.
     @Nullable SuspendedPortalRows unsent;
@@ -95,6 +95,10 @@ final class ExtendedQuery {
       this.parameters = parameters;
       this.formats = formats;
     }
+
+    boolean isSuspended() {
+      return rows != null && rows.isSuspended();
+    }
   }
 
   ExtendedQuery(
@@ -106,7 +110,7 @@ final class ExtendedQuery {
     this.statements = session.named().createProtocolStatements(Parsed::named);
     this.portals = session.named().createPortals(portal -> close(portal));
     this.pipelinedBatch = new PipelinedBatch(session, reader);
-    session.utilityStatements().fetchAlsoFrom(this::rowsOf);
+    session.utilityStatements().fetchAlsoFrom(this::cursorOf);
   }
 
   /// Returns the text of the statement that a message last referred to.
@@ -196,7 +200,7 @@ final class ExtendedQuery {
       // This is a driver's cursor, which must not see writes made between Bind and its first
       // Execute.
       try (var _ = session.startStatementTimeout()) {
-        var _ = openCursor(newPortal, prepared, true);
+        rowsOf(newPortal, prepared, true, PipelinedBatch.UNBATCHED).start();
       }
     }
     newPortal.bindCompletePosition = runsNext ? client.position() : -1;
@@ -297,7 +301,7 @@ final class ExtendedQuery {
         && prepared != null
         && prepared.returnsRows()
         && portal.formats.length <= 1
-        && portal.cursor == null
+        && !portal.isSuspended()
         && reader.isNext('E');
   }
 
@@ -348,7 +352,7 @@ final class ExtendedQuery {
           "",
           () -> execute(portal, statement, maxRows, !portal.equals(undescribed)));
       execution.pause();
-      if (portal.cursor == null) {
+      if (!portal.isSuspended()) {
         execution.finish();
       }
     } catch (SqlError e) {
@@ -373,7 +377,7 @@ final class ExtendedQuery {
     if (prepared == null) {
       pipelinedBatch.reset();
       runSessionStatement(portal, statement, maxRows);
-    } else if (portal.cursor == null
+    } else if (!portal.isSuspended()
         && !portal.finished
         && (maxRows <= 0 || !prepared.onlyReads())
         && session.state() == SessionState.IDLE
@@ -397,7 +401,13 @@ final class ExtendedQuery {
       List<SqlType> types = portal.parsed.parameters();
       session
           .utilityStatements()
-          .run(statement, types, portal.parameters, client, reader.isNext('S'));
+          .run(
+              statement,
+              portal.parsed.text(),
+              types,
+              portal.parameters,
+              client,
+              reader.isNext('S'));
       return;
     }
     session.requireNotAborted();
@@ -425,49 +435,34 @@ final class ExtendedQuery {
       client.done("SELECT 0");
       return;
     }
-    boolean first = portal.cursor == null;
-    Rows batched =
-        first
-            ? pipelinedBatch.tryExecute(portal.parsed.named(), prepared, portal.parameters)
-            : null;
-    if (batched != null) {
-      portal.cursor = new Cursor(described ? prepared.asDescribed(batched) : batched);
+    Supplier<@Nullable Rows> batched =
+        portal.isSuspended()
+            ? PipelinedBatch.UNBATCHED
+            : pipelinedBatch.resultOf(portal.parsed.named(), prepared, portal.parameters);
+    if (rowsOf(portal, prepared, described, batched).fetch(maxRows, client)) {
+      close(portal);
+    } else {
+      client.sendEmptyMessage('s');
     }
-    Cursor cursor = openCursor(portal, prepared, described);
-    if (first) {
-      client.columns(cursor.columns());
-    }
-    long count = 0;
-    while (count < maxRows) {
-      Batch batch = cursor.next(maxRows - count);
-      if (batch == null) {
-        session.sendNotices(client);
-        client.done(session.statistics().completed(cursor.tag()));
-        close(portal);
-        return;
-      }
-      client.rows(cursor.columns(), batch);
-      count += batch.size();
-    }
-    // The client may never ask for the rest.
-    var _ = session.statistics().completed(cursor.tag());
-    client.sendEmptyMessage('s');
   }
 
-  private Cursor openCursor(Portal portal, Prepared prepared, boolean described) {
-    if (portal.cursor == null) {
-      portal.cursor = new Cursor(session.open(prepared, portal.parameters, described));
+  private PortalExecution rowsOf(
+      Portal portal, Prepared prepared, boolean described, Supplier<@Nullable Rows> batched) {
+    PortalExecution rows = portal.rows;
+    if (rows == null || !rows.isSuspended()) {
+      rows = session.portal(prepared, portal.parsed.text(), portal.parameters, described, batched);
+      portal.rows = rows;
     }
-    return portal.cursor;
+    return rows;
   }
 
   /// Returns the rows of a portal for `FETCH` and `MOVE`; null if no such portal has rows left.
-  private @Nullable Cursor rowsOf(String name) {
+  private @Nullable Cursor cursorOf(String name) {
     Portal portal = portals.get(name);
     Prepared prepared = portal == null || portal.finished ? null : portal.parsed.prepared();
     return portal == null || prepared == null || !prepared.returnsRows()
         ? null
-        : openCursor(portal, prepared, true);
+        : rowsOf(portal, prepared, true, PipelinedBatch.UNBATCHED).rowsForFetch();
   }
 
   private static void close(@Nullable Portal portal) {
@@ -479,10 +474,10 @@ final class ExtendedQuery {
       if (portal.unsent != null) {
         portal.unsent.close();
       }
-      Cursor cursor = portal.cursor;
-      portal.cursor = null;
-      if (cursor != null) {
-        cursor.close();
+      PortalExecution rows = portal.rows;
+      portal.rows = null;
+      if (rows != null) {
+        rows.close();
       }
     }
   }
@@ -519,7 +514,7 @@ final class ExtendedQuery {
 
   /// Returns whether any portal is suspended, and so retains its current page.
   boolean hasCursors() {
-    return session.state() != SessionState.IDLE && portals.any(portal -> portal.cursor != null);
+    return session.state() != SessionState.IDLE && portals.any(Portal::isSuspended);
   }
 
   /// Drops the unnamed statement and portal, which a simple query replaces.

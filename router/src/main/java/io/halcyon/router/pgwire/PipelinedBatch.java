@@ -2,13 +2,12 @@ package io.halcyon.router.pgwire;
 
 import io.halcyon.sql.context.SessionServices.NamedStatement;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.session.BatchExecution;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.Rows;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,39 +20,51 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owned by the connection's thread.
 final class PipelinedBatch {
+  /// The result of an execution that belongs to no batch.
+  static final Supplier<@Nullable Rows> UNBATCHED = () -> null;
+
   private final SqlSession session;
   private final MessageReader reader;
-  private final Deque<Rows> results = new ArrayDeque<>();
+
+  /// The batch to which the upcoming executions belong, and the index of the next.
+  private @Nullable BatchExecution batch;
+
+  private int next;
+  private int size;
 
   /// The statement most recently executed since the last Sync.
   private @Nullable Prepared last;
-
-  /// The number of upcoming executions that must run individually.
-  private int unbatchedRemaining;
 
   PipelinedBatch(SqlSession session, MessageReader reader) {
     this.session = session;
     this.reader = reader;
   }
 
-  /// Returns the result of an execution that is part of a batch. Otherwise returns null, and the
-  /// caller must execute the statement.
-  @Nullable Rows tryExecute(NamedStatement named, Prepared prepared, @Nullable Object[] parameters)
-      throws IOException {
+  /// Returns the supplier of an execution's result. It gives null unless a batch has run the
+  /// statement, and the caller must then execute it.
+  Supplier<@Nullable Rows> resultOf(
+      NamedStatement named, Prepared prepared, @Nullable Object[] parameters) throws IOException {
     boolean again = prepared.equals(last);
     last = prepared;
-    if (unbatchedRemaining > 0) {
-      unbatchedRemaining--;
-    } else if (again && results.isEmpty() && prepared.isBatchable()) {
+    if (next == size) {
+      batch = null;
+    }
+    if (batch == null && again && prepared.isBatchable()) {
       List<@Nullable Object[]> all = new ArrayList<>();
       all.add(parameters);
       addFollowing(named, all);
       if (all.size() > 1) {
-        results.addAll(session.openEach(prepared, all));
-        unbatchedRemaining = results.isEmpty() ? all.size() - 1 : 0;
+        batch = session.executeEach(prepared, all);
+        next = 0;
+        size = all.size();
       }
     }
-    return results.poll();
+    BatchExecution own = batch;
+    if (own == null) {
+      return UNBATCHED;
+    }
+    int index = next++;
+    return () -> own.result(index);
   }
 
   /// Adds the parameters of each buffered Bind and Execute pair of this statement. Stops at any
@@ -84,8 +95,7 @@ final class PipelinedBatch {
 
   /// Ends the batch, because something other than an execution of a prepared statement has arrived.
   void reset() {
-    results.clear();
+    batch = null;
     last = null;
-    unbatchedRemaining = 0;
   }
 }

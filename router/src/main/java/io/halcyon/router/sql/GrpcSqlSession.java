@@ -362,7 +362,11 @@ public final class GrpcSqlSession implements OpenSession.Control {
       Parameters parameters = new Parameters(execute.getParametersList());
       statements
           .get(execute.getSql(), parameters.declared(session))
-          .run(session, types -> parameters.values(types, session), client);
+          .run(
+              session,
+              types -> parameters.values(types, session),
+              2L * execute.getSerializedSize(),
+              client);
     }
   }
 

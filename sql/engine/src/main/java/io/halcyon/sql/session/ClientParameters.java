@@ -49,7 +49,10 @@ public final class ClientParameters {
   ///
   /// @throws SqlError if the text is not a valid value
   public static Object value(SqlType type, String text, SqlSession session) {
-    return session.executor().parse(type, text);
+    if (!Types.namesObjects(type.isArray() ? Types.elementOf(type) : type)) {
+      return session.executor().parse(type, text);
+    }
+    return session.resolve(type, text);
   }
 
   /// Reads a value for a statement that may have been prepared before its type was altered.

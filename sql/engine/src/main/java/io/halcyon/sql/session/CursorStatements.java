@@ -3,6 +3,7 @@ package io.halcyon.sql.session;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.context.Client;
+import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.context.SessionServices.NamedCursor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -27,16 +28,22 @@ final class CursorStatements implements RoutineCursors {
   /// The memory that the operators of a small query use while it is open.
   private static final int CURSOR_BYTES = 8 << 10;
 
-  private record Declared(NamedCursor named, PositionedCursor rows) {}
+  /// @param transaction identifies the declaring transaction by how many had ended before it
+  private record Declared(NamedCursor named, PositionedCursor rows, long transaction) {}
 
   private final SessionExecutor executor;
   private final SessionTransaction transaction;
+  private final RecordedInputs inputs;
   private final NamedObjectMap<Declared> cursors;
   private Function<String, @Nullable Cursor> portals = _ -> null;
   private long unnamed;
 
   CursorStatements(
-      SessionExecutor executor, SessionTransaction transaction, PreparedMemory memory) {
+      SessionExecutor executor,
+      SessionTransaction transaction,
+      PreparedMemory memory,
+      RecordedInputs inputs) {
+    this.inputs = inputs;
     this.cursors = new NamedObjectMap<>(memory);
     this.executor = executor;
     this.transaction = transaction;
@@ -153,7 +160,10 @@ final class CursorStatements implements RoutineCursors {
       CursorRowBuffer buffer =
           named.scrolls() ? new CursorRowBuffer(rows.columns(), rows.bufferMemory()) : null;
       cursors.put(
-          named.name(), new Declared(named, new PositionedCursor(new Cursor(rows), buffer)), size);
+          named.name(),
+          new Declared(
+              named, new PositionedCursor(new Cursor(rows), buffer), transaction.endedCount()),
+          size);
     } catch (SqlError e) {
       rows.close();
       throw e;
@@ -162,7 +172,8 @@ final class CursorStatements implements RoutineCursors {
 
   @Override
   public String newName() {
-    return "<unnamed portal %d>".formatted(++unnamed);
+    return "<unnamed portal %d>"
+        .formatted(inputs.next(RecordedInputs.Source.CURSOR_NAME, () -> ++unnamed));
   }
 
   @Override
@@ -177,6 +188,9 @@ final class CursorStatements implements RoutineCursors {
   /// Returns an open cursor, or null. A closed cursor may still be in the map.
   private @Nullable PositionedCursor find(String name) {
     Declared declared = cursors.get(name);
+    if (declared != null && declared.transaction() != transaction.endedCount()) {
+      inputs.preventReplay("it has used a cursor of an earlier transaction");
+    }
     return declared != null && declared.rows().isOpen() ? declared.rows() : null;
   }
 

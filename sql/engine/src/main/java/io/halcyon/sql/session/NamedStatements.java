@@ -9,6 +9,7 @@ import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.coercion.TypeModifierCoercion;
+import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.context.SessionServices.NamedStatement;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -41,12 +42,18 @@ public final class NamedStatements {
   private final SessionExecutor executor;
   private final LongSupplier statementMicros;
   private final PreparedMemory memory;
+  private final RecordedInputs inputs;
   private final NamedObjectMap<Named> named;
   private NamedObjectMap<?> ofProtocol;
   private Supplier<Stream<NamedStatement>> shownOfProtocol = Stream::empty;
   private Runnable closePortals = () -> {};
 
-  NamedStatements(SessionExecutor executor, LongSupplier statementMicros, PreparedMemory memory) {
+  NamedStatements(
+      SessionExecutor executor,
+      LongSupplier statementMicros,
+      PreparedMemory memory,
+      RecordedInputs inputs) {
+    this.inputs = inputs;
     this.executor = executor;
     this.statementMicros = statementMicros;
     this.memory = memory;
@@ -170,12 +177,19 @@ public final class NamedStatements {
     return statement == null ? null : statement.text();
   }
 
+  /// A replay finds the same statement, even if the transaction has since deallocated it.
   private Named find(SessionStatement.Execute execute) {
-    Named statement = named.get(execute.name());
-    if (statement == null) {
-      throw unknown(execute.name());
-    }
-    return statement;
+    return inputs.resolve(
+        execute.name(),
+        Named.class,
+        statement -> statement.shown().text().length(),
+        () -> {
+          Named statement = named.get(execute.name());
+          if (statement == null) {
+            throw unknown(execute.name());
+          }
+          return statement;
+        });
   }
 
   /// Prepares a statement that {@link #executes}, and evaluates its arguments.

@@ -56,26 +56,40 @@ public final class ReusableStatement {
   /// is in progress.
   ///
   /// @param parameters returns the parameter values, in the physical representation of the given
-  ///   types
+  ///   types; called again for each retry or replay
+  /// @param bytes the memory that `parameters` retains
   public void run(
-      SqlSession session, Function<List<SqlType>, @Nullable Object[]> parameters, Client client) {
-    session.statistics().begin(statement, text).run(() -> execute(session, parameters, client));
+      SqlSession session,
+      Function<List<SqlType>, @Nullable Object[]> parameters,
+      long bytes,
+      Client client) {
+    session
+        .statistics()
+        .begin(statement, text)
+        .run(() -> execute(session, parameters, bytes, client));
   }
 
   private void execute(
-      SqlSession session, Function<List<SqlType>, @Nullable Object[]> parameters, Client client) {
+      SqlSession session,
+      Function<List<SqlType>, @Nullable Object[]> parameters,
+      long bytes,
+      Client client) {
     if (!UtilityStatements.isUtility(statement)) {
       session.runAsMessage(
           () -> {
             Prepared now = prepared(session.engine(), session.context());
             return new Invocation(now, parameters.apply(now.parameters()), false);
           },
+          text,
+          bytes,
           client);
       return;
     }
     try {
       List<SqlType> types = session.utilityStatements().parameters(statement, declared);
-      session.utilityStatements().run(statement, types, parameters.apply(types), client, true);
+      session
+          .utilityStatements()
+          .run(statement, text, types, parameters.apply(types), client, true);
     } catch (SqlError e) {
       session.onStatementFailed();
       throw e;

@@ -4,6 +4,7 @@ import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.context.Client;
+import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.error.SqlError;
@@ -39,7 +40,8 @@ public final class RoutineSession implements RoutineHost {
   private final TransactionalStatements transactional;
   private final NamedStatements named;
   private final CursorStatements cursors;
-  private final RandomGenerator random = Randomness.unseeded();
+  private final RecordedInputs inputs;
+  private final RandomGenerator random;
   private final CallStack callStack = new CallStack();
 
   /// @param onTransactionEnd is told whether the transaction has committed
@@ -54,12 +56,16 @@ public final class RoutineSession implements RoutineHost {
       Supplier<Timeouts.Watch> statementTimeout,
       Sessions sessions,
       PreparedMemory memory,
+      RecordedInputs inputs,
       Consumer<Boolean> onTransactionEnd) {
     settings.memory().reserveFrom(memory);
     this.engine = engine;
     this.settings = settings;
     this.identity = identity;
     this.sessions = sessions;
+    this.inputs = inputs;
+    LongSupplier fresh = Randomness.unseeded()::nextLong;
+    this.random = () -> inputs.next(RecordedInputs.Source.RANDOM, fresh);
     this.notices = new Notices(settings);
     this.transaction =
         new SessionTransaction(
@@ -84,8 +90,8 @@ public final class RoutineSession implements RoutineHost {
     this.executor = new SessionExecutor(engine, transaction, this::context, statementTimeout);
     this.transactional =
         new TransactionalStatements(settings, transaction, executor, commitActions);
-    this.named = new NamedStatements(executor, transaction::statementMicros, memory);
-    this.cursors = new CursorStatements(executor, transaction, memory);
+    this.named = new NamedStatements(executor, transaction::statementMicros, memory, inputs);
+    this.cursors = new CursorStatements(executor, transaction, memory, inputs);
   }
 
   /// Returns a session that has no stored data, no clock, no timeouts and no view of other
@@ -107,6 +113,7 @@ public final class RoutineSession implements RoutineHost {
         () -> () -> {},
         Sessions.NONE,
         PreparedMemory.ofHeap(),
+        RecordedInputs.NONE,
         _ -> {});
   }
 
@@ -230,6 +237,10 @@ public final class RoutineSession implements RoutineHost {
 
   NamedStatements named() {
     return named;
+  }
+
+  RecordedInputs inputs() {
+    return inputs;
   }
 
   Notices notices() {

@@ -89,6 +89,19 @@ public final class SessionStatistics {
     }
   }
 
+  /// Counts a replay of the transaction, also as a retry of the statement that has caused it.
+  void replayed(SqlError cause) {
+    retried(cause);
+    count(Counter.REPLAYS);
+  }
+
+  /// Forgets the row count that a replayed statement has given to the current one.
+  void discardRowCount() {
+    if (current != null) {
+      current.rows = 0;
+    }
+  }
+
   private void countDeadlock(SqlError error) {
     if (error.sqlState().equals(SqlState.DEADLOCK_DETECTED)) {
       count(Counter.DEADLOCKS);
@@ -107,7 +120,7 @@ public final class SessionStatistics {
     target = null;
   }
 
-  private void count(Counter counter) {
+  void count(Counter counter) {
     if (target != null) {
       target.database.add(counter, 1);
     }

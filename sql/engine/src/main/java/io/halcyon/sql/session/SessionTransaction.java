@@ -11,6 +11,7 @@ import io.halcyon.sql.storage.TransactionMode;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// A session's transaction with PostgreSQL's semantics: its {@link SessionState}, its mode and its
 /// start time. Keeps the engine's transaction and the settings in step. Owned by the session's
@@ -23,6 +24,11 @@ final class SessionTransaction {
     void onRollbackToSavepoint();
   }
 
+  /// What remains of a transaction if its replay fails.
+  ///
+  /// @param endsWithError whether the client need not roll it back
+  record Position(TransactionMode mode, boolean endsWithError) {}
+
   private final TransactionControl engine;
   private final Settings settings;
   private final Notices notices;
@@ -33,6 +39,10 @@ final class SessionTransaction {
   private SessionState state = SessionState.IDLE;
   // Whether the transaction has failed to commit, and so ends with its error.
   private boolean commitFailed;
+  // The conflict of a failed transaction whose savepoints a replay has destroyed.
+  private @Nullable SqlError abandonedFor;
+  private Runnable beforeCommit = () -> {};
+  private long endedCount;
   private long transactionMicros;
   private long statementMicros;
 
@@ -59,6 +69,25 @@ final class SessionTransaction {
     return state;
   }
 
+  /// Returns how many transactions have ended. A {@link #restart} ends none.
+  long endedCount() {
+    return endedCount;
+  }
+
+  /// See {@link TransactionControl#hasRead}.
+  boolean hasRead() {
+    return engine.hasRead();
+  }
+
+  boolean hasFailedToCommit() {
+    return commitFailed;
+  }
+
+  /// Sets a check that refuses a commit by throwing.
+  void checkBeforeCommit(Runnable check) {
+    beforeCommit = check;
+  }
+
   /// Returns when the transaction began, in microseconds since 2000-01-01 UTC.
   long transactionMicros() {
     return transactionMicros;
@@ -75,6 +104,11 @@ final class SessionTransaction {
     if (state == SessionState.IDLE) {
       transactionMicros = statementMicros;
     }
+  }
+
+  /// Gives another attempt of a statement the start time of the first.
+  void resumeStatement(long micros) {
+    statementMicros = micros;
   }
 
   /// @throws SqlError if a statement of the current explicit transaction has failed
@@ -105,7 +139,7 @@ final class SessionTransaction {
     }
   }
 
-  private boolean endsWithError() {
+  boolean endsWithError() {
     return state == SessionState.IMPLICIT || commitFailed;
   }
 
@@ -151,6 +185,7 @@ final class SessionTransaction {
   /// Commits. After an error, the transaction keeps its locks until the caller restarts it or calls
   /// {@link #onStatementFailed}.
   void commit() {
+    beforeCommit.run();
     commitFailed = true;
     // Unlike in PostgreSQL, the commit writes rows and waits for other transactions, so it is
     // timed.
@@ -168,6 +203,8 @@ final class SessionTransaction {
 
   private void onTransactionEnd(boolean committed) {
     commitFailed = false;
+    abandonedFor = null;
+    endedCount++;
     listener.onEnd(committed);
     settings.end(committed);
     state = state.end();
@@ -202,6 +239,9 @@ final class SessionTransaction {
 
   /// Runs a client's `ROLLBACK TO SAVEPOINT`, after which a failed transaction is usable again.
   void recoverAt(String savepoint) {
+    if (abandonedFor != null) {
+      throw abandonedFor;
+    }
     rollbackTo(savepoint);
     state = state.rollBackToSavepoint();
   }
@@ -214,6 +254,41 @@ final class SessionTransaction {
       onTransactionEnd(false);
     }
     transactionMicros = nowMicros.getAsLong();
+  }
+
+  Position position() {
+    return new Position(mode(), endsWithError());
+  }
+
+  /// Returns the session to where it was before the transaction began, for a replay. The start time
+  /// stays. The caller must then run the steps again, or call {@link #abandon}.
+  ///
+  /// @return as {@link TransactionControl#restart}
+  boolean restart() {
+    notices.clear();
+    boolean locksKept = engine.restart();
+    commitFailed = false;
+    if (state != SessionState.IDLE) {
+      listener.onEnd(false);
+      settings.restart();
+      state = state.end();
+    }
+    return locksKept;
+  }
+
+  /// Rolls back a replay that has failed. An explicit transaction stays failed until the client
+  /// ends it: no savepoint is left to return to.
+  void abandon(Position position, SqlError conflict) {
+    notices.clear();
+    engine.rollback();
+    if (state != SessionState.IDLE) {
+      onTransactionEnd(false);
+    }
+    if (!position.endsWithError()) {
+      settings.begin(position.mode(), _ -> {});
+      state = state.beginExplicit().fail();
+      abandonedFor = conflict;
+    }
   }
 
   /// Runs a `COMMIT` or `ROLLBACK` of a procedure or `DO`, and begins the next transaction.

@@ -1,17 +1,20 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.replay.ReplayLog;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TransactionStatement;
 import io.halcyon.sql.context.Client;
+import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.Notice;
 import io.halcyon.sql.memory.PreparedMemory;
+import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.monitor.StatementText;
 import io.halcyon.sql.parser.Script;
 import io.halcyon.sql.parser.Scripts;
@@ -23,6 +26,9 @@ import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// transaction semantics (see {@link SessionState}).
 ///
 /// An autocommit statement is retried after a serialization failure or deadlock, as long as none of
-/// its results have been sent. Owned by the connection's thread, except {@link #cancel}.
+/// its results have been sent. A longer transaction is replayed ({@link TransactionReplay}). Owned
+/// by the connection's thread, except {@link #cancel}.
 public final class SqlSession implements AutoCloseable {
 
   private static final String NO_PARAMETER = "there is no parameter $1";
@@ -49,6 +56,8 @@ public final class SqlSession implements AutoCloseable {
   private final SessionStatistics statistics;
   private final SessionStatements sessionStatements;
   private final AutocommitRetryLoop retryLoop;
+  private final RecordedInputs inputs;
+  private final TransactionReplay replay;
 
   /// @param nowMicros the time, in microseconds since 2000-01-01 UTC
   /// @throws SqlError 53200 if there is no memory for the settings
@@ -65,6 +74,9 @@ public final class SqlSession implements AutoCloseable {
     this.identity = identity;
     this.timeouts = timeouts;
     this.cancellation = new RequestCancellation(engine, timeouts);
+    ReplayLog<TransactionReplay.Step> log =
+        new ReplayLog<>(TransactionReplay.BYTES_MAX, memory.replayPool());
+    this.inputs = new RecordedInputs(log);
     RoutineSession routines =
         new RoutineSession(
             engine,
@@ -76,6 +88,7 @@ public final class SqlSession implements AutoCloseable {
             this::startStatementTimeout,
             sessions,
             memory,
+            inputs,
             committed -> statistics().transactionEnded(committed));
     this.transaction = routines.transaction();
     this.executor = routines.executor();
@@ -97,6 +110,9 @@ public final class SqlSession implements AutoCloseable {
     this.retryLoop =
         new AutocommitRetryLoop(
             engine, transaction, executor, routines, notices, statistics, timeouts);
+    this.replay =
+        new TransactionReplay(
+            log, inputs, transaction, engine, executor::context, statistics, timeouts);
   }
 
   public Identity identity() {
@@ -194,9 +210,10 @@ public final class SqlSession implements AutoCloseable {
         Script.Part part = script.parts().get(i);
         boolean last = i == count - 1;
         try {
+          StatementText text = StatementText.of(sql, part);
           statistics
-              .begin(part.statement(), StatementText.of(sql, part))
-              .run(() -> run(part.statement(), client, count == 1, last));
+              .begin(part.statement(), text)
+              .run(() -> run(part.statement(), text, client, count == 1, last));
         } catch (SqlError e) {
           throw e.message().equals(NO_PARAMETER) ? Scripts.atFirstParameter(e, sql, part) : e;
         }
@@ -210,8 +227,11 @@ public final class SqlSession implements AutoCloseable {
 
   /// Commits the implicit transaction, if one is in progress.
   public void commitImplicit() {
-    try {
-      transaction.commitImplicit();
+    if (state() != SessionState.IMPLICIT) {
+      return;
+    }
+    try (var _ = startStatementTimeout()) {
+      replay.run(TransactionReplay.Kind.END, null, 0, transaction::commitImplicit);
     } catch (SqlError e) {
       onStatementFailed();
       throw e;
@@ -226,7 +246,14 @@ public final class SqlSession implements AutoCloseable {
   /// Handles a failed statement: rolls back an implicit transaction, or marks an explicit one as
   /// failed.
   public void onStatementFailed() {
-    transaction.onStatementFailed();
+    if (state() == SessionState.EXPLICIT && !transaction.endsWithError()) {
+      replay.run(TransactionReplay.Kind.CONTROL, null, 0, transaction::onStatementFailed);
+    } else {
+      transaction.onStatementFailed();
+    }
+    if (state() == SessionState.IDLE) {
+      replay.reset();
+    }
   }
 
   /// Records the statement's start time, which is also the transaction's if none is in progress.
@@ -234,9 +261,67 @@ public final class SqlSession implements AutoCloseable {
     transaction.beginStatement();
   }
 
-  void run(Statement statement, Client client, boolean onlyStatement, boolean last) {
+  void run(
+      Statement statement,
+      @Nullable StatementText text,
+      Client client,
+      boolean onlyStatement,
+      boolean last) {
+    runStep(
+        statement,
+        text,
+        0,
+        onlyStatement && last,
+        client,
+        to -> dispatch(statement, to, onlyStatement, last));
+  }
+
+  /// Runs a statement under the statement timeout, and records it for a replay unless it is a
+  /// transaction by itself.
+  ///
+  /// @param bytes the size of its parameters
+  /// @param alone whether it is the only statement of its message
+  void runStep(
+      Statement statement,
+      @Nullable StatementText text,
+      long bytes,
+      boolean alone,
+      Client client,
+      Consumer<Client> action) {
     try (var _ = startStatementTimeout()) {
-      dispatch(statement, client, onlyStatement, last);
+      if (alone && state() == SessionState.IDLE && !(statement instanceof TransactionStatement)) {
+        action.accept(client);
+      } else {
+        replay.run(TransactionReplay.Kind.of(statement), text, bytes, client, action);
+      }
+    }
+  }
+
+  /// Parses a parameter that names objects. The statement retains their OIDs, so a replay must find
+  /// the same, which it does not for objects that the transaction has created.
+  Object resolve(SqlType type, String text) {
+    AtomicReference<@Nullable Object> first = new AtomicReference<>();
+    return bind(
+        TransactionReplay.Kind.CONTROL,
+        null,
+        () -> {
+          Object value = executor.parse(type, text);
+          if (!first.compareAndSet(null, value) && !value.equals(first.get())) {
+            throw new ReplayClient.ResultChanged();
+          }
+          return value;
+        });
+  }
+
+  /// Binds a statement or a name. In a transaction that reads the catalog, and can meet a conflict.
+  <T> T bind(TransactionReplay.Kind kind, @Nullable StatementText text, Supplier<T> binding) {
+    try (var _ = startStatementTimeout()) {
+      if (state() == SessionState.IDLE) {
+        return binding.get();
+      }
+      AtomicReference<@Nullable T> bound = new AtomicReference<>();
+      replay.run(kind, text, 0, () -> bound.set(binding.get()));
+      return Objects.requireNonNull(bound.get());
     }
   }
 
@@ -263,7 +348,7 @@ public final class SqlSession implements AutoCloseable {
         transaction.beginImplicit();
         String tag = new CopyRunner(engine, executor, settings, client).run(copy);
         if (last) {
-          commitImplicit();
+          transaction.commitImplicit();
         }
         client.done(statistics.completed(tag));
       }
@@ -291,11 +376,24 @@ public final class SqlSession implements AutoCloseable {
   }
 
   /// Runs one statement as a complete message. No implicit transaction is in progress afterwards.
-  void runAsMessage(Supplier<Invocation> statement, Client client) {
+  ///
+  /// @param text null for an autocommit statement
+  /// @param bytes the size of its parameters
+  void runAsMessage(
+      Supplier<Invocation> statement, @Nullable StatementText text, long bytes, Client client) {
     beginStatement();
     try (var _ = startStatementTimeout()) {
       requireNotAborted();
-      retryLoop.execute(statement, client, state() == SessionState.IDLE, true);
+      if (state() == SessionState.IDLE) {
+        retryLoop.execute(statement, client, true, true);
+      } else {
+        replay.run(
+            TransactionReplay.Kind.STATEMENT,
+            text,
+            bytes,
+            client,
+            to -> retryLoop.execute(statement, to, false, true));
+      }
     } catch (SqlError e) {
       onStatementFailed();
       throw e;
@@ -317,18 +415,21 @@ public final class SqlSession implements AutoCloseable {
     if (UtilityStatements.isUtility(statement)) {
       return null;
     }
-    try (var _ = startStatementTimeout()) {
-      return executor.prepare(statement, declared);
-    }
+    return bind(TransactionReplay.Kind.BINDING, null, () -> executor.prepare(statement, declared));
   }
 
   /// Checks that a prepared statement can still be bound, and has the columns that it was described
   /// with.
   public void revalidate(Prepared prepared) {
     requireNotAborted();
-    try (var _ = startStatementTimeout()) {
-      engine.revalidate(prepared, context());
-    }
+    var _ =
+        bind(
+            TransactionReplay.Kind.BINDING,
+            null,
+            () -> {
+              engine.revalidate(prepared, context());
+              return true;
+            });
     if (prepared.isStale()) {
       throw Prepared.resultChanged();
     }
@@ -339,27 +440,50 @@ public final class SqlSession implements AutoCloseable {
     return new UtilityStatements(this, executor, cursors, sessionStatements);
   }
 
-  /// Opens the rows of a prepared statement for the extended protocol.
+  /// Opens the rows of a prepared statement for the router itself. Its transaction is not replayed.
   ///
-  /// @param described whether the client has received the result's description and relies on it
+  /// @param described whether the caller relies on the statement's description of the result
   public Rows open(Prepared prepared, @Nullable Object[] parameters, boolean described) {
     beginStatement();
     requireNotAborted();
+    inputs.preventReplay("the router has read in it");
+    return openRows(new Invocation(prepared, parameters, described));
+  }
+
+  Rows openRows(Invocation statement) {
     transaction.beginImplicit();
-    return executor.open(new Invocation(prepared, parameters, described));
+    return executor.open(statement);
+  }
+
+  /// Returns the execution of a portal of the extended protocol, which has not started.
+  ///
+  /// @param described whether the client has received the result's description and relies on it
+  /// @param batched returns the result if {@link #executeEach} has already run the statement
+  public PortalExecution portal(
+      Prepared prepared,
+      @Nullable StatementText text,
+      @Nullable Object[] parameters,
+      boolean described,
+      Supplier<@Nullable Rows> batched) {
+    return new PortalExecution(
+        this, replay, new Invocation(prepared, parameters, described), text, batched);
   }
 
   /// See {@link EngineSession#executeEach}.
-  public List<Rows> openEach(Prepared prepared, List<@Nullable Object[]> parameters) {
+  public BatchExecution executeEach(Prepared prepared, List<@Nullable Object[]> parameters) {
     beginStatement();
-    return engine.executeEach(prepared, parameters, context());
+    BatchExecution batch =
+        new BatchExecution(() -> engine.executeEach(prepared, parameters, context()));
+    long bytes = parameters.stream().mapToLong(SizeEstimator::of).sum();
+    replay.run(TransactionReplay.Kind.STATEMENT, null, bytes, batch::run);
+    return batch;
   }
 
   /// Runs a prepared statement of the extended protocol as an autocommit statement. When this
   /// returns or throws, no implicit transaction is in progress.
   public void runAutocommit(
       Prepared prepared, @Nullable Object[] parameters, boolean described, Client client) {
-    runAsMessage(() -> new Invocation(prepared, parameters, described), client);
+    runAsMessage(() -> new Invocation(prepared, parameters, described), null, 0, client);
   }
 
   /// @throws SqlError if a statement of the current explicit transaction has failed
@@ -387,6 +511,10 @@ public final class SqlSession implements AutoCloseable {
     return named;
   }
 
+  RecordedInputs inputs() {
+    return inputs;
+  }
+
   SessionExecutor executor() {
     return executor;
   }
@@ -398,6 +526,7 @@ public final class SqlSession implements AutoCloseable {
       statistics.sessionEnded();
       cursors.close(null);
     } finally {
+      replay.reset();
       settings.memory().close();
       engine.close();
     }

@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.ClusterLocks;
+import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.Sessions;
@@ -196,6 +197,11 @@ final class SqlSessionServices implements DeparsingServices {
   @Override
   public AuditAndQuotaHook auditHook() {
     return identity.auditHook();
+  }
+
+  @Override
+  public RecordedInputs inputs() {
+    return session.inputs();
   }
 
   @Override

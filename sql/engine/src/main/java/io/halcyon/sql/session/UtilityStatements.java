@@ -7,6 +7,8 @@ import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TransactionStatement;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.context.Client;
+import io.halcyon.sql.memory.SizeEstimator;
+import io.halcyon.sql.monitor.StatementText;
 import io.halcyon.sql.plpgsql.interpreter.ProcedureCall;
 import io.halcyon.sql.statement.Cursor;
 import io.halcyon.sql.statement.Prepared;
@@ -61,9 +63,8 @@ public final class UtilityStatements {
 
   private Prepared prepared(RoutineStatement.CallProcedure call, List<SqlType> declared) {
     session.requireNotAborted();
-    try (var _ = session.startStatementTimeout()) {
-      return executor.prepare(call, declared);
-    }
+    return session.bind(
+        TransactionReplay.Kind.BINDING, null, () -> executor.prepare(call, declared));
   }
 
   /// Returns a statement's result columns; empty if it returns no rows.
@@ -93,6 +94,7 @@ public final class UtilityStatements {
   /// @param last whether it is the last statement of its message
   public void run(
       Statement statement,
+      @Nullable StatementText text,
       List<SqlType> types,
       @Nullable Object[] values,
       Client client,
@@ -100,19 +102,27 @@ public final class UtilityStatements {
     session.beginStatement();
     if (statement instanceof SessionStatement.DeclareCursor declare) {
       session.requireNotAborted();
-      try (var _ = session.startStatementTimeout()) {
-        cursors.declare(declare, types, values, client);
-      }
+      session.runStep(
+          statement,
+          text,
+          SizeEstimator.of(values),
+          false,
+          client,
+          to -> cursors.declare(declare, types, values, to));
     } else if (statement instanceof RoutineStatement routine) {
       List<TypedValue> parameters =
           IntStream.range(0, types.size())
               .mapToObj(i -> new TypedValue(types.get(i), values[i]))
               .toList();
-      try (var _ = session.startStatementTimeout()) {
-        session.run(routine, parameters, client, last, last);
-      }
+      session.runStep(
+          statement,
+          text,
+          SizeEstimator.of(values),
+          last,
+          client,
+          to -> session.run(routine, parameters, to, last, last));
     } else {
-      session.run(statement, client, last && !NamedStatements.executes(statement), false);
+      session.run(statement, text, client, last && !NamedStatements.executes(statement), false);
     }
   }
 }

@@ -504,6 +504,15 @@ public final class Settings {
     savepoints.release(name);
   }
 
+  /// Like a rollback, but also undefines the custom settings that the transaction has defined, so
+  /// that its replay finds what it found.
+  public void restart() {
+    if (beforeTransaction != null) {
+      values.keySet().retainAll(beforeTransaction.keySet());
+    }
+    end(false);
+  }
+
   /// Called when a transaction commits or rolls back.
   public void end(boolean committed) {
     if (!committed && beforeTransaction != null) {

@@ -140,6 +140,7 @@ public final class SessionRunner implements Client {
           between.run();
           return new @Nullable Object[0];
         },
+        0,
         this);
     return lines();
   }

@@ -63,6 +63,11 @@ public interface SessionServices {
     return AuditAndQuotaHook.NONE;
   }
 
+  /// Returns the source of the values that a replay of the statement must receive again.
+  default RecordedInputs inputs() {
+    return RecordedInputs.NONE;
+  }
+
   /// Sends a notice to the client, if the statement succeeds.
   default void notice(SqlError notice) {}
 

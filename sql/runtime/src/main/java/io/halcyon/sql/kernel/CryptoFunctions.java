@@ -1,5 +1,6 @@
 package io.halcyon.sql.kernel;
 
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.text.scalar.Encoding;
 import io.halcyon.sql.type.Types;
@@ -16,9 +17,10 @@ final class CryptoFunctions {
 
   static void define(KernelTable table) {
     table.two("pg_crypt", (String password, String salt) -> PasswordHashes.crypt(password, salt));
-    table.one("pg_gen_salt", (String kind) -> PasswordHashes.salt(kind, 0));
-    table.two(
-        "pg_gen_salt_rounds", (String kind, Integer rounds) -> PasswordHashes.salt(kind, rounds));
+    table.oneIn(
+        "pg_gen_salt",
+        (String kind, SessionContext session) -> PasswordHashes.salt(kind, 0, session));
+    table.twoIn("pg_gen_salt_rounds", PasswordHashes::salt);
     for (String name : List.of("pgp_sym_encrypt_text", "pgp_sym_encrypt_bytea")) {
       table.any(
           name,

@@ -1,6 +1,6 @@
 package io.halcyon.sql.kernel;
 
-import io.halcyon.core.runtime.Randomness;
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.numeric.Failures;
 import io.halcyon.sql.value.Bytes;
@@ -29,7 +29,7 @@ final class DigestFunctions {
         "pg_digest", (Object data, String hash) -> new Bytes(digest(algorithm(hash), bytes(data))));
     table.three(
         "pg_hmac", (Object data, Object key, String hash) -> hmac(hash, bytes(key), bytes(data)));
-    table.one("pg_random_bytes", DigestFunctions::randomBytes);
+    table.oneIn("pg_random_bytes", DigestFunctions::randomBytes);
   }
 
   static byte[] bytes(Object textOrBytes) {
@@ -74,10 +74,10 @@ final class DigestFunctions {
     }
   }
 
-  private static Bytes randomBytes(Integer count) {
+  private static Bytes randomBytes(Integer count, SessionContext session) {
     if (count < 1 || count > RANDOM_BYTES_MAX) {
       throw new SqlError("39000", "Length not in range");
     }
-    return new Bytes(Randomness.secret(count));
+    return new Bytes(session.services().inputs().secret(count));
   }
 }

@@ -1,6 +1,6 @@
 package io.halcyon.sql.kernel;
 
-import io.halcyon.core.runtime.Randomness;
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.numeric.Failures;
@@ -58,10 +58,12 @@ final class PasswordHashes {
   }
 
   /// @param rounds 0 for the default
-  static String salt(String kind, int rounds) {
+  static String salt(String kind, int rounds, SessionContext session) {
     String random =
         translated(
-            Base64.getEncoder().withoutPadding().encodeToString(Randomness.secret(16)),
+            Base64.getEncoder()
+                .withoutPadding()
+                .encodeToString(session.services().inputs().secret(16)),
             BASE64,
             BCRYPT64);
     return switch (kind.toLowerCase(Locale.ROOT)) {

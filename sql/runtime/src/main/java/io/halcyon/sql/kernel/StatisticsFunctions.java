@@ -85,6 +85,7 @@ final class StatisticsFunctions {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for function " + function);
     }
+    session.services().inputs().preventReplay("it has reset statistics");
     return session.services().sessions().statistics();
   }
 

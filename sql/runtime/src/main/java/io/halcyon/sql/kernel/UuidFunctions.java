@@ -1,6 +1,5 @@
 package io.halcyon.sql.kernel;
 
-import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.type.PhysicalType;
@@ -24,7 +23,7 @@ final class UuidFunctions {
   private UuidFunctions() {}
 
   static void define(KernelTable table) {
-    table.vectors("gen_random_uuid", (_, rows, _) -> random(rows));
+    table.vectors("gen_random_uuid", (_, rows, session) -> random(rows, session));
     table.any("uuid_generate_v1mc", (_, session) -> ofTime(session));
     table.two("uuid_generate_v3", (UUID space, String name) -> ofName(3, "MD5", space, name));
     table.two("uuid_generate_v5", (UUID space, String name) -> ofName(5, "SHA-1", space, name));
@@ -38,8 +37,8 @@ final class UuidFunctions {
 
   /// Does not use the session's generator: applications use these UUIDs as secrets, so they must be
   /// unpredictable.
-  private static Vector random(int rows) {
-    ByteBuffer bits = ByteBuffer.wrap(Randomness.secret(rows * BYTES));
+  private static Vector random(int rows, SessionContext session) {
+    ByteBuffer bits = ByteBuffer.wrap(session.services().inputs().secret(rows * BYTES));
     VectorBuilder values = new VectorBuilder(PhysicalType.OBJECT, rows);
     for (int row = 0; row < rows; row++) {
       values.add(versioned(4, bits.getLong(), bits.getLong()));
@@ -51,7 +50,8 @@ final class UuidFunctions {
     long begins = (GREGORIAN_SECONDS + Calendar.EPOCH_SECONDS) * Calendar.MICROS_PER_SECOND;
     long ticks = (begins + session.services().nowMicros()) * 10;
     long high = (ticks << 32) | ((ticks >>> 16) & 0xffff_0000L) | (ticks >>> 48);
-    return versioned(1, high, Randomness.identity() | MULTICAST);
+    long node = ByteBuffer.wrap(session.services().inputs().secret(Long.BYTES)).getLong();
+    return versioned(1, high, node | MULTICAST);
   }
 
   private static UUID ofName(int version, String algorithm, UUID space, String name) {

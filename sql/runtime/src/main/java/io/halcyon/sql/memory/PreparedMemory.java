@@ -19,7 +19,12 @@ public final class PreparedMemory {
   /// The cost of a character in the text, and in the literals of both trees.
   private static final int CHARACTER_BYTES = 3;
 
+  /// Replay logs may take this part of the limit in addition. They have a pool of their own, since
+  /// a full one only stops replays and must not fail a statement.
+  private static final int REPLAY_DIVISOR = 4;
+
   private final MemoryPool pool;
+  private final MemoryPool replayPool;
 
   /// The purpose of a reservation, for its error message.
   public enum Use {
@@ -42,6 +47,7 @@ public final class PreparedMemory {
 
   private PreparedMemory(MemoryPool pool) {
     this.pool = pool;
+    this.replayPool = new MemoryPool(pool.bytesMax() / REPLAY_DIVISOR);
   }
 
   /// Returns a pool of a quarter of the heap.
@@ -51,17 +57,27 @@ public final class PreparedMemory {
 
   /// Estimates the size of a prepared statement, without the expansion of views and `*`.
   public static long estimate(String sql) {
+    return estimate(sql, 0, sql.length());
+  }
+
+  /// Like {@link #estimate(String)}, for a statement within a script.
+  public static long estimate(String sql, int start, int end) {
     long words = 0;
     boolean quoted = false;
     boolean inWord = false;
-    for (int i = 0; i < sql.length(); i++) {
+    for (int i = start; i < end; i++) {
       char c = sql.charAt(i);
       quoted ^= c == '\'';
       boolean part = quoted || c == '_' || Character.isLetterOrDigit(c);
       words += (part ? !inWord : c > ' ') ? 1 : 0;
       inWord = part;
     }
-    return STATEMENT_BYTES + WORD_BYTES * words + (long) CHARACTER_BYTES * sql.length();
+    return STATEMENT_BYTES + WORD_BYTES * words + (long) CHARACTER_BYTES * (end - start);
+  }
+
+  /// Returns the pool for what transactions retain for their replay.
+  public MemoryPool replayPool() {
+    return replayPool;
   }
 
   /// Returns how many bytes are reserved.

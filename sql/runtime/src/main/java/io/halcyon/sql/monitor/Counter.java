@@ -34,7 +34,12 @@ public enum Counter {
   SESSIONS,
   ACTIVE_MICROS,
   IDLE_MICROS,
-  IDLE_IN_TRANSACTION_MICROS;
+  IDLE_IN_TRANSACTION_MICROS,
+  REPLAYS,
+  /// Replays that gave another result than the client had received.
+  REPLAYS_DIVERGED,
+  /// Serialization failures of transactions that could not be replayed.
+  REPLAYS_REFUSED;
 
   /// @param known the current value; 0 if nothing was counted yet
   long combine(long known, long value) {

@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.SessionServices.SequencePosition;
 import io.halcyon.sql.engine.transaction.ObservedState;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// A session's access to sequences: privilege checks, and the state of `currval` and `lastval`. See
@@ -66,7 +68,8 @@ public final class SessionSequences {
       int count,
       @Nullable PrivilegeChecker privileges,
       IntPredicate changes,
-      @Nullable ObservedState observed) {
+      @Nullable ObservedState observed,
+      RecordedInputs inputs) {
     SequenceDescriptor sequence = sequence(catalog, oid);
     // An identity column needs only the privilege to write the column, which may be that of a
     // view's owner.
@@ -76,15 +79,17 @@ public final class SessionSequences {
       privileges.require(Privilege.USAGE, sequence.id());
     }
     requireWritable(sequence, "nextval()");
-    return reservations.next(
-        sequence,
-        count,
-        observed,
-        waiting,
+    LongConsumer drawn =
         value -> {
           setCurrent(sequence.id(), value);
           last = sequence.id();
-        });
+        };
+    // A sequence that was restarted has another descriptor, and so gives no value of before.
+    long[] values =
+        inputs.next(
+            sequence, count, more -> reservations.next(sequence, more, observed, waiting, drawn));
+    drawn.accept(values[count - 1]);
+    return values;
   }
 
   private void requireWritable(SequenceDescriptor sequence, String function) {

@@ -280,6 +280,9 @@ public final class DistributedEngineSession implements EngineSession, StatementS
       EngineTransaction transaction =
           currentTransaction(state.isImplicit() && given.isDdl() ? mode.serializable() : mode);
       given.requireAllowedIn(transaction.statementStack());
+      if (!given.onlyReads()) {
+        sessionContext.services().inputs().onWrite();
+      }
       if (transaction.hasSnapshotPerStatement() || !given.onlyReads()) {
         openStatements.materializeAll();
       }

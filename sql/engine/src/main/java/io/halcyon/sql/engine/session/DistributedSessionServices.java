@@ -28,6 +28,7 @@ import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.context.AdvisoryLock;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.ClusterLocks;
+import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
@@ -73,6 +74,7 @@ import org.jspecify.annotations.Nullable;
 public final class DistributedSessionServices extends CatalogServices
     implements JobListing, AdvisoryLockListing {
   private static final long PAUSE_MILLIS_MAX = 50;
+  private static final String SESSION_LOCKS = "it has changed session-level advisory locks";
 
   private final Storage storage;
   private final TransactionFactory transactions;
@@ -159,6 +161,9 @@ public final class DistributedSessionServices extends CatalogServices
 
   @Override
   public boolean lock(AdvisoryLock lock, boolean wait) {
+    if (!lock.ofTransaction()) {
+      inputs().preventReplay(SESSION_LOCKS);
+    }
     reservations().returnUnused();
     long timeout = TimeUnit.MILLISECONDS.toNanos(timeout().lockTimeoutMillis());
     long begun = clock.monotonicNanos();
@@ -177,6 +182,18 @@ public final class DistributedSessionServices extends CatalogServices
 
   @Override
   public void sleep(double seconds) {
+    // A replay need not wait again.
+    var _ =
+        inputs()
+            .next(
+                RecordedInputs.Source.SLEEP,
+                () -> {
+                  pause(seconds);
+                  return 0;
+                });
+  }
+
+  private void pause(double seconds) {
     long begun = clock.monotonicNanos();
     while (clock.monotonicNanos() - begun < seconds * 1e9) {
       requireNotCancelled();
@@ -186,7 +203,13 @@ public final class DistributedSessionServices extends CatalogServices
 
   @Override
   public long nowMicros() {
-    return Calendar.ofUnixMillis(clock.wallMillis());
+    return inputs()
+        .next(RecordedInputs.Source.CLOCK, () -> Calendar.ofUnixMillis(clock.wallMillis()));
+  }
+
+  @Override
+  public RecordedInputs inputs() {
+    return sessionServices.inputs();
   }
 
   @Override
@@ -268,6 +291,7 @@ public final class DistributedSessionServices extends CatalogServices
   @Override
   public void requireSignal(int processId, String owner, SessionContext session) {
     new SessionPrivileges(view().snapshot(), session).requireSignal(processId, owner);
+    inputs().preventReplay("it has signalled a session");
   }
 
   @Override
@@ -293,11 +317,13 @@ public final class DistributedSessionServices extends CatalogServices
 
   @Override
   public boolean unlock(AdvisoryLock lock) {
+    inputs().preventReplay(SESSION_LOCKS);
     return locks.unlock(lock);
   }
 
   @Override
   public void unlockAll() {
+    inputs().preventReplay(SESSION_LOCKS);
     locks.unlockAll();
   }
 
@@ -502,7 +528,8 @@ public final class DistributedSessionServices extends CatalogServices
         count,
         privilegeChecker,
         table -> currentTransaction != null && currentTransaction.statementStack().modifies(table),
-        currentTransaction == null ? null : currentTransaction.observedState());
+        currentTransaction == null ? null : currentTransaction.observedState(),
+        inputs());
   }
 
   @Override
@@ -543,6 +570,7 @@ public final class DistributedSessionServices extends CatalogServices
 
   @Override
   public void setValue(long oid, long value, boolean called) {
+    inputs().preventReplay("it has called setval");
     sequences.set(view().snapshot(), oid, new SequencePosition(value, called), privilegeChecker);
   }
 

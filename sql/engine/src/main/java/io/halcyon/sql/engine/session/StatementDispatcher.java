@@ -231,6 +231,7 @@ record StatementDispatcher(
           // The statement would be checked against past privileges.
           throw SqlError.unsupported(control.command() + " JOB as of an earlier time");
         }
+        context.services().inputs().preventReplay("it has controlled a job");
         jobs.control(
             control, PrivilegeChecker.of(transaction.confirmedSnapshot(), context), context.user());
         yield Outcome.of(control.command() + " JOB");

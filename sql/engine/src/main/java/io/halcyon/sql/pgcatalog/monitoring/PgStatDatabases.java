@@ -13,9 +13,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Produces `pg_stat_database` and the views of PostgreSQL's background processes, in which
-/// monitoring tools expect one row. Counters of events that never occur here are 0; those that are
-/// not measured are NULL. Stateless.
+/// Produces `pg_stat_database`, `halcyon_stat_replays` and the views of PostgreSQL's background
+/// processes, in which monitoring tools expect one row. Counters of events that never occur here
+/// are 0; those that are not measured are NULL. Stateless.
 final class PgStatDatabases {
   private static final double MICROS_PER_MILLI = 1e3;
 
@@ -27,6 +27,11 @@ final class PgStatDatabases {
         SystemTable.of(
             "pg_catalog.pg_stat_database_conflicts",
             (catalog, _, rows) -> catalog.databases().forEach(each -> named(each, rows).zeros())),
+        SystemTable.custom(
+            9_013,
+            "halcyon_stat_replays",
+            "datid oid,datname name,replays int8,diverged int8,refused int8",
+            PgStatDatabases::replays),
         SystemTable.of("pg_catalog.pg_stat_archiver", PgStatDatabases::absentProcess),
         SystemTable.of("pg_catalog.pg_stat_bgwriter", PgStatDatabases::absentProcess),
         SystemTable.of("pg_catalog.pg_stat_wal", PgStatDatabases::absentProcess));
@@ -75,6 +80,18 @@ final class PgStatDatabases {
               .set("active_time", active / MICROS_PER_MILLI)
               .set("idle_in_transaction_time", idleInTransaction / MICROS_PER_MILLI)
               .set("stats_reset", StatisticsReports.time(since));
+    }
+  }
+
+  private static void replays(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    StatisticsReport report = StatisticsReports.fetch(StatisticsSource.Scope.DATABASES, 0, session);
+    for (DatabaseDescriptor database : catalog.databases()) {
+      Counters own = report.of(database.id(), 0);
+      var _ =
+          named(database, rows)
+              .set("replays", own.get(Counter.REPLAYS))
+              .set("diverged", own.get(Counter.REPLAYS_DIVERGED))
+              .set("refused", own.get(Counter.REPLAYS_REFUSED));
     }
   }
 }

@@ -333,6 +333,14 @@ public final class PlpgsqlInterpreter {
   private void raise(Step.Raise raise) {
     SqlError raised = errors.raised(raise);
     if (raise.level().equals("EXCEPTION")) {
+      if (raised.sqlState().startsWith("40")) {
+        environment
+            .session()
+            .context(null)
+            .services()
+            .inputs()
+            .preventReplay("a function has raised the error");
+      }
       throw raised;
     }
     environment.notice(raise.level(), raised);

@@ -1,0 +1,427 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.core.replay.ReplayLog;
+import io.halcyon.sql.ast.SessionStatement;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.TransactionStatement;
+import io.halcyon.sql.context.Client;
+import io.halcyon.sql.context.RecordedInputs;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.memory.PreparedMemory;
+import io.halcyon.sql.monitor.Counter;
+import io.halcyon.sql.monitor.StatementText;
+import io.halcyon.sql.statement.AutocommitControl;
+import io.halcyon.sql.storage.TransactionMode;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Lets a serializable transaction of several statements survive a conflict. The session runs each
+/// of its *steps* through this class, which records it. After a conflict, this class runs all steps
+/// again at a new snapshot. If their results equal those that the client has received, the failed
+/// step continues there (docs/internals/replay.md). Owned by the session's thread.
+final class TransactionReplay {
+  /// What a step means for a later attempt.
+  enum Kind {
+    /// It reads or writes.
+    STATEMENT,
+    /// It changes the transaction or the settings, and so may precede the choice of the isolation
+    /// level.
+    CONTROL,
+    /// It binds a statement or a name. The client learns something from it only if it fails.
+    BINDING,
+    /// It outlasts a rollback, as `PREPARE` does, and is not repeated.
+    PERMANENT,
+    /// It ends the transaction.
+    END;
+
+    static Kind of(Statement statement) {
+      return switch (statement) {
+        case TransactionStatement.Commit _, TransactionStatement.Rollback _ -> END;
+        case TransactionStatement _,
+            SessionStatement.Set _,
+            SessionStatement.Reset _,
+            SessionStatement.Show _ ->
+            CONTROL;
+        case SessionStatement.Prepare _, SessionStatement.Deallocate _ -> PERMANENT;
+        default -> STATEMENT;
+      };
+    }
+  }
+
+  /// @param text null if the step is no statement of the client
+  /// @param micros the value of `statement_timestamp()`
+  record Step(
+      @Nullable StatementText text,
+      Consumer<Client> action,
+      ReplayClient client,
+      RecordedInputs.Recording inputs,
+      long micros) {}
+
+  /// The most that one transaction retains for its replay.
+  static final long BYTES_MAX = 16 << 20;
+
+  /// The most replays for one step. Each loses to a transaction that has made progress.
+  private static final int ATTEMPTS_MAX = 100;
+
+  /// The replays that follow their conflict at once. They hold locks for which others wait.
+  private static final int ATTEMPTS_WITHOUT_BACKOFF = 3;
+
+  private static final int STEP_BYTES = 256;
+  private static final int SHOWN_CHARS_MAX = 100;
+  private static final String NOT_APPLICABLE =
+      "it is read-only, not serializable, or one statement";
+
+  /// The SQLSTATE classes of errors that come from the circumstances and not from the data.
+  private static final Set<String> TRANSIENT_CLASSES = Set.of("08", "40", "53", "57", "58", "XX");
+
+  private static final Set<String> TRANSIENT_STATES =
+      Set.of(
+          SqlState.LOCK_NOT_AVAILABLE,
+          SqlState.IN_FAILED_SQL_TRANSACTION,
+          SqlState.IDLE_IN_TRANSACTION_SESSION_TIMEOUT,
+          SqlState.TRANSACTION_TIMEOUT);
+
+  private final ReplayLog<Step> log;
+  private final RecordedInputs inputs;
+  private final SessionTransaction transaction;
+  private final AutocommitControl engine;
+  private final Supplier<SessionContext> contexts;
+  private final SessionStatistics statistics;
+  private final Timeouts timeouts;
+  // The texts and queries for which the log is charged.
+  private @Nullable Set<Object> retained;
+  // The step that the client waits for, and the earlier one that is being replayed for it.
+  private @Nullable Step running;
+  private @Nullable Step replaying;
+  // The transaction that the log belongs to (see SessionTransaction.endedCount), and whether a
+  // step has begun it.
+  private long logOwner;
+  private boolean begunByStep;
+  private boolean hasReplayed;
+
+  /// @param inputs charges the same log
+  TransactionReplay(
+      ReplayLog<Step> log,
+      RecordedInputs inputs,
+      SessionTransaction transaction,
+      AutocommitControl engine,
+      Supplier<SessionContext> contexts,
+      SessionStatistics statistics,
+      Timeouts timeouts) {
+    this.log = log;
+    this.inputs = inputs;
+    this.transaction = transaction;
+    this.engine = engine;
+    this.contexts = contexts;
+    this.statistics = statistics;
+    this.timeouts = timeouts;
+    transaction.checkBeforeCommit(this::requireVerified);
+  }
+
+  /// Runs a step that sends nothing to the client.
+  void run(Kind kind, @Nullable StatementText text, long bytes, Runnable action) {
+    run(kind, text, bytes, SilentClient.INSTANCE, _ -> action.run());
+  }
+
+  /// Runs a step of a transaction, or the step that begins one.
+  ///
+  /// @param bytes the size of what the action retains beside its text, such as parameters
+  /// @param action sends its whole result to the client that it is given. It runs again for every
+  ///   replay, after the actions before it.
+  void run(
+      Kind kind, @Nullable StatementText text, long bytes, Client client, Consumer<Client> action) {
+    if (running != null) {
+      action.accept(client);
+      return;
+    }
+    if (transaction.state() == SessionState.IDLE) {
+      reset();
+    } else if (!begunByStep || transaction.endedCount() != logOwner) {
+      reset();
+      log.discard(NOT_APPLICABLE);
+    }
+    try {
+      if (!isSerializableWriter() && (kind == Kind.STATEMENT || transaction.hasRead())) {
+        log.discard(NOT_APPLICABLE);
+      }
+      if (log.obstacle() == null && (kind == Kind.STATEMENT || kind == Kind.CONTROL)) {
+        var _ = log.reserve(STEP_BYTES + bytes + newBytesOf(text));
+      }
+      if (log.obstacle() == null) {
+        runRecorded(kind, newStep(text, client, action));
+      } else {
+        runUnrecorded(client, action);
+      }
+    } finally {
+      running = null;
+      inputs.end();
+      afterStep(kind);
+    }
+  }
+
+  private Step newStep(@Nullable StatementText text, Client client, Consumer<Client> action) {
+    return new Step(
+        text,
+        action,
+        new ReplayClient(client, contexts, log),
+        new RecordedInputs.Recording(),
+        transaction.statementMicros());
+  }
+
+  private boolean isSerializableWriter() {
+    TransactionMode mode =
+        transaction.state() == SessionState.IDLE ? transaction.defaultMode() : transaction.mode();
+    return mode.isolation() == TransactionMode.Isolation.SERIALIZABLE && !mode.readOnly();
+  }
+
+  /// Returns the size of a statement's trees and plans, unless an earlier step has retained them.
+  private long newBytesOf(@Nullable StatementText text) {
+    if (text == null) {
+      return 0;
+    }
+    if (retained == null) {
+      retained = Collections.newSetFromMap(new IdentityHashMap<>());
+    }
+    return (retained.add(text.source()) ? text.source().length() : 0)
+        + (retained.add(text)
+            ? PreparedMemory.estimate(text.source(), text.start(), text.end())
+            : 0);
+  }
+
+  /// Releases the log. The transaction must have ended.
+  void reset() {
+    log.clear();
+    retained = null;
+    hasReplayed = false;
+    begunByStep = false;
+    logOwner = transaction.endedCount();
+  }
+
+  private void afterStep(Kind kind) {
+    if (transaction.state() == SessionState.IDLE) {
+      reset();
+      return;
+    }
+    if (transaction.endedCount() != logOwner) {
+      // The step has ended one transaction and begun another.
+      reset();
+      if (kind == Kind.END) {
+        TransactionMode mode = transaction.mode();
+        Step chain = newStep(null, SilentClient.INSTANCE, _ -> transaction.begin(mode, false));
+        chain.client().begin();
+        log.append(chain, chain.client().end(null));
+      } else {
+        log.discard("a procedure has begun it");
+      }
+    }
+    begunByStep = true;
+  }
+
+  private void runUnrecorded(Client client, Consumer<Client> action) {
+    try {
+      action.accept(client);
+    } catch (SqlError e) {
+      throw e.sqlState().equals(SqlState.SERIALIZATION_FAILURE) ? notReplayed(e) : e;
+    }
+  }
+
+  private void runRecorded(Kind kind, Step step) {
+    running = step;
+    SqlError error;
+    boolean recorded = false;
+    try {
+      error = attempt(step);
+      if (error != null && isConflict(error)) {
+        error = resolveConflict(step, error);
+      }
+      record(kind, step, error);
+      recorded = true;
+    } finally {
+      if (!recorded) {
+        log.discard("an earlier statement has failed");
+      }
+    }
+    if (error != null) {
+      throw error;
+    }
+  }
+
+  /// Replays the transaction until the step ends without a conflict, and returns its error.
+  ///
+  /// @throws SqlError the conflict, if the transaction cannot continue
+  private @Nullable SqlError resolveConflict(Step step, SqlError first) {
+    if (transaction.state() == SessionState.IDLE || transaction.endedCount() != logOwner) {
+      throw first;
+    }
+    if (log.obstacle() != null) {
+      throw notReplayed(first);
+    }
+    SessionTransaction.Position position = transaction.position();
+    SqlError conflict = first;
+    boolean resolved = false;
+    try {
+      for (int attempt = 0; ; attempt++) {
+        SqlError error = replayAndResume(step, conflict, attempt);
+        if (error == null || !isConflict(error)) {
+          resolved = true;
+          return error;
+        }
+        conflict = error;
+        if (transaction.endedCount() != logOwner) {
+          throw conflict;
+        }
+      }
+    } finally {
+      replaying = null;
+      if (!resolved) {
+        transaction.abandon(position, conflict);
+      }
+    }
+  }
+
+  /// Restarts the transaction, repeats its recorded steps and then the one that has failed. Returns
+  /// the error of that step, or the next conflict.
+  private @Nullable SqlError replayAndResume(Step step, SqlError conflict, int attempt) {
+    if (attempt == ATTEMPTS_MAX) {
+      log.discard("it has met a conflict in " + ATTEMPTS_MAX + " replays");
+    }
+    if (log.obstacle() == null && !transaction.restart()) {
+      log.discard("it could not keep its locks");
+    }
+    if (log.obstacle() != null) {
+      throw notReplayed(conflict);
+    }
+    hasReplayed = true;
+    statistics.replayed(conflict);
+    engine.markRetry();
+    if (attempt >= ATTEMPTS_WITHOUT_BACKOFF) {
+      timeouts.backOff(attempt - ATTEMPTS_WITHOUT_BACKOFF);
+    }
+    try {
+      SqlError error = repeatSteps();
+      if (error != null) {
+        return error;
+      }
+      replaying = null;
+      statistics.discardRowCount();
+      error = attempt(step);
+      if (error == null || !isTransient(error)) {
+        step.client().requireCaughtUp();
+      }
+      return error;
+    } catch (ReplayClient.ResultChanged _) {
+      throw resultChanged(conflict, Objects.requireNonNullElse(replaying, step));
+    }
+  }
+
+  /// Runs a step once, and returns its error.
+  private @Nullable SqlError attempt(Step step) {
+    step.client().begin();
+    inputs.begin(step.inputs());
+    transaction.resumeStatement(step.micros());
+    try {
+      step.action().accept(step.client());
+      return null;
+    } catch (SqlError e) {
+      return e;
+    }
+  }
+
+  /// A deadlock between the client's own statements is reported, as in PostgreSQL. A commit and a
+  /// replay take locks in an order of their own, so a deadlock of theirs is a conflict.
+  private boolean isConflict(SqlError error) {
+    return error.sqlState().equals(SqlState.SERIALIZATION_FAILURE)
+        || (error.sqlState().equals(SqlState.DEADLOCK_DETECTED)
+            && (hasReplayed || transaction.hasFailedToCommit()));
+  }
+
+  private static boolean isTransient(SqlError error) {
+    return TRANSIENT_STATES.contains(error.sqlState())
+        || TRANSIENT_CLASSES.contains(error.sqlState().substring(0, 2));
+  }
+
+  /// Records a step that has ended. A step that failed for a transient reason need not fail again:
+  /// it is left out, since the transaction continues only from a savepoint before it.
+  private void record(Kind kind, Step step, @Nullable SqlError error) {
+    if (error != null && isTransient(error)) {
+      if (step.client().hasSentData() || !step.inputs().isEmpty()) {
+        log.discard("a statement was interrupted");
+      }
+      return;
+    }
+    long checksum = step.client().end(error);
+    if (kind == Kind.STATEMENT || kind == Kind.CONTROL) {
+      log.append(step, checksum);
+    } else if (kind == Kind.BINDING && error != null) {
+      var _ = log.reserve(STEP_BYTES + newBytesOf(step.text()));
+      log.append(step, checksum);
+    }
+  }
+
+  /// Repeats the recorded steps. Returns the conflict that has stopped them, if any.
+  ///
+  /// @throws ReplayClient.ResultChanged if a step gives another result
+  private @Nullable SqlError repeatSteps() {
+    ReplayLog.Replay<Step> replay = log.replay();
+    for (Step step = replay.pending(); step != null; step = replay.pending()) {
+      replaying = step;
+      SqlError error = attempt(step);
+      if (error != null && isConflict(error)) {
+        return error;
+      }
+      // A lock that is no longer available is a changed result; a cancel is not.
+      if (error != null
+          && isTransient(error)
+          && !error.sqlState().equals(SqlState.LOCK_NOT_AVAILABLE)) {
+        throw error;
+      }
+      if (transaction.endedCount() != logOwner || !replay.confirm(step.client().end(error))) {
+        throw new ReplayClient.ResultChanged();
+      }
+    }
+    return null;
+  }
+
+  /// Called before each commit. No attempt may commit until it has reproduced all results.
+  private void requireVerified() {
+    if (replaying != null) {
+      throw new ReplayClient.ResultChanged();
+    }
+    if (running != null) {
+      running.client().requireCaughtUp();
+    }
+  }
+
+  private SqlError resultChanged(SqlError conflict, Step step) {
+    statistics.count(Counter.REPLAYS_DIVERGED);
+    StatementText text = step.text();
+    String shown = text == null ? "a statement" : text.normalized();
+    if (shown.codePointCount(0, shown.length()) > SHOWN_CHARS_MAX) {
+      shown = shown.substring(0, shown.offsetByCodePoints(0, SHOWN_CHARS_MAX)) + "...";
+    }
+    return explained(conflict, "a replay changed the result of " + shown);
+  }
+
+  private SqlError notReplayed(SqlError conflict) {
+    String obstacle = log.obstacle();
+    if (obstacle == null
+        || obstacle.equals(NOT_APPLICABLE)
+        || transaction.state() == SessionState.FAILED) {
+      return conflict;
+    }
+    statistics.count(Counter.REPLAYS_REFUSED);
+    return explained(conflict, "the transaction cannot be replayed because " + obstacle);
+  }
+
+  private static SqlError explained(SqlError conflict, String clause) {
+    String detail = conflict.detail();
+    return conflict.withDetail(detail == null ? clause : detail + "; " + clause);
+  }
+}
