@@ -249,7 +249,7 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   /// Waits until every node that is neither stopped nor paused is ready, every shard has a leader,
-  /// and the router is ready.
+  /// and the router is ready. The timeout grows while the process lacks CPU.
   ///
   /// @throws IllegalStateException if the wait times out
   public void awaitReady(Duration timeout) {
@@ -262,15 +262,21 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   private void await(BooleanSupplier condition, Duration timeout) {
-    long end = SystemClock.INSTANCE.monotonicNanos() + timeout.toNanos();
+    long since = SystemClock.INSTANCE.monotonicNanos();
+    long limit = timeout.toNanos();
     CountDownLatch never = new CountDownLatch(1);
     while (!condition.getAsBoolean()) {
-      if (SystemClock.INSTANCE.monotonicNanos() - end > 0) {
+      // The limit never shrinks, because the time that a lack of CPU has cost stays lost.
+      limit = Math.max(limit, SystemClock.INSTANCE.stretch(timeout.toNanos()));
+      if (SystemClock.INSTANCE.monotonicNanos() - since > limit) {
         throw new IllegalStateException(
-            "the cluster is not ready after " + timeout.toSeconds() + " s: " + state());
+            "the cluster is not ready after "
+                + TimeUnit.NANOSECONDS.toSeconds(limit)
+                + " s: "
+                + state());
       }
       try {
-        never.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        never.await(POLL_MILLIS * SystemClock.INSTANCE.slowdown(), TimeUnit.MILLISECONDS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new IllegalStateException("interrupted while waiting for the cluster", e);

@@ -66,6 +66,16 @@ public final class TestClock {
         awaitThaw();
         return SystemClock.INSTANCE.monotonicNanos();
       }
+
+      @Override
+      public int slowdown() {
+        return SystemClock.INSTANCE.slowdown();
+      }
+
+      @Override
+      public long stretch(long timeoutNanos) {
+        return SystemClock.INSTANCE.stretch(timeoutNanos);
+      }
     };
   }
 

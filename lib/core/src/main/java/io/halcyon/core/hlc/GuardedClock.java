@@ -99,6 +99,16 @@ public final class GuardedClock implements PhysicalClock {
     return machine.monotonicNanos();
   }
 
+  @Override
+  public int slowdown() {
+    return machine.slowdown();
+  }
+
+  @Override
+  public long stretch(long timeoutNanos) {
+    return machine.stretch(timeoutNanos);
+  }
+
   private long monotonicMillis() {
     return Math.floorDiv(machine.monotonicNanos(), NANOS_PER_MILLI);
   }

@@ -14,4 +14,24 @@ public interface PhysicalClock {
   /// Returns a reading in nanoseconds that never decreases within one process. Only differences are
   /// meaningful. Leases are timed with this clock.
   long monotonicNanos();
+
+  /// Returns how many times slower than usual this process has run in the last seconds, because it
+  /// lacked CPU. It is 1 on a healthy machine, also after a single pause. Periodic background work
+  /// multiplies its period by it.
+  default int slowdown() {
+    return 1;
+  }
+
+  /// Returns whether the {@link #slowdown} is so great that optional work should wait.
+  default boolean lacksCpu() {
+    return slowdown() >= 4;
+  }
+
+  /// Returns a timeout for detecting a failure, lengthened by this process's recent slowdown and
+  /// pauses, for which it must not blame others. It is unchanged on a healthy machine.
+  ///
+  /// A lease must never be stretched: its holder and its grantor have to agree on its length.
+  default long stretch(long timeoutNanos) {
+    return timeoutNanos;
+  }
 }

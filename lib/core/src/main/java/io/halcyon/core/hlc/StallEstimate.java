@@ -1,0 +1,70 @@
+package io.halcyon.core.hlc;
+
+/// How much of the recent time a process could not run, estimated from how late a sleeping thread
+/// wakes. That shows a CPU quota, busy neighbours and the collector's pauses alike.
+///
+/// Timeouts must grow before heartbeats become rarer, and shrink after them. The slowdown therefore
+/// covers several seconds, while timeouts follow the peaks of a one-second window.
+///
+/// @param peakSlowdown the greatest recent slowdown, which decays more slowly than the slowdown
+/// @param longestNanos the longest recent stall, which decays likewise
+record StallEstimate(Window lasting, Window recent, double peakSlowdown, double longestNanos) {
+  /// A shorter delay is ordinary scheduling.
+  static final long STALL_NANOS_MIN = 20_000_000;
+
+  static final int SLOWDOWN_MAX = 20;
+
+  private static final double PEAK_MEMORY_NANOS = 6e9;
+
+  /// One pause, however long, is no lasting lack of CPU.
+  private static final long COUNTED_NANOS_MAX = 500_000_000;
+
+  static final StallEstimate NONE =
+      new StallEstimate(new Window(4e9, 0, 2e9), new Window(1e9, 0, 1e9), 1, 0);
+
+  /// Stalled time and all time, weighted by their age.
+  ///
+  /// @param memoryNanos the weight of the past falls to 1/e in this time
+  record Window(double memoryNanos, double stalledNanos, double totalNanos) {
+    Window after(long elapsedNanos, long stallNanos) {
+      double weight = Math.exp(-elapsedNanos / memoryNanos);
+      double added = memoryNanos * (1 - weight);
+      double stalledShare = (double) stallNanos / elapsedNanos;
+      return new Window(
+          memoryNanos, stalledNanos * weight + added * stalledShare, totalNanos * weight + added);
+    }
+
+    double slowdown() {
+      return totalNanos / Math.max(totalNanos - stalledNanos, totalNanos / (SLOWDOWN_MAX + 0.5));
+    }
+  }
+
+  /// Returns the estimate after a sleep that ended `lateNanos` after it was due.
+  StallEstimate after(long sleepNanos, long lateNanos) {
+    long stall = lateNanos < STALL_NANOS_MIN ? 0 : lateNanos;
+    long counted = Math.min(stall, COUNTED_NANOS_MAX);
+    long elapsed = sleepNanos + counted;
+
+    double peakWeight = Math.exp(-elapsed / PEAK_MEMORY_NANOS);
+    Window lastSecond = recent.after(elapsed, counted);
+    return new StallEstimate(
+        lasting.after(elapsed, counted),
+        lastSecond,
+        Math.max(peakSlowdown * peakWeight, lastSecond.slowdown()),
+        Math.max(longestNanos * peakWeight, (double) stall));
+  }
+
+  /// See {@link PhysicalClock#slowdown}.
+  int slowdown() {
+    return Math.max(1, (int) lasting.slowdown());
+  }
+
+  /// See {@link PhysicalClock#stretch}.
+  ///
+  /// @param lateNanos the length of a stall that has not been recorded yet
+  long stretch(long timeoutNanos, long lateNanos) {
+    double stall = Math.max(longestNanos, lateNanos < STALL_NANOS_MIN ? 0 : (double) lateNanos);
+    double factor = Math.max(Math.floor(peakSlowdown), 2 * stall / timeoutNanos);
+    return factor > 1 ? (long) (timeoutNanos * Math.min(factor, SLOWDOWN_MAX)) : timeoutNanos;
+  }
+}
