@@ -174,6 +174,10 @@ final class Leadership {
         || TokenMover.needsLeader(resources.view().current(), replica.shard())) {
       return false;
     }
+    // An election takes long without CPU, and the shard serves nothing meanwhile.
+    if (resources.clock().physical().lacksCpu()) {
+      return false;
+    }
     // A new shard moves to its preferred leader before it has clients.
     return replica.leaderTerm() == 1 || nanosSinceFirst(leads, replica) >= SETTLED_NANOS;
   }

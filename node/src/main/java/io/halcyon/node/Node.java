@@ -81,6 +81,7 @@ public final class Node implements AutoCloseable {
   private final GrpcPeers peers;
   private final GrpcCheckpoints checkpoints;
   private final NodePools pools = NodePools.start();
+  private final Runnable stopMonitoringStalls;
   private final StorageEnvironment storage;
   private final Watches watches;
   private final MetricSampler sampler;
@@ -175,6 +176,7 @@ public final class Node implements AutoCloseable {
     this.bootstrap = new Bootstrap(config.membership(), directory, peers, hello(Optional.empty()));
     this.clockWatch =
         peers.clockWatch(clocks.time(), identityResolver.clockHost(addresses.rpc(), this::active));
+    this.stopMonitoringStalls = SystemClock.INSTANCE.monitorStalls();
     metrics.watch(clock);
     metrics.watch(clocks.time());
     metrics.watch(storage);
@@ -206,7 +208,9 @@ public final class Node implements AutoCloseable {
     RatisHost.verifyRatis();
     Node node = new Node(config, physical, sockets);
     var _ =
-        node.pools.timer().scheduleAtFixedRate(node::extendBound, 500, 500, TimeUnit.MILLISECONDS);
+        node.pools
+            .timer()
+            .scheduleWithFixedDelay(node::extendBound, 500, 500, TimeUnit.MILLISECONDS);
     node.sampler.start();
     node.watches.pollOn(node.pools.timer());
     node.pools.background().execute(node::joinCluster);
@@ -343,7 +347,7 @@ public final class Node implements AutoCloseable {
   /// Returns whether the node is an active member of its cluster and holds its liveness lease.
   public boolean active() {
     ActiveNode node = current;
-    return node != null && node.isActive() && node.lease().valid();
+    return node != null && node.isActive() && node.lease().isRecent();
   }
 
   /// Returns whether the node is active and each of its shards has a leader.
@@ -447,6 +451,7 @@ public final class Node implements AutoCloseable {
     storage.close();
     loops.close();
     metrics.close();
+    stopMonitoringStalls.run();
     try (directory;
         clocks) {
       if (node != null) {

@@ -47,7 +47,7 @@ final class NodeReadiness {
     if (!node.isActive()) {
       return Optional.of("the node is joining its cluster");
     }
-    if (!node.lease().valid()) {
+    if (!node.lease().isRecent()) {
       return Optional.of("the node holds no liveness lease");
     }
     Optional<Failure> failure = node.repairs().outOfService().values().stream().findFirst();

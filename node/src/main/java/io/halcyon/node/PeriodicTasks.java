@@ -5,6 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.load.BackgroundTimer;
 import io.halcyon.node.floor.GrantorRecords;
 import io.halcyon.node.liveness.DiskStallDetector;
 import io.halcyon.node.placement.Placer;
@@ -34,6 +35,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,6 +54,12 @@ final class PeriodicTasks implements AutoCloseable {
   private static final Duration CLOCK_RETRY_PERIOD = Duration.ofMillis(100);
 
   private static final int TICKS_PER_LEASE_CHECK = 5;
+
+  /// Requests wait for the timestamp lease and for clocks, so those tasks slow down only this much.
+  private static final int LEASE_SLOWDOWN_MAX = 2;
+
+  private static final int CLOCK_SLOWDOWN_MAX = 8;
+
   private static final Duration EXPIRY_PERIOD = Duration.ofSeconds(1);
   private static final Duration SWEEP_PERIOD = Duration.ofSeconds(2);
   private static final Duration GC_PERIOD = Duration.ofSeconds(30);
@@ -61,7 +69,7 @@ final class PeriodicTasks implements AutoCloseable {
 
   private final ActiveNode node;
   private final NodeResources resources;
-  private final List<ScheduledFuture<?>> scheduled = new ArrayList<>();
+  private final List<BackgroundTimer> scheduled = new ArrayList<>();
   private final Leadership leadership;
   private final Runnable balancing;
   private final Runnable placing;
@@ -160,13 +168,16 @@ final class PeriodicTasks implements AutoCloseable {
         nonOverlapping(() -> leadsSystem() && isLeaseCheckDue(), this::declareDown);
     schedulePeriodic(
         CLOCK_RETRY_PERIOD,
+        CLOCK_SLOWDOWN_MAX,
         () -> {
           node.exchangeClocks();
           declaring.run();
         });
     Duration tenth = resources.config().liveness().effectiveTimestampLease().dividedBy(10);
     schedulePeriodic(
-        Collections.min(List.of(CLOCK_RETRY_PERIOD, tenth)), node.timestampLeases()::tick);
+        Collections.min(List.of(CLOCK_RETRY_PERIOD, tenth)),
+        LEASE_SLOWDOWN_MAX,
+        node.timestampLeases()::tick);
     nonOverlapping(
         CLOCK_RETRY_PERIOD, this::isGrantorChangeDue, () -> node.systemLeader().advanceGrantors());
 
@@ -212,15 +223,26 @@ final class PeriodicTasks implements AutoCloseable {
     }
     // Renewals may overlap: a renewal that hangs must not cost the lease.
     resources.background().execute(node.lease()::renew);
-    long period = resources.config().liveness().renewEvery().toMillis();
+    // Below cluster version 12 a node serves only while it holds this lease.
+    int slowdown =
+        node.timestampLeases().grantors().needsMemberFloor()
+            ? 1
+            : node.transport().sharedSlowdown();
+    // A power of two, so that nodes with slightly different slowdowns still renew together.
+    long period =
+        resources.config().liveness().renewEvery().toMillis() * Integer.highestOneBit(slowdown);
     long wait = period - Math.floorMod(resources.clock().physical().millis(), period);
     renewal = resources.timer().schedule(this::renewLeaseAligned, wait, TimeUnit.MILLISECONDS);
   }
 
   private void schedulePeriodic(Duration period, Runnable task) {
+    schedulePeriodic(period, Integer.MAX_VALUE, task);
+  }
+
+  private void schedulePeriodic(Duration period, int slowdownMax, Runnable task) {
     if (!closed) {
-      scheduled.add(
-          resources.timer().scheduleAtFixedRate(task, 0, period.toNanos(), TimeUnit.NANOSECONDS));
+      IntSupplier slowdown = () -> Math.min(slowdownMax, resources.clock().physical().slowdown());
+      scheduled.add(BackgroundTimer.start(resources.timer(), period, slowdown, task));
     }
   }
 
@@ -285,7 +307,8 @@ final class PeriodicTasks implements AutoCloseable {
         && node.transport().connected(member.node()).isEmpty()) {
       return MemberHealth.DEAD;
     }
-    long recentMillis = resources.config().liveness().lease().toMillis() * 2 / 3;
+    long leaseNanos = resources.config().liveness().lease().toNanos();
+    long recentMillis = resources.clock().physical().stretch(leaseNanos) / 1_000_000 * 2 / 3;
     long since = HlcTimestamp.packMillis(resources.clock().physical().millis() - recentMillis);
     return node.floor().hasClockReached(member, since) ? MemberHealth.HEARD : MemberHealth.SILENT;
   }
@@ -373,7 +396,7 @@ final class PeriodicTasks implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
-    scheduled.forEach(task -> task.cancel(false));
+    scheduled.forEach(BackgroundTimer::close);
     scheduled.clear();
     if (renewal != null) {
       renewal.cancel(false);

@@ -152,9 +152,10 @@ public final class TimestampLeases implements PeerService {
     return lease.valid(nowNanos(), clock.peek());
   }
 
-  /// Returns roughly how long this node has been requesting a lease without holding one.
-  public Duration unleasedFor() {
-    return Duration.ofNanos(nowNanos() - unleasedSinceNanos);
+  /// Returns whether this node has been without its lease for less than roughly `limit`, which
+  /// stretches while the process lacks CPU.
+  public boolean isUnleasedForLessThan(Duration limit) {
+    return nowNanos() - unleasedSinceNanos < clock.physical().stretch(limit.toNanos());
   }
 
   /// Returns the epoch to acknowledge to the system shard (see {@link GrantorChange}), or 0.
@@ -196,7 +197,7 @@ public final class TimestampLeases implements PeerService {
       return;
     }
     if (!closed && (leads.getAsBoolean() || now - electedUntilNanos < 0)) {
-      if (!valid() || now - requestedNanos >= timing.renewEvery().toNanos()) {
+      if (!valid() || now - requestedNanos >= renewalNanos(transport)) {
         requested = true;
         requestedNanos = now;
         send(transport, grantors.all(), clock.now(), timing.requested().toNanos());
@@ -211,6 +212,13 @@ public final class TimestampLeases implements PeerService {
       lease.release(sequence);
       send(transport, targets, sequence, 0);
     }
+  }
+
+  /// Returns the interval between requests. Where all nodes lack CPU it grows to half the lease.
+  private long renewalNanos(PeerTransport transport) {
+    long usual = timing.renewEvery().toNanos();
+    return Math.max(
+        usual, Math.min(usual * transport.sharedSlowdown(), timing.requested().toNanos() / 2));
   }
 
   private void send(

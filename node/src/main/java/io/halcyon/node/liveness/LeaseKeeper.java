@@ -33,6 +33,7 @@ public final class LeaseKeeper implements Lease {
   private final Supplier<NodeLatencySampler.Reading> latency;
   private final Consumer<Incarnation> declaredDown;
   private final LeaseHolder holder = new LeaseHolder();
+  private volatile long leaseNanos;
   // The activated incarnation; null while joining. A grant from before the activation does not
   // allow serving.
   private volatile @Nullable Incarnation activated;
@@ -104,7 +105,8 @@ public final class LeaseKeeper implements Lease {
       return;
     }
     if (response.getGranted()) {
-      holder.granted(request, response.getLeaseMillis() * 1_000_000L);
+      leaseNanos = response.getLeaseMillis() * 1_000_000L;
+      holder.granted(request, leaseNanos);
     } else {
       lost(self);
     }
@@ -141,6 +143,14 @@ public final class LeaseKeeper implements Lease {
   @Override
   public boolean valid() {
     return activated != null && holder.valid(clock.physical().monotonicNanos());
+  }
+
+  /// Returns whether the lease is valid, or has lapsed only for as long as this process's lack of
+  /// CPU explains. For readiness; nothing may be served on its strength.
+  public boolean isRecent() {
+    long length = leaseNanos;
+    long graceNanos = clock.physical().stretch(length) - length;
+    return activated != null && holder.valid(clock.physical().monotonicNanos() - graceNanos);
   }
 
   @Override

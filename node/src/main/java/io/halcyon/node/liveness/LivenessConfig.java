@@ -9,7 +9,8 @@ import java.util.List;
 ///
 /// @param lease how long after its last lease renewal a node is declared down
 /// @param renewEvery interval between lease renewals; several must fit into a lease. Each is a Raft
-///   entry on the system shard, and they are most of an idle cluster's load
+///   entry on the system shard, and they are most of an idle cluster's load. The interval grows
+///   while all nodes lack CPU
 /// @param slowAfter how long a node's disk or network must be much slower than the others' before
 ///   it gives up leadership until it recovers; 0 disables this. The value on the system shard's
 ///   leader applies

@@ -39,7 +39,7 @@ public record ServingLease(Lease liveness, TimestampLeases timestamps) implement
     if (timestamps.grantors().needsMemberFloor() && !liveness.valid()) {
       return liveness.refusal();
     }
-    return timestamps.unleasedFor().compareTo(GRANT_EXPECTED) < 0
+    return timestamps.isUnleasedForLessThan(GRANT_EXPECTED)
         ? new Failure.Overloaded("the leader is waiting for its timestamp lease", RETRY_AFTER)
         : new Failure.Unavailable(
             "the leader holds no timestamp lease: it needs a majority of the nodes "

@@ -6,6 +6,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.GuardedClock;
+import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.node.cluster.Peers;
 import io.halcyon.proto.internal.v1.ActivateRequest;
 import io.halcyon.proto.internal.v1.ActivateResponse;
@@ -41,6 +42,7 @@ import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.clock.ClockWatch;
 import io.halcyon.rpc.state.ClusterDeltas;
 import io.halcyon.rpc.version.RouterDiscovery;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -77,7 +79,11 @@ public final class GrpcPeers implements Peers, AutoCloseable {
 
   private MembershipGrpc.MembershipBlockingStub membership(String address) {
     return MembershipGrpc.newBlockingStub(channel(address))
-        .withDeadlineAfter(DEADLINE_MILLIS, TimeUnit.MILLISECONDS);
+        .withDeadlineAfter(stretched(DEADLINE_MILLIS));
+  }
+
+  private static Duration stretched(long millis) {
+    return Duration.ofNanos(SystemClock.INSTANCE.stretch(TimeUnit.MILLISECONDS.toNanos(millis)));
   }
 
   private static <A> A call(Supplier<A> call) {
@@ -127,7 +133,7 @@ public final class GrpcPeers implements Peers, AutoCloseable {
   public void replaceReplica(String address, ReplaceReplicaRequest request) {
     call(() ->
         ShardsGrpc.newBlockingStub(channel(address))
-            .withDeadlineAfter(CHANGE_DEADLINE_MILLIS, TimeUnit.MILLISECONDS)
+            .withDeadlineAfter(stretched(CHANGE_DEADLINE_MILLIS))
             .replaceReplica(request));
   }
 
@@ -135,7 +141,7 @@ public final class GrpcPeers implements Peers, AutoCloseable {
   public MoveTokensResponse moveTokens(String address, MoveTokensRequest request) {
     return call(() ->
         ShardsGrpc.newBlockingStub(channel(address))
-            .withDeadlineAfter(CHANGE_DEADLINE_MILLIS, TimeUnit.MILLISECONDS)
+            .withDeadlineAfter(stretched(CHANGE_DEADLINE_MILLIS))
             .moveTokens(request));
   }
 
@@ -143,7 +149,7 @@ public final class GrpcPeers implements Peers, AutoCloseable {
   public HashReplicaResponse hashReplica(String address, HashReplicaRequest request) {
     return call(() ->
         ShardsGrpc.newBlockingStub(channel(address))
-            .withDeadlineAfter(CHANGE_DEADLINE_MILLIS, TimeUnit.MILLISECONDS)
+            .withDeadlineAfter(stretched(CHANGE_DEADLINE_MILLIS))
             .hashReplica(request));
   }
 
@@ -151,7 +157,7 @@ public final class GrpcPeers implements Peers, AutoCloseable {
   public GetClusterResponse cluster(String address) {
     return call(() ->
         AdminGrpc.newBlockingStub(channel(address))
-            .withDeadlineAfter(DEADLINE_MILLIS, TimeUnit.MILLISECONDS)
+            .withDeadlineAfter(stretched(DEADLINE_MILLIS))
             .getCluster(GetClusterRequest.newBuilder().setOmitState(true).build()));
   }
 

@@ -83,8 +83,9 @@ public final class SystemLeader {
     // An expiry must be declared in the term in which it was detected. By a later term, the members
     // may have renewed their leases at another leader.
     long term = shard.term();
-    List<Incarnation> expired =
-        authority.expired(members, vitality, clock.physical().monotonicNanos());
+    long now = clock.physical().monotonicNanos();
+    long graceNanos = clock.physical().stretch(lease.toNanos()) - lease.toNanos();
+    List<Incarnation> expired = authority.expired(members, vitality, now, graceNanos);
     if (expired.isEmpty()) {
       return;
     }
@@ -95,6 +96,9 @@ public final class SystemLeader {
   /// Marks the nodes that are much slower than the others, and unmarks those that have recovered.
   /// Called periodically.
   public void markSlowNodes() {
+    if (clock.physical().lacksCpu()) {
+      return; // nodes on this machine would measure its stalls, not their disks
+    }
     long now = clock.physical().monotonicNanos();
     ClusterState state = shard.applied().orElse(null);
     if (state != null && !state.equals(slowNodes.judged(state, now))) {

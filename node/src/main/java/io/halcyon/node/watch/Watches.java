@@ -142,7 +142,8 @@ public final class Watches {
   private void pollOn(ScheduledExecutorService timer, long sinceTickMillis) {
     long wait = byShard.values().stream().allMatch(List::isEmpty) ? TICK_MILLIS : FAST_POLL_MILLIS;
     long since = sinceTickMillis + wait >= TICK_MILLIS ? 0 : sinceTickMillis + wait;
-    var _ = timer.schedule(() -> pollOn(timer, since), wait, TimeUnit.MILLISECONDS);
+    var _ =
+        timer.schedule(() -> pollOn(timer, since), wait * clock.slowdown(), TimeUnit.MILLISECONDS);
     if (sinceTickMillis == 0) {
       tick();
     } else {

@@ -1,5 +1,7 @@
 package io.halcyon.raftstorage.ratis;
 
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.load.BackgroundTimer;
 import io.halcyon.core.runtime.Machine;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -51,8 +53,10 @@ final class HostThreads implements AutoCloseable {
     return task -> execute(fetch, task);
   }
 
-  void everySecond(Runnable check) {
-    var _ = watch.scheduleWithFixedDelay(() -> logged(check), 1, 1, TimeUnit.SECONDS);
+  /// Runs a check every second, or less often while the process lacks CPU.
+  void everySecond(PhysicalClock clock, Runnable check) {
+    var _ =
+        BackgroundTimer.start(watch, Duration.ofSeconds(1), clock::slowdown, () -> logged(check));
   }
 
   void after(Duration delay, Runnable check) {

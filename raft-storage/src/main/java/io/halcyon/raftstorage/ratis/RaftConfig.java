@@ -7,10 +7,12 @@ import java.time.Duration;
 ///
 /// @param electionTimeoutMin minimum time without contact from the leader before a follower starts
 ///   an election
-/// @param electionTimeoutMax maximum of that time; each election timeout is random between the two
-/// @param stepDownWait after losing its majority, or after a pause longer than this, a leader steps
-///   down; it then starts no election for this long
-/// @param requestTimeout timeout of a Raft RPC
+/// @param electionTimeoutMax maximum of that time; each election timeout is random between the two.
+///   Both grow while the node lacks CPU
+/// @param stepDownWait after losing its majority, a leader steps down and starts no election for
+///   this long
+/// @param requestTimeout minimum timeout of a Raft RPC; that of appends grows with a follower's
+///   latency
 /// @param pauseMax a process that was suspended for longer stops its Raft server
 /// @param entryBytesMax largest entry; also the size of the write buffer of each shard. Must not be
 ///   lowered below the largest entry in an existing log

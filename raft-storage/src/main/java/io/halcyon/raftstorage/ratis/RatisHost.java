@@ -5,6 +5,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.file.DurableFiles;
 import io.halcyon.core.file.StrictFiles;
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.raftstorage.engine.ShardStore;
@@ -20,6 +21,7 @@ import io.halcyon.raftstorage.ratis.files.LogSegments;
 import io.halcyon.raftstorage.ratis.files.MembersFile;
 import io.halcyon.raftstorage.ratis.files.TermFile;
 import io.halcyon.raftstorage.ratis.internal.CommitSignal;
+import io.halcyon.raftstorage.ratis.internal.ElectionTimeouts;
 import io.halcyon.raftstorage.ratis.internal.RatisInternals;
 import io.halcyon.raftstorage.ratis.rpc.RatisTransport;
 import java.io.IOException;
@@ -73,6 +75,7 @@ public final class RatisHost implements AutoCloseable {
 
   private final RaftConfig config;
   private final Setup setup;
+  private final PhysicalClock clock;
   private final GroupNames names;
   private final Path groups;
   private final RaftServer server;
@@ -101,6 +104,7 @@ public final class RatisHost implements AutoCloseable {
   private RatisHost(RaftConfig config, Setup setup) throws IOException {
     this.config = config;
     this.setup = setup;
+    this.clock = setup.transport().clock();
     this.names = GroupNames.of(setup.clusterId());
     this.groups = setup.directory().resolve(GROUPS);
     Path empty = setup.directory().resolve("empty");
@@ -119,9 +123,12 @@ public final class RatisHost implements AutoCloseable {
             .build();
     this.threads = new HostThreads(setup.self().toString());
     RatisProperties.check(properties);
+    RatisProperties.useGroupPauses(properties, config);
     server.start();
     RatisProperties.useStorage(properties, groups);
-    threads.everySecond(this::watch);
+    threads.everySecond(
+        clock, () -> RatisProperties.stretchFirstElection(properties, config, clock));
+    threads.everySecond(clock, this::watch);
   }
 
   /// Checks that the Ratis on the class path has the private members that Halcyon uses. A process
@@ -282,6 +289,7 @@ public final class RatisHost implements AutoCloseable {
       }
       RaftServer.Division division = server.getDivision(group);
       CommitSignal.install(division);
+      ElectionTimeouts.install(division, clock);
       machine.trackSyncs(division);
       var log = new RatisLog(shard, this, machine, division);
       refuseGap(shard, log.machine());
@@ -509,6 +517,10 @@ public final class RatisHost implements AutoCloseable {
 
   RatisTransport transport() {
     return setup.transport();
+  }
+
+  PhysicalClock clock() {
+    return clock;
   }
 
   RaftConfig config() {

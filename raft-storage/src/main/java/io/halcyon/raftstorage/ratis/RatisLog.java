@@ -190,7 +190,7 @@ final class RatisLog implements ReplicatedLog {
             division.getMemberId().getGroupId(),
             host.nextCall(),
             GroupNames.peer(target),
-            host.config().requestTimeout().toMillis());
+            host.clock().stretch(host.config().requestTimeout().toNanos()) / 1_000_000);
     return toCompletion(trySubmit(() -> host.server().transferLeadershipAsync(request)));
   }
 

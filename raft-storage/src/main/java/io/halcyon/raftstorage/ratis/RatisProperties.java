@@ -1,5 +1,6 @@
 package io.halcyon.raftstorage.ratis;
 
+import io.halcyon.core.hlc.PhysicalClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -53,6 +54,24 @@ final class RatisProperties {
         properties, directory.resolveSibling("removed").toFile());
   }
 
+  /// Sets the groups' values of two properties that also configure the server's pause monitor, once
+  /// that is built. The monitor thus logs only long pauses, and makes no leader step down. The log
+  /// bound keeps a deposed leader harmless (C1), and a process that lacks CPU would hold an
+  /// election after each garbage collection.
+  static void useGroupPauses(RaftProperties properties, RaftConfig config) {
+    RaftServerConfigKeys.setSleepDeviationThreshold(
+        properties, RaftServerConfigKeys.SLEEP_DEVIATION_THRESHOLD_DEFAULT);
+    RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
+        properties, time(config.stepDownWait()));
+  }
+
+  /// Stretches the timeout of a group's first election, which Ratis reads anew for each attempt.
+  static void stretchFirstElection(
+      RaftProperties properties, RaftConfig config, PhysicalClock clock) {
+    long nanos = clock.stretch(config.electionTimeoutMax().dividedBy(2).toNanos());
+    Rpc.setFirstElectionTimeoutMax(properties, time(Duration.ofNanos(nanos)));
+  }
+
   private static void timing(RaftProperties properties, RaftConfig config) {
     Duration min = config.electionTimeoutMin();
     Duration max = config.electionTimeoutMax();
@@ -64,8 +83,10 @@ final class RatisProperties {
     Rpc.setRequestTimeout(properties, time(config.requestTimeout()));
     Rpc.setSlownessTimeout(properties, time(max.multipliedBy(5)));
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
+    // The server reads these two once, for its pause monitor: see useGroupPauses.
+    RaftServerConfigKeys.setSleepDeviationThreshold(properties, time(max));
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
-        properties, time(config.stepDownWait()));
+        properties, time(config.pauseMax()));
     RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, false);
     RaftServerConfigKeys.Notification.setNoLeaderTimeout(properties, time(max));
     RaftServerConfigKeys.setCloseThreshold(properties, time(config.pauseMax()));

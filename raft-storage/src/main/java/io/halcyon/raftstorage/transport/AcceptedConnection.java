@@ -110,7 +110,7 @@ final class AcceptedConnection implements FrameSink {
         from == null
             ? context.config.handshakeTimeout().toNanos()
             : context.config.silenceMax().toNanos();
-    if (nanos - lastReceivedNanos > limit) {
+    if (nanos - lastReceivedNanos > context.clock.stretch(limit)) {
       context.counters.silentConnections.increment();
       channel.close();
     }

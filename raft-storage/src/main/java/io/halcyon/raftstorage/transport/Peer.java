@@ -123,23 +123,28 @@ final class Peer {
     fail(outbox.drain(), new PeerFailure.NotSent(node + " is no peer any more"));
   }
 
-  void sweep(long nanos) {
+  void sweep(long nanos, PeerSlowdowns slowdowns) {
+    long handshakeNanos = context.config.handshakeTimeout().toNanos();
+    // Requests get as much extra time for this process's own stalls as a handshake does.
+    long graceNanos = context.clock.stretch(handshakeNanos) - handshakeNanos;
+    long dueNanos = nanos - graceNanos;
     List<Outgoing> overdue = new ArrayList<>();
-    outstanding.values().removeIf(r -> r.deadlineNanos() - nanos < 0 && overdue.add(r));
+    outstanding.values().removeIf(r -> r.deadlineNanos() - dueNanos < 0 && overdue.add(r));
     context.counters.overdueRequests.add(overdue.size());
     fail(overdue, new PeerFailure.Lost("no reply from " + node + " in time"));
     if (connected == null) {
       fail(outbox.drainDue(nanos), new PeerFailure.NotSent("no connection to " + node));
-      if (channel != null && nanos - dialledNanos > context.config.handshakeTimeout().toNanos()) {
+      if (channel != null && dueNanos - dialledNanos > handshakeNanos) {
         channel.close();
       }
-    } else if (nanos - lastReceivedNanos > context.config.silenceMax().toNanos()) {
+    } else if (nanos - lastReceivedNanos
+        > context.clock.stretch(context.config.silenceMax().toNanos())) {
       context.counters.silentConnections.increment();
       if (channel != null) {
         channel.close();
       }
     } else if (nanos - Math.min(outbox.lastSentNanos(), lastReceivedNanos)
-        > context.config.keepAlive().toNanos()) {
+        > context.config.keepAlive().toNanos() * slowdowns.sharedWith(node)) {
       outbox.clock(true, Long.MAX_VALUE);
     }
   }
@@ -179,7 +184,7 @@ final class Peer {
       return;
     }
     dialledNanos = context.clock.monotonicNanos();
-    var handshakeMillis = (int) context.config.handshakeTimeout().toMillis();
+    var handshakeMillis = context.handshakeMillis();
     ChannelFuture opened =
         new Bootstrap()
             .group(loop)

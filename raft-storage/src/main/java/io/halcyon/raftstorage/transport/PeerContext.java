@@ -49,6 +49,10 @@ final class PeerContext {
     return identity.self().node();
   }
 
+  int handshakeMillis() {
+    return (int) (clock.stretch(config.handshakeTimeout().toNanos()) / 1_000_000);
+  }
+
   void serve(int number, PeerService service) {
     if (!services.compareAndSet(number, null, service)) {
       throw new IllegalStateException("service " + number + " is already served");
@@ -70,7 +74,7 @@ final class PeerContext {
     PeerSecurity security = identity.security();
     if (security != null) {
       var handler = new SslHandler(security.engine(dialling));
-      handler.setHandshakeTimeoutMillis(config.handshakeTimeout().toMillis());
+      handler.setHandshakeTimeoutMillis(handshakeMillis());
       channel.pipeline().addLast(handler);
     }
     channel.pipeline().addLast(new FrameDecoder(sink, counters));

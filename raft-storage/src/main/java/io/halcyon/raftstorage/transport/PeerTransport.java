@@ -3,6 +3,7 @@ package io.halcyon.raftstorage.transport;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
+import io.halcyon.core.load.BackgroundTimer;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -48,12 +49,14 @@ public final class PeerTransport implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(PeerTransport.class);
   private static final int ACCEPTED_MAX = 1024;
   private static final Duration SWEEP_MAX = Duration.ofMillis(250);
+  private static final int SWEEP_SLOWDOWN_MAX = 4;
 
   private final PeerContext context;
   private final PeerAddresses addresses;
   private final MultiThreadIoEventLoopGroup loops;
   private final Map<NodeId, Peer> peers = new ConcurrentHashMap<>();
   private final Map<Channel, AcceptedConnection> accepted = new ConcurrentHashMap<>();
+  private final PeerSlowdowns slowdowns;
   private final Channel listening;
   private volatile boolean closed;
 
@@ -65,10 +68,17 @@ public final class PeerTransport implements AutoCloseable {
     this.loops =
         new MultiThreadIoEventLoopGroup(
             context.config.eventLoops(), threads, NioIoHandler.newFactory());
+    this.slowdowns = new PeerSlowdowns(context.clock);
+    context.serve(PeerSlowdowns.SERVICE, slowdowns);
     this.listening = listen(bind);
     long period = Math.min(SWEEP_MAX.toMillis(), context.config.keepAlive().toMillis() / 2);
     for (EventExecutor loop : loops) {
-      loop.scheduleWithFixedDelay(() -> sweep(loop), period, period, TimeUnit.MILLISECONDS);
+      var _ =
+          BackgroundTimer.start(
+              loop,
+              Duration.ofMillis(period),
+              () -> Math.min(SWEEP_SLOWDOWN_MAX, context.clock.slowdown()),
+              () -> sweep(loop));
     }
   }
 
@@ -148,6 +158,7 @@ public final class PeerTransport implements AutoCloseable {
 
   /// Closes the connection to `peer` and fails its pending requests.
   public void forget(NodeId peer) {
+    slowdowns.forget(peer);
     Peer gone = peers.remove(peer);
     if (gone != null) {
       gone.loop().execute(gone::close);
@@ -162,6 +173,23 @@ public final class PeerTransport implements AutoCloseable {
   public Optional<Incarnation> connected(NodeId peer) {
     Peer known = peers.get(peer);
     return known == null ? Optional.empty() : Optional.ofNullable(known.connected());
+  }
+
+  /// Returns the {@link PhysicalClock#slowdown} that both this node and `peer` have. Heartbeats to
+  /// that peer may be this many times less frequent.
+  public int sharedSlowdown(NodeId peer) {
+    return slowdowns.sharedWith(peer);
+  }
+
+  /// Returns the slowdown that this node and all its connected peers have.
+  public int sharedSlowdown() {
+    int shared = context.clock.slowdown();
+    for (NodeId peer : peers.keySet()) {
+      if (shared > 1 && connected(peer).isPresent()) {
+        shared = Math.min(shared, slowdowns.sharedWith(peer));
+      }
+    }
+    return shared;
   }
 
   /// Returns how many bytes wait to be sent to `peer`: the measure of backpressure.
@@ -308,9 +336,10 @@ public final class PeerTransport implements AutoCloseable {
   private void sweep(EventExecutor loop) {
     long now = context.clock.monotonicNanos();
     try {
+      slowdowns.announceIfDue(this, now);
       for (Peer peer : peers.values()) {
         if (peer.loop().equals(loop)) {
-          peer.sweep(now);
+          peer.sweep(now, slowdowns);
         }
       }
       accepted.forEach((channel, connection) -> {

@@ -122,8 +122,20 @@ public final class LeaseAuthority {
   ///   get a full lease from the election to find the new leader. Members whose clocks still arrive
   ///   get several leases, because they are probably short of CPU, and rejoining would make that
   ///   worse
-  public synchronized List<Incarnation> expired(
+  public List<Incarnation> expired(
       Collection<Incarnation> members, Function<Incarnation, MemberHealth> health, long nowNanos) {
+    return expired(members, health, nowNanos, 0);
+  }
+
+  /// Like {@link #expired(Collection, Function, long)}, for a leader that lacks CPU.
+  ///
+  /// @param graceNanos extra time for members that are not dead, whose requests this process may
+  ///   have been too slow to see
+  public synchronized List<Incarnation> expired(
+      Collection<Incarnation> members,
+      Function<Incarnation, MemberHealth> health,
+      long nowNanos,
+      long graceNanos) {
     declaring.retainAll(members);
     if (!leading) {
       return List.of();
@@ -136,13 +148,12 @@ public final class LeaseAuthority {
     for (Incarnation member : members) {
       long since = renewedAtNanos.getOrDefault(member, unknownSince);
       boolean over = nowNanos - since >= waitNanos && nowNanos - grantedNanos >= waitNanos;
+      long silentNanos = Math.min(nowNanos - since, nowNanos - electedNanos) - graceNanos;
       boolean hadTime =
           switch (health.apply(member)) {
             case DEAD -> true;
-            case SILENT -> nowNanos - electedNanos >= waitNanos;
-            case HEARD ->
-                Math.min(nowNanos - since, nowNanos - electedNanos)
-                    >= LEASES_IF_REACHABLE * waitNanos;
+            case SILENT -> silentNanos >= waitNanos;
+            case HEARD -> silentNanos >= LEASES_IF_REACHABLE * waitNanos;
           };
       if ((over && hadTime) || declaring.contains(member)) {
         declaring.add(member);

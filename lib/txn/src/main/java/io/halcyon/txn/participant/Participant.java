@@ -372,13 +372,13 @@ public final class Participant {
     if (now - expiredMillis >= config.keepPlaceMillis() / 4) {
       expiredMillis = now;
       validator.expire(now);
-      sequences.expire(step, now - config.heartbeatTimeoutMillis());
+      long heardBefore = step.silenceMillis() - config.heartbeatTimeoutMillis();
+      sequences.expire(step, heardBefore);
       pager.wake();
       wakeLockWaiters(
-          step,
-          locks.expire(now - config.keepPlaceMillis(), now - config.heartbeatTimeoutMillis(), now));
+          step, locks.expire(step.silenceMillis() - config.keepPlaceMillis(), heardBefore, now));
     }
-    reservations.expire(now, txn -> txnRecords.isSilent(txn, now));
+    reservations.expire(now, txn -> txnRecords.isSilent(txn, step.silenceMillis()));
     for (Call call : waitQueue.takeLockWaitersSince(now - config.reportWaitMillis())) {
       reportBlockers(step, call);
     }

@@ -32,6 +32,11 @@ final class ParticipantStep {
     return now.monotonicMillis();
   }
 
+  /// Returns the time up to which a coordinator's silence counts against it.
+  long silenceMillis() {
+    return now.monotonicMillis() - now.graceMillis();
+  }
+
   void add(Effect effect) {
     effects.add(effect);
   }

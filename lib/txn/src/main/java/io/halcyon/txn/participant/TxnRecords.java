@@ -134,7 +134,7 @@ final class TxnRecords {
       putHeartbeat(target.id(), last);
     }
     long silent = step.millis() - last.atMillis;
-    if (silent > config.heartbeatTimeoutMillis()) {
+    if (step.silenceMillis() - last.atMillis > config.heartbeatTimeoutMillis()) {
       return abort(step, call, target, Cause.COORDINATOR_SILENT);
     }
     if (step.millis() - call.sinceMillis < push.patienceMillis()) {

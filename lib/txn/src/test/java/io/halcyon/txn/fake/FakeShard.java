@@ -48,6 +48,7 @@ public final class FakeShard {
   private long millis = 10_000;
   private long hlc;
   private long closed;
+  private long graceMillis;
   private @Nullable Participant participant;
 
   public FakeShard() {
@@ -146,6 +147,12 @@ public final class FakeShard {
     renews = false;
   }
 
+  /// Lets time pass in which the leader's process does not run.
+  public void stall(long duration) {
+    graceMillis = duration;
+    pass(duration);
+  }
+
   public void pass(long duration) {
     millis += duration;
     step(new Input.Tick());
@@ -185,7 +192,7 @@ public final class FakeShard {
   }
 
   private void step(Input input) {
-    for (Effect effect : participant().step(input, new StepTime(now(), millis))) {
+    for (Effect effect : participant().step(input, new StepTime(now(), millis, graceMillis))) {
       switch (effect) {
         case Effect.Propose propose -> {
           if (holding) {

@@ -34,6 +34,15 @@ class LeaseAuthorityTest {
   }
 
   @Test
+  void aLeaderThatLacksCpuWaitsLongerExceptForTheDead() {
+    authority.leadershipGained(1_000, 1_000);
+    assertThat(authority.expired(BOTH, LeaseAuthorityTest::secondIsDead, 1_609, 500))
+        .containsExactly(SECOND);
+    assertThat(authority.expired(List.of(FIRST), _ -> MemberHealth.SILENT, 1_610, 500))
+        .containsExactly(FIRST);
+  }
+
+  @Test
   void aNewSystemLeaderWaitsAFullLeaseFromItsElection() {
     authority.leadershipGained(1_000, 1_000);
     assertThat(expired(BOTH, 1_109)).isEmpty();

@@ -204,6 +204,16 @@ class ParticipantTest {
   }
 
   @Test
+  void aLeadersOwnStallDoesNotCountAsACoordinatorsSilence() {
+    prepared(txn(1));
+    shard.stall(FakeShard.CONFIG.heartbeatTimeoutMillis() * 2);
+
+    assertThat(answer(new Request.Push(txn(1), 0, 0))).isInstanceOf(Response.Pending.class);
+    shard.pass(FakeShard.CONFIG.heartbeatTimeoutMillis() + 10);
+    isAborted(answer(new Request.Push(txn(1), 0, 0)), Cause.COORDINATOR_SILENT);
+  }
+
+  @Test
   void aNewLeaderGivesCoordinatorsAllTheTimeAgain() {
     prepared(txn(1));
     shard.pass(FakeShard.CONFIG.heartbeatTimeoutMillis() * 2);

@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
 enum PrivateField {
   DIVISION_STATE(SERVER + "RaftServerImpl", "state", SERVER + "ServerState"),
   DIVISION_ROLE(SERVER + "RaftServerImpl", "role", SERVER + "RoleInfo"),
+  DIVISION_PROPERTIES(
+      SERVER + "RaftServerImpl",
+      "divisionProperties",
+      "org.apache.ratis.server.DivisionProperties"),
   DIVISION_STARTED(
       SERVER + "RaftServerImpl", "startComplete", "java.util.concurrent.atomic.AtomicBoolean"),
   UPDATER_STOP_INDEX(

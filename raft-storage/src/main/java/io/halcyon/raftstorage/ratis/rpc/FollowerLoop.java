@@ -12,6 +12,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +29,11 @@ final class FollowerLoop {
   /// A heartbeat is due after this many ticks.
   private static final int TICKS_PER_BEAT = 4;
 
+  /// Ticks also end backoffs, so they slow down less than heartbeats.
+  private static final int TICK_SLOWDOWN_MAX = 8;
+
   private final BooleanSupplier connected;
+  private final IntSupplier slowdown;
   private final PhysicalClock clock;
   private final ScheduledExecutorService loop;
   private final long tickMillis;
@@ -37,17 +42,24 @@ final class FollowerLoop {
   private Set<PipelinedLogAppender> inRound = new LinkedHashSet<>();
   private @Nullable ScheduledFuture<?> tick;
 
+  /// @param slowdown the slowdown that this node shares with the follower's
   FollowerLoop(
       BooleanSupplier connected,
+      IntSupplier slowdown,
       PhysicalClock clock,
       ScheduledExecutorService loop,
       long tickMillis,
       Duration round) {
     this.connected = connected;
+    this.slowdown = slowdown;
     this.clock = clock;
     this.loop = loop;
     this.tickMillis = tickMillis;
     this.roundNanos = round.toNanos();
+  }
+
+  int slowdown() {
+    return slowdown.getAsInt();
   }
 
   boolean isConnected() {
@@ -104,7 +116,7 @@ final class FollowerLoop {
     }
     long period = TimeUnit.MILLISECONDS.toNanos(tickMillis);
     long now = clock.monotonicNanos();
-    long number = Math.floorDiv(now + period / 2, period) + 1;
+    long number = Math.floorDiv(now + period / 2, period) + Math.min(TICK_SLOWDOWN_MAX, slowdown());
     tick = loop.schedule(() -> tick(number), number * period - now, TimeUnit.NANOSECONDS);
   }
 

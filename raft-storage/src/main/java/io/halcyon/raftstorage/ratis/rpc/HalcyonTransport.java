@@ -1,5 +1,6 @@
 package io.halcyon.raftstorage.ratis.rpc;
 
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.raftstorage.transport.PeerTransport;
 import java.net.InetSocketAddress;
 import java.util.OptionalLong;
@@ -16,6 +17,11 @@ public record HalcyonTransport(
     implements RatisTransport {
   public HalcyonTransport(PeerTransport transport) {
     this(transport, RaftRpcConfig.DEFAULT, new RaftRpcCounters());
+  }
+
+  @Override
+  public PhysicalClock clock() {
+    return transport.clock();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.halcyon.raftstorage.ratis.rpc;
 
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.raftstorage.transport.ConnectionWatcher;
@@ -59,6 +60,7 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
   private final RaftRpcConfig config;
   private final RaftRpcCounters counters;
   private final Duration requestTimeout;
+  private final long electionTimeoutMillis;
   private final ExecutorService blocking =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("raft-rpc-", 0).factory());
   private final Map<NodeId, FollowerLoop> loops = new ConcurrentHashMap<>();
@@ -100,6 +102,8 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
         Duration.ofMillis(
             RaftServerConfigKeys.Rpc.requestTimeout(server.getProperties())
                 .toLong(TimeUnit.MILLISECONDS));
+    this.electionTimeoutMillis =
+        RaftServerConfigKeys.Rpc.timeoutMin(server.getProperties()).toLong(TimeUnit.MILLISECONDS);
     counters.arrivals.begin(transport.clock().monotonicNanos());
     this.files = new FileReplication(server, transport, requestTimeout);
     this.inbound = new RaftInbound(server, blocking, counters, transport.clock(), files);
@@ -108,6 +112,19 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
 
   RaftRpcConfig config() {
     return config;
+  }
+
+  /// Returns the minimum election timeout as configured, without any stretching.
+  long electionTimeoutMillis() {
+    return electionTimeoutMillis;
+  }
+
+  Duration requestTimeout() {
+    return requestTimeout;
+  }
+
+  PhysicalClock clock() {
+    return transport.clock();
   }
 
   RaftRpcCounters counters() {
@@ -133,6 +150,7 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
         node ->
             new FollowerLoop(
                 () -> transport.connected(node).isPresent(),
+                () -> transport.sharedSlowdown(node),
                 transport.clock(),
                 transport.eventLoop(node),
                 tickMillis,
@@ -153,7 +171,11 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
   }
 
   void send(NodeId to, RaftCall call, MessageLite request, ReplyHandler handler) {
-    transport.request(to, call.service, new ProtoMessage(request), requestTimeout, handler);
+    send(to, call, request, requestTimeout, handler);
+  }
+
+  void send(NodeId to, RaftCall call, MessageLite request, Duration timeout, ReplyHandler handler) {
+    transport.request(to, call.service, new ProtoMessage(request), timeout, handler);
   }
 
   @Override
@@ -167,8 +189,7 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
     if (closed.get()) {
       return;
     }
-    long timeout =
-        RaftServerConfigKeys.Rpc.timeoutMin(server.getProperties()).toLong(TimeUnit.NANOSECONDS);
+    long timeout = clock().stretch(TimeUnit.MILLISECONDS.toNanos(electionTimeoutMillis));
     // Does not use the executor, which may be shutting down.
     CompletableFuture.delayedExecutor(
             timeout / SilentLeaders.CHECKS_PER_TIMEOUT,

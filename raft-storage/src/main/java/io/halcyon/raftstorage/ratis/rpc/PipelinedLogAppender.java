@@ -1,9 +1,11 @@
 package io.halcyon.raftstorage.ratis.rpc;
 
 import io.halcyon.core.id.NodeId;
+import io.halcyon.core.load.AdaptiveTimeout;
 import io.halcyon.raftstorage.transport.PeerFailure;
 import io.halcyon.raftstorage.transport.ReplyHandler;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -69,6 +71,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
   private final ClosedSegmentReader closedSegments;
   private final FileSender files;
   private final AppendWindow window;
+  private final AdaptiveTimeout timeout;
   private final FollowerLatencies latencies;
   private final AtomicReference<State> state = new AtomicReference<>(State.NEW);
   private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -88,9 +91,10 @@ final class PipelinedLogAppender extends LogAppenderBase {
     super(server, leader, follower);
     this.rpc = rpc;
     this.follower = PeerNames.node(follower.getId());
-    long tick = server.properties().minRpcTimeoutMs() / TICKS_PER_TIMEOUT;
+    long tick = rpc.electionTimeoutMillis() / TICKS_PER_TIMEOUT;
     this.loop = rpc.loop(this.follower, Math.clamp(tick, TICK_MILLIS_MIN, TICK_MILLIS_MAX));
     this.window = new AppendWindow(rpc.config());
+    this.timeout = new AdaptiveTimeout(rpc.requestTimeout().toNanos());
     this.latencies = rpc.latencies(leader);
     this.closedSegments =
         new ClosedSegmentReader(server.getRaftLog(), rpc.blocking(), this::schedule);
@@ -141,6 +145,20 @@ final class PipelinedLogAppender extends LogAppenderBase {
     if (shouldSendAppendEntries()) {
       schedule();
     }
+  }
+
+  /// Returns the time until a heartbeat is due: half an election timeout after the last response,
+  /// and a quarter after the last heartbeat. Ratis would use this node's stretched timeout, which a
+  /// healthy follower does not share.
+  @Override
+  public long getHeartbeatWaitTimeMs() {
+    if (super.getHeartbeatWaitTimeMs() == 0) {
+      return 0; // Ratis has triggered one
+    }
+    long timeoutMillis = rpc.electionTimeoutMillis() * loop.slowdown();
+    return Math.max(
+        timeoutMillis / 2 - getFollower().getLastRpcResponseTime().elapsedTimeMs(),
+        timeoutMillis / 4 - getFollower().getLastHeartbeatSendTime().elapsedTimeMs());
   }
 
   @Override
@@ -363,19 +381,30 @@ final class PipelinedLogAppender extends LogAppenderBase {
     if (!heartbeat) {
       window.add(sent);
     }
-    rpc.send(follower, RaftCall.APPEND, request, new Reply(sent));
+    long timeoutNanos = timeout.nanos(rpc.clock().monotonicNanos());
+    rpc.send(
+        follower,
+        RaftCall.APPEND,
+        request,
+        Duration.ofNanos(timeoutNanos),
+        new Reply(sent, timeoutNanos));
   }
 
   private final class Reply implements ReplyHandler {
     private final SentAppend sent;
+    private final long timeoutNanos;
 
-    Reply(SentAppend sent) {
+    Reply(SentAppend sent, long timeoutNanos) {
       this.sent = sent;
+      this.timeoutNanos = timeoutNanos;
     }
 
     @Override
     public void received(byte[] body) {
       boolean current = window.remove(sent);
+      if (current) {
+        timeout.observe(sent.elapsedNanos(), rpc.clock().monotonicNanos());
+      }
       if (!isRunning()) {
         return;
       }
@@ -390,6 +419,10 @@ final class PipelinedLogAppender extends LogAppenderBase {
     @Override
     public void failed(PeerFailure failure) {
       if (isRunning()) {
+        if (window.contains(sent) && loop.isConnected() && sent.elapsedNanos() >= timeoutNanos) {
+          // The follower is slow, and would time out on the same entries again.
+          timeout.backOff(timeoutNanos, rpc.clock().monotonicNanos());
+        }
         appendFailed(sent, failure);
       }
     }

@@ -1,5 +1,6 @@
 package io.halcyon.raftstorage.ratis.rpc;
 
+import io.halcyon.core.hlc.PhysicalClock;
 import java.net.InetSocketAddress;
 import java.util.OptionalLong;
 import org.apache.ratis.conf.Parameters;
@@ -14,6 +15,9 @@ public interface RatisTransport {
   ///
   /// @param self the address on which this server listens
   void configure(RaftProperties properties, Parameters parameters, InetSocketAddress self);
+
+  /// Returns the clock by which the transport measures its timeouts.
+  PhysicalClock clock();
 
   /// Records that a checkpoint of a group has been fetched, which counts as an arrival of entries.
   void fetched(RaftGroupId group);

@@ -1,6 +1,7 @@
 package io.halcyon.raftstorage.ratis;
 
 import io.halcyon.core.config.ConfigLoader;
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
@@ -63,6 +64,7 @@ final class RatisNodes implements AutoCloseable {
 
   private final Path directory;
   private final RaftConfig config;
+  private final PhysicalClock clock;
   private final Map<NodeId, PeerTransport> transports = new ConcurrentHashMap<>();
   private final StorageEnvironment environment = StorageEnvironment.open(StorageConfig.DEFAULT);
   private final Map<NodeId, InetSocketAddress> addresses = new ConcurrentHashMap<>();
@@ -82,6 +84,11 @@ final class RatisNodes implements AutoCloseable {
   }
 
   private RatisNodes(Path directory, RaftConfig config) {
+    this(directory, config, SystemClock.INSTANCE);
+  }
+
+  RatisNodes(Path directory, RaftConfig config, PhysicalClock clock) {
+    this.clock = clock;
     this.config = config;
     this.directory = directory;
   }
@@ -129,7 +136,7 @@ final class RatisNodes implements AutoCloseable {
               peer -> List.of(address(peer)),
               () -> 0,
               (_, _) -> true,
-              SystemClock.INSTANCE);
+              clock);
     } catch (IOException e) {
       throw new IllegalStateException(e);
     }

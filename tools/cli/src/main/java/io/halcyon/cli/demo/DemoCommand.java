@@ -45,6 +45,9 @@ import picocli.CommandLine.Option;
       "  halcyon demo --no-shell                 serves until Ctrl-C"
     })
 public final class DemoCommand implements Callable<Integer> {
+  /// Long enough for a small fraction of a core, on which the first calls load their classes.
+  private static final Duration LOAD_TIMEOUT = Duration.ofMinutes(5);
+
   private final Terminal terminal;
 
   @Option(
@@ -96,7 +99,7 @@ public final class DemoCommand implements Callable<Integer> {
       Runtime.getRuntime()
           .addShutdownHook(Thread.ofPlatform().name("halcyon-demo-end").unstarted(cluster::close));
       var _ = cluster.router().startWarmUp();
-      long loaded = empty ? 0 : load(cluster.client());
+      long loaded = empty ? 0 : load(cluster.client().withTimeout(LOAD_TIMEOUT));
       introduce(cluster, clock.elapsed(), loaded, log);
       if (noShell) {
         terminal.out().println("Serving until Ctrl-C.");

@@ -3,6 +3,7 @@ package io.halcyon.sql.engine.schemachange;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.store.Job;
@@ -76,7 +77,9 @@ public final class Jobs implements AutoCloseable {
 
   private void search() {
     try {
-      while (!closed.await(leaseDuration.toMillis() / SEARCHES, TimeUnit.MILLISECONDS)) {
+      while (!closed.await(
+          leaseDuration.toMillis() / SEARCHES * SystemClock.INSTANCE.slowdown(),
+          TimeUnit.MILLISECONDS)) {
         try {
           adoptOrphans();
           onSearch.run();
