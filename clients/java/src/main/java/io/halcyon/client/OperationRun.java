@@ -32,7 +32,7 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
   private boolean inWindow;
   private int places;
   private int generation;
-  private long lateNanos;
+  private long sentNanos;
 
   OperationRun(Session session, Request<T> request, long deadlineNanos) {
     this.session = session;
@@ -98,10 +98,10 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
     link = chosen;
     long now = session.nowNanos();
     generation = session.window().generation();
-    lateNanos = now + session.retry().attemptTimeout().toNanos() / 2;
+    sentNanos = now;
     long millis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - now);
     if (session.routers().count() > 1) {
-      millis = Math.min(millis, session.retry().attemptTimeout().toMillis());
+      millis = Math.min(millis, TimeUnit.NANOSECONDS.toMillis(session.attemptTimeout().nanos(now)));
     }
     byte[] body = request.body();
     chosen
@@ -118,7 +118,9 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
       end(new Failure.Internal("unreadable answer: " + e.getMessage()));
       return;
     }
-    if (session.nowNanos() - lateNanos > 0) {
+    long now = session.nowNanos();
+    session.attemptTimeout().onResponse(sentNanos, now);
+    if (now - sentNanos > session.retry().attemptTimeout().toNanos() / 2) {
       session.window().congested(generation);
     } else {
       session.window().answered(places);
@@ -130,6 +132,9 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
   @Override
   public void failed(Failure failure, boolean sent) {
     open |= request.kind().writes() && RetryRules.leavesOpen(failure, sent);
+    session
+        .attemptTimeout()
+        .onFailure(failure, attempts, session.routers().count(), sentNanos, session.nowNanos());
     Routers.Link failedLink = link;
     boolean elsewhere =
         failedLink != null

@@ -26,6 +26,7 @@ final class ProgramCall implements Session.Call {
   private final CompletableFuture<ProgramResult> future = new CompletableFuture<>();
   private int router;
   private int attempts;
+  private long sentNanos;
   private boolean open;
 
   /// @param request has no request ID if the program is read-only
@@ -48,9 +49,12 @@ final class ProgramCall implements Session.Call {
       return;
     }
     attempts++;
-    long millis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - session.nowNanos());
+    sentNanos = session.nowNanos();
+    long millis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - sentNanos);
     if (session.transactions().routers() > 1) {
-      millis = Math.min(millis, session.retry().attemptTimeout().toMillis());
+      millis =
+          Math.min(
+              millis, TimeUnit.NANOSECONDS.toMillis(session.attemptTimeout().nanos(sentNanos)));
     }
     var ignored =
         session
@@ -66,6 +70,7 @@ final class ProgramCall implements Session.Call {
   }
 
   private void answered(OneShotResponse response) {
+    session.attemptTimeout().onResponse(sentNanos, session.nowNanos());
     ProgramResult result;
     try {
       result = ProgramMessages.result(response);
@@ -82,6 +87,10 @@ final class ProgramCall implements Session.Call {
 
   private void failed(Throwable thrown) {
     Failure failure = Failures.fromException(thrown);
+    session
+        .attemptTimeout()
+        .onFailure(
+            failure, attempts, session.transactions().routers(), sentNanos, session.nowNanos());
     // Without a response from the router, the attempt's outcome is unknown. `Unsupported` from a
     // router that lacks the service counts as a response.
     boolean unanswered =

@@ -58,7 +58,8 @@ final class RetriedCalls {
     return call(method, request, writes, timeout, timeout);
   }
 
-  /// @param attempt the timeout of one attempt, if there is more than one router
+  /// @param attempt the timeout of one attempt, if there is more than one router. It grows by as
+  ///   much as the {@link AttemptTimeout} does
   <Q, R> R call(
       UnaryMethod<Q, R> method, Q request, boolean writes, Duration total, Duration attempt) {
     if (session.inLoop()) {
@@ -68,11 +69,15 @@ final class RetriedCalls {
     long deadline = session.nowNanos() + total.toNanos();
     int router = preferred.get();
     boolean open = false;
+    AttemptTimeout adaptive = session.attemptTimeout();
+    // Time that the call may take by design says nothing about the cluster's latency.
+    long designedNanos = attempt.toNanos() - adaptive.floorNanos();
     for (int attempts = 1; ; attempts++) {
       if (session.isClosed()) {
         throw ended(new Failure.Unavailable("the client is closed"), open, false);
       }
-      long left = deadline - session.nowNanos();
+      long sent = session.nowNanos();
+      long left = deadline - sent;
       Failure failure;
       try {
         R response =
@@ -82,12 +87,15 @@ final class RetriedCalls {
                     router,
                     method,
                     request,
-                    routers > 1 ? Math.min(left, attempt.toNanos()) : left,
+                    routers > 1 ? Math.min(left, designedNanos + adaptive.nanos(sent)) : left,
                     session.traceparent());
         preferred.set(router);
+        adaptive.onResponse(sent + Math.max(0, designedNanos), session.nowNanos());
         return response;
       } catch (HalcyonException e) {
         failure = e.failure();
+        adaptive.onFailure(
+            failure, attempts, routers, sent + Math.max(0, designedNanos), session.nowNanos());
         boolean unanswered =
             !TransactionStreams.answered(e)
                 && !(failure instanceof Failure.Unsupported)

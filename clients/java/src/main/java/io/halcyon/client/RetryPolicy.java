@@ -10,8 +10,8 @@ import java.time.Duration;
 /// @param backoffMin the first backoff, which doubles with each attempt and is jittered. A
 ///   pipelined call fails over to another connected router without a backoff
 /// @param backoffMax the maximum backoff
-/// @param attemptTimeout how long to wait for one router before trying another; not enforced if the
-///   client has only one router
+/// @param attemptTimeout the least time to wait for one router before trying another. It grows
+///   while all routers respond slowly, and is not enforced if the client has only one router
 public record RetryPolicy(
     int attemptsMax, Duration backoffMin, Duration backoffMax, Duration attemptTimeout) {
   public static final RetryPolicy DEFAULT =

@@ -49,6 +49,7 @@ final class Session implements AutoCloseable {
   private final RequestClock requestClock = new RequestClock();
   private final Routers routers;
   private final CallWindow window;
+  private final AttemptTimeout attemptTimeout;
   private final RouterChannels channels;
   private final WatchStreams watches;
   private final TransactionStreams transactions;
@@ -71,6 +72,7 @@ final class Session implements AutoCloseable {
   Session(ClientConfig config, Supplier<String> traceparent) {
     this.traceparent = traceparent;
     this.config = config;
+    this.attemptTimeout = new AttemptTimeout(config.retry().attemptTimeout());
     this.loops = EventLoops.start(config.eventLoops(), config.tls());
     this.timers = loops.next();
     this.window = new CallWindow(WINDOW_PER_CONNECTION * config.connectionsPerRouter());
@@ -202,6 +204,10 @@ final class Session implements AutoCloseable {
 
   Routers routers() {
     return routers;
+  }
+
+  AttemptTimeout attemptTimeout() {
+    return attemptTimeout;
   }
 
   RetryPolicy retry() {

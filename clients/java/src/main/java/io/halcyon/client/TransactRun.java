@@ -237,7 +237,7 @@ final class TransactRun<T> {
   /// Limits a status lookup, so that an unresponsive router leaves time to try another.
   private Duration askingTime() {
     Duration left = remaining();
-    Duration attempt = session.retry().attemptTimeout();
+    Duration attempt = Duration.ofNanos(session.attemptTimeout().nanos(session.nowNanos()));
     return session.transactions().routers() > 1 && attempt.compareTo(left) < 0 ? attempt : left;
   }
 
