@@ -96,7 +96,9 @@ final class Readiness implements ClockWatch.Host, AutoCloseable {
 
   @Override
   public void checked() {
-    boolean silent = Objects.requireNonNull(watch).silence().compareTo(UNRESPONSIVE_MAX) >= 0;
+    boolean silent =
+        Objects.requireNonNull(watch).silence().toNanos()
+            >= clock.stretch(UNRESPONSIVE_MAX.toNanos());
     if (silent != disconnected) {
       disconnected = silent;
       log.atLevel(silent ? Level.WARN : Level.INFO)

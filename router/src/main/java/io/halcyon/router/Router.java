@@ -181,6 +181,7 @@ public final class Router implements AutoCloseable {
         config.tls().open("router.tls", Tls::router, List.of(config.listen().host())).orElse(null);
     AddressBook addresses = new AddressBook(Map.of());
     view.onChange(map -> addresses.update(map.state()));
+    closers.push(SystemClock.INSTANCE.monitorStalls());
     EventLoops loops = EventLoops.ofServer(tls, addresses, sockets);
     closers.push(loops::close);
     RouterMetrics metrics = new RouterMetrics();

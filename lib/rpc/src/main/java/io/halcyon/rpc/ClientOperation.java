@@ -10,13 +10,14 @@ final class ClientOperation {
 
   final OpKind kind;
   final int bytes;
-  final long deadlineNanos;
+
   final FrameConnection.ReplyHandler handler;
   private final int shard;
   private final long epoch;
   private final int offset;
   private byte[] body;
 
+  long deadlineNanos;
   long id;
   boolean sent;
 
@@ -49,7 +50,8 @@ final class ClientOperation {
     if (!traceparent.isEmpty()) {
       writer.traceContext(traceparent);
     }
-    writer.request(id, kind, shard, epoch, remainingMillis, body, offset, bytes);
+    int millis = (int) Math.min(Integer.MAX_VALUE, (long) remainingMillis + handler.graceMillis());
+    writer.request(id, kind, shard, epoch, millis, body, offset, bytes);
     sent = true;
     body = NONE; // the caller retries, and has its own reference to the body
   }

@@ -119,12 +119,12 @@ final class ClientStreams {
     }
     ClientCall<byte[], byte[]> attempt = newCall();
     call = attempt;
-    timer =
-        loop.schedule(
-            () -> onConnectTimeout(attempt),
-            config.connectTimeout().toMillis(),
-            TimeUnit.MILLISECONDS);
+    timer = loop.schedule(() -> onConnectTimeout(attempt), connectNanos(), TimeUnit.NANOSECONDS);
     start(attempt);
+  }
+
+  private long connectNanos() {
+    return SystemClock.INSTANCE.stretch(config.connectTimeout().toNanos());
   }
 
   private ClientCall<byte[], byte[]> newCall() {
@@ -150,8 +150,8 @@ final class ClientStreams {
     timer =
         loop.schedule(
             () -> attempt.cancel("no connection in time", null),
-            config.connectTimeout().toMillis(),
-            TimeUnit.MILLISECONDS);
+            connectNanos(),
+            TimeUnit.NANOSECONDS);
     start(attempt);
   }
 
@@ -274,13 +274,9 @@ final class ClientStreams {
       if (operation == null) {
         break;
       }
-      long remaining = operation.deadlineNanos - now;
-      if (operation.done) {
-        continue;
-      }
-      if (remaining <= 0) {
-        outstanding.expire(operation);
-      } else {
+      boolean overdue = operation.deadlineNanos - now <= 0;
+      if (!operation.done && !(overdue && outstanding.expireUnlessExtended(operation, now))) {
+        long remaining = operation.deadlineNanos - now;
         operation.stream = current;
         operation.writeTo(writer, (int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(remaining)));
       }

@@ -40,6 +40,19 @@ public final class FrameConnection implements AutoCloseable {
     ///   which themselves state whether it was applied
     void failed(Failure failure, boolean sent);
 
+    /// Called on the event loop whenever the operation's deadline passes without a response.
+    ///
+    /// @return the nanoseconds by which to extend the deadline; 0 to let the operation fail
+    default long onOverdue() {
+      return 0;
+    }
+
+    /// Returns how much later than the first deadline the server may consider the operation
+    /// abandoned, given that {@link #onOverdue} may extend it.
+    default int graceMillis() {
+      return 0;
+    }
+
     /// Returns the W3C header to send with the operation; empty for none.
     default String traceparent() {
       return "";

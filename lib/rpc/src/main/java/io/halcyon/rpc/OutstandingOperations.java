@@ -95,7 +95,33 @@ final class OutstandingOperations {
     }
   }
 
-  void expire(ClientOperation operation) {
+  /// Fails an operation whose deadline has passed, unless its handler extends the deadline.
+  ///
+  /// @return whether the operation has ended
+  boolean expireUnlessExtended(ClientOperation operation, long nowNanos) {
+    long extension = operation.done ? 0 : extension(operation);
+    if (operation.done) {
+      return true;
+    }
+    if (extension <= 0) {
+      expire(operation);
+      return true;
+    }
+    operation.deadlineNanos = nowNanos + extension;
+    scheduleSweep(operation.deadlineNanos);
+    return false;
+  }
+
+  private static long extension(ClientOperation operation) {
+    try {
+      return operation.handler.onOverdue();
+    } catch (RuntimeException e) {
+      log.atError().setCause(e).log("reply handler failed");
+      return 0;
+    }
+  }
+
+  private void expire(ClientOperation operation) {
     byId.remove(operation.id);
     expired.increment();
     String detail =
@@ -170,8 +196,7 @@ final class OutstandingOperations {
     }
     boolean unsent = false;
     for (ClientOperation operation : late) {
-      unsent |= !operation.sent;
-      expire(operation);
+      unsent |= expireUnlessExtended(operation, now) && !operation.sent;
     }
     if (unsent) {
       unsentExpired.run();

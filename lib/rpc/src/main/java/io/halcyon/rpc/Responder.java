@@ -15,4 +15,9 @@ public interface Responder {
   ///
   /// @return false if the memory is not available; the operation has then failed with `Overloaded`
   boolean reserve(long bytes);
+
+  /// Returns whether the caller's stream has ended, so that no response can reach it.
+  default boolean isAbandoned() {
+    return false;
+  }
 }

@@ -68,6 +68,11 @@ final class ServerOperation implements Responder {
     return false;
   }
 
+  @Override
+  public boolean isAbandoned() {
+    return stream.isClosed();
+  }
+
   boolean isAnswered() {
     return answered;
   }

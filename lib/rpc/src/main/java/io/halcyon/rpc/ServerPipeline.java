@@ -66,7 +66,7 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
   private int unrequested;
   private boolean halfClosed;
   private boolean draining;
-  private boolean closed;
+  private volatile boolean closed;
 
   ServerPipeline(
       FrameServerConfig config,
@@ -87,6 +87,11 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
   void start() {
     call.setOnReadyThreshold(READY_BYTES);
     call.request(PREFETCH_FRAMES);
+  }
+
+  /// May be called by any thread.
+  boolean isClosed() {
+    return closed;
   }
 
   /// Ends the stream as soon as no operation is in flight. May be called by any thread.

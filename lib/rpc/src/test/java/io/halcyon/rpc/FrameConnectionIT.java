@@ -85,6 +85,39 @@ class FrameConnectionIT {
   }
 
   @Test
+  void anOperationWhoseDeadlineIsExtendedIsSentOnceAndGetsItsAnswer() throws Exception {
+    CompletableFuture<Responder> held = new CompletableFuture<>();
+    EchoServer server = server((_, responder) -> held.complete(responder));
+    CountDownLatch overdue = new CountDownLatch(3);
+    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    FrameConnection.ReplyHandler patient =
+        new FrameConnection.ReplyHandler() {
+          @Override
+          public void reply(byte[] body) {
+            answer.complete(body);
+          }
+
+          @Override
+          public void failed(Failure failure, boolean sent) {
+            answer.completeExceptionally(new AssertionError(failure.message()));
+          }
+
+          @Override
+          public long onOverdue() {
+            overdue.countDown();
+            return 1_000_000;
+          }
+        };
+
+    connection(server).send(OpKind.WRITE_CALL, 1, 1, 1, new byte[1], 0, 1, patient);
+    assertThat(overdue.await(20, SECONDS)).isTrue();
+    held.get(20, SECONDS).ok(new byte[] {7});
+
+    assertThat(answer.get(20, SECONDS)).containsExactly(7);
+    assertThat(server.operations.get()).isEqualTo(1);
+  }
+
+  @Test
   void bigBodiesArriveWholeAndObserveFlowControl() throws Exception {
     FrameConnection connection = connection(server(FrameConnectionIT::echo));
     List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();

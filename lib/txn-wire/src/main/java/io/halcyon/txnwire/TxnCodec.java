@@ -1,13 +1,16 @@
 package io.halcyon.txnwire;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import com.google.protobuf.WireFormat;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.internal.v1.TxnCall;
 import io.halcyon.proto.internal.v1.TxnCallResult;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
+import java.io.IOException;
 
 /// Encodes and decodes coordinator requests and participant responses as the bodies of `TXN_CALL`
 /// operations.
@@ -52,6 +55,20 @@ public final class TxnCodec {
   /// @throws HalcyonException with `Invalid` if the bytes are not a request within the bounds
   public static Request decodeRequest(byte[] buffer, int offset, int length) {
     return RequestDecoder.decode(parse(TxnCall.parser(), buffer, offset, length));
+  }
+
+  /// Returns whether an encoded request is a prepare, a refresh or a resolution, without decoding
+  /// it.
+  public static boolean isCommitChunk(byte[] buffer, int offset, int length) {
+    try {
+      int tag = CodedInputStream.newInstance(buffer, offset, length).readTag();
+      int field = WireFormat.getTagFieldNumber(tag);
+      return field == TxnCall.PREPARE_FIELD_NUMBER
+          || field == TxnCall.REFRESH_FIELD_NUMBER
+          || field == TxnCall.RESOLVE_FIELD_NUMBER;
+    } catch (IOException malformed) {
+      return false; // decoding reports it
+    }
   }
 
   /// @throws HalcyonException with `Invalid` if the bytes are not a request within the bounds

@@ -54,6 +54,11 @@ public final class OperationMetrics {
       }
 
       @Override
+      public boolean isAbandoned() {
+        return responder.isAbandoned();
+      }
+
+      @Override
       public boolean reserve(long bytes) {
         boolean reserved = responder.reserve(bytes);
         if (!reserved) {

@@ -102,7 +102,7 @@ final class ShardFrames implements FrameHandler {
   /// Serves a read on the pool. The router must get a response even after an unexpected exception.
   private void read(Replica replica, OpRequest request, Reply reply, long arrivedNanos) {
     long waited = clock.physical().monotonicNanos() - arrivedNanos;
-    if (TimeUnit.NANOSECONDS.toMillis(waited) > request.deadlineMillis()) {
+    if (TimeUnit.NANOSECONDS.toMillis(waited) > request.deadlineMillis() || reply.isAbandoned()) {
       // The router has retried by now. Serving both requests would make the queue grow without
       // bound.
       reply.fail(new Failure.DeadlineExceeded("the read timed out in the queue"));

@@ -28,6 +28,11 @@ record TracedReply(TraceSpan span, Reply reply) implements Reply {
   }
 
   @Override
+  public boolean isAbandoned() {
+    return reply.isAbandoned();
+  }
+
+  @Override
   public boolean reserve(long bytes) {
     boolean reserved = reply.reserve(bytes);
     if (!reserved) {

@@ -4,6 +4,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.load.BackgroundTimer;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.rpc.tls.Login;
 import io.halcyon.rpc.tls.PeerRole;
@@ -25,7 +27,6 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -50,6 +51,9 @@ public final class Access {
 
   private static final Duration ROLES_REFRESH_INTERVAL = Duration.ofSeconds(1);
   private static final Duration AUDIT_FLUSH_INTERVAL = Duration.ofMinutes(1);
+
+  /// A revoked privilege must soon take effect, even on a router that lacks CPU.
+  private static final int SLOWDOWN_MAX = 5;
 
   private static final int VERIFIED_PASSWORDS_MAX = 10_000;
 
@@ -105,21 +109,22 @@ public final class Access {
   ///
   /// @return a task that stops both
   public Runnable startRefreshing(ScheduledExecutorService timer) {
-    Future<?> roles = every(timer, ROLES_REFRESH_INTERVAL, this::refresh);
-    Future<?> uses = every(timer, AUDIT_FLUSH_INTERVAL, this::writeTrail);
+    BackgroundTimer roles = every(timer, ROLES_REFRESH_INTERVAL, this::refresh);
+    BackgroundTimer uses = every(timer, AUDIT_FLUSH_INTERVAL, this::writeTrail);
     return () -> {
-      roles.cancel(false);
-      uses.cancel(false);
+      roles.close();
+      uses.close();
       writeTrail();
     };
   }
 
-  private static Future<?> every(ScheduledExecutorService timer, Duration pause, Runnable task) {
-    return timer.scheduleWithFixedDelay(
-        () -> Thread.ofVirtual().name("halcyon-access").start(task),
-        0,
-        pause.toNanos(),
-        TimeUnit.NANOSECONDS);
+  private static BackgroundTimer every(
+      ScheduledExecutorService timer, Duration pause, Runnable task) {
+    return BackgroundTimer.start(
+        timer,
+        pause,
+        () -> Math.min(SLOWDOWN_MAX, SystemClock.INSTANCE.slowdown()),
+        () -> Thread.ofVirtual().name("halcyon-access").start(task));
   }
 
   private void refresh() {

@@ -1,5 +1,6 @@
 package io.halcyon.router.activity;
 
+import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.router.dispatch.LoopTimer;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -46,7 +47,7 @@ public final class CarrierScheduler implements AutoCloseable {
   }
 
   private void later() {
-    var _ = LoopTimer.after(loop, TICK.toNanos(), this::tick);
+    var _ = LoopTimer.after(loop, TICK.toNanos() * SystemClock.INSTANCE.slowdown(), this::tick);
   }
 
   private void tick() {

@@ -216,7 +216,8 @@ public final class ClusterAdmin {
   }
 
   public void holdHistory(HoldHistoryRequest request, Duration timeout) {
-    var _ = atSystemLeader(timeout, (node, left) -> node.holdHistory(request, left));
+    Duration stretched = Duration.ofNanos(clock.stretch(timeout.toNanos()));
+    var _ = atSystemLeader(stretched, (node, left) -> node.holdHistory(request, left));
   }
 
   public TransferLeaderResponse transfer(TransferLeaderRequest request, Duration timeout) {

@@ -61,7 +61,7 @@ public final class BlockingShardClient {
   }
 
   private long deadline() {
-    return dispatcher.nowNanos() + timeout.toNanos();
+    return dispatcher.deadlineAfter(timeout.toNanos());
   }
 
   /// Sends a call to a shard under a fixed epoch. Cancelling the future stops the retries.

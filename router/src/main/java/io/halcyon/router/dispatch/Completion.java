@@ -24,6 +24,12 @@ public interface Completion {
     return true;
   }
 
+  /// Returns whether the caller would send the request again if it timed out now. Asked only of an
+  /// operation with a {@link Operation#renewDeadlineBy renewable deadline}, when that is near.
+  default boolean isStillAwaited() {
+    return false;
+  }
+
   /// Returns the memory reservation for a large response, which only a read may have; null if the
   /// operation must not wait for memory.
   default @Nullable MessageReservation reservation() {

@@ -4,6 +4,8 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.Epoch;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.load.RetryBudget;
+import io.halcyon.core.wire.OpKind;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.router.shardmap.ShardRoute;
@@ -28,9 +30,13 @@ import org.jspecify.annotations.Nullable;
 /// | NotOwner | locate the token again with a newer ring; an operation for a fixed shard fails, and its caller splits the work again |
 /// | Unavailable, Corrupted, broken stream | the next replica after a backoff |
 /// | Overloaded | the same node after the delay that it specified |
+/// | nothing for half the timeout | probe the node, and keep waiting while it confirms that it leads ({@link OverdueAttempt}) |
 /// | a timeout | the next replica at once, with twice the timeout |
 /// | Ambiguous | the same request id again after a backoff: the shard deduplicates it (T3) |
 /// | anything else | done, failed |
+///
+/// An operation's first retry after a timeout or `Overloaded` is free. Later ones draw on a {@link
+/// RetryBudget}.
 ///
 /// A large write first queues in the node's {@link WriteWindow}.
 ///
@@ -46,6 +52,11 @@ public final class Dispatcher {
   // A large write counts as slow once it has taken the attempt timeout divided by this.
   private static final int SLOW_WRITE_DIVISOR = 4;
 
+  private static final int DOUBLINGS_MAX = 10;
+
+  /// Even a confirmed leader is asked again after this long, in case it has lost the request.
+  static final Duration RENEWED_MAX = Duration.ofMinutes(2);
+
   private final ClusterView view;
   private final NodeLinks links;
   private final MessageMemoryPool pool;
@@ -53,6 +64,8 @@ public final class Dispatcher {
   private final PhysicalClock clock;
   private final RetryConfig config;
   private final Backoff backoff;
+  private final RetryBudget budget = new RetryBudget();
+  private final LeaderProbes probes;
   private final DispatchEvents events;
   private final Map<Long, WriteWindow> windows = new ConcurrentHashMap<>();
   private volatile @Nullable BlockerResolver blockerResolver;
@@ -74,6 +87,7 @@ public final class Dispatcher {
     this.clock = clock;
     this.config = config;
     this.backoff = new Backoff(config);
+    this.probes = new LeaderProbes(clock, config.attemptTimeout().toNanos() / 2);
     this.events = events;
   }
 
@@ -147,6 +161,11 @@ public final class Dispatcher {
   /// Returns the monotonic time by which deadlines are measured.
   public long nowNanos() {
     return clock.monotonicNanos();
+  }
+
+  /// Returns the deadline for a timeout of this router's own, which stretches while it lacks CPU.
+  public long deadlineAfter(long timeoutNanos) {
+    return clock.monotonicNanos() + clock.stretch(timeoutNanos);
   }
 
   /// Returns physical time, in milliseconds since 1970.
@@ -231,11 +250,22 @@ public final class Dispatcher {
       long remaining,
       FrameConnection.ReplyHandler handler) {
     operation.attempts++;
+    operation.overdue = null;
+    long timeout = clock.stretch(config.attemptTimeout().toNanos() << doublings(operation));
+    // Only a leader can be probed.
+    int millis =
+        millis(Math.min(remaining, operation.wasSentToAnyReplica() ? timeout : timeout / 2));
+    // The node drops other requests that are still queued at their timeout, which costs no work.
+    long patience =
+        operation.renewalNanos > 0
+            ? remaining + RENEWED_MAX.toNanos()
+            : operation.kind == OpKind.TXN_CALL ? remaining : Math.min(remaining, timeout);
+    operation.graceMillis = millis(patience) - millis;
     link.send(
         operation.kind,
         operation.shard,
         ownedEpoch,
-        attemptMillis(operation, remaining),
+        millis,
         operation.body,
         operation.offset,
         operation.length,
@@ -274,11 +304,57 @@ public final class Dispatcher {
             turn, node -> route.isUnresponsive(node) || view.current().isDown(node));
   }
 
-  private int attemptMillis(Operation operation, long remainingNanos) {
-    long limit = config.attemptTimeout().toNanos() << Math.min(operation.timeouts, 10);
-    long nanos = Math.min(remainingNanos, limit);
+  private static int doublings(Operation operation) {
+    return Math.min(operation.timeouts, DOUBLINGS_MAX);
+  }
+
+  private static int millis(long nanos) {
     // Round up: an attempt must not get a timeout of 0 ms.
     return Math.clamp((nanos + 999_999) / 1_000_000, 1, Integer.MAX_VALUE);
+  }
+
+  /// Returns how much longer to wait for an attempt's response; 0 to let the attempt time out.
+  /// Called by the operation, on an event loop.
+  long onOverdue(Operation operation) {
+    NodeLink link = links.to(operation.targetNode);
+    if (link == null || operation.wasSentToAnyReplica() || !operation.completion.isWanted()) {
+      return 0;
+    }
+    OverdueAttempt overdue = operation.overdue;
+    if (operation.deadlineNanos - nowNanos() <= 0 && !tryRenewDeadline(operation)) {
+      return 0;
+    }
+    if (overdue == null) {
+      overdue =
+          new OverdueAttempt(
+              clock, probes.of(operation.targetNode, operation.shard), doublings(operation));
+      operation.overdue = overdue;
+    }
+    long left = Math.min(overdue.probe(link), operation.deadlineNanos - nowNanos());
+    return Math.max(0, left);
+  }
+
+  /// Renews an operation's deadline if its caller would only send it again.
+  boolean tryRenewDeadline(Operation operation) {
+    boolean renews =
+        operation.renewalNanos > 0
+            && !timers.isShutdown()
+            && nowNanos() - operation.renewableUntilNanos < 0
+            && operation.completion.isStillAwaited();
+    if (renews) {
+      operation.deadlineNanos = deadlineAfter(operation.renewalNanos);
+    }
+    return renews;
+  }
+
+  void onSuccess() {
+    budget.onSuccess();
+  }
+
+  /// Returns how long a retry that adds to a node's load must wait for the budget.
+  private long budgetDelayNanos(Operation operation) {
+    boolean free = operation.loadRetries++ == 0 || operation.deadlineNanos - nowNanos() <= 0;
+    return free ? 0 : budget.acquire(nowNanos());
   }
 
   /// Handles a failed attempt. Called by the operation, on an event loop.
@@ -296,7 +372,10 @@ public final class Dispatcher {
       case Failure.ClockSkew f -> retryOnOtherReplica(operation, RetryCause.CLOCK_SKEW, f);
       case Failure.Overloaded f -> {
         if (tryReserveResponse(operation, f.answerBytes())) {
-          retryAfterBackoff(operation, RetryCause.OVERLOADED, f, f.retryAfter().toNanos());
+          // The delay that a node asks for assumes the usual speed.
+          long asked = f.retryAfter().toNanos() * clock.slowdown();
+          retryAfterBackoff(
+              operation, RetryCause.OVERLOADED, f, Math.max(asked, budgetDelayNanos(operation)));
         }
       }
       case Failure.Ambiguous f -> {
@@ -438,10 +517,16 @@ public final class Dispatcher {
       nearReplicas.timedOut(operation.targetNode, nowNanos());
     }
     ShardRoute route = operation.route;
-    if (route != null) {
+    OverdueAttempt overdue = operation.overdue;
+    if (route != null && (overdue == null || !overdue.isLeaderConfirmed())) {
       route.timedOut(operation.targetNode);
     }
-    retryNow(operation, RetryCause.TIMEOUT, failure);
+    long delay = budgetDelayNanos(operation);
+    if (delay > 0) {
+      retryAfterBackoff(operation, RetryCause.TIMEOUT, failure, delay);
+    } else {
+      retryNow(operation, RetryCause.TIMEOUT, failure);
+    }
   }
 
   private void retryNow(Operation operation, RetryCause cause, Failure failure) {

@@ -35,6 +35,16 @@ record LargeWrite(
           }
 
           @Override
+          public long onOverdue() {
+            return operation.onOverdue();
+          }
+
+          @Override
+          public int graceMillis() {
+            return operation.graceMillis();
+          }
+
+          @Override
           public void failed(Failure failure, boolean sent) {
             try {
               // Do this first, so that queued writes see the updated leader cache.
@@ -57,6 +67,10 @@ record LargeWrite(
 
   @Override
   public void failTooLate(Duration usual) {
+    if (dispatcher.tryRenewDeadline(operation)) {
+      reroute();
+      return;
+    }
     Dispatcher.failLastAttempt(
         operation,
         new Failure.Overloaded(

@@ -55,6 +55,21 @@ public final class Operation implements FrameConnection.ReplyHandler {
   int timeouts;
   long targetNode;
 
+  /// The retries that a slow or overloaded node has caused.
+  int loadRetries;
+
+  /// See {@link #graceMillis()}; for the current attempt.
+  int graceMillis;
+
+  /// Null until the current attempt has used half its timeout.
+  @Nullable OverdueAttempt overdue;
+
+  /// By how much the deadline is renewed while the caller still waits; 0 if it is final.
+  long renewalNanos;
+
+  /// The time after which the deadline is not renewed.
+  long renewableUntilNanos;
+
   /// Whether an earlier attempt of a write may have been applied.
   boolean mayHaveApplied;
 
@@ -87,6 +102,16 @@ public final class Operation implements FrameConnection.ReplyHandler {
   /// wait. For operations whose deadline is not a client's.
   public Operation extendDeadlineForMemory() {
     extendDeadlineForMemory = true;
+    return this;
+  }
+
+  /// Lets a confirmed leader keep the operation beyond its deadline, while the completion {@link
+  /// Completion#isStillAwaited is still awaited}. For callers that would only send it again.
+  ///
+  /// @param nanos the length of each renewal
+  public Operation renewDeadlineBy(long nanos) {
+    renewalNanos = nanos;
+    renewableUntilNanos = deadlineNanos + Dispatcher.RENEWED_MAX.toNanos();
     return this;
   }
 
@@ -135,6 +160,7 @@ public final class Operation implements FrameConnection.ReplyHandler {
 
   @Override
   public void reply(byte[] response) {
+    owner().onSuccess();
     ShardRoute targetRoute = route;
     if (targetRoute != null && !wasSentToAnyReplica()) {
       targetRoute.confirmLeader(targetNode);
@@ -143,6 +169,16 @@ public final class Operation implements FrameConnection.ReplyHandler {
         || owner().tryReserveResponse(this, response.length)) {
       completion.ok(response);
     }
+  }
+
+  @Override
+  public long onOverdue() {
+    return owner().onOverdue(this);
+  }
+
+  @Override
+  public int graceMillis() {
+    return graceMillis;
   }
 
   @Override

@@ -8,8 +8,9 @@ import java.time.Duration;
 /// @param backoffMin the pause before the first delayed retry; doubles with each, jittered down to
 ///   half
 /// @param backoffMax the longest pause between two tries
-/// @param attemptTimeout how long the first try may take before another replica is asked; doubles
-///   with each try that times out
+/// @param attemptTimeout how long a node may neither respond nor confirm that it leads before
+///   another replica is asked; grows with that node's latency, and doubles with each try that times
+///   out
 /// @param attemptsMax tries of one operation, at most
 @Describe("Retries of requests to nodes.")
 public record RetryConfig(
@@ -17,8 +18,8 @@ public record RetryConfig(
         Duration backoffMin,
     @Describe("Maximum retry backoff.") Duration backoffMax,
     @Describe(
-            "Timeout of the first attempt, after which another replica is tried; doubles with"
-                + " each timeout.")
+            "How long a node may neither respond nor confirm that it leads before another replica is"
+                + " tried. Grows with the node's latency, and doubles with each timeout.")
         Duration attemptTimeout,
     @Describe("Maximum attempts per operation.") int attemptsMax) {
   public static final RetryConfig DEFAULT =

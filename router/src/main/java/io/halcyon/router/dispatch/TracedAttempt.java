@@ -26,6 +26,16 @@ record TracedAttempt(TraceSpan span, String traceparent, FrameConnection.ReplyHa
   }
 
   @Override
+  public long onOverdue() {
+    return handler.onOverdue();
+  }
+
+  @Override
+  public int graceMillis() {
+    return handler.graceMillis();
+  }
+
+  @Override
   public void failed(Failure failure, boolean sent) {
     span.end(failure);
     handler.failed(failure, sent);

@@ -56,7 +56,7 @@ public final class LeaseExpiry implements AutoCloseable {
 
   private void run() {
     try {
-      while (!closed.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+      while (!closed.await(INTERVAL.toMillis() * clock.slowdown(), TimeUnit.MILLISECONDS)) {
         try {
           if (ClusterVersions.of(dispatcher.view().current().state()) >= ClusterVersions.LEASES) {
             sweep();

@@ -101,7 +101,7 @@ final class ClusterFeed implements AutoCloseable {
   private void refresh() {
     Stream stream = current;
     long sinceOpened = clock.monotonicNanos() - openedNanos;
-    if (stream != null && sinceOpened > REFRESH_GAP.toNanos()) {
+    if (stream != null && sinceOpened > clock.stretch(REFRESH_GAP.toNanos())) {
       stream.abandon("asked for a fresher state");
       connect();
     }
@@ -137,7 +137,9 @@ final class ClusterFeed implements AutoCloseable {
     }
 
     void begin() {
-      timeout = loop.schedule(this::onTimeout, FIRST_STATE_MAX.toMillis(), TimeUnit.MILLISECONDS);
+      timeout =
+          loop.schedule(
+              this::onTimeout, clock.stretch(FIRST_STATE_MAX.toNanos()), TimeUnit.NANOSECONDS);
       call.start(this, new Metadata());
       call.request(PREFETCH);
       call.sendMessage(WatchClusterRequest.newBuilder().setAcceptsDeltas(true).build());

@@ -61,7 +61,9 @@ public record TransactionsConfig(
         Duration retryWindow,
     @Describe("Upper limit on the staleness of a bounded-staleness read.") Duration stalenessMax,
     @Describe("Interval between transaction heartbeats to the anchor's shard.") Duration heartbeat,
-    @Describe("How long to look for a shard's leader before a request is resent.")
+    @Describe(
+            "How long to look for a shard's leader before a request is resent. A request stays with a"
+                + " leader that is merely slow.")
         Duration callTimeout) {
   public static final TransactionsConfig DEFAULT =
       new TransactionsConfig(

@@ -405,6 +405,14 @@ public final class TransactionDriver {
     TxnShardClient.Reply reply =
         new TxnShardClient.Reply() {
           private long waitedMillis;
+          private volatile boolean cancelled;
+
+          /// If the strand is busy, a cancellation shows only at the next call.
+          @Override
+          public boolean isStillAwaited() {
+            strand.execute(() -> cancelled = finished || !coordinator.isPending(send.call()));
+            return !cancelled && !isHeartbeat(send.request());
+          }
 
           @Override
           public void onLockWait(long millis) {
@@ -413,10 +421,7 @@ public final class TransactionDriver {
 
           @Override
           public TraceSpan span() {
-            return send.request() instanceof Request.Heartbeat
-                    || send.request() instanceof Request.Touch
-                ? TraceSpan.NONE
-                : span;
+            return isHeartbeat(send.request()) ? TraceSpan.NONE : span;
           }
 
           @Override
@@ -446,6 +451,10 @@ public final class TransactionDriver {
         meter == null ? reply : MeteredCalls.counted(send, reply, meter),
         reservation,
         metadata.staleMillis());
+  }
+
+  private static boolean isHeartbeat(Request request) {
+    return request instanceof Request.Heartbeat || request instanceof Request.Touch;
   }
 
   private void onCallFailed(Effect.Send send, long sent, Failure failure) {

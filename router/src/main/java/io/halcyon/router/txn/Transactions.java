@@ -58,6 +58,9 @@ public final class Transactions {
   /// more.
   private static final Duration TICK = Duration.ofMillis(100);
 
+  /// Ticks send heartbeats to nodes that may be healthy, so they slow down only this much.
+  private static final int TICK_SLOWDOWN_MAX = 3;
+
   private static final Duration RETRY_AFTER = Duration.ofMillis(50);
 
   private final TxnShardClient shards;
@@ -337,7 +340,8 @@ public final class Transactions {
 
   private void keepTicking() {
     if (ticking.compareAndSet(false, true)
-        && !LoopTimer.after(timers, TICK.toNanos(), this::tick)) {
+        && !LoopTimer.after(
+            timers, TICK.toNanos() * Math.min(TICK_SLOWDOWN_MAX, clock.slowdown()), this::tick)) {
       ticking.set(false);
     }
   }

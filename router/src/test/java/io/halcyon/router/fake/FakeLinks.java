@@ -1,15 +1,14 @@
 package io.halcyon.router.fake;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
-import io.halcyon.router.dispatch.LoopTimer;
 import io.halcyon.router.dispatch.NodeLink;
 import io.halcyon.router.dispatch.NodeLinks;
 import io.halcyon.rpc.FrameConnection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +60,10 @@ public final class FakeLinks implements NodeLinks {
   }
 
   private void serve(long node, OpRequest request, FrameConnection.ReplyHandler handler) {
+    if (request.kind() == OpKind.TXN_CALL && request.bodyLength() == 0) {
+      handler.failed(new Failure.Unavailable("a fake node is never merely slow"), false);
+      return;
+    }
     Failure broken = new Failure.Unavailable("stream broke");
     Fault fault = faults.getOrDefault(node, Fault.NONE);
     switch (fault) {
@@ -92,9 +95,11 @@ public final class FakeLinks implements NodeLinks {
 
   private void late(OpRequest request, FrameConnection.ReplyHandler handler) {
     unanswered.incrementAndGet();
-    LoopTimer.after(
+    Deadlines.enforce(
         loop,
-        TimeUnit.MILLISECONDS.toNanos(request.deadlineMillis()),
+        request.deadlineMillis(),
+        handler,
+        () -> false,
         () -> handler.failed(new Failure.DeadlineExceeded("no answer"), true));
   }
 

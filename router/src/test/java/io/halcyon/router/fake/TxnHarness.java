@@ -34,7 +34,6 @@ import io.halcyon.rpc.trace.Tracing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /// Runs routers over real participants in virtual time. Everything runs on the test's thread, and
@@ -135,9 +134,11 @@ public final class TxnHarness {
 
     private void send(long node, OpRequest request, FrameConnection.ReplyHandler handler) {
       boolean[] answered = {false};
-      LoopTimer.after(
+      Deadlines.enforce(
           loop,
-          TimeUnit.MILLISECONDS.toNanos(request.deadlineMillis()),
+          request.deadlineMillis(),
+          handler,
+          () -> answered[0] || dead,
           () -> once(answered, () -> handler.failed(new Failure.DeadlineExceeded("late"), true)));
       if (dead) {
         return;

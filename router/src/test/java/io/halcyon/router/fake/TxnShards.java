@@ -12,6 +12,7 @@ import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Version;
 import io.halcyon.txnwire.TxnCodec;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -58,6 +59,7 @@ public final class TxnShards {
   private final List<Request> seen = new ArrayList<>();
   private DeliveryPolicy fates = (_, _) -> Delivery.SERVED;
   private long hlc;
+  private long queueNanos;
   private boolean stopped;
 
   public TxnShards(FakeCluster cluster, ScheduledExecutorService loop, int shardCount) {
@@ -90,9 +92,21 @@ public final class TxnShards {
     fates = decided;
   }
 
+  /// Makes every request wait in a queue, while the leaders confirm probes.
+  public void queueFor(Duration time) {
+    queueNanos = time.toNanos();
+  }
+
   /// Serves an operation on a node.
   public void serve(long node, OpRequest operation, Reply reply) {
-    loop.execute(() -> arrive(node, operation, reply));
+    if (operation.bodyLength() > 0) {
+      LoopTimer.after(loop, queueNanos, () -> arrive(node, operation, reply));
+    } else if (queueNanos > 0) {
+      reply.ok(new byte[0]);
+    } else {
+      // A request is lost only with its connection, which would not confirm a probe.
+      reply.fail(new Failure.Unavailable("no confirmation"));
+    }
   }
 
   private void arrive(long node, OpRequest operation, Reply reply) {

@@ -19,6 +19,7 @@ import io.halcyon.router.fake.VirtualSession;
 import io.halcyon.router.transact.TransactionsConfig;
 import io.halcyon.txn.participant.Request;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -53,6 +54,27 @@ class RecoveryTest {
     harness.loop.pass(2_000);
     assertThat(harness.shards.intents()).isZero();
     return seen;
+  }
+
+  @Test
+  void aCommitWhoseRequestsWaitLongerThanTheirTimeoutsSendsEachOnce() {
+    VirtualSession session = harness.router().session();
+    session.begin();
+    keys().forEach(key -> session.say(put(key, "x")));
+    harness.shards.queueFor(Duration.ofSeconds(5));
+    List<String> received = new ArrayList<>();
+    harness.shards.fates((shard, request) -> {
+      if (!(request instanceof Request.Heartbeat || request instanceof Request.Touch)) {
+        received.add(request.getClass().getSimpleName() + " at " + shard);
+      }
+      return TxnShards.Delivery.SERVED;
+    });
+
+    assertThat(session.say(commit()).hasCommitted()).isTrue();
+    harness.loop.pass(60_000);
+
+    assertThat(received).hasSizeGreaterThanOrEqualTo(4).doesNotHaveDuplicates();
+    assertThat(harness.shards.intents()).isZero();
   }
 
   @Test

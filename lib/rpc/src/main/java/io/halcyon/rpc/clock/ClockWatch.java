@@ -8,6 +8,7 @@ import io.halcyon.core.hlc.ClockReading;
 import io.halcyon.core.hlc.ClockSurvey;
 import io.halcyon.core.hlc.GuardedClock;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.load.BackgroundTimer;
 import io.halcyon.proto.internal.v1.ClockRecord;
 import io.halcyon.proto.internal.v1.HelloRequest;
 import io.halcyon.proto.internal.v1.HelloResponse;
@@ -25,7 +26,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -78,7 +78,7 @@ public final class ClockWatch implements AutoCloseable {
   private final ScheduledExecutorService loop;
   private final Map<String, NodeReading> readings = new HashMap<>();
   private final Set<String> inFlight = new HashSet<>();
-  private volatile @Nullable ScheduledFuture<?> ticks;
+  private volatile @Nullable BackgroundTimer ticks;
   private volatile long respondedNanos;
   private volatile long failedNanos;
   private long polledNanos;
@@ -101,7 +101,8 @@ public final class ClockWatch implements AutoCloseable {
   }
 
   public void start() {
-    ticks = loop.scheduleWithFixedDelay(this::tick, 0, TICK.toNanos(), TimeUnit.NANOSECONDS);
+    ticks =
+        BackgroundTimer.start(loop, TICK, () -> clock.checked() ? clock.slowdown() : 1, this::tick);
   }
 
   /// Returns how long the nodes have been polled without any response.
@@ -133,7 +134,9 @@ public final class ClockWatch implements AutoCloseable {
     try {
       long now = clock.monotonicNanos();
       boolean doubt = !clock.checked() || clock.stepMillis() != 0;
-      if (doubt || (now - polledNanos >= ROUTINE.toNanos() && host.wantsRoutineChecks())) {
+      if (doubt
+          || (now - polledNanos >= ROUTINE.toNanos() * clock.slowdown()
+              && host.wantsRoutineChecks())) {
         polledNanos = now;
         Set<String> addresses = new HashSet<>(host.contacts());
         host.state().getNodesList().stream()
@@ -161,7 +164,7 @@ public final class ClockWatch implements AutoCloseable {
     }
     if (inFlight.add(address)) {
       MembershipGrpc.newStub(channel)
-          .withDeadlineAfter(DEADLINE)
+          .withDeadlineAfter(Duration.ofNanos(clock.stretch(DEADLINE.toNanos())))
           .withExecutor(this::onLoop)
           .hello(HelloRequest.getDefaultInstance(), new HelloObserver(address));
     }
@@ -246,7 +249,8 @@ public final class ClockWatch implements AutoCloseable {
     Set<String> voters = voters();
     long now = clock.monotonicNanos();
 
-    readings.values().removeIf(answer -> now - answer.nanos() > READING_AGE_MAX.toNanos());
+    long ageNanosMax = clock.stretch(READING_AGE_MAX.toNanos());
+    readings.values().removeIf(answer -> now - answer.nanos() > ageNanosMax);
     List<ClockSurvey.Vote> votes = new ArrayList<>();
     if (!host.ownAddress().isEmpty()) {
       votes.add(new ClockSurvey.Vote(own, voters.contains(host.ownAddress()), true));
@@ -285,9 +289,9 @@ public final class ClockWatch implements AutoCloseable {
 
   @Override
   public void close() {
-    ScheduledFuture<?> running = ticks;
+    BackgroundTimer running = ticks;
     if (running != null) {
-      running.cancel(false);
+      running.close();
     }
   }
 }

@@ -17,6 +17,11 @@ public interface Reply {
     return true;
   }
 
+  /// Returns whether no response can reach the caller any more.
+  default boolean isAbandoned() {
+    return false;
+  }
+
   /// Returns the span of the request.
   default TraceSpan span() {
     return TraceSpan.NONE;

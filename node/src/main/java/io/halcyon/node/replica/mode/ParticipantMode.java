@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owned by the shard's executor, except for the methods that {@link LeaderMode} declares.
 public final class ParticipantMode implements LeaderMode {
+  private static final int YIELDED_STEPS_MAX = 8;
+
   private final ReplicaRole role;
   private final Lease lease;
   private final ShardExecutor executor;
@@ -45,6 +47,7 @@ public final class ParticipantMode implements LeaderMode {
   private final ParticipantHost host;
   // Filled by the threads that complete this mode's entries.
   private final Queue<InFlightEntry> completedEntries = new ConcurrentLinkedQueue<>();
+  private int yieldedSteps;
 
   public ParticipantMode(
       ReplicaRole role,
@@ -88,6 +91,7 @@ public final class ParticipantMode implements LeaderMode {
     } while (readsLeft && !executor.isSliceOver());
     deliverCalls();
     deliverWrites();
+    deliverLargeCall();
     host.advanceClosedTimestamp();
     proposeEntries();
     ticks.schedule(host.nextTickMillis() * 1_000_000);
@@ -111,12 +115,31 @@ public final class ParticipantMode implements LeaderMode {
       if (call == null) {
         return;
       }
-      if (host.accepts(call)) {
-        host.submit(call);
-      } else {
-        ParticipantResponder.fail(call, role.notLeader());
-      }
+      deliver(call);
     } while (!executor.isSliceOver());
+  }
+
+  /// Passes one chunk of a large commit to the participant, on the pool. Short calls go first, but
+  /// only for a few steps in a row.
+  private void deliverLargeCall() {
+    if (!callQueue.hasLarge()
+        || (callQueue.hasShort() && ++yieldedSteps <= YIELDED_STEPS_MAX)
+        || !executor.ensureOnPool()) {
+      return;
+    }
+    yieldedSteps = 0;
+    ParticipantCall call = callQueue.pollLarge();
+    if (call != null) {
+      deliver(call);
+    }
+  }
+
+  private void deliver(ParticipantCall call) {
+    if (host.accepts(call)) {
+      host.submit(call);
+    } else {
+      ParticipantResponder.fail(call, role.notLeader());
+    }
   }
 
   /// Passes queued writes to the participant until the time slice ends.

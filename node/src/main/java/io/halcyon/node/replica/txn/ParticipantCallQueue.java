@@ -14,12 +14,26 @@ import io.halcyon.txn.participant.Request;
 import io.halcyon.txnwire.TxnCodec;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The calls that wait for a shard's participant. A queued call makes the leader switch to
-/// participant mode. Thread-safe.
+/// participant mode.
+///
+/// The chunks of large commits wait in a queue of their own, undecoded, so that they delay neither
+/// the event loop nor short calls. The protocol tolerates that reordering as it does the network's.
+/// Reads, locks and chunks whose caller has given up are dropped.
+///
+/// Thread-safe.
 public final class ParticipantCallQueue {
+  private static final int LARGE_BYTES = 16 << 10;
+
+  private static final Failure GIVEN_UP =
+      new Failure.DeadlineExceeded("the request timed out in the queue");
+
+  private record LargeCall(OpRequest request, Reply reply, long session, long deadlineNanos) {}
+
   private final ReplicaRole role;
   private final ReplicaData data;
   private final HlcClock clock;
@@ -27,6 +41,7 @@ public final class ParticipantCallQueue {
   private final IntSupplier clusterVersion;
   private final Runnable flush;
   private final Queue<ParticipantCall> calls = new ConcurrentLinkedQueue<>();
+  private final Queue<LargeCall> large = new ConcurrentLinkedQueue<>();
 
   /// @param flush starts a run of the shard's executor
   public ParticipantCallQueue(
@@ -45,33 +60,63 @@ public final class ParticipantCallQueue {
   }
 
   /// Checks and queues a TXN_CALL from a transaction's coordinator. The caller then starts a run.
+  ///
+  /// An empty call is a router's probe, which asks only whether this replica still leads.
   public void transact(OpRequest request, Reply reply) {
-    try {
-      if (request.bodyLength() > Command.CALL_BYTES_MAX) {
-        throw new HalcyonException(
-            new Failure.Invalid(
-                "request of "
-                    + request.bodyLength()
-                    + " bytes exceeds the limit of "
-                    + Command.CALL_BYTES_MAX
-                    + " bytes; split it"));
+    Failure refused = ParticipantPreconditions.checkLeader(role);
+    if (request.bodyLength() == 0 && (refused == null || isAboutToServe(refused))) {
+      reply.ok(new byte[0]);
+    } else if (request.bodyLength() > Command.CALL_BYTES_MAX) {
+      reply.fail(
+          new Failure.Invalid(
+              "request of "
+                  + request.bodyLength()
+                  + " bytes exceeds the limit of "
+                  + Command.CALL_BYTES_MAX
+                  + " bytes; split it"));
+    } else if (refused != null) {
+      reply.fail(refused);
+    } else if (request.bodyLength() > LARGE_BYTES
+        && TxnCodec.isCommitChunk(request.buffer(), request.bodyOffset(), request.bodyLength())
+        && role.problem() == null) {
+      long deadline = nowNanos() + TimeUnit.MILLISECONDS.toNanos(request.deadlineMillis());
+      large.add(new LargeCall(request, reply, lease.session(), deadline));
+    } else {
+      ParticipantCall call = decode(request, reply, lease.session());
+      if (call != null) {
+        submit(call);
       }
+    }
+  }
+
+  /// Returns whether a leader refuses requests only until a renewal of its lease arrives.
+  private boolean isAboutToServe(Failure refusal) {
+    return refusal instanceof Failure.Overloaded && role.leader() != null;
+  }
+
+  /// Returns null if the call was refused.
+  private @Nullable ParticipantCall decode(OpRequest request, Reply reply, long session) {
+    try {
       Request parsed =
           TxnCodec.decodeRequest(request.buffer(), request.bodyOffset(), request.bodyLength());
       Ownership checked = data.ownership();
       Failure refused =
-          ParticipantPreconditions.check(role, clusterVersion, checked, parsed, request.epoch());
+          ParticipantPreconditions.checkOwner(clusterVersion, checked, parsed, request.epoch());
       if (refused == null && !clock.merge(parsed.latest())) {
         refused = new Failure.ClockSkew("the request names a time too far in the future");
       }
-      if (refused != null) {
-        reply.fail(refused);
-        return;
+      if (refused == null) {
+        return new ParticipantCall.Remote(parsed, reply, session, checked);
       }
-      submit(new ParticipantCall.Remote(parsed, reply, lease.session(), checked));
+      reply.fail(refused);
     } catch (HalcyonException e) {
       reply.fail(e.failure());
     }
+    return null;
+  }
+
+  private long nowNanos() {
+    return clock.physical().monotonicNanos();
   }
 
   /// Queues a read and starts a run. The caller must hold no lock.
@@ -89,17 +134,58 @@ public final class ParticipantCallQueue {
   }
 
   public boolean isEmpty() {
-    return calls.isEmpty();
+    return calls.isEmpty() && large.isEmpty();
   }
 
+  public boolean hasShort() {
+    return !calls.isEmpty();
+  }
+
+  public boolean hasLarge() {
+    return !large.isEmpty();
+  }
+
+  /// Returns the next short call; null if there is none.
   public @Nullable ParticipantCall poll() {
-    return calls.poll();
+    ParticipantCall call = calls.poll();
+    while (call instanceof ParticipantCall.Remote remote
+        && remote.reply().isAbandoned()
+        && servesOnlyItsCaller(remote.request())) {
+      remote.reply().fail(GIVEN_UP);
+      call = calls.poll();
+    }
+    return call;
+  }
+
+  private static boolean servesOnlyItsCaller(Request request) {
+    return request instanceof Request.Read
+        || request instanceof Request.Lock
+        || request instanceof Request.Prepare
+        || request instanceof Request.Refresh;
+  }
+
+  /// Decodes the next chunk of a large commit. Returns null if there is none, or it was refused. A
+  /// dropped resolution is sent again by its coordinator, or left to the sweeper.
+  public @Nullable ParticipantCall pollLarge() {
+    LargeCall next = large.poll();
+    if (next == null) {
+      return null;
+    }
+    if (next.reply().isAbandoned() || nowNanos() - next.deadlineNanos() > 0) {
+      next.reply().fail(GIVEN_UP);
+      return null;
+    }
+    return decode(next.request(), next.reply(), next.session());
   }
 
   public void failAll(Failure failure) {
     ParticipantCall call;
     while ((call = calls.poll()) != null) {
       ParticipantResponder.fail(call, failure);
+    }
+    LargeCall next;
+    while ((next = large.poll()) != null) {
+      next.reply().fail(failure);
     }
   }
 }

@@ -102,6 +102,8 @@ public final class ParticipantHost {
   private long lastCall;
   private int proposalsInLog;
   private long lastUsedNanos;
+  // Updated at each tick. A stall that could matter has made one due.
+  private long graceMillis;
   private long closedTimestamp;
   // Read by any thread.
   private volatile long closedForWatches;
@@ -285,6 +287,8 @@ public final class ParticipantHost {
   }
 
   public void tick() {
+    long timeoutNanos = participantConfig.heartbeatTimeoutMillis() * 1_000_000;
+    graceMillis = (clock.physical().stretch(timeoutNanos) - timeoutNanos) / 1_000_000;
     participant.protectRequestsFrom(environment.protectedRequestsFrom());
     step(new Input.Tick());
   }
@@ -298,7 +302,7 @@ public final class ParticipantHost {
     }
     while (!pendingInputs.isEmpty()) {
       long millis = clock.physical().monotonicNanos() / 1_000_000;
-      StepTime now = new StepTime(clock.now(), millis);
+      StepTime now = new StepTime(clock.now(), millis, graceMillis);
       List<Effect> effects =
           ReadScope.cacheOnly(() -> participant.step(pendingInputs.element(), now));
       effects.forEach(this::perform);
@@ -410,7 +414,7 @@ public final class ParticipantHost {
   /// Returns the time until the participant needs its next tick, if no request arrives.
   public long nextTickMillis() {
     if (participant.hasWaiters()) {
-      return participantConfig.tickMillis();
+      return participantConfig.tickMillis() * clock.physical().slowdown();
     }
     return proposals.hasDeferrable()
         ? Math.clamp(proposals.deferrableNanosLeft() / 1_000_000, 1, IDLE_TICK_MILLIS)

@@ -17,15 +17,8 @@ import org.jspecify.annotations.Nullable;
 public final class ParticipantPreconditions {
   private ParticipantPreconditions() {}
 
-  /// Returns why this replica must not serve the request (rules R1 and C4), or null.
-  ///
-  /// @param epoch see {@link Ownership#checkRange}
-  static @Nullable Failure check(
-      ReplicaRole role,
-      IntSupplier clusterVersion,
-      Ownership ownership,
-      Request request,
-      long epoch) {
+  /// Returns why this replica must serve no request at all (rule C4), or null.
+  static @Nullable Failure checkLeader(ReplicaRole role) {
     if (role.isSystem()) {
       return new Failure.Invalid("the system shard takes no part in transactions");
     }
@@ -33,9 +26,14 @@ public final class ParticipantPreconditions {
     if (leaseFailure != null) {
       return leaseFailure;
     }
-    if (role.leader() == null) {
-      return role.notLeader();
-    }
+    return role.leader() == null ? role.notLeader() : null;
+  }
+
+  /// Returns why this shard must not serve the request (rule R1), or null.
+  ///
+  /// @param epoch see {@link Ownership#checkRange}
+  static @Nullable Failure checkOwner(
+      IntSupplier clusterVersion, Ownership ownership, Request request, long epoch) {
     if (request.fencedByEpoch() && clusterVersion.getAsInt() >= ClusterVersions.SPLITS) {
       Failure stale = ownership.checkRange(epoch);
       if (stale != null) {

@@ -39,6 +39,7 @@ public final class ProposalQueue {
   private final Deque<Effect.Propose> deferrable = new ArrayDeque<>();
   // Large proposals. An entry takes only one, so that small proposals do not queue behind them all.
   private final Deque<Effect.Propose> large = new ArrayDeque<>();
+  private boolean tookLarge;
   private long deferrableDeadlineNanos;
 
   public ProposalQueue(
@@ -142,8 +143,12 @@ public final class ProposalQueue {
       latest = write(load, writer, entry);
     }
     keylessWrites.fill(writer, entry, readyCount() > 0 || !deferrable.isEmpty());
-    if (!large.isEmpty()
-        && !Lists.any(ready, propose -> propose.changes().size() >= LARGE_CHANGES)) {
+    // Small proposals that have waited for one large entry are not made to share the next.
+    tookLarge =
+        !large.isEmpty()
+            && (ready.isEmpty() || !tookLarge)
+            && !Lists.any(ready, propose -> propose.changes().size() >= LARGE_CHANGES);
+    if (tookLarge) {
       ready.add(large.remove());
     }
     while (!(ready.isEmpty() && deferrable.isEmpty())

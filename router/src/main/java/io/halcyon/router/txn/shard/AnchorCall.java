@@ -50,6 +50,11 @@ final class AnchorCall implements TxnShardClient.Reply {
   }
 
   @Override
+  public boolean isStillAwaited() {
+    return shards.nowNanos() - deadlineNanos < 0;
+  }
+
+  @Override
   public void onFailure(Failure failure) {
     long rest = TimeUnit.MILLISECONDS.toNanos(CoordinatorConfig.DEFAULT.restMillis());
     boolean again = TxnShardClient.isTransient(failure) && shards.nowNanos() - deadlineNanos < 0;

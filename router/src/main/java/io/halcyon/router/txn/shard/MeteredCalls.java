@@ -41,6 +41,11 @@ public final class MeteredCalls {
       }
 
       @Override
+      public boolean isStillAwaited() {
+        return reply.isStillAwaited();
+      }
+
+      @Override
       public void onFailure(Failure failure) {
         meter.recordRetry();
         reply.onFailure(failure);

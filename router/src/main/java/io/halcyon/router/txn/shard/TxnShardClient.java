@@ -35,6 +35,12 @@ public final class TxnShardClient {
     /// Called just before {@link #onResponse}, with the time that the request spent in lock queues.
     default void onLockWait(long millis) {}
 
+    /// Returns whether the caller would send the request again if it timed out now. The request
+    /// then stays with a leader that is merely slow.
+    default boolean isStillAwaited() {
+      return false;
+    }
+
     /// The request may have been evaluated, unless the kind of failure rules that out.
     void onFailure(Failure failure);
   }
@@ -56,7 +62,7 @@ public final class TxnShardClient {
 
   /// Runs `then` as soon as the router has a ring, or calls `failed` on timeout.
   public void whenRingAvailable(Runnable then, Consumer<Failure> failed) {
-    dispatcher.withMap(0, nowNanos() + timeoutNanos, _ -> then.run(), failed);
+    dispatcher.withMap(0, dispatcher.deadlineAfter(timeoutNanos), _ -> then.run(), failed);
   }
 
   /// Returns a new routing on the newest shard map. The router must have a ring.
@@ -139,7 +145,7 @@ public final class TxnShardClient {
       reply.onFailure(e.failure());
       return;
     }
-    long deadline = dispatcher.nowNanos() + timeoutNanos;
+    long deadline = dispatcher.deadlineAfter(timeoutNanos);
     boolean reads = request instanceof Request.Read || request instanceof Request.Lock;
     Decoding decoding = new Decoding(shard, reply, reads ? reservation : null);
     Operation operation;
@@ -155,7 +161,10 @@ public final class TxnShardClient {
           new Operation(OpKind.TXN_CALL, body, 0, body.length, deadline, decoding)
               .extendDeadlineForMemory();
     }
-    var _ = operation.tracedIn(reply.span(), request.getClass().getSimpleName());
+    var _ =
+        operation
+            .renewDeadlineBy(timeoutNanos)
+            .tracedIn(reply.span(), request.getClass().getSimpleName());
     dispatcher.sendToShard(reads ? operation.bypassWriteWindow() : operation, shard.value(), epoch);
   }
 
@@ -173,6 +182,11 @@ public final class TxnShardClient {
       }
       reply.onLockWait(timed.lockWaitMillis());
       reply.onResponse(timed.response());
+    }
+
+    @Override
+    public boolean isStillAwaited() {
+      return reply.isStillAwaited();
     }
 
     @Override
