@@ -111,8 +111,21 @@ final class SessionTransaction {
     statementMicros = micros;
   }
 
-  /// @throws SqlError if a statement of the current explicit transaction has failed
+  /// Returns whether a failed replay has left the transaction unable to run statements.
+  boolean isAbandoned() {
+    return abandonedFor != null;
+  }
+
+  /// @throws SqlError if the current explicit transaction can run no statement
   void requireNotAborted() {
+    requireNotFailed();
+    if (abandonedFor != null) {
+      throw abandonedFor;
+    }
+  }
+
+  /// @throws SqlError if a statement of the current explicit transaction has failed
+  void requireNotFailed() {
     if (state == SessionState.FAILED) {
       throw new SqlError(
           SqlState.IN_FAILED_SQL_TRANSACTION,
@@ -174,6 +187,9 @@ final class SessionTransaction {
   }
 
   void release(String name) {
+    if (abandonedFor != null) {
+      return;
+    }
     engine.release(name);
     boolean readOnly = mode().readOnly();
     settings.release(name);
@@ -187,6 +203,7 @@ final class SessionTransaction {
   void commit() {
     beforeCommit.run();
     commitFailed = true;
+    requireNotAborted();
     // Unlike in PostgreSQL, the commit writes rows and waits for other transactions, so it is
     // timed.
     try (var _ = statementTimeout.get()) {
@@ -239,10 +256,9 @@ final class SessionTransaction {
 
   /// Runs a client's `ROLLBACK TO SAVEPOINT`, after which a failed transaction is usable again.
   void recoverAt(String savepoint) {
-    if (abandonedFor != null) {
-      throw abandonedFor;
+    if (abandonedFor == null) {
+      rollbackTo(savepoint);
     }
-    rollbackTo(savepoint);
     state = state.rollBackToSavepoint();
   }
 
@@ -276,8 +292,9 @@ final class SessionTransaction {
     return locksKept;
   }
 
-  /// Rolls back a replay that has failed. An explicit transaction stays failed until the client
-  /// ends it: no savepoint is left to return to.
+  /// Rolls back a replay that has failed. An explicit transaction lasts until the client ends it.
+  /// Its savepoints are gone, but `ROLLBACK TO` and `RELEASE` are accepted, because libraries send
+  /// them while they unwind. Any other statement and the commit fail with the conflict.
   void abandon(Position position, SqlError conflict) {
     notices.clear();
     engine.rollback();

@@ -411,10 +411,11 @@ public final class SqlSession implements AutoCloseable {
   /// Prepares a statement of the extended protocol; null for those that the session itself runs.
   public @Nullable Prepared prepare(Statement statement, List<SqlType> declared) {
     beginStatement();
-    requireNotAborted();
+    transaction.requireNotFailed();
     if (UtilityStatements.isUtility(statement)) {
       return null;
     }
+    requireNotAborted();
     return bind(TransactionReplay.Kind.BINDING, null, () -> executor.prepare(statement, declared));
   }
 

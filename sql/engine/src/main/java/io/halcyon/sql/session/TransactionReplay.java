@@ -413,7 +413,8 @@ final class TransactionReplay {
     String obstacle = log.obstacle();
     if (obstacle == null
         || obstacle.equals(NOT_APPLICABLE)
-        || transaction.state() == SessionState.FAILED) {
+        || transaction.state() == SessionState.FAILED
+        || transaction.isAbandoned()) {
       return conflict;
     }
     statistics.count(Counter.REPLAYS_REFUSED);

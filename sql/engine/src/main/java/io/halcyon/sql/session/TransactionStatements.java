@@ -46,7 +46,7 @@ final class TransactionStatements {
       }
       case TransactionStatement.Release(_, String name) -> {
         requireExplicitTransaction("RELEASE SAVEPOINT");
-        transaction.requireNotAborted();
+        transaction.requireNotFailed();
         transaction.release(name);
         client.done("RELEASE");
       }

@@ -237,13 +237,13 @@ class ReplayIT {
           .hasFieldOrPropertyWithValue("SQLState", "40001")
           .hasMessageContaining(
               "a replay changed the result of SELECT n FROM totals WHERE id = $1");
-      for (String savepoint : List.of("late", "early")) {
-        assertThatThrownBy(() -> update(connection, "ROLLBACK TO " + savepoint))
-            .hasFieldOrPropertyWithValue("SQLState", "40001");
-      }
+      update(connection, "ROLLBACK TO late; RELEASE late");
+      assertThatThrownBy(() -> update(connection, "INSERT INTO notes (topic) VALUES (3)"))
+          .hasFieldOrPropertyWithValue("SQLState", "40001");
       // The failed transaction holds no lock.
       sql.update("UPDATE totals SET n = 20 WHERE id = 1");
-      connection.rollback();
+      update(connection, "ROLLBACK TO early");
+      assertThatThrownBy(connection::commit).hasFieldOrPropertyWithValue("SQLState", "40001");
       assertThat(ask(connection, "SELECT count(*) FROM notes")).isZero();
     }
   }
