@@ -236,7 +236,7 @@ class ScansAmongWritersIT {
   @Test
   void aBlockThatLosesIsToldToWhichTable() throws Exception {
     run(scanner, "begin");
-    run(scanner, "insert into totals select sum(n) from busy");
+    run(scanner, "insert into totals select sum(n) from busy returning *");
     run(writer, "update busy set n = (select count(*) + 1 from totals) where id = 1");
 
     assertThatThrownBy(() -> run(scanner, "commit"))

@@ -173,6 +173,7 @@ class ManyRowsIT {
           .containsExactly("29999,1485006");
       assertThat(ask(connection, "select id from summed where part + n = 5 order by id limit 1"))
           .containsExactly("14000");
+      ask(connection, "select sum(n) from summed");
 
       // Each reads what the other writes.
       ask(other, "update summed set n = (select n from summed where id = 14000) where id = 17500");
@@ -190,8 +191,10 @@ class ManyRowsIT {
       connection.setAutoCommit(false);
       copy(connection, "dumped", new Rows(many, () -> {}));
       ask(other, "insert into dumped values (0, 0, 0)");
-      assertThatThrownBy(connection::commit).hasFieldOrPropertyWithValue("SQLState", "40001");
-      assertThat(ask(other, "delete from dumped returning id")).containsExactly("0");
+      connection.commit();
+      assertThat(ask(other, "select count(*), min(id) from dumped"))
+          .containsExactly((many + 1) + ",0");
+      ask(other, "truncate dumped");
 
       connection.setAutoCommit(true);
       copy(connection, "dumped", new Rows(many, () -> {}));

@@ -69,8 +69,9 @@ class LostLocksIT {
   }
 
   @Test
-  void noTransactionCommitsWhoseLocksWentWithACrashedLeader() throws Exception {
+  void locksThatWentWithACrashedLeaderFailTheCommitUnlessOnlyWritesTookThem() throws Exception {
     List<JdbcSession> sessions = new ArrayList<>();
+    List<JdbcSession> replayed = new ArrayList<>();
     for (String isolation : List.of("READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE")) {
       for (String locking :
           List.of(
@@ -82,6 +83,9 @@ class LostLocksIT {
         session.ok(
             "BEGIN ISOLATION LEVEL " + isolation + "; " + locking.formatted(sessions.size() + 3));
         sessions.add(session);
+        if (isolation.equals("SERIALIZABLE") && !locking.startsWith("SELECT")) {
+          replayed.add(session);
+        }
       }
     }
 
@@ -97,14 +101,19 @@ class LostLocksIT {
     sessions.getFirst().ok("SELECT FROM stock WHERE id = 3 FOR UPDATE");
     for (JdbcSession session : sessions) {
       try (session) {
-        assertThat(session.run("COMMIT")).isEqualTo("!40001");
+        if (replayed.contains(session)) {
+          session.ok("COMMIT");
+        } else {
+          assertThat(session.run("COMMIT")).isEqualTo("!40001");
+        }
       }
     }
     assertThat(
             cluster
                 .client()
                 .sql()
-                .query("SELECT FROM stock WHERE n < 0 UNION ALL SELECT FROM sale"))
-        .isEmpty();
+                .query("SELECT id FROM stock WHERE n < 0 UNION ALL SELECT stock FROM sale"))
+        .extracting(row -> row.getInt(0))
+        .containsExactlyInAnyOrder(13, 14);
   }
 }

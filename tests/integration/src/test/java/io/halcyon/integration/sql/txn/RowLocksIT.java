@@ -361,6 +361,8 @@ class RowLocksIT {
       try (SqlSession loser = sql.open()) {
         loser.update("SET ROLE " + role);
         loser.update("BEGIN; SELECT FROM mails WHERE address = 'secret" + role + "'");
+        // The tenant does not see the new row, so a replay would succeed. This call prevents it.
+        loser.query("SELECT pg_advisory_unlock_all()");
         sql.update("TABLE mails; INSERT INTO mails VALUES ('secret" + role + "')");
         assertThatThrownBy(() -> loser.update("INSERT INTO mails VALUES ('own'); COMMIT"))
             .isInstanceOfSatisfying(
