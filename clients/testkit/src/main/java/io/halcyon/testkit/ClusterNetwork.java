@@ -3,6 +3,7 @@ package io.halcyon.testkit;
 import io.halcyon.node.cluster.ClusterView;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
@@ -28,6 +29,8 @@ public final class ClusterNetwork {
   private final Set<Integer> isolated = ConcurrentHashMap.newKeySet();
   private final Set<Integer> paused = ConcurrentHashMap.newKeySet();
   private final Set<LinkGate> gates = ConcurrentHashMap.newKeySet();
+  private volatile Duration nodeRoundTrip = Duration.ZERO;
+  private volatile Duration routerRoundTrip = Duration.ZERO;
 
   ClusterNetwork() {}
 
@@ -68,6 +71,19 @@ public final class ClusterNetwork {
       throw new IllegalArgumentException("node " + link.from() + " cannot be cut off from itself");
     }
     blocked.add(link);
+  }
+
+  /// Adds to the round-trip time of every link, in place of an earlier delay. {@link #heal} does
+  /// not end it.
+  ///
+  /// @throws IllegalArgumentException if a time is negative
+  public void delay(Duration betweenNodes, Duration betweenRouterAndNodes) {
+    if (betweenNodes.isNegative() || betweenRouterAndNodes.isNegative()) {
+      throw new IllegalArgumentException(
+          "a delay must not be negative: " + betweenNodes + " and " + betweenRouterAndNodes);
+    }
+    nodeRoundTrip = betweenNodes;
+    routerRoundTrip = betweenRouterAndNodes;
   }
 
   /// Ends all partitions. Paused nodes stay paused.
@@ -112,7 +128,7 @@ public final class ClusterNetwork {
     return () -> {
       var socket = new NioSocketChannel();
       LinkGate gate = gate(owner);
-      socket.pipeline().addFirst(gate);
+      socket.pipeline().addFirst(gate, new LinkDelay(port -> oneWayNanos(owner, ownerOf(port))));
       gates.add(gate);
       var _ = socket.closeFuture().addListener(_ -> gates.remove(gate));
       return socket;
@@ -121,6 +137,10 @@ public final class ClusterNetwork {
 
   LinkGate gate(int owner) {
     return new LinkGate(port -> passes(owner, ownerOf(port)), port -> passes(ownerOf(port), owner));
+  }
+
+  private long oneWayNanos(int from, int to) {
+    return from == to ? 0 : (from == ROUTER ? routerRoundTrip : nodeRoundTrip).toNanos() / 2;
   }
 
   /// Returns the number of the node that listens on a port; -1 if there is none.
