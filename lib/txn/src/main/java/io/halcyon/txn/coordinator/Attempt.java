@@ -39,6 +39,7 @@ final class Attempt {
   private final Set<Key> withoutIntent = new HashSet<>();
 
   private final Set<Key> assumedAbsent = new HashSet<>();
+  private final Set<Key> lockedForInsert = new HashSet<>();
   private @Nullable Key patched;
   // For spilled writes: keys below this one may have intents whose resolution has not started.
   private @Nullable Key preparedBelow;
@@ -141,6 +142,7 @@ final class Attempt {
   /// counts as a read.
   void onUnlocked(Key key) {
     hasRead |= reads.lockedAt(key) != null;
+    lockedForInsert.remove(key);
     reads.unlocked(key, isolation == Isolation.SERIALIZABLE);
   }
 
@@ -221,6 +223,16 @@ final class Attempt {
   /// Requires the keys to be absent when they are written.
   void assumeAbsent(List<Key> keys) {
     assumedAbsent.addAll(keys);
+  }
+
+  /// Records that a key was absent when it was locked. Its write requires only that it still is,
+  /// and not that the lock was held without interruption.
+  void markLockedForInsert(Key key) {
+    lockedForInsert.add(key);
+  }
+
+  boolean isLockedForInsert(Key key) {
+    return lockedForInsert.contains(key);
   }
 
   /// Marks the write of a key as a patch.
@@ -359,6 +371,7 @@ final class Attempt {
     withoutIntent.clear();
     preparedBelow = null;
     assumedAbsent.clear();
+    lockedForInsert.clear();
     patched = null;
     reads.clear();
     rows = new TxnRowCache();
@@ -385,7 +398,7 @@ final class Attempt {
                   basis(write),
                   kind(key),
                   write.keepsKey() && modes,
-                  locks.grant(key)));
+                  isLockedForInsert(key) ? 0 : locks.grant(key)));
     });
     return byShard;
   }
@@ -425,7 +438,10 @@ final class Attempt {
       }
       case SNAPSHOT -> {
         long snapshot = readAt == 0 ? Write.BLIND : readAt;
-        yield locked == null ? snapshot : Math.max(snapshot, locked);
+        if (locked == null) {
+          yield snapshot;
+        }
+        yield isLockedForInsert(key) ? locked : Math.max(snapshot, locked);
       }
       case READ_COMMITTED -> {
         // The write's check also replaces that of a lock or a validated read.

@@ -16,9 +16,11 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -43,18 +45,23 @@ final class LockTask {
   private final TxnCommand.Lock lock;
   private final LockCallback callback;
   private final boolean required;
-  // Whether a blocking request is first sent with `NOWAIT`, because the transaction holds
-  // speculative locks.
-  private final boolean probes;
   private final LockMode mode;
   // 0 if the locks are not verified.
   private final long sequence;
   private final Map<Key, Row> rows = new LinkedHashMap<>();
   private final Map<Key, Grant> grants = new LinkedHashMap<>();
   private final List<Key> skipped = new ArrayList<>();
-  private final List<Key> absent = new ArrayList<>();
+  // The keys that were granted, but count only as read.
+  private final List<Key> needless = new ArrayList<>();
+  // The keys that this task has requested as speculative locks.
+  private final Set<Key> probed = new LinkedHashSet<>();
   // The chunks that are requested sequentially.
   private final Deque<List<Key>> queuedChunks = new ArrayDeque<>();
+  // Whether a blocking request is first sent with `NOWAIT`, because the transaction holds
+  // speculative locks.
+  private boolean probes;
+  // Whether a probe has met another transaction's lock.
+  private boolean contended;
   private long latest;
   private long bytes;
   private int pendingChunks;
@@ -111,11 +118,14 @@ final class LockTask {
           RequestChunker.split(keys, RequestChunker::size, context.config().pieceBytesMax()));
     });
     pendingChunks = chunks.size();
-    boolean few =
-        lock.policy() == WaitPolicy.WAIT && pendingChunks <= context.config().locksInOrderMax();
-    if (few || context.attempt().restarts() > 0) {
-      // Locks acquired sequentially in a global order cannot deadlock. That is worth a few round
-      // trips, and any number of them after a restart.
+    if (mayProbeInParallel()) {
+      probes = true;
+      SpeculativeLocks speculative = context.attempt().speculative();
+      chunks.forEach(
+          keys -> keys.stream().filter(key -> !speculative.contains(key)).forEach(probed::add));
+      probed.forEach(key -> speculative.onRequested(key, mode));
+      chunks.forEach(keys -> send(step, keys));
+    } else if (isWorthOrdering()) {
       chunks.sort(
           Comparator.comparingInt(keys -> context.routing().shardOf(keys.getFirst()).value()));
       queuedChunks.addAll(chunks);
@@ -125,6 +135,27 @@ final class LockTask {
     }
   }
 
+  /// Returns whether to try all shards at once without waiting. If one refuses, the task releases
+  /// what it got and locks in order. An insert always tries, because its keys are usually free.
+  private boolean mayProbeInParallel() {
+    return lock.policy() == WaitPolicy.WAIT
+        && mode != LockMode.KEY_SHARED
+        && sequence != 0
+        && context.routing().cachesRows()
+        && !contended
+        && context.attempt().restarts() == 0
+        && pendingChunks > (lock.purpose().inserts() ? 1 : context.config().locksInOrderMax());
+  }
+
+  /// Locks acquired sequentially in a global order cannot deadlock. That is worth a few round
+  /// trips, and any number of them under contention.
+  private boolean isWorthOrdering() {
+    return contended
+        || context.attempt().restarts() > 0
+        || (lock.policy() == WaitPolicy.WAIT
+            && pendingChunks <= context.config().locksInOrderMax());
+  }
+
   /// Takes a key's row from a lock that the transaction already holds; returns whether there is
   /// such a lock.
   private boolean takeHeld(Key key) {
@@ -132,7 +163,8 @@ final class LockTask {
       return false;
     }
     Attempt attempt = context.attempt();
-    Row row = attempt.rows().lockedRow(key, mode);
+    Version own = isOptional() ? attempt.writes().get(key) : null;
+    Row row = own == null ? attempt.rows().lockedRow(key, mode) : new Row(key, own);
     if (row != null) {
       rows.put(key, row);
       return true;
@@ -151,6 +183,13 @@ final class LockTask {
     grants.put(key, new Grant(at, ahead.grant()));
     latest = Math.max(latest, at);
     return true;
+  }
+
+  /// Returns whether the locks only make other inserters wait. With a fixed snapshot the write of a
+  /// key is validated in any case, so the transaction needs no lock on a key that it has written,
+  /// and can commit if the lock is lost.
+  private boolean isOptional() {
+    return lock.purpose().inserts() && context.attempt().isolation() != Isolation.READ_COMMITTED;
   }
 
   private void send(CoordinatorStep step, List<Key> keys) {
@@ -197,7 +236,9 @@ final class LockTask {
       context.requests().cancelCommand();
       context.releaseSpeculative(step);
       // The new task has a higher sequence number, so the release does not apply to its keys.
-      new LockTask(context, pusher, refresher, lock, required, callback).start(step);
+      LockTask inOrder = new LockTask(context, pusher, refresher, lock, required, callback);
+      inOrder.contended = true;
+      inOrder.start(step);
       return;
     }
     if (!(response instanceof Response.Waiting)) {
@@ -277,36 +318,64 @@ final class LockTask {
 
   private void complete(CoordinatorStep step) {
     Attempt attempt = context.attempt();
+    long before = attempt.readAt();
+    boolean snapshot = attempt.isolation() == Isolation.SNAPSHOT;
+    boolean newer = snapshot && attempt.hasRead() && latest > before;
+    if (newer && hasFoundDuplicate()) {
+      finish(step);
+      return;
+    }
     // Record the grants only now: after a refused lock the transaction continues with its old
     // snapshot and without these rows.
     grants.forEach(this::recordGrant);
-    long before = attempt.readAt();
     if (mode == LockMode.KEY_SHARED) {
       if (before == 0 && attempt.isolation() != Isolation.READ_COMMITTED) {
         attempt.readAt(latest);
       }
       finish(step);
-      return;
-    }
-    if (attempt.isolation() == Isolation.READ_COMMITTED || grants.isEmpty()) {
+    } else if (attempt.isolation() == Isolation.READ_COMMITTED || grants.isEmpty()) {
       finish(step);
-      return;
-    }
-    if (attempt.isolation() == Isolation.SNAPSHOT && attempt.hasRead() && latest > before) {
+    } else if (newer) {
       Key changed = grants.keySet().iterator().next();
       context.failAttempt(step, Conflict.of(Conflict.Kind.WRITE_CHANGED, null, changed, latest));
-      return;
+    } else if (snapshot && !attempt.hasRead() && holdsOnlyNewKeys()) {
+      // Each of these keys is validated from its own lock, so there is nothing to refresh.
+      attempt.readAt(Math.max(before, latest));
+      finish(step);
+    } else {
+      refresher.advance(step, Math.max(before, latest), true, this::finish);
     }
-    refresher.advance(step, Math.max(before, latest), true, this::finish);
+  }
+
+  private boolean hasFoundDuplicate() {
+    return lock.purpose().inserts() && grants.keySet().stream().anyMatch(this::exists);
+  }
+
+  /// Returns whether the transaction's only locks are this command's, on keys that it will insert.
+  private boolean holdsOnlyNewKeys() {
+    Attempt attempt = context.attempt();
+    return attempt.reads().locks() == grants.size()
+        && grants.keySet().stream().allMatch(attempt::isLockedForInsert);
+  }
+
+  private boolean exists(Key key) {
+    return Objects.requireNonNull(rows.get(key)).version().exists();
   }
 
   private void recordGrant(Key key, Grant grant) {
     Attempt attempt = context.attempt();
+    Row row = Objects.requireNonNull(rows.get(key));
     if (isNeedless(key)) {
-      absent.add(key);
+      needless.add(key);
+      if (exists(key) && context.routing().cachesRows()) {
+        attempt.rows().read(List.of(row), grant.at);
+      }
     } else if (grant.number != 0) {
+      if (isOptional() && !exists(key) && attempt.locks().mode(key) == null) {
+        attempt.markLockedForInsert(key);
+      }
       attempt.locks().onGranted(key, mode, grant.number, grant.at);
-      cacheRow(Objects.requireNonNull(rows.get(key)), grant.at);
+      cacheRow(row, grant.at);
     }
     if (mode != LockMode.KEY_SHARED) {
       attempt.reads().locked(key, grant.at);
@@ -326,28 +395,41 @@ final class LockTask {
     }
   }
 
-  /// Returns whether a key is absent and was locked only to check its existence.
+  /// Returns whether a key was locked only to learn whether it exists.
   private boolean isNeedless(Key key) {
     Attempt attempt = context.attempt();
-    return lock.existingOnly()
+    boolean onlyRead =
+        switch (lock.purpose()) {
+          case ROWS -> !exists(key);
+          case INSERT_IF_ABSENT -> exists(key);
+          case KEYS, INSERT -> false;
+        };
+    return onlyRead
         && sequence != 0
-        && !Objects.requireNonNull(rows.get(key)).version().exists()
         && !attempt.writes().contains(key)
         && attempt.locks().mode(key) == null
         && attempt.reads().lockedAt(key) == null;
   }
 
   private void finish(CoordinatorStep step) {
+    Attempt attempt = context.attempt();
     Map<Key, @Nullable LockMode> released = new LinkedHashMap<>();
-    for (Key key : absent) {
-      context.attempt().onUnlocked(key);
-      if (!context.attempt().speculative().contains(key)) {
+    for (Key key : needless) {
+      attempt.onUnlocked(key);
+      if (probed.contains(key)) {
+        attempt.speculative().claim(key, mode);
+      }
+      if (!attempt.speculative().contains(key)) {
         released.put(key, null);
       }
     }
     new UnlockTask(context, PendingRequests.Scope.BACKGROUND, _ -> {}).start(step, released);
+    if (isOptional()) {
+      // The check that a key is free fixes the snapshot, as any other read does.
+      attempt.markRead();
+    }
     rows.replaceAll((key, row) -> {
-      Version own = context.attempt().writes().get(key);
+      Version own = attempt.writes().get(key);
       return own == null ? row : new Row(key, new Version(row.version().timestamp(), own.value()));
     });
     callback.onLocked(step, rows, skipped);

@@ -119,16 +119,43 @@ public sealed interface TxnCommand {
   /// `KEY_SHARED` also returns the newest versions, but does not count as a read and does not
   /// advance the snapshot.
   ///
-  /// @param existingOnly whether absent keys are only read and not left locked
-  record Lock(List<Key> keys, LockMode mode, WaitPolicy policy, boolean existingOnly)
+  /// Under `SNAPSHOT`, a lock for an insert that finds a duplicate returns the newest versions
+  /// instead of failing the attempt. The snapshot stays, and writes of these keys are validated
+  /// from it.
+  record Lock(List<Key> keys, LockMode mode, WaitPolicy policy, Purpose purpose)
       implements TxnCommand {
+    /// Why keys are locked.
+    public enum Purpose {
+      /// Locks keys whether or not they exist.
+      KEYS,
+      /// Locks existing keys; absent keys are only read.
+      ROWS,
+      /// Locks keys that are about to be inserted, whether or not they exist.
+      INSERT,
+      /// Locks absent keys that are about to be inserted; existing keys are only read.
+      INSERT_IF_ABSENT;
+
+      boolean inserts() {
+        return this == INSERT || this == INSERT_IF_ABSENT;
+      }
+    }
+
     public Lock {
       keys = List.copyOf(keys);
     }
 
     /// Creates a command that also locks absent keys.
     public Lock(List<Key> keys, LockMode mode, WaitPolicy policy) {
-      this(keys, mode, policy, false);
+      this(keys, mode, policy, Purpose.KEYS);
+    }
+
+    /// @param existingOnly whether absent keys are only read and not left locked
+    public Lock(List<Key> keys, LockMode mode, WaitPolicy policy, boolean existingOnly) {
+      this(keys, mode, policy, existingOnly ? Purpose.ROWS : Purpose.KEYS);
+    }
+
+    public boolean existingOnly() {
+      return purpose == Purpose.ROWS;
     }
   }
 

@@ -30,6 +30,7 @@ import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.Traffic;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.TxnCommand;
+import io.halcyon.txn.coordinator.TxnCommand.Lock.Purpose;
 import io.halcyon.txn.coordinator.TxnCommand.Validation;
 import io.halcyon.txn.coordinator.TxnResult;
 import io.halcyon.txn.lock.LockMode;
@@ -50,6 +51,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -310,11 +312,30 @@ final class DistributedTransaction implements StorageTransaction {
   @Override
   public LockedRows lock(
       List<byte[]> keys, LockStrength strength, LockWait wait, boolean existingOnly) {
+    return lock(
+        keys, part -> new TxnCommand.Lock(part, mode(strength), policy(wait), existingOnly));
+  }
+
+  @Override
+  public LockedRows lockForInsert(List<byte[]> keys, InsertLock kind) {
+    WaitPolicy policy =
+        kind == InsertLock.ABSENT_AND_FREE ? WaitPolicy.SKIP_LOCKED : WaitPolicy.WAIT;
+    Purpose purpose = kind == InsertLock.ALL ? Purpose.INSERT : Purpose.INSERT_IF_ABSENT;
+    return lock(
+        keys, part -> new TxnCommand.Lock(part, LockMode.NO_KEY_EXCLUSIVE, policy, purpose));
+  }
+
+  @Override
+  public int lockCount() {
+    return coordinator.locks();
+  }
+
+  private LockedRows lock(List<byte[]> keys, Function<List<Key>, TxnCommand.Lock> command) {
     Set<Key> skipped = new HashSet<>();
     Set<Key> newer = new HashSet<>();
     List<byte @Nullable []> values =
         ChunkedKeyReader.read(
-            keys, part -> lock(lockCommand(part, strength, wait, existingOnly), skipped, newer));
+            keys, part -> lock(command.apply(Lists.map(part, Key::new)), skipped, newer));
     return new LockedRows(values, marks(keys, skipped), marks(keys, newer));
   }
 
@@ -364,15 +385,12 @@ final class DistributedTransaction implements StorageTransaction {
     };
   }
 
-  private static TxnCommand.Lock lockCommand(
-      List<byte[]> keys, LockStrength strength, LockWait wait, boolean existingOnly) {
-    WaitPolicy policy =
-        switch (wait) {
-          case WAIT -> WaitPolicy.WAIT;
-          case NOWAIT -> WaitPolicy.NOWAIT;
-          case SKIP -> WaitPolicy.SKIP_LOCKED;
-        };
-    return new TxnCommand.Lock(Lists.map(keys, Key::new), mode(strength), policy, existingOnly);
+  private static WaitPolicy policy(LockWait wait) {
+    return switch (wait) {
+      case WAIT -> WaitPolicy.WAIT;
+      case NOWAIT -> WaitPolicy.NOWAIT;
+      case SKIP -> WaitPolicy.SKIP_LOCKED;
+    };
   }
 
   /// Returns null if the values are too large for one command.

@@ -20,7 +20,9 @@ import java.util.function.Supplier;
 /// Runs statements to completion. Retries an autocommit statement after a serialization failure or
 /// deadlock, provided that nothing has been sent to the client. Owned by the session's thread.
 final class AutocommitRetryLoop {
-  private static final int RETRIES = 10;
+  /// The limit for failures other than contention. After contention a statement is retried until it
+  /// succeeds, times out or is cancelled.
+  private static final int OTHER_RETRIES_MAX = 10;
 
   /// Deadlocks are retried too: shards are prepared in parallel, so statements that would queue in
   /// PostgreSQL can deadlock here.
@@ -34,6 +36,8 @@ final class AutocommitRetryLoop {
   private final Notices notices;
   private final SessionStatistics statistics;
   private final Timeouts timeouts;
+  // The current statement's retries that count towards the limit.
+  private int otherRetries;
 
   AutocommitRetryLoop(
       AutocommitControl engine,
@@ -60,7 +64,7 @@ final class AutocommitRetryLoop {
     engine.markAdvisoryLocks();
     for (int attempt = 0; ; attempt++) {
       RetryableResultBuffer rows = new RetryableResultBuffer(client, retryable);
-      try {
+      try (rows) {
         transaction.beginImplicit();
         if (retryable) {
           engine.markAutocommit();
@@ -128,8 +132,9 @@ final class AutocommitRetryLoop {
   }
 
   private void prepareRetryOrThrow(SqlError e, boolean retryable, int attempt, Client client) {
+    otherRetries = (attempt == 0 ? 0 : otherRetries) + (engine.hasLostToContention() ? 0 : 1);
     if (!retryable
-        || attempt == RETRIES
+        || otherRetries > OTHER_RETRIES_MAX
         || !RETRYABLE.contains(e.sqlState())
         || !engine.revertAdvisoryLocks()) {
       // The replay of a transaction would raise the notices again.
@@ -152,6 +157,7 @@ final class AutocommitRetryLoop {
     try (Rows rows = executor.open(statement)) {
       long count = 0;
       if (statement.prepared().returnsRows()) {
+        buffer.overflowTo(() -> statement.prepared().mayConflict() ? engine.resultMemory() : null);
         Batch batch = rows.next();
         buffer.columns(rows.columns());
         while (batch != null) {

@@ -1,20 +1,31 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.context.Client;
+import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.memory.SizeEstimator;
+import io.halcyon.sql.memory.Spool;
 import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/// Buffers a statement's result while it is small, so that the statement can be retried without the
-/// client noticing. Owned by the session's thread.
-final class RetryableResultBuffer {
+/// Buffers a statement's result, so that the statement can be retried without the client noticing.
+/// The result of a statement that can conflict is kept whole, in memory or in a spill file. Any
+/// other is kept while it is small. Owned by the session's thread.
+final class RetryableResultBuffer implements AutoCloseable {
   private static final long BYTES_MAX = 64 << 10;
 
   private final Client client;
   private final List<Batch> batches = new ArrayList<>();
   private List<OutputColumn> columns = List.of();
+  private Supplier<@Nullable MemoryBudget> budgets = () -> null;
+  private @Nullable MemoryBudget budget;
+  // The rows that follow `batches`.
+  private @Nullable Spool overflow;
   private boolean returnsRows;
   private long bytes;
   private boolean streaming;
@@ -23,6 +34,13 @@ final class RetryableResultBuffer {
   RetryableResultBuffer(Client client, boolean buffers) {
     this.client = client;
     this.streaming = !buffers;
+  }
+
+  /// Sets the memory for a large result.
+  ///
+  /// @param memory supplies a budget that outlasts the transaction, or null to stream the result
+  void overflowTo(Supplier<@Nullable MemoryBudget> memory) {
+    budgets = memory;
   }
 
   void columns(List<OutputColumn> announced) {
@@ -38,10 +56,20 @@ final class RetryableResultBuffer {
       client.rows(columns, batch);
       return;
     }
+    if (overflow != null) {
+      overflow.add(batch);
+      return;
+    }
     batches.add(batch);
     bytes += SizeEstimator.of(batch);
-    if (bytes > BYTES_MAX) {
+    if (bytes <= BYTES_MAX) {
+      return;
+    }
+    budget = budgets.get();
+    if (budget == null) {
       flush();
+    } else {
+      overflow = new Spool(Lists.map(columns, OutputColumn::type), budget.operator(_ -> {}));
     }
   }
 
@@ -56,6 +84,23 @@ final class RetryableResultBuffer {
     }
     batches.forEach(batch -> client.rows(columns, batch));
     batches.clear();
+    if (overflow != null) {
+      try (BatchSource rest = overflow.read()) {
+        for (Batch batch = rest.next(); batch != null; batch = rest.next()) {
+          client.rows(columns, batch);
+        }
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    if (overflow != null) {
+      overflow.close();
+    }
+    if (budget != null) {
+      budget.close();
+    }
   }
 
   /// Returns whether buffering has stopped, so that the client may have received rows.

@@ -1,5 +1,6 @@
 package io.halcyon.sql.statement;
 
+import io.halcyon.sql.memory.MemoryBudget;
 import java.util.function.Supplier;
 
 /// Tells the engine how a client's statement is run and retried, so that the engine can choose the
@@ -17,6 +18,14 @@ public interface AutocommitControl {
 
   /// Declares that the next transaction is a retry after a serialization failure or deadlock.
   void markRetry();
+
+  /// Returns whether the last attempt failed because of another transaction's reads, writes or
+  /// locks. Retries overcome that; they may not overcome other serialization failures, such as one
+  /// that a function raises.
+  boolean hasLostToContention();
+
+  /// Returns memory for a result that is sent after its commit, which a cancel does not affect.
+  MemoryBudget resultMemory();
 
   /// Records the state of the session-level advisory locks, which a rollback does not change.
   void markAdvisoryLocks();

@@ -32,6 +32,9 @@ public interface Prepared {
   /// returns its first row.
   boolean onlyReads();
 
+  /// Returns whether it may write or lock rows, and can therefore conflict with other transactions.
+  boolean mayConflict();
+
   /// Returns whether {@link EngineSession#executeEach} may be faster than separate executions.
   boolean isBatchable();
 

@@ -117,6 +117,31 @@ public interface StorageTransaction {
     return lock(keys, strength, policy, false);
   }
 
+  /// How {@link #lockForInsert} treats keys that exist or that another transaction has locked.
+  enum InsertLock {
+    /// Locks all keys, and waits for their holders.
+    ALL,
+    /// Locks the absent keys, and waits for their holders. Existing keys are only read.
+    ABSENT,
+    /// Like `ABSENT`, but skips keys instead of waiting.
+    ABSENT_AND_FREE
+  }
+
+  /// Locks keys that are about to be inserted, and returns their newest versions. Under `SNAPSHOT`,
+  /// a key that another transaction has written since the snapshot is reported as changed, and is
+  /// no serialization failure yet.
+  default LockedRows lockForInsert(List<byte[]> keys, InsertLock kind) {
+    return lock(
+        keys,
+        LockStrength.NO_KEY_UPDATE,
+        kind == InsertLock.ABSENT_AND_FREE ? LockWait.SKIP : LockWait.WAIT);
+  }
+
+  /// Returns how many keys the transaction has locked.
+  default int lockCount() {
+    return 0;
+  }
+
   /// Fetches in one round trip the keys that are about to be read and locked. This is a hint: it
   /// changes no result, and waits for no lock.
   default void prefetch(List<byte[]> reads, List<KeyLock> locks) {}

@@ -1,5 +1,6 @@
 package io.halcyon.sql.encoding;
 
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import java.util.List;
 import java.util.function.Supplier;
@@ -33,6 +34,12 @@ public interface EntryWrites {
   /// Returns the current values of keys that are about to be written, in order; null for absent
   /// keys.
   List<byte @Nullable []> get(List<byte[]> keys);
+
+  /// Like {@link #get}, for unique keys that new rows of a table need. Other transactions that want
+  /// one should wait for this transaction's outcome.
+  default List<byte @Nullable []> claim(TableDescriptor table, List<byte[]> keys) {
+    return get(keys);
+  }
 
   /// Returns the values of keys that never change, without locking or validating them.
   List<byte @Nullable []> peek(List<byte[]> keys);

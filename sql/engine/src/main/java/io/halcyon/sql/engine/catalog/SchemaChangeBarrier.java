@@ -72,6 +72,7 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   private final CountDownLatch ended = new CountDownLatch(1);
   private final Set<Integer> lockedIds = new HashSet<>();
   private final TableUses tableUses;
+  private boolean gaveUp;
   private boolean renewing;
   private long notAfter;
   private boolean commitAmbiguous;
@@ -133,6 +134,11 @@ public final class SchemaChangeBarrier implements AutoCloseable {
     return wanted.stream().allMatch(this::holds);
   }
 
+  /// Returns whether a single attempt to lock tables has failed.
+  public boolean hasGivenUp() {
+    return gaveUp;
+  }
+
   private boolean holds(int lockId) {
     return lockedIds.contains(lockId) || lockedIds.contains(MetadataLocks.table(lockId));
   }
@@ -185,7 +191,9 @@ public final class SchemaChangeBarrier implements AutoCloseable {
     while (true) {
       fenceAndAwaitLeases(Duration.ZERO);
       beforeAttempt.run();
-      if (tryLock(missing, waitAtMost(span, waiting)) || once) {
+      boolean locked = tryLock(missing, waitAtMost(span, waiting));
+      if (locked || once) {
+        gaveUp |= !locked;
         return;
       }
       removeFence();

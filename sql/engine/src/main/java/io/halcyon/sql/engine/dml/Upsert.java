@@ -252,7 +252,12 @@ final class Upsert {
       }
     }
     List<byte[]> allKeys = keys.stream().flatMap(List::stream).toList();
-    Iterator<byte @Nullable []> found = entries(allKeys).iterator();
+    Iterator<byte @Nullable []> found =
+        transaction
+            .tableModifier()
+            .arbiterEntries(
+                table, update == null || arbiters.isEmpty() ? null : arbiters.getFirst(), allKeys)
+            .iterator();
     for (int row = 0; row < rows.size(); row++) {
       for (byte[] key : keys.get(row)) {
         boolean stored = found.next() != null;
@@ -331,31 +336,5 @@ final class Upsert {
 
   private CompiledExpression compiled(BoundExpression expression, int width) {
     return CompiledExpression.folded(expression, width, context);
-  }
-
-  /// `DO NOTHING` locks only the keys that appear free. Otherwise all transactions that upsert the
-  /// same existing rows would wait for each other, and could deadlock.
-  private List<byte @Nullable []> entries(List<byte[]> keys) {
-    if (update != null
-        || !transaction.hasSnapshotPerStatement()
-        || !transaction.tables().locks().locksKeys()) {
-      return transaction.tableModifier().entries(keys);
-    }
-    // Use a new snapshot: the statement may since have waited for a transaction that freed a key.
-    long snapshot = transaction.storage().swapSnapshot(0);
-    List<byte @Nullable []> found = new ArrayList<>(transaction.storage().get(keys));
-    var _ = transaction.storage().swapSnapshot(snapshot);
-    List<Integer> open = new ArrayList<>();
-    for (int i = 0; i < keys.size(); i++) {
-      if (found.get(i) == null || transaction.tableModifier().isModifiedByStatement(keys.get(i))) {
-        open.add(i);
-      }
-    }
-    List<byte @Nullable []> latest =
-        transaction.tableModifier().entries(Lists.map(open, keys::get));
-    for (int i = 0; i < open.size(); i++) {
-      found.set(open.get(i), latest.get(i));
-    }
-    return found;
   }
 }

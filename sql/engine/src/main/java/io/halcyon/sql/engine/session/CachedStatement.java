@@ -74,6 +74,11 @@ final class CachedStatement implements Prepared {
   }
 
   @Override
+  public boolean mayConflict() {
+    return !latest.onlyReads() || latest.scans(BoundQuery.Scan::locks);
+  }
+
+  @Override
   public boolean isStale() {
     return unbound || !Prepared.areCompatible(latest.columns(), original.columns());
   }

@@ -61,6 +61,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
   private static final Logger log = LoggerFactory.getLogger(DistributedEngineSession.class);
 
   private final int database;
+  private final ProcessMemory memory;
   private final TransactionFactory transactions;
   private final ModificationCounts modifications;
   private final @Nullable DatabaseCounters counters;
@@ -95,6 +96,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
       ProcessMemory memory,
       PhysicalClock clock) {
     this.database = database;
+    this.memory = memory;
     this.transactions = transactions;
     this.modifications = modifications;
     this.counters = statistics.database(database);
@@ -290,7 +292,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
       if (given.bound() instanceof PreparedStatement.OfDdl(var change)) {
         services.reservations().returnUnused();
         ddl.lockTablesUpFront(change, transaction, sessionContext);
-      } else if (!nested) {
+      } else if (!nested && retryEscalation.isRetry() && !given.isTableless()) {
         retryEscalation.escalateIfDue(transaction, sessionContext);
       }
       PreparedStatement statement = bindAndLockTables(cached, transaction, sessionContext);
@@ -418,6 +420,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
       transaction.markUsed();
       openStatements.materializeAll();
       transaction.beginStatement();
+      transaction.lockRowsEagerly();
       restoreContext(sessionContext);
       while (transaction.view(sessionContext).find(table) instanceof TableDescriptor target
           && !transaction.lockSharedForWrite(target)) {
@@ -470,6 +473,16 @@ public final class DistributedEngineSession implements EngineSession, StatementS
   @Override
   public void markRetry() {
     retryEscalation.markRetry();
+  }
+
+  @Override
+  public boolean hasLostToContention() {
+    return retryEscalation.hasLostToContention();
+  }
+
+  @Override
+  public MemoryBudget resultMemory() {
+    return memory.statement(() -> false);
   }
 
   @Override

@@ -125,10 +125,10 @@ record StatementDispatcher(
     boolean call = statement.statement() instanceof RoutineStatement.CallProcedure;
     // Later snapshots must not show other transactions' changes to the rows that this statement
     // modifies.
-    boolean needsRowLocks =
-        transaction.hasSnapshotPerStatement()
-            && (!execution.autocommit() || statement.hasFunctionsReadingItsWrites());
-    if (needsRowLocks || (execution.implicit() && (call || statement.writesInSteps()))) {
+    if (!execution.autocommit()
+        || call
+        || statement.writesInSteps()
+        || (transaction.hasSnapshotPerStatement() && statement.hasFunctionsReadingItsWrites())) {
       transaction.lockRowsEagerly();
     }
     if (call) {

@@ -128,6 +128,7 @@ public final class EngineTransaction implements DdlTransaction {
             statistics,
             this::requireLockingAllowed);
     this.tables.setSkipLockedSnapshots(this::beginSideSnapshot);
+    this.tables.locks().setSharedTables(table -> !table.temporary() && hasCommittedStorage(table));
     this.tables.setSupportsShardJoins(() -> cluster.clusterVersion() >= Fragment.JOINS_LEVEL);
   }
 
@@ -168,9 +169,14 @@ public final class EngineTransaction implements DdlTransaction {
     storage.markLocksInherited();
   }
 
-  /// See {@link SchemaBoundTransaction#scannedTableOf}.
-  @Nullable TableDescriptor scannedTableOf(byte[] key) {
-    return storage.scannedTableOf(key);
+  /// See {@link SchemaBoundTransaction#usedTableOf}.
+  @Nullable TableDescriptor usedTableOf(byte[] key) {
+    return storage.usedTableOf(key);
+  }
+
+  /// Returns whether the transaction has scanned ranges in the storage of a conflicting key.
+  boolean hasScanned(byte[] key) {
+    return storage.hasScanned(key);
   }
 
   @Override
@@ -358,19 +364,22 @@ public final class EngineTransaction implements DdlTransaction {
       boolean onlyWriters,
       LockWaitTimeout timeout,
       Runnable beforeAttempt) {
-    CatalogSnapshot seen = committed.snapshot();
-    // Statements reach a partition through its ancestors, and lock only the table that they name.
-    List<Integer> shared =
-        ids.stream()
-            .filter(id -> isShared(seen, id))
-            .flatMap(id -> seen.partitions().withAncestors(seen.table(id)).stream())
-            .map(TableDescriptor::id)
-            .distinct()
-            .toList();
+    List<Integer> shared = sharedWithAncestors(ids);
     List<Integer> wanted = onlyWriters ? writerLocks(shared) : shared;
     if (!wanted.isEmpty() && !exclusiveLocks.holds(wanted)) {
       acquireExclusive(wanted, storage.hasLocked(), timeout, beforeAttempt);
     }
+  }
+
+  /// Statements reach a partition through its ancestors, and lock only the table that they name.
+  private List<Integer> sharedWithAncestors(Collection<Integer> ids) {
+    CatalogSnapshot seen = committed.snapshot();
+    return ids.stream()
+        .filter(id -> isShared(seen, id))
+        .flatMap(id -> seen.partitions().withAncestors(seen.table(id)).stream())
+        .map(TableDescriptor::id)
+        .distinct()
+        .toList();
   }
 
   /// Routers of older releases do not take the writers' lock.
@@ -389,13 +398,23 @@ public final class EngineTransaction implements DdlTransaction {
     return wanted;
   }
 
-  /// Like {@link #lockTablesExclusive}, holding the locks until the commit. Waits for only a
-  /// second, and then proceeds without the locks.
+  /// Returns whether the transaction has requested row locks or exclusive metadata locks.
+  boolean mayHoldLocks() {
+    return storage.hasLocked() || exclusiveLocks.mayBeHeld();
+  }
+
+  /// Blocks the writers of tables until the commit. Waits for only a second, and returns false if
+  /// the transaction then proceeds like any other writer.
   ///
   /// @param expected the expected duration of the transaction; the locks are released soon after it
-  void lockTablesForRetry(List<Integer> tables, Duration expected) {
-    acquireExclusive(tables, true, timeout(), () -> {});
+  boolean tryLockTablesForRetry(List<Integer> tables, Duration expected) {
+    acquireExclusive(writerLocks(sharedWithAncestors(tables)), true, timeout(), () -> {});
+    if (exclusiveLocks.barrier().hasGivenUp()) {
+      exclusiveLocks.close();
+      return false;
+    }
     exclusiveLocks.holdForRetry(expected);
+    return true;
   }
 
   /// Runs `LOCK TABLE` as a schema change that leaves the tables unchanged
@@ -551,10 +570,12 @@ public final class EngineTransaction implements DdlTransaction {
   /// Returns whether a table's storage was created by this transaction and has not been written
   /// yet.
   public boolean isFresh(TableDescriptor table) {
-    boolean known =
-        committed.snapshot().find(table.id()) instanceof TableDescriptor before
-            && before.storage() == table.storage();
-    return !known && !tableModifier().modifiedTables().contains(table.id());
+    return !hasCommittedStorage(table) && !tableModifier().modifiedTables().contains(table.id());
+  }
+
+  private boolean hasCommittedStorage(TableDescriptor table) {
+    return committed.snapshot().find(table.id()) instanceof TableDescriptor before
+        && before.storage() == table.storage();
   }
 
   /// Switches to the cluster's newest catalog if possible. Returns whether the catalog changed.

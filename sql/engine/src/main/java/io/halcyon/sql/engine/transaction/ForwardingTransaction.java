@@ -150,6 +150,11 @@ abstract class ForwardingTransaction implements StorageTransaction {
   }
 
   @Override
+  public int lockCount() {
+    return inner.lockCount();
+  }
+
+  @Override
   public boolean hasLockModes() {
     return inner.hasLockModes();
   }

@@ -14,42 +14,45 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Tracks the serialization failures of an autocommit statement, and escalates its retries to a
-/// metadata lock (docs/internals/two-phase-commit.md#contention).
+/// Tracks the serialization failures of a statement or a replayed transaction, and escalates its
+/// retries to metadata locks (docs/internals/two-phase-commit.md#contention).
 ///
-/// Row locks do not help a statement that has scanned a table: any write to the table can abort it,
-/// for as long as there are writers. The retry therefore locks the table exclusively. That delays
-/// all other users, so it happens only after the failed attempts have cost more.
+/// Row locks do not help an attempt that has scanned a table, or has read rows that it does not
+/// write: writers can abort it for as long as there are any. The retry therefore takes the table's
+/// writers' lock. That delays all other writers, so it happens only after the failed attempts have
+/// cost more.
 ///
 /// Owned by the session's thread.
 public final class RetryEscalation {
   /// Escalate after this many conflicts on scanned tables, if the failed attempts took at least the
   /// time below.
-  private static final int CONFLICTS_MIN = 2;
+  private static final int SCAN_CONFLICTS_MIN = 2;
 
   private static final Duration WASTED_TIME_MIN = Duration.ofSeconds(1);
 
-  /// Escalate after this many conflicts however short the attempts were, because few retries
-  /// remain.
+  /// Escalate after this many conflicts of any kind, however short the attempts were.
   private static final int CONFLICTS_MAX = 7;
 
-  /// Do not block other transactions for a statement that takes longer than this.
+  /// The locks are released if an attempt takes this much longer than expected. A user who may only
+  /// read a table takes its lock only for attempts shorter than this.
   private static final Duration RUN_MAX = Duration.ofSeconds(5);
 
-  /// A higher limit applies if the statement modifies this many rows, because its row locks would
-  /// block the others too.
-  private static final int MANY_ROWS = 10_000;
-
-  private static final Duration RUN_MAX_OF_MANY_ROWS = Duration.ofMinutes(1);
+  /// After an escalation has blocked writers in vain, the next one waits this many times as long.
+  private static final int PAUSE_FACTOR = 4;
 
   private final PhysicalClock clock;
   private final Set<Integer> tables = new LinkedHashSet<>();
   private boolean isRetry;
+  private boolean lostToContention;
+
   private int conflicts;
-  private boolean manyRows;
+  private int scanConflicts;
   private Duration wastedTime = Duration.ZERO;
   // The longest attempt, not the last one: a later attempt may fail early.
   private Duration longestAttempt = Duration.ZERO;
+  // The time that retries must spend before the next escalation, from `pausedNanos`.
+  private Duration pause = Duration.ZERO;
+  private long pausedNanos;
   private long begunNanos;
 
   public RetryEscalation(PhysicalClock clock) {
@@ -59,6 +62,7 @@ public final class RetryEscalation {
   /// Marks the next transaction as a retry.
   public void markRetry() {
     isRetry = true;
+    lostToContention = false;
   }
 
   /// Returns whether the current transaction is a retry.
@@ -71,11 +75,19 @@ public final class RetryEscalation {
     if (!isRetry) {
       tables.clear();
       conflicts = 0;
-      manyRows = false;
+      scanConflicts = 0;
       wastedTime = Duration.ZERO;
       longestAttempt = Duration.ZERO;
+      pause = Duration.ZERO;
     }
+    lostToContention = false;
+
     begunNanos = clock.monotonicNanos();
+  }
+
+  /// See {@link io.halcyon.sql.statement.AutocommitControl#hasLostToContention}.
+  public boolean hasLostToContention() {
+    return lostToContention;
   }
 
   public void onEnd() {
@@ -92,18 +104,22 @@ public final class RetryEscalation {
           case Failure.Conflicted(TxnConflict met) -> met;
           default -> null;
         };
-    TableDescriptor table = conflict == null ? null : transaction.scannedTableOf(conflict.key());
-    if (conflict == null || table == null) {
+    if (conflict == null || !isContention(conflict.cause())) {
       return error;
     }
-    Duration attempt = Duration.ofNanos(clock.monotonicNanos() - begunNanos);
+    lostToContention = true;
+    TableDescriptor table = transaction.usedTableOf(conflict.key());
+    if (table == null) {
+      return error;
+    }
+    boolean scanned = transaction.hasScanned(conflict.key());
+    Duration attempt = since(begunNanos);
     tables.add(table.id());
     conflicts++;
-    manyRows |=
-        transaction.tableModifier().modifiedRowCounts().getOrDefault(table.id(), 0L) >= MANY_ROWS;
+    scanConflicts += scanned ? 1 : 0;
     wastedTime = wastedTime.plus(attempt);
     longestAttempt = attempt.compareTo(longestAttempt) > 0 ? attempt : longestAttempt;
-    if (conflict.cause() != TxnConflict.Cause.READ_CHANGED) {
+    if (!scanned || conflict.cause() != TxnConflict.Cause.READ_CHANGED) {
       return error;
     }
     return error.withHint(
@@ -114,27 +130,52 @@ public final class RetryEscalation {
             .formatted(table.name()));
   }
 
-  /// At the start of a statement, locks the contended tables exclusively if escalation is due.
+  private static boolean isContention(TxnConflict.Cause cause) {
+    return switch (cause) {
+      case READ_CHANGED, WRITE_CHANGED, DEADLOCK, PUSHED -> true;
+      case LOCK_NOT_AVAILABLE, LOCK_TIMEOUT, ABORTED_BY_OTHER, TOO_LATE -> false;
+    };
+  }
+
+  /// Returns whether the next attempt may lock tables. It must then hold no row locks, because the
+  /// writers that it waits for may be waiting for those.
+  public boolean isDue() {
+    boolean costly =
+        scanConflicts >= SCAN_CONFLICTS_MIN && wastedTime.compareTo(WASTED_TIME_MIN) >= 0;
+    return (costly || conflicts >= CONFLICTS_MAX)
+        && (pause.isZero() || since(pausedNanos).compareTo(pause) >= 0);
+  }
+
+  /// Before a statement, unless the attempt has taken locks, blocks the writers of the contended
+  /// tables if escalation is due.
   public void escalateIfDue(EngineTransaction transaction, SessionContext context) {
-    boolean due =
-        conflicts >= CONFLICTS_MAX
-            || (conflicts >= CONFLICTS_MIN && wastedTime.compareTo(WASTED_TIME_MIN) >= 0);
-    if (!isRetry
-        || !due
-        || longestAttempt.compareTo(manyRows ? RUN_MAX_OF_MANY_ROWS : RUN_MAX) > 0) {
+    if (!isRetry || !isDue() || transaction.mayHoldLocks()) {
       return;
     }
-    // As with PostgreSQL's LOCK TABLE, a user who may only read cannot block others.
+
     PrivilegeChecker user = PrivilegeChecker.of(transaction.snapshot(), context);
+    // A user who could not run LOCK TABLE blocks writers only briefly, and as a last resort.
+    boolean lastResort = conflicts >= CONFLICTS_MAX && longestAttempt.compareTo(RUN_MAX) <= 0;
     List<Integer> lockable =
         tables.stream()
+            .filter(table -> transaction.snapshot().find(table) != null)
             .filter(table ->
-                user.hasPrivilege(Privilege.UPDATE, table)
+                lastResort
+                    || user.hasPrivilege(Privilege.UPDATE, table)
                     || user.hasPrivilege(Privilege.DELETE, table))
             .toList();
-    if (!lockable.isEmpty()) {
-      transaction.lockTablesForRetry(lockable, longestAttempt.plus(RUN_MAX));
-      begunNanos = clock.monotonicNanos();
+    if (lockable.isEmpty()) {
+      return;
     }
+    long startNanos = clock.monotonicNanos();
+    if (!transaction.tryLockTablesForRetry(lockable, longestAttempt.plus(RUN_MAX))) {
+      pause = since(startNanos).multipliedBy(PAUSE_FACTOR);
+      pausedNanos = clock.monotonicNanos();
+    }
+    begunNanos = clock.monotonicNanos();
+  }
+
+  private Duration since(long nanos) {
+    return Duration.ofNanos(clock.monotonicNanos() - nanos);
   }
 }

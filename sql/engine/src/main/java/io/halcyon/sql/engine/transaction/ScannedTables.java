@@ -18,16 +18,20 @@ final class ScannedTables {
     }
   }
 
-  /// Returns whether a key belongs to a table and a range under the key's storage id was scanned.
+  /// Returns whether a range under a key's storage id was scanned.
   ///
   /// @param key without its keyspace byte, as conflicts report it
-  boolean covers(TableDescriptor table, byte[] key) {
+  boolean covers(byte[] key) {
+    return key.length >= Integer.BYTES && storageIds.contains(ByteBuffer.wrap(key).getInt());
+  }
+
+  /// @param key as for {@link #covers}
+  static boolean belongsTo(TableDescriptor table, byte[] key) {
     if (key.length < Integer.BYTES) {
       return false;
     }
     int number = ByteBuffer.wrap(key).getInt();
-    return storageIds.contains(number)
-        && (table.storage() == number
-            || table.indexes().stream().anyMatch(index -> index.storage() == number));
+    return table.storage() == number
+        || table.indexes().stream().anyMatch(index -> index.storage() == number);
   }
 }

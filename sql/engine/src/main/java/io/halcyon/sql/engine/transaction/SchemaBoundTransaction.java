@@ -27,6 +27,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction that depends on the schema of the tables that it uses, and of no others
@@ -105,14 +106,17 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     return latest;
   }
 
-  /// Returns the table of a conflicting key if the transaction has scanned ranges of it; otherwise
-  /// null.
-  @Nullable TableDescriptor scannedTableOf(byte[] key) {
+  /// Returns the table of a conflicting key if the transaction has used it; otherwise null.
+  @Nullable TableDescriptor usedTableOf(byte[] key) {
     return used.stream()
         .map(latest.snapshot()::table)
-        .filter(table -> scannedTables.covers(table, key))
+        .filter(table -> ScannedTables.belongsTo(table, key))
         .findAny()
         .orElse(null);
+  }
+
+  boolean hasScanned(byte[] key) {
+    return scannedTables.covers(key);
   }
 
   private long catalogValidUntil() {
@@ -302,10 +306,19 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   @Override
   public LockedRows lock(
       List<byte[]> keys, LockStrength strength, LockWait policy, boolean existingOnly) {
+    return locking(() -> inner.lock(keys, strength, policy, existingOnly));
+  }
+
+  @Override
+  public LockedRows lockForInsert(List<byte[]> keys, InsertLock kind) {
+    return locking(() -> inner.lockForInsert(keys, kind));
+  }
+
+  private LockedRows locking(Supplier<LockedRows> request) {
     lockRequests++;
     mayBeWaitingForLock = true;
     try {
-      return afterCatalogCheck(inner.lock(keys, strength, policy, existingOnly));
+      return afterCatalogCheck(request.get());
     } finally {
       mayBeWaitingForLock = false;
     }

@@ -97,6 +97,14 @@ final class TemporaryTransaction extends ForwardingTransaction {
   }
 
   @Override
+  public LockedRows lockForInsert(List<byte[]> keys, InsertLock kind) {
+    // The keys belong to one table.
+    return temporary(keys)
+        ? LockedRows.uncontended(rows.get(keys))
+        : inner.lockForInsert(keys, kind);
+  }
+
+  @Override
   public void prefetch(List<byte[]> reads, List<KeyLock> locks) {
     if (!temporary(reads) && !temporary(Lists.map(locks, KeyLock::key))) {
       inner.prefetch(reads, locks);

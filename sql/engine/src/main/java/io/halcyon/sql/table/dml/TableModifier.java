@@ -24,6 +24,8 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageTransaction.InsertLock;
+import io.halcyon.sql.storage.StorageTransaction.LockedRows;
 import io.halcyon.sql.storage.TransactionMode.Isolation;
 import io.halcyon.sql.table.ColumnMapping;
 import io.halcyon.sql.table.PatchResult;
@@ -34,6 +36,7 @@ import io.halcyon.sql.table.scan.EntrySource.RangeReadOptions;
 import io.halcyon.sql.table.scan.MovedRows;
 import io.halcyon.sql.table.scan.RowSource;
 import io.halcyon.sql.table.scan.TableReader;
+import io.halcyon.sql.table.scan.TableRowLocker;
 import io.halcyon.sql.table.write.BlindWrites;
 import io.halcyon.sql.table.write.DeferredConstraints;
 import io.halcyon.sql.table.write.DeferredUniqueEntries;
@@ -629,10 +632,26 @@ public final class TableModifier {
     return writer(table).uniqueKeys(index, rows);
   }
 
-  /// Returns the current values of index entries, including buffered writes; null for an absent
-  /// entry.
-  public List<byte @Nullable []> entries(List<byte[]> keys) {
-    return writes.get(keys);
+  /// Looks up the arbiter keys of an upsert, and returns their current values; null for an absent
+  /// entry. A transaction that locks its inserts waits for others that are inserting the keys.
+  ///
+  /// @param updated the index through which `DO UPDATE` finds its rows; null for `DO NOTHING`
+  /// @throws SqlError 40001 if an entry is newer than a `REPEATABLE READ` snapshot
+  public List<byte @Nullable []> arbiterEntries(
+      TableDescriptor table, @Nullable IndexDescriptor updated, List<byte[]> keys) {
+    if (updated != null && tables.locks().locksKeys()) {
+      return writes.get(keys);
+    }
+    // Locks on existing entries would deadlock with transactions that lock the rows first.
+    boolean locksExisting = updated != null && updated.primary();
+    LockedRows found =
+        writes.claim(table, keys, locksExisting ? InsertLock.ALL : InsertLock.ABSENT);
+    for (int i = 0; isolation == Isolation.SNAPSHOT && i < keys.size(); i++) {
+      if (found.changed()[i] && found.values().get(i) != null) {
+        throw TableRowLocker.concurrentUpdate();
+      }
+    }
+    return found.values();
   }
 
   /// Returns the rows that existing index entries point to, in the order of the keys and with their

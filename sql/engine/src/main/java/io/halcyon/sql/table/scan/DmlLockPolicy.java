@@ -2,29 +2,54 @@ package io.halcyon.sql.table.scan;
 
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.TableAccess.RowLock;
+import io.halcyon.sql.catalog.TableDescriptor;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which rows a transaction locks before it modifies them. The commit validates the rows
 /// that were not locked. Owned by the session's thread.
 public final class DmlLockPolicy {
-  /// A lookup of more keys than this takes no locks.
-  private static final int LOCKED_KEYS_MAX = 1_000;
+  /// Under `READ COMMITTED`, a transaction locks whatever it modifies until it holds this many
+  /// locks, which use the leaders' memory.
+  public static final int LOCKS_MAX = 250_000;
 
-  /// A statement that has modified more rows than this stops locking, because locks use the
-  /// leader's memory.
+  /// At the other levels, a transaction locks the keys that it inserts until it holds this many
+  /// locks.
+  private static final int INSERT_LOCKS_MAX = 25_000;
+
+  /// Otherwise, a lookup of more keys than this takes no locks.
+  private static final int LOOKUP_KEYS_MAX = 1_000;
+
+  /// Otherwise, a search locks no more rows than this.
+  static final int SEARCH_ROWS_MAX = 10_000;
+
+  /// Otherwise, a statement that has modified more rows than this stops locking.
   private static final int MODIFIED_ROWS_MAX = 100_000;
 
+  private final IntSupplier lockCount;
   private LongSupplier changedRows = () -> 0;
+  private Predicate<TableDescriptor> isShared = _ -> false;
   private boolean locksPointLookups;
   private boolean locksScannedRows;
   private boolean locksAllRows;
   private boolean explicit;
   private boolean readCommitted;
-  // The row count that decides about locking while {@link #withConsistentLocking} runs; 0
+  // Whether unique keys are few enough to be locked while {@link #withConsistentLocking} runs; null
   // otherwise.
-  private int consistentRows;
+  private @Nullable Boolean consistentlyFew;
+
+  /// @param lockCount supplies the number of locks that the transaction holds
+  DmlLockPolicy(IntSupplier lockCount) {
+    this.lockCount = lockCount;
+  }
+
+  /// Sets the test for whether other transactions can see a table's storage.
+  public void setSharedTables(Predicate<TableDescriptor> test) {
+    isShared = test;
+  }
 
   /// Sets the kind of transaction. An explicit transaction locks all rows that it modifies.
   public void setTransactionKind(boolean isExplicit, boolean isReadCommitted) {
@@ -38,21 +63,36 @@ public final class DmlLockPolicy {
   }
 
   private boolean isLarge() {
-    return changedRows.getAsLong() > MODIFIED_ROWS_MAX;
+    return changedRows.getAsLong() > MODIFIED_ROWS_MAX && !locksAnyNumber();
+  }
+
+  private boolean locksAnyNumber() {
+    return readCommitted && lockCount.getAsInt() < LOCKS_MAX;
+  }
+
+  private boolean areFew(int keys) {
+    return consistentlyFew != null
+        ? consistentlyFew
+        : locksAnyNumber() || (keys <= LOOKUP_KEYS_MAX && !isLarge());
+  }
+
+  /// Returns whether a search for rows to modify locks more of them after `locked` rows.
+  boolean locksMoreRows(int locked) {
+    return locked < SEARCH_ROWS_MAX || locksAnyNumber();
   }
 
   boolean readCommitted() {
     return readCommitted;
   }
 
-  /// Sets whether point lookups by primary key lock their rows.
+  /// Sets whether point lookups by primary key lock their rows, and inserts their unique keys.
   public void setLockPointLookups(boolean locks) {
     locksPointLookups = locks;
   }
 
-  /// Sets whether rows that a scan finds are locked, and whether unique keys are locked before they
-  /// are inserted. Under `READ COMMITTED`, these locks let a statement continue from versions that
-  /// were committed after its snapshot.
+  /// Sets whether rows that a scan finds are locked, and whether all lookups of unique keys lock
+  /// them. Under `READ COMMITTED`, these locks let a statement continue from versions that were
+  /// committed after its snapshot.
   public void setLockScannedRows(boolean locks) {
     locksScannedRows = locks;
   }
@@ -74,23 +114,29 @@ public final class DmlLockPolicy {
   /// result each time. Either all lookups lock and see the latest versions, or all read the
   /// snapshot.
   public void withConsistentLocking(int rows, Runnable work) {
-    int before = consistentRows;
-    consistentRows = isLarge() ? Integer.MAX_VALUE : rows;
+    Boolean before = consistentlyFew;
+    consistentlyFew = null;
+    consistentlyFew = areFew(rows);
     try {
       work.run();
     } finally {
-      consistentRows = before;
+      consistentlyFew = before;
     }
   }
 
   /// Returns the lock for a lookup of `count` keys in a unique index; null if the keys are not
   /// locked.
   public @Nullable RowLock lockForUniqueKeys(int count) {
-    boolean few =
-        consistentRows > 0
-            ? consistentRows <= LOCKED_KEYS_MAX
-            : count <= LOCKED_KEYS_MAX && !isLarge();
-    return locksAllRows || (locksScannedRows && few) ? RowLock.CHANGE : null;
+    return locksAllRows || (locksScannedRows && areFew(count)) ? RowLock.CHANGE : null;
+  }
+
+  /// Returns whether `count` unique keys of a table are locked before they are inserted.
+  public boolean locksInsertedKeys(TableDescriptor table, int count) {
+    boolean locks =
+        readCommitted
+            ? lockForUniqueKeys(count) != null
+            : locksPointLookups && lockCount.getAsInt() < INSERT_LOCKS_MAX;
+    return locks && isShared.test(table);
   }
 
   /// Returns whether a point lookup can lock and read its rows in one step. It cannot under `READ
@@ -105,7 +151,7 @@ public final class DmlLockPolicy {
         lock != null
             && locksOnRead(lock)
             && (!lock.namedOnly()
-                || (locksPointLookups && points <= LOCKED_KEYS_MAX && !isLarge()));
+                || (locksPointLookups && points <= LOOKUP_KEYS_MAX && !isLarge()));
     return locked ? lock : null;
   }
 

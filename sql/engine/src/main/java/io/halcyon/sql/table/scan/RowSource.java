@@ -330,7 +330,7 @@ public final class RowSource implements BatchSource {
     if (search == null) {
       return shards == null ? List.of() : KeyRange.points(shards.skippedKeys());
     }
-    List<KeyRange> keys = search.next(TableRowLocker.CHANGES_LOCKED_MAX);
+    List<KeyRange> keys = search.next(DmlLockPolicy.SEARCH_ROWS_MAX);
     search = keys.isEmpty() ? null : search;
     return keys;
   }

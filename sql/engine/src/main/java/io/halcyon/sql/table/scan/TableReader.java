@@ -68,7 +68,7 @@ public final class TableReader implements Tables {
   private final KnownStatistics statistics;
 
   private final Consumer<LockStrength> lockCheck;
-  private final DmlLockPolicy locks = new DmlLockPolicy();
+  private final DmlLockPolicy locks;
   private final TableCounts counts = new TableCounts();
   private LongFunction<@Nullable StorageTransaction> skipLockedSnapshots = _ -> null;
   private boolean onlyReads;
@@ -84,6 +84,7 @@ public final class TableReader implements Tables {
       KnownStatistics statistics,
       Consumer<LockStrength> lockCheck) {
     this.router = router;
+    this.locks = new DmlLockPolicy(transaction::lockCount);
     this.lockCheck = lockCheck;
     this.transaction = transaction;
     this.layouts = layouts;
@@ -219,11 +220,7 @@ public final class TableReader implements Tables {
       return new PartitionedRowLocker(this, transaction, layout.table(), access, context);
     }
     return new TableRowLocker(
-        transaction,
-        layout,
-        access.locking(locks.lockAfterRead(access.lock())),
-        locks.readCommitted(),
-        context);
+        transaction, layout, access.locking(locks.lockAfterRead(access.lock())), locks, context);
   }
 
   /// Returns a row source that takes the locks that the access specifies.

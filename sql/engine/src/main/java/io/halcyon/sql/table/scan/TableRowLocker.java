@@ -34,15 +34,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owned by the session's thread.
 public final class TableRowLocker implements RowLocker {
-  /// Rows beyond this number are modified without being locked first, because locks use the
-  /// leader's memory.
-  static final int CHANGES_LOCKED_MAX = 10_000;
-
   private static final int MOVES_FOLLOWED_MAX = 100;
 
   private final StorageTransaction transaction;
   private final TableLayout layout;
   private final RowLock lock;
+  private final DmlLockPolicy policy;
   private final boolean readCommitted;
   private final Set<Integer> needed;
   private final RowDecoder decoder;
@@ -57,12 +54,13 @@ public final class TableRowLocker implements RowLocker {
       StorageTransaction transaction,
       TableLayout layout,
       TableAccess access,
-      boolean readCommitted,
+      DmlLockPolicy policy,
       EvaluationContext context) {
     this.transaction = transaction;
     this.layout = layout;
     this.lock = Objects.requireNonNull(access.lock());
-    this.readCommitted = readCommitted;
+    this.policy = policy;
+    this.readCommitted = policy.readCommitted();
     this.outputs = access.relation().outputs();
     this.needed = access.neededColumns();
     layout.rows().parts().forEach(part -> needed.add(part.ordinal()));
@@ -85,7 +83,7 @@ public final class TableRowLocker implements RowLocker {
 
   @Override
   public Locked lock(Batch rows) {
-    if (lock.namedOnly() && locked >= CHANGES_LOCKED_MAX) {
+    if (lock.namedOnly() && !policy.locksMoreRows(locked)) {
       return new Locked(rows, IntStream.range(0, rows.size()).toArray(), new BitSet());
     }
     locked += rows.size();

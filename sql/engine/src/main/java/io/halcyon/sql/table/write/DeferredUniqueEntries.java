@@ -1,11 +1,13 @@
 package io.halcyon.sql.table.write;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.EntryLayout.Places;
-import io.halcyon.sql.encoding.EntryWrites;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.SizeEstimator;
+import io.halcyon.sql.storage.StorageTransaction.InsertLock;
+import io.halcyon.sql.storage.StorageTransaction.LockedRows;
 import io.halcyon.sql.value.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,7 +31,7 @@ public final class DeferredUniqueEntries {
   /// The memory overhead of an entry, excluding its keys and values.
   private static final int ENTRY_BYTES = 128;
 
-  private final EntryWrites writes;
+  private final StatementWriteBuffer writes;
   private final Consumer<DeferredConstraints.PendingAction> deferCheck;
   private final IntConsumer beforeMove;
   // All own keys that were ever written. A rollback to a savepoint may have removed some, so only a
@@ -42,7 +44,7 @@ public final class DeferredUniqueEntries {
   /// @param deferCheck receives the deferred checks
   /// @param beforeMove receives the table id before entries are moved
   public DeferredUniqueEntries(
-      EntryWrites writes,
+      StatementWriteBuffer writes,
       Consumer<DeferredConstraints.PendingAction> deferCheck,
       IntConsumer beforeMove) {
     this.writes = writes;
@@ -58,7 +60,8 @@ public final class DeferredUniqueEntries {
             .filter(row -> ownKeysWritten.contains(new Bytes(rows.get(row).own())))
             .boxed()
             .toList();
-    List<byte @Nullable []> found = read(Lists.map(maybeDisplaced, row -> rows.get(row).own()));
+    List<byte @Nullable []> found =
+        writes.getOwn(Lists.map(maybeDisplaced, row -> rows.get(row).own()));
     for (int i = 0; i < maybeDisplaced.size(); i++) {
       if (found.get(i) != null) {
         keys.set(maybeDisplaced.get(i), rows.get(maybeDisplaced.get(i)).own());
@@ -95,14 +98,22 @@ public final class DeferredUniqueEntries {
       Function<@Nullable Object[], SqlError> duplicate) {
     List<Integer> unassigned =
         IntStream.range(0, rows.size()).filter(row -> keys.get(row) == null).boxed().toList();
-    List<byte @Nullable []> found = read(Lists.map(unassigned, row -> rows.get(row).shared()));
+    // An entry whose key another transaction has locked is displaced too. Only its check waits.
+    LockedRows found =
+        writes.claim(
+            index.table(),
+            Lists.map(unassigned, row -> rows.get(row).shared()),
+            InsertLock.ABSENT_AND_FREE);
     Set<Bytes> taken = new HashSet<>();
     List<Entry> displaced = new ArrayList<>();
     long bytes = 0;
     for (int i = 0; i < unassigned.size(); i++) {
       int row = unassigned.get(i);
       Places places = rows.get(row);
-      boolean vacant = found.get(i) == null && taken.add(new Bytes(places.shared()));
+      boolean vacant =
+          found.values().get(i) == null
+              && !found.skipped()[i]
+              && taken.add(new Bytes(places.shared()));
       keys.set(row, vacant ? places.shared() : places.own());
       if (!vacant) {
         ownKeysWritten.add(new Bytes(places.own()));
@@ -112,22 +123,27 @@ public final class DeferredUniqueEntries {
       }
     }
     if (!displaced.isEmpty()) {
-      int table = index.table().id();
+      TableDescriptor table = index.table();
       deferCheck.accept(
           new DeferredConstraints.PendingAction(
-              index.index(), table, bytes, () -> moveToSharedKeys(table, displaced, duplicate)));
+              index.index(),
+              table.id(),
+              bytes,
+              () -> moveToSharedKeys(table, displaced, duplicate)));
     }
   }
 
   /// Moves the entries that are still displaced to their shared keys.
   private void moveToSharedKeys(
-      int table, List<Entry> entries, Function<@Nullable Object[], SqlError> duplicate) {
-    beforeMove.accept(table);
-    List<byte @Nullable []> own = read(Lists.map(entries, each -> each.places().own()));
+      TableDescriptor table,
+      List<Entry> entries,
+      Function<@Nullable Object[], SqlError> duplicate) {
+    beforeMove.accept(table.id());
+    List<byte @Nullable []> own = writes.getOwn(Lists.map(entries, each -> each.places().own()));
     List<Integer> remaining =
         IntStream.range(0, entries.size()).filter(i -> own.get(i) != null).boxed().toList();
     List<byte @Nullable []> shared =
-        read(Lists.map(remaining, i -> entries.get(i).places().shared()));
+        writes.claim(table, Lists.map(remaining, i -> entries.get(i).places().shared()));
     Set<Bytes> taken = new HashSet<>();
     for (int i = 0; i < remaining.size(); i++) {
       Entry entry = entries.get(remaining.get(i));
@@ -137,9 +153,5 @@ public final class DeferredUniqueEntries {
       writes.writeDerived(entry.places().own(), null);
       writes.put(entry.places().shared(), Objects.requireNonNull(own.get(remaining.get(i))));
     }
-  }
-
-  private List<byte @Nullable []> read(List<byte[]> keys) {
-    return keys.isEmpty() ? List.of() : writes.get(keys);
   }
 }

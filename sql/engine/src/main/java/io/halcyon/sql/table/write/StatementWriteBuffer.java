@@ -2,10 +2,13 @@ package io.halcyon.sql.table.write;
 
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.bound.TableAccess.RowLock;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.encoding.EntryWrites;
 import io.halcyon.sql.memory.ExpressionMemory;
 import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageTransaction.InsertLock;
+import io.halcyon.sql.storage.StorageTransaction.LockedRows;
 import io.halcyon.sql.table.scan.EntrySource;
 import io.halcyon.sql.table.scan.TableReader;
 import java.util.ArrayList;
@@ -181,7 +184,35 @@ public final class StatementWriteBuffer implements EntryWrites {
   public List<byte @Nullable []> get(List<byte[]> keys) {
     RowLock lock = tables.locks().lockForUniqueKeys(keys.size());
     prefetches.beforeRead(keys, lock);
-    List<byte @Nullable []> found = new ArrayList<>(EntrySource.read(transaction, keys, lock));
+    return withBuffered(keys, EntrySource.read(transaction, keys, lock));
+  }
+
+  @Override
+  public List<byte @Nullable []> claim(TableDescriptor table, List<byte[]> keys) {
+    return claim(table, keys, InsertLock.ALL).values();
+  }
+
+  /// Looks up unique keys that new rows need, and locks them if the transaction locks its inserts.
+  public LockedRows claim(TableDescriptor table, List<byte[]> keys, InsertLock kind) {
+    if (keys.isEmpty()) {
+      return LockedRows.uncontended(List.of());
+    }
+    boolean locks = tables.locks().locksInsertedKeys(table, keys.size());
+    prefetches.beforeRead(keys, locks ? RowLock.CHANGE : null);
+    LockedRows found =
+        locks
+            ? transaction.lockForInsert(keys, kind)
+            : LockedRows.uncontended(transaction.get(keys));
+    return new LockedRows(withBuffered(keys, found.values()), found.skipped(), found.changed());
+  }
+
+  /// Like {@link #get}, without locks, for keys that no other transaction writes.
+  List<byte @Nullable []> getOwn(List<byte[]> keys) {
+    return keys.isEmpty() ? List.of() : withBuffered(keys, transaction.get(keys));
+  }
+
+  private List<byte @Nullable []> withBuffered(List<byte[]> keys, List<byte @Nullable []> stored) {
+    List<byte @Nullable []> found = new ArrayList<>(stored);
     if (buffer != null) {
       for (int i = 0; i < keys.size(); i++) {
         byte[] write = buffer.get(keys.get(i));

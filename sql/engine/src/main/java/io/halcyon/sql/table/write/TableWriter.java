@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -152,7 +153,7 @@ public final class TableWriter {
       IndexDescriptor index = ofIndex.entries().layout().index();
       try {
         if (!distinct.contains(index.number())) {
-          requireAbsent(List.of(ofIndex), rows, null);
+          requireAbsent(List.of(ofIndex), rows, null, writes::get);
         }
       } catch (SqlError e) {
         throw e.sqlState().equals(SqlState.UNIQUE_VIOLATION) ? notUnique(index.name(), e) : e;
@@ -373,7 +374,11 @@ public final class TableWriter {
   /// Checks that the rows' unique keys are free, and assigns the missing keys of deferrable
   /// indexes.
   private void claimKeys(List<Keys> keys, Batch rows, @Nullable List<Keys> old) {
-    requireAbsent(Lists.filter(keys, each -> !isDeferrable(each.entries())), rows, old);
+    requireAbsent(
+        Lists.filter(keys, each -> !isDeferrable(each.entries())),
+        rows,
+        old,
+        wanted -> writes.claim(layout.table(), wanted));
     for (Keys each : keys) {
       Entries entries = each.entries();
       if (deferredUnique != null && isDeferrable(entries)) {
@@ -442,7 +447,12 @@ public final class TableWriter {
   }
 
   /// @param old the rows' previous keys; null for new rows
-  private void requireAbsent(List<Keys> keys, Batch rows, @Nullable List<Keys> old) {
+  /// @param lookup returns the values of keys
+  private void requireAbsent(
+      List<Keys> keys,
+      Batch rows,
+      @Nullable List<Keys> old,
+      Function<List<byte[]>, List<byte @Nullable []>> lookup) {
     List<EntryWrites.KeyClaim> wanted = new ArrayList<>();
     for (Keys ofIndex : keys) {
       EntryLayout entries = ofIndex.entries().layout();
@@ -469,7 +479,7 @@ public final class TableWriter {
     if (wanted.isEmpty() || writes.tryDeferAbsenceCheck(wanted)) {
       return;
     }
-    SqlError taken = BlindWrites.firstDuplicate(wanted, writes::get);
+    SqlError taken = BlindWrites.firstDuplicate(wanted, lookup);
     if (taken != null) {
       throw taken;
     }

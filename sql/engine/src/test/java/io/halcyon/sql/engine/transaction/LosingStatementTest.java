@@ -110,25 +110,17 @@ class LosingStatementTest implements Timeouts {
   }
 
   @Test
-  void nobodyWaitsForOneThatTakesLong() {
-    loseAfter(6_000);
-    assertFails(SCANS, "40001");
-  }
-
-  @Test
-  void norWhenItLosesEarlyTheNextTimes() {
-    loseAfter(6_000);
-    betweenAttempts = () -> loseAfter(100);
-    assertFails(SCANS, "40001");
-  }
-
-  @Test
-  void butForOneThatChangesManyRows() {
-    loseAfter(6_000);
-    session.query(
-        "with c as (" + SCANS + ") insert into busy select i, 0 from generate_series(2, 10000) i",
-        owner);
+  void aLongOneIsGivenItAfterItsSecondAttempt() {
+    loseAfter(60_000);
+    session.query(SCANS, owner);
     assertThat(attempts).isEqualTo(3);
+  }
+
+  @Test
+  void aFailureThatItRaisesItselfIsRetriedOnlyAFewTimes() {
+    betweenAttempts = () -> attempts++;
+    assertFails("do $$ begin raise serialization_failure; end $$", "40001");
+    assertThat(attempts).isEqualTo(10);
   }
 
   @Test
@@ -150,16 +142,32 @@ class LosingStatementTest implements Timeouts {
   }
 
   @Test
-  void nobodyWaitsForOneThatHasReadSingleRows() {
+  void oneThatHasReadSingleRowsIsGivenItLast() {
     loseAfter(400);
-    assertFails("update busy set n = n + 1 where id = 1", "40001");
+    session.query("update busy set n = n + 1 where id = 1", owner);
+    assertThat(attempts).isEqualTo(8);
   }
 
   @Test
-  void nobodyWaitsForSomebodyWhoMayOnlyRead() {
+  void soIsOneOfSomebodyWhoMayOnlyRead() {
     owner.run("revoke update, delete on busy from alice");
     loseAfter(400);
-    assertFails("update totals set n = (select sum(n) + 1 from busy)", "40001");
+    session.query("update totals set n = (select sum(n) + 1 from busy)", owner);
+    assertThat(attempts).isEqualTo(8);
+  }
+
+  @Test
+  void nobodyWaitsLongForSomebodyWhoMayOnlyRead() {
+    owner.run("revoke update, delete on busy from alice");
+    loseAfter(6_000);
+    betweenAttempts =
+        () -> {
+          if (attempts == 30) {
+            session.cancel();
+          }
+        };
+    assertFails("update totals set n = (select sum(n) + 1 from busy)", "57014");
+    assertThat(attempts).isEqualTo(30);
   }
 
   @Test
