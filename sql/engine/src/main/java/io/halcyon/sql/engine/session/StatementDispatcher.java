@@ -72,7 +72,10 @@ record StatementDispatcher(
       MemoryBudget budget,
       SessionContext sessionContext) {
     if (!(statement.bound() instanceof PreparedStatement.OfRefresh refresh)) {
-      return start(execution, statement, parameters, budget, sessionContext);
+      Supplier<Rows> start = () -> start(execution, statement, parameters, budget, sessionContext);
+      return execution.transaction().hasSnapshotPerStatement()
+          ? StatementRestarts.run(session, execution.transaction(), statement, start)
+          : start.get();
     }
     return asOwner(
         execution,

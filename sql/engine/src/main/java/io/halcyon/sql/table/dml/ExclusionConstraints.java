@@ -13,9 +13,11 @@ import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.index.IndexLayout;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TransactionMode.Isolation;
 import io.halcyon.sql.table.KeyText;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.dml.ExclusionIndex.ConflictingKeys;
+import io.halcyon.sql.table.scan.DmlLockPolicy;
 import io.halcyon.sql.table.scan.EntrySource;
 import io.halcyon.sql.table.scan.RowSource;
 import io.halcyon.sql.table.write.DeferredConstraints;
@@ -24,7 +26,9 @@ import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +39,17 @@ public final class ExclusionConstraints {
   /// The memory overhead of a retained key, excluding its bytes.
   private static final int KEY_BYTES = 24;
 
+  /// Beyond this many entries, checks are validated instead of repeated at commit.
+  private static final int REPEATED_MAX = 100_000;
+
+  /// A statement that takes no locks waits at its commit for at most this many groups.
+  private static final int AWAITED_GROUPS_MAX = 1_000;
+
   private final TableModifier tableModifier;
   private final StatementWriteBuffer writes;
+  // The entries whose check is repeated at commit, by constraint id and storage.
+  private final Map<List<Integer>, UncheckedEntries> repeated = new LinkedHashMap<>();
+  private int repeatedCount;
 
   /// The keys of the entries that a statement has written, in row order.
   record UncheckedEntries(TableDescriptor table, IndexDescriptor index, List<byte[]> keys) {}
@@ -102,27 +115,82 @@ public final class ExclusionConstraints {
   /// Returns whether a row would violate the constraint if it were inserted.
   public boolean wouldConflict(TableDescriptor table, IndexDescriptor index, Batch row) {
     byte[] key = tableModifier.keys(table, index.number(), row).getFirst();
-    return key != null && entries(table, index).wouldConflict(key, writes);
+    if (key == null) {
+      return false;
+    }
+    if (!tableModifier.repeatsChecksAtCommit()) {
+      return entries(table, index, true).wouldConflict(key, writes);
+    }
+    ExclusionIndex entries = entries(table, index, false);
+    lockGroups(entries, List.of(key));
+    // A new snapshot shows the rows of the transactions that held the lock.
+    long snapshot = tableModifier.transaction().swapSnapshot(0);
+    boolean conflicts = entries.wouldConflict(key, writes);
+    var _ = tableModifier.transaction().swapSnapshot(snapshot);
+    return conflicts;
   }
 
-  private ExclusionIndex entries(TableDescriptor table, IndexDescriptor index) {
+  private ExclusionIndex entries(TableDescriptor table, IndexDescriptor index, boolean validated) {
     EntryLayout layout = tableModifier.layout(table.id()).indexNumbered(index.number()).entries();
     return new ExclusionIndex(
-        tableModifier.transaction(), layout, tableModifier.context().expressionMemory());
+        tableModifier.transaction(), layout, tableModifier.context().expressionMemory(), validated);
+  }
+
+  /// A transaction that locks unique keys also locks the groups. It then waits for concurrent
+  /// writers instead of failing at commit.
+  private void lockGroups(ExclusionIndex entries, List<byte[]> keys) {
+    DmlLockPolicy locks = tableModifier.tables().locks();
+    if (locks.locksKeys()) {
+      List<byte[]> groups = entries.groupLockKeys(keys);
+      var _ =
+          EntrySource.read(
+              tableModifier.transaction(), groups, locks.lockForUniqueKeys(groups.size()));
+    } else if (tableModifier.isolation() == Isolation.READ_COMMITTED
+        && keys.size() <= AWAITED_GROUPS_MAX) {
+      // A write of the lock key makes the commit wait for its holder, without another round trip.
+      entries
+          .groupLockKeys(keys)
+          .forEach(group -> tableModifier.transaction().putDerived(group, null));
+    }
+  }
+
+  boolean hasChecksToRepeat() {
+    return !repeated.isEmpty();
+  }
+
+  /// Repeats the checks that were not validated, unless their index has been dropped or rebuilt.
+  void repeatChecks() {
+    for (UncheckedEntries each : repeated.values()) {
+      if (tableModifier.catalog().find(each.table().id()) instanceof TableDescriptor table
+          && table.storage() == each.table().storage()) {
+        for (IndexDescriptor index : table.indexes()) {
+          if (index.id() == each.index().id() && index.storage() == each.index().storage()) {
+            requireNoConflictAt(table, index, each.keys(), entries(table, index, true));
+          }
+        }
+      }
+    }
   }
 
   private void check(TableDescriptor table, IndexDescriptor index, List<byte[]> keys) {
-    ExclusionIndex entries = entries(table, index);
-    // A transaction that locks unique keys also locks the groups. It then waits for concurrent
-    // writers instead of failing at commit.
-    if (tableModifier.tables().locks().locksKeys()) {
-      List<byte[]> lockKeys = entries.groupLockKeys(keys);
-      var _ =
-          EntrySource.read(
-              tableModifier.transaction(),
-              lockKeys,
-              tableModifier.tables().locks().lockForUniqueKeys(lockKeys.size()));
+    boolean repeats =
+        tableModifier.repeatsChecksAtCommit() && repeatedCount + keys.size() <= REPEATED_MAX;
+    ExclusionIndex entries = entries(table, index, !repeats);
+    lockGroups(entries, keys);
+    requireNoConflictAt(table, index, keys, entries);
+    if (repeats) {
+      repeatedCount += keys.size();
+      repeated
+          .computeIfAbsent(
+              List.of(index.id(), table.storage(), index.storage()),
+              _ -> new UncheckedEntries(table, index, new ArrayList<>()))
+          .keys()
+          .addAll(keys);
     }
+  }
+
+  private void requireNoConflictAt(
+      TableDescriptor table, IndexDescriptor index, List<byte[]> keys, ExclusionIndex entries) {
     tableModifier.refreshSnapshot();
     ConflictingKeys conflict = entries.findConflictAt(keys);
     if (conflict == null) {
@@ -159,7 +227,8 @@ public final class ExclusionConstraints {
         new ExclusionIndex(
                 transaction,
                 table.indexNumbered(index.number()).entries(),
-                context.expressionMemory())
+                context.expressionMemory(),
+                true)
             .findConflict();
     if (conflict != null) {
       ConflictFormatter formatter = new ConflictFormatter(transaction, table, index, context);

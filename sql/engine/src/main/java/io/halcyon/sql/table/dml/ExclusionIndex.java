@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// *group* and are adjacent. If the only other part is a range that must not overlap, only
 /// neighbours have to be compared.
 ///
-/// The commit validates these reads at every isolation level, so one of two transactions with
-/// conflicting rows gets a serialization failure. Owned by one thread.
+/// The commit validates these reads, or a repetition of them, at every isolation level. One of two
+/// transactions with conflicting rows therefore fails. Owned by one thread.
 final class ExclusionIndex {
 
   /// The memory overhead of an entry, excluding its key.
@@ -47,6 +47,7 @@ final class ExclusionIndex {
   private final StorageTransaction transaction;
   private final EntryLayout layout;
   private final ExpressionMemory expressionMemory;
+  private final boolean validated;
   private final List<Operator> operators;
 
   /// The number of leading `=` parts, which define a group.
@@ -74,7 +75,11 @@ final class ExclusionIndex {
   }
 
   ExclusionIndex(
-      StorageTransaction transaction, EntryLayout layout, ExpressionMemory expressionMemory) {
+      StorageTransaction transaction,
+      EntryLayout layout,
+      ExpressionMemory expressionMemory,
+      boolean validated) {
+    this.validated = validated;
     this.transaction = transaction;
     this.layout = layout;
     this.expressionMemory = expressionMemory;
@@ -277,7 +282,7 @@ final class ExclusionIndex {
   /// or null.
   private <T> @Nullable T read(
       List<KeyRange> ranges, RangeReadOptions options, Function<List<byte[]>, @Nullable T> search) {
-    boolean validated = transaction.validateReads(true);
+    boolean before = transaction.validateReads(validated);
     try {
       EntrySource source = new EntrySource(transaction, ranges, options, null);
       for (EntrySource.Page page = source.next(); page != null; page = source.next()) {
@@ -288,7 +293,7 @@ final class ExclusionIndex {
       }
       return null;
     } finally {
-      var _ = transaction.validateReads(validated);
+      var _ = transaction.validateReads(before);
     }
   }
 

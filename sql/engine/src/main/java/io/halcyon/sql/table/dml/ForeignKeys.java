@@ -261,10 +261,10 @@ public final class ForeignKeys {
         after == null && !key.setColumns().isEmpty() ? key.setColumns() : key.columns();
     switch (action) {
       case NO_ACTION -> removed.forEach(this::schedule);
-      case RESTRICT -> requireNoChildren(removed);
+      case RESTRICT -> requireNoChildren(removed, false);
       case CASCADE, SET_NULL, SET_DEFAULT ->
           ReferencingRowFinder.groupByScan(removed)
-              .forEach(checks -> applyAction(checks, childFinder.find(checks), action, set, null));
+              .forEach(checks -> applyAction(checks, findChildren(checks), action, set, null));
     }
     if (action == ActionKind.SET_DEFAULT) {
       // The default may equal the parent key that was just removed.
@@ -294,7 +294,7 @@ public final class ForeignKeys {
       long bytes = 0;
       for (Map.Entry<Integer, Check> each : byRow.entrySet()) {
         if (taken.contains(new Bytes(Objects.requireNonNull(old.get(each.getKey()))))) {
-          List<Supplier<Batch>> found = childFinder.find(List.of(each.getValue()));
+          List<Supplier<Batch>> found = findChildren(List.of(each.getValue()));
           long size = found.stream().mapToLong(rows -> SizeEstimator.of(rows.get())).sum();
           bytes += Math.min(size, tableModifier.transaction().spillBytes());
           tableModifier.context().expressionMemory().onRowsHeld(bytes);
@@ -306,11 +306,18 @@ public final class ForeignKeys {
     byRow.forEach((row, check) ->
         applyAction(
             List.of(check),
-            Objects.requireNonNullElseGet(
-                early.remove(row), () -> childFinder.find(List.of(check))),
+            Objects.requireNonNullElseGet(early.remove(row), () -> findChildren(List.of(check))),
             ActionKind.CASCADE,
             key.columns(),
             ordinals.stream().map(o -> after.columns().get(o).get(row)).toArray()));
+  }
+
+  private List<Supplier<Batch>> findChildren(List<Check> checks) {
+    boolean repeats = tableModifier.repeatsChecksAtCommit();
+    if (repeats) {
+      checks.forEach(transactionChecks::add);
+    }
+    return childFinder.find(checks, !repeats);
   }
 
   /// Applies a referential action to the children of removed parent keys.
@@ -381,8 +388,8 @@ public final class ForeignKeys {
 
   /// Runs the checks of the statement that has ended.
   void endStatement() {
-    statementChecks.drain(
-        due -> runChecks(tableModifier.locksParentsAtCommit() ? deferExistingParents(due) : due));
+    statementChecks.drain(due ->
+        runChecks(tableModifier.locksParentsAtCommit() ? deferExistingParents(due) : due, false));
     validating = false;
   }
 
@@ -416,7 +423,8 @@ public final class ForeignKeys {
     transactionChecks.forEachChunk(checks ->
         runChecks(
             Lists.filter(
-                checks, check -> !tableModifier.deferredConstraints().isDeferred(check.key()))));
+                checks, check -> !tableModifier.deferredConstraints().isDeferred(check.key())),
+            true));
   }
 
   boolean hasDeferredChecks() {
@@ -425,7 +433,7 @@ public final class ForeignKeys {
 
   /// Runs all deferred checks.
   void beforeCommit() {
-    transactionChecks.drain(this::runChecks);
+    transactionChecks.drain(checks -> runChecks(checks, true));
   }
 
   /// Suspends the pending checks of the current statement. The returned action restores them.
@@ -447,7 +455,9 @@ public final class ForeignKeys {
 
   /// Runs checks against the current rows. The rows that caused a check may have been deleted, and
   /// the constraint may have been dropped.
-  private void runChecks(List<Check> scheduled) {
+  ///
+  /// @param deferred whether the checks are among those of the commit
+  private void runChecks(List<Check> scheduled, boolean deferred) {
     if (scheduled.isEmpty()) {
       return;
     }
@@ -456,8 +466,10 @@ public final class ForeignKeys {
     }
     List<Check> due = scheduled.stream().map(this::current).filter(Objects::nonNull).toList();
     requireNoChildren(
-        withoutParent(due.stream().filter(each -> !each.parentSide()).toList(), validating));
-    requireNoChildren(withoutParent(due.stream().filter(Check::parentSide).toList(), false));
+        withoutParent(due.stream().filter(each -> !each.parentSide()).toList(), validating),
+        deferred);
+    requireNoChildren(
+        withoutParent(due.stream().filter(Check::parentSide).toList(), false), deferred);
   }
 
   /// Returns the checks whose parent does not exist.
@@ -578,12 +590,21 @@ public final class ForeignKeys {
     return ReferencedEntry.of(tableModifier, check.key(), check.values(), tableModifier.context());
   }
 
-  private void requireNoChildren(List<Check> absent) {
+  /// @param deferred whether the checks are among those of the commit
+  private void requireNoChildren(List<Check> absent, boolean deferred) {
     for (List<Check> checks : ReferencingRowFinder.groupByScan(absent)) {
-      if (childFinder.exists(checks)) {
+      boolean parentSide = checks.getFirst().parentSide();
+      // A child without a parent is the transaction's own row, which no other can change.
+      boolean validated =
+          !tableModifier.repeatsChecksAtCommit()
+              || (parentSide && !deferred && childFinder.isIndexed(checks));
+      if (!validated && parentSide && !deferred) {
+        checks.forEach(transactionChecks::add);
+      }
+      if (childFinder.exists(checks, validated)) {
         Check first =
             checks.stream()
-                .filter(each -> childFinder.exists(List.of(each)))
+                .filter(each -> childFinder.exists(List.of(each), validated))
                 .findFirst()
                 .orElseThrow();
         throw first.parentSide() ? errors.stillReferenced(first) : errors.missingParent(first);

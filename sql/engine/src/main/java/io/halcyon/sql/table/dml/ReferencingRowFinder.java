@@ -3,9 +3,11 @@ package io.halcyon.sql.table.dml;
 import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.access.AccessPathEnumerator;
 import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.Comparison;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.index.IndexMatch;
 import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.table.dml.ForeignKeys.Check;
 import io.halcyon.sql.type.SqlType;
@@ -73,7 +75,8 @@ final class ReferencingRowFinder {
   /// Returns the referencing rows, with their stored values.
   ///
   /// @param checks one group from {@link #groupByScan}
-  List<Supplier<Batch>> find(List<Check> checks) {
+  /// @param validated as for {@link #exists}
+  List<Supplier<Batch>> find(List<Check> checks, boolean validated) {
     RelationDescriptor relation = tableModifier.relationWithStoredValues(checks.getFirst().child());
     TableAccess all = TableAccess.whole(relation, predicates(checks, relation), Long.MAX_VALUE);
     // Without the lock, a later snapshot could show index entries that another transaction wrote
@@ -81,6 +84,7 @@ final class ReferencingRowFinder {
     TableAccess.RowLock lock = TableAccess.RowLock.CHANGE;
     return read(
         new TableAccess(relation, all.columns(), all.conditions(), all.rowsMax(), lock),
+        validated,
         rows -> retain(checks.getFirst().child(), rows));
   }
 
@@ -103,22 +107,42 @@ final class ReferencingRowFinder {
   /// Returns whether any row references the parent keys.
   ///
   /// @param checks one group from {@link #groupByScan}
-  boolean exists(List<Check> checks) {
-    RelationDescriptor relation = tableModifier.relationWithStoredValues(checks.getFirst().child());
-    List<BoundExpression> referring = predicates(checks, relation);
-    return read(
-        new TableAccess(relation, List.of(), referring, 1, null), rows -> rows.next() != null);
+  /// @param validated whether the commit validates the search at every isolation level. It must
+  ///   validate one search for each removed parent, because a child may be newer than the snapshot
+  ///   and its inserter does not always lock the parent
+  boolean exists(List<Check> checks, boolean validated) {
+    return read(firstChild(checks), validated, rows -> rows.next() != null);
   }
 
-  /// Reads child rows. The commit validates this read at every isolation level, because a child may
-  /// be newer than the snapshot and its inserter does not always lock the parent.
-  private <R> R read(TableAccess access, Function<BatchSource, R> reader) {
+  /// Returns whether {@link #exists} reads no children of other parents.
+  boolean isIndexed(List<Check> checks) {
+    TableDescriptor child = checks.getFirst().child();
+    if (child.partitioned()) {
+      return false;
+    }
+    TableAccess access = firstChild(checks);
+    int index = AccessPathEnumerator.cheapest(tableModifier.tables(), access).index();
+    IndexMatch match =
+        tableModifier
+            .tables()
+            .indexes(access.relation())
+            .scannedIndex(index)
+            .match(Comparison.among(access.conditions()));
+    return match.equal().size() == access.conditions().size();
+  }
+
+  private TableAccess firstChild(List<Check> checks) {
+    RelationDescriptor relation = tableModifier.relationWithStoredValues(checks.getFirst().child());
+    return new TableAccess(relation, List.of(), predicates(checks, relation), 1, null);
+  }
+
+  private <R> R read(TableAccess access, boolean validated, Function<BatchSource, R> reader) {
     AccessPath path = AccessPathEnumerator.cheapest(tableModifier.tables(), access);
-    boolean validated = tableModifier.transaction().validateReads(true);
+    boolean before = tableModifier.transaction().validateReads(validated);
     try (BatchSource rows = tableModifier.tables().open(access, path, tableModifier.context())) {
       return reader.apply(rows);
     } finally {
-      var _ = tableModifier.transaction().validateReads(validated);
+      var _ = tableModifier.transaction().validateReads(before);
     }
   }
 

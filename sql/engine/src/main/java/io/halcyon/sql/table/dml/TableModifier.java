@@ -92,6 +92,8 @@ public final class TableModifier {
   private final Set<Integer> fullyModified = new HashSet<>();
   private DmlStatementState currentStatement = new DmlStatementState();
   private boolean multiStatement;
+  private boolean committing;
+  private long rowsWritten;
   private @Nullable EvaluationContext context;
 
   /// @param catalog supplies the transaction's current view of the catalog
@@ -165,6 +167,19 @@ public final class TableModifier {
   /// change to the parent.
   boolean locksParentsAtCommit() {
     return multiStatement && isolation != Isolation.SNAPSHOT && !transaction.hasLockModes();
+  }
+
+  /// Returns whether constraint checks leave their searches unvalidated, and repeat them just
+  /// before the commit. Under `READ COMMITTED`, a validated search would fail the commit after any
+  /// change to the rows that it has passed, for as long as the transaction lasts.
+  boolean repeatsChecksAtCommit() {
+    return isolation == Isolation.READ_COMMITTED && !committing && tables.locks().locksKeys();
+  }
+
+  /// Returns how many rows the transaction has inserted, updated or deleted, including those that
+  /// were rolled back.
+  public long rowsWritten() {
+    return rowsWritten;
   }
 
   /// Begins a statement.
@@ -392,6 +407,7 @@ public final class TableModifier {
   private void count(TableDescriptor table, Counter kind, Batch rows) {
     tables.counts().wrote(table, kind, rows.size());
     currentStatement.modifiedRows += rows.size();
+    rowsWritten += rows.size();
     recordBulkLoad(table, rows.size());
   }
 
@@ -413,14 +429,18 @@ public final class TableModifier {
 
   /// Returns whether any check or trigger is deferred until commit.
   public boolean hasDeferredWork() {
-    return deferredConstraints.hasPending() || foreignKeys.hasDeferredChecks();
+    return deferredConstraints.hasPending()
+        || foreignKeys.hasDeferredChecks()
+        || exclusions.hasChecksToRepeat();
   }
 
   /// Runs all deferred checks and triggers. Called just before the commit.
   public void beforeCommit(EvaluationContext newContext) {
     beginStatement(newContext);
     deferredConstraints.runPending(true);
+    committing = true;
     foreignKeys.beforeCommit();
+    exclusions.repeatChecks();
   }
 
   /// Inserts rows that have all columns of the table. No trigger fires.

@@ -10,6 +10,8 @@ import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -33,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 public final class MovedRows {
   /// The time to live of a record: the default limit on how long a statement may read.
   private static final Duration TIME_TO_LIVE = Duration.ofDays(1);
+
+  private static final String CANNOT_FOLLOW = "The primary key of a row was changed.";
 
   private static final int RECORDS_MAX = 10_000;
   private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES;
@@ -65,17 +69,20 @@ public final class MovedRows {
     }
     id = id == 0 ? Randomness.identity() : id;
     step++;
+    // The records replace any that were written since the statement's snapshot.
+    long snapshot = transaction.swapSnapshot(0);
     for (int row = 0; row < from.size(); row++) {
       if (Arrays.equals(from.get(row), to.get(row))) {
         continue;
       }
       if (records == RECORDS_MAX) {
         transaction.putWithTtl(keyOfTable(table), value(new byte[0]), TIME_TO_LIVE);
-        return;
+        break;
       }
       records++;
       transaction.putWithTtl(key(table, from.get(row)), value(to.get(row)), TIME_TO_LIVE);
     }
+    var _ = transaction.swapSnapshot(snapshot);
   }
 
   private byte[] value(byte[] to) {
@@ -96,7 +103,7 @@ public final class MovedRows {
     }
     List<byte @Nullable []> before = transaction.peek(keys);
     if (latest.getLast() != null && !Arrays.equals(latest.getLast(), before.getLast())) {
-      throw TableRowLocker.concurrentUpdate();
+      throw cannotFollow();
     }
     List<@Nullable Move> moves = new ArrayList<>(rows.size());
     for (int i = 0; i < rows.size(); i++) {
@@ -104,6 +111,18 @@ public final class MovedRows {
       moves.add(value == null || Arrays.equals(value, before.get(i)) ? null : move(value));
     }
     return moves;
+  }
+
+  /// Returns the error for a row whose new key is unknown.
+  static SqlError cannotFollow() {
+    return TableRowLocker.concurrentUpdate().withDetail(CANNOT_FOLLOW);
+  }
+
+  /// Returns whether a statement has failed because a row's new key is unknown. It would find the
+  /// row at a new snapshot.
+  public static boolean isCauseOf(SqlError error) {
+    return error.sqlState().equals(SqlState.SERIALIZATION_FAILURE)
+        && CANNOT_FOLLOW.equals(error.detail());
   }
 
   /// Returns the keys of all records in a placement group.

@@ -184,7 +184,7 @@ public final class TableRowLocker implements RowLocker {
         break;
       }
     }
-    throw concurrentUpdate();
+    throw MovedRows.cannotFollow();
   }
 
   private Locked compareWithRead(Batch rows, List<@Nullable LockedVersion> current) {

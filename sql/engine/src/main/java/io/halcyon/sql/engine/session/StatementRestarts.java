@@ -1,0 +1,124 @@
+package io.halcyon.sql.engine.session;
+
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.engine.prepare.PreparedStatement;
+import io.halcyon.sql.engine.transaction.EngineTransaction;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.table.scan.MovedRows;
+import io.halcyon.sql.value.Batch;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Runs a `READ COMMITTED` statement again at a new snapshot if it cannot follow a row to its new
+/// primary key. That is possible until the statement has written or returned a row. It keeps its
+/// locks, so the rows that it has reached cannot move again. Owned by the session's thread.
+final class StatementRestarts {
+  private static final int RESTARTS_MAX = 100;
+
+  private final StatementScope session;
+  private final EngineTransaction transaction;
+  private final Supplier<Rows> start;
+  private final long rowsWritten;
+  private int restarts;
+
+  private StatementRestarts(
+      StatementScope session, EngineTransaction transaction, Supplier<Rows> start) {
+    this.session = session;
+    this.transaction = transaction;
+    this.start = start;
+    this.rowsWritten = transaction.tableModifier().rowsWritten();
+  }
+
+  /// @param start starts the statement
+  static Rows run(
+      StatementScope session,
+      EngineTransaction transaction,
+      PreparedStatement statement,
+      Supplier<Rows> start) {
+    if (statement.modifiesRows()) {
+      return new StatementRestarts(session, transaction, start).open();
+    }
+    return statement.scans(BoundQuery.Scan::locks)
+        ? new StatementRestarts(session, transaction, start).new LockingQuery()
+        : start.get();
+  }
+
+  private Rows open() {
+    while (true) {
+      try {
+        return start.get();
+      } catch (SqlError e) {
+        restartOrThrow(e);
+      }
+    }
+  }
+
+  private void restartOrThrow(SqlError error) {
+    if (!MovedRows.isCauseOf(error)
+        || transaction.tableModifier().rowsWritten() != rowsWritten
+        || ++restarts > RESTARTS_MAX) {
+      throw error;
+    }
+    transaction.storage().newSnapshot();
+  }
+
+  /// The rows of a query that locks them as they are fetched.
+  private final class LockingQuery implements Rows {
+    private Rows rows = open();
+    private boolean mayRestart = true;
+
+    @Override
+    public List<OutputColumn> columns() {
+      return rows.columns();
+    }
+
+    @Override
+    public @Nullable Batch next() {
+      return next(Long.MAX_VALUE);
+    }
+
+    @Override
+    public @Nullable Batch next(long wanted) {
+      while (mayRestart) {
+        try {
+          Batch first = rows.next(wanted);
+          mayRestart = false;
+          return first;
+        } catch (SqlError e) {
+          rows =
+              session.translatingErrors(() -> {
+                restartOrThrow(e);
+                rows.close();
+                return open();
+              });
+        }
+      }
+      return rows.next(wanted);
+    }
+
+    @Override
+    public boolean detachFromTables() {
+      mayRestart = false;
+      return rows.detachFromTables();
+    }
+
+    @Override
+    public String tag(long returned) {
+      return rows.tag(returned);
+    }
+
+    @Override
+    public void takeSnapshot() {
+      mayRestart = false;
+      rows.takeSnapshot();
+    }
+
+    @Override
+    public void close() {
+      rows.close();
+    }
+  }
+}
