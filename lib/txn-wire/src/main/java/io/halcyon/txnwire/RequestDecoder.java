@@ -17,6 +17,7 @@ import io.halcyon.proto.internal.v1.TxnResolve;
 import io.halcyon.proto.internal.v1.TxnUnlock;
 import io.halcyon.txn.participant.IndexJoin;
 import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.participant.Request.Lock.ReadsIfLocked;
 
 /// Decodes requests from protobuf messages. Throws `Invalid` for missing, unknown or out-of-range
 /// fields.
@@ -78,13 +79,16 @@ final class RequestDecoder {
   }
 
   private static Request.Lock lock(TxnLock lock) {
+    ReadsIfLocked reads =
+        lock.getReadsIfLockedAndExisting() ? ReadsIfLocked.EXISTING : ReadsIfLocked.ABSENT;
     return new Request.Lock(
         PartDecoder.ref(lock.hasTxn(), lock.getTxn()),
         Lists.map(lock.getKeysList(), PartDecoder::key),
         PartDecoder.mode(lock.getMode()),
         PartDecoder.policy(lock.getPolicy()),
         PartDecoder.timestamp(lock.getReadAt()),
-        MessageLimits.nonNegative(lock.getSequence(), "sequence"));
+        MessageLimits.nonNegative(lock.getSequence(), "sequence"),
+        lock.hasReadsIfLockedAndExisting() ? reads : ReadsIfLocked.NONE);
   }
 
   private static Request.Unlock unlock(TxnUnlock unlock) {

@@ -24,6 +24,7 @@ import io.halcyon.proto.internal.v1.TxnUnlock;
 import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.IndexJoin;
 import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.participant.Request.Lock.ReadsIfLocked;
 import io.halcyon.txn.record.TxnId;
 
 /// Encodes requests as protobuf messages.
@@ -86,7 +87,11 @@ final class RequestEncoder {
   }
 
   private static TxnLock lock(Request.Lock lock) {
-    return TxnLock.newBuilder()
+    TxnLock.Builder message = TxnLock.newBuilder();
+    if (lock.readsIfLocked() != ReadsIfLocked.NONE) {
+      message.setReadsIfLockedAndExisting(lock.readsIfLocked() == ReadsIfLocked.EXISTING);
+    }
+    return message
         .setTxn(PartEncoder.ref(lock.txn()))
         .addAllKeys(Lists.map(lock.keys(), PartEncoder::key))
         .setMode(PartEncoder.mode(lock.mode()))

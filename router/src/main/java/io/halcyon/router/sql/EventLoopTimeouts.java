@@ -9,6 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /// Implements the SQL engine's timeouts with the event loop's timer. Thread-safe.
 public final class EventLoopTimeouts implements Timeouts {
+  private static final int ATTEMPTS_WITHOUT_PAUSE = 2;
   private static final long PAUSE_MILLIS = 2;
   private static final long PAUSE_MILLIS_MAX = 200;
 
@@ -31,6 +32,10 @@ public final class EventLoopTimeouts implements Timeouts {
 
   @Override
   public void backOff(int attempt) {
+    // The first retries usually hold the locks that they need, and others are waiting for those.
+    if (attempt < ATTEMPTS_WITHOUT_PAUSE) {
+      return;
+    }
     long most = Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS << Math.min(attempt, 10));
     long millis = 1 + Randomness.unseeded().nextLong(most);
     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));

@@ -1,9 +1,11 @@
 package io.halcyon.txn.coordinator;
 
 import io.halcyon.core.id.ShardId;
+import io.halcyon.txn.coordinator.TxnCommand.Lock.Purpose;
 import io.halcyon.txn.lock.Blocker;
 import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.participant.Request.Lock.ReadsIfLocked;
 import io.halcyon.txn.participant.Request.WaitPolicy;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
@@ -203,7 +205,13 @@ final class LockTask {
             PendingRequests.Scope.COMMAND,
             () -> context.routing().shardOf(keys.getFirst()),
             new Request.Lock(
-                txn, keys, mode, probes ? WaitPolicy.NOWAIT : lock.policy(), readAt, sequence),
+                txn,
+                keys,
+                mode,
+                probes ? WaitPolicy.NOWAIT : lock.policy(),
+                readAt,
+                sequence,
+                readsIfLocked()),
             new PendingRequests.ResponseHandler() {
               @Override
               public void answered(CoordinatorStep next, Response response) {
@@ -215,6 +223,14 @@ final class LockTask {
                 return !resendIfSplit(next, keys);
               }
             });
+  }
+
+  private ReadsIfLocked readsIfLocked() {
+    return switch (sequence == 0 ? Purpose.KEYS : lock.purpose()) {
+      case ROWS -> ReadsIfLocked.ABSENT;
+      case INSERT_IF_ABSENT -> ReadsIfLocked.EXISTING;
+      case KEYS, INSERT -> ReadsIfLocked.NONE;
+    };
   }
 
   /// Splits and resends a chunk whose keys are now on several shards; returns whether it did.
@@ -398,14 +414,7 @@ final class LockTask {
   /// Returns whether a key was locked only to learn whether it exists.
   private boolean isNeedless(Key key) {
     Attempt attempt = context.attempt();
-    boolean onlyRead =
-        switch (lock.purpose()) {
-          case ROWS -> !exists(key);
-          case INSERT_IF_ABSENT -> exists(key);
-          case KEYS, INSERT -> false;
-        };
-    return onlyRead
-        && sequence != 0
+    return readsIfLocked() == (exists(key) ? ReadsIfLocked.EXISTING : ReadsIfLocked.ABSENT)
         && !attempt.writes().contains(key)
         && attempt.locks().mode(key) == null
         && attempt.reads().lockedAt(key) == null;

@@ -109,14 +109,35 @@ public sealed interface Request {
   /// @param readAt 0 lets this leader assign the timestamp
   /// @param sequence numbers the owner's lock and unlock commands from 1; with 0 the response has
   ///   no grant number
+  /// @param readsIfLocked the keys to read without a lock if another transaction holds it. Leaders
+  ///   of release 0.2.0 ignore it, and lock all keys
   record Lock(
-      TxnRef txn, List<Key> keys, LockMode mode, WaitPolicy policy, long readAt, long sequence)
+      TxnRef txn,
+      List<Key> keys,
+      LockMode mode,
+      WaitPolicy policy,
+      long readAt,
+      long sequence,
+      ReadsIfLocked readsIfLocked)
       implements Request {
+    /// The keys whose locks the coordinator would release at once, and so need not wait for.
+    public enum ReadsIfLocked {
+      NONE,
+      ABSENT,
+      EXISTING
+    }
+
     /// The maximum total size of a response's rows, which must fit in a message of 4 MiB.
     public static final int BYTES_MAX = 2 << 20;
 
     public Lock {
       keys = List.copyOf(keys);
+    }
+
+    /// Creates a request that locks all keys.
+    public Lock(
+        TxnRef txn, List<Key> keys, LockMode mode, WaitPolicy policy, long readAt, long sequence) {
+      this(txn, keys, mode, policy, readAt, sequence, ReadsIfLocked.NONE);
     }
 
     /// Creates a request for locks that are neither verified nor released early.

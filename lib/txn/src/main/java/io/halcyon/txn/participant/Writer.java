@@ -4,6 +4,7 @@ import io.halcyon.core.id.RequestId;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.lock.Blocker;
 import io.halcyon.txn.lock.LockMode;
+import io.halcyon.txn.participant.Request.Lock.ReadsIfLocked;
 import io.halcyon.txn.participant.Request.WaitPolicy;
 import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Intent;
@@ -86,6 +87,10 @@ final class Writer {
     List<Key> skipped = new ArrayList<>();
     List<Key> locked = new ArrayList<>();
     for (Key key : lock.keys()) {
+      if (readsInsteadOfWaiting(step, call, lock, key)) {
+        locked.add(key);
+        continue;
+      }
       List<Blocker> blockers =
           acquire(step, call, lock.txn(), key, lock.mode(), lock.policy() == WaitPolicy.WAIT);
       context.locks().recordSequence(lock.txn().id().owner(), key, lock.sequence());
@@ -115,6 +120,31 @@ final class Writer {
       }
     }
     return readLocked(step, call, lock, locked, skipped);
+  }
+
+  /// Returns whether another transaction holds a key whose lock the request does not need. A search
+  /// for a row thus does not wait for an uncommitted insert of it.
+  private boolean readsInsteadOfWaiting(
+      ParticipantStep step, Call call, Request.Lock lock, Key key) {
+    if (lock.readsIfLocked() == ReadsIfLocked.NONE
+        || !isOnlyLockedByOthers(step, lock.txn(), key, lock.mode())) {
+      return false;
+    }
+    long at = Math.max(call.readAt, lock.readAt() == 0 ? step.hlc() : lock.readAt());
+    return newest(key, at).exists() == (lock.readsIfLocked() == ReadsIfLocked.EXISTING);
+  }
+
+  /// Returns whether a transaction would have to wait for a key's lock, although it holds none on
+  /// the key and no commit is writing it.
+  private boolean isOnlyLockedByOthers(ParticipantStep step, TxnRef txn, Key key, LockMode mode) {
+    return !context.locks().blockers(txn, key, mode, step.millis()).isEmpty()
+        && !context.locks().heldSince(txn.id().owner(), key, context.locks().lastGrant())
+        && !context.inFlight().isBusy(key)
+        && context.state().intent(key) == null;
+  }
+
+  private Version newest(Key key, long atLeast) {
+    return context.state().at(key, Math.max(atLeast, context.state().lastWriteAfter(key, atLeast)));
   }
 
   /// Acquires a lock and returns the blockers; empty on success.
@@ -295,8 +325,22 @@ final class Writer {
   /// Returns the response with which to reject writes before they wait for locks; null if they may
   /// wait.
   private @Nullable Response earlyRejection(ParticipantStep step, TxnRef txn, List<Write> writes) {
-    Response lost = lostLock(txn, writes);
-    return lost == null ? predictedConflict(step, txn, writes) : lost;
+    Response failed = failedPrecondition(step, txn, writes);
+    return failed == null ? predictedConflict(step, txn, writes) : failed;
+  }
+
+  /// Returns the response for a lost lock, or for a patch that would wait for the lock of a row
+  /// that does not exist; otherwise null.
+  private @Nullable Response failedPrecondition(
+      ParticipantStep step, TxnRef txn, List<Write> writes) {
+    for (Write write : writes) {
+      if (write.kind() == Write.Kind.PATCH
+          && isOnlyLockedByOthers(step, txn, write.key(), modeOf(write))
+          && !newest(write.key(), step.hlc()).exists()) {
+        return new Response.WriteConflict(write.key(), 0, null, true);
+      }
+    }
+    return lostLock(txn, writes);
   }
 
   /// Returns `LockLost` if the transaction has lost the lock of a written key. Once the attempt has
@@ -415,9 +459,9 @@ final class Writer {
       return known;
     }
     txnRecords.recordActivity(step, txn);
-    Response lost = lostLock(txn, commit.writes());
-    if (lost != null) {
-      return step.reply(call, lost, 0);
+    Response failed = failedPrecondition(step, txn, commit.writes());
+    if (failed != null) {
+      return step.reply(call, failed, 0);
     }
     WaitReason wait = lockAll(step, call, txn, commit.writes());
     if (!wait.isSettled()) {

@@ -154,7 +154,7 @@ class ReadCommittedIT {
   }
 
   @Test
-  void anUpsertOfTooManyRowsToLockLosesToADelete() throws Exception {
+  void anUpsertOfManyRowsWaitsForADelete() throws Exception {
     sql.update(
         "CREATE TABLE wide (id int PRIMARY KEY, n int); INSERT INTO wide VALUES (1,0),(2,0),(3,0)");
     try (SqlSession first = sql.open();
@@ -170,9 +170,9 @@ class ReadCommittedIT {
                   """));
       awaitWaiting(waiting);
       first.update("COMMIT");
-      assertThatThrownBy(waiting::get).hasMessageContaining("40001");
+      waiting.get();
     }
-    assertThat(sql.query("SELECT * FROM wide WHERE n <> 0")).isEmpty();
+    assertThat(sql.query("SELECT * FROM wide WHERE n = id")).hasSize(1010);
   }
 
   @Test
@@ -352,7 +352,7 @@ class ReadCommittedIT {
   }
 
   @Test
-  void aCascadeWithTooManyChildrenToLockLosesRatherThanHideAnUpdate() {
+  void aCascadeWithManyChildrenHidesNoUpdate() throws Exception {
     sql.update(
         """
         CREATE TABLE hives (id int PRIMARY KEY);
@@ -366,11 +366,10 @@ class ReadCommittedIT {
         END $$;
         CREATE TRIGGER held BEFORE UPDATE ON bees FOR EACH ROW WHEN (new.id = 13000) EXECUTE FUNCTION hold_bee()
         """);
-    assertThatThrownBy(() ->
-            after(
-                List.of("UPDATE bees SET n = 5 WHERE id = 13000"),
-                second -> second.update("DELETE FROM hives")))
-        .hasMessageContaining("40001");
+    after(
+        List.of("UPDATE bees SET n = 5 WHERE id = 13000"),
+        second -> second.update("DELETE FROM hives"));
+    assertThat(sql.query("SELECT FROM bees WHERE hive IS NOT NULL")).isEmpty();
     assertThat(sql.query("SELECT max(n) FROM bees").getFirst().getInt(0)).isEqualTo(5);
   }
 }

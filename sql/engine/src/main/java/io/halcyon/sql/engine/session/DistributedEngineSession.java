@@ -601,7 +601,8 @@ public final class DistributedEngineSession implements EngineSession, StatementS
       services.sequences().onRestart();
       // No deadlock detector sees a wait for an advisory lock by the holder of row locks.
       boolean keepLocks = services.locks().onRestart();
-      return attempts.restart(leaveAttempt(), keepLocks);
+      boolean escalates = state.isImplicit() && retryEscalation.isDue();
+      return attempts.restart(leaveAttempt(), keepLocks && !escalates);
     });
   }
 

@@ -218,6 +218,20 @@ class WriteCostsIT {
         () -> run(sql, "insert into post values (1, 1, 2)", "insert into post values (2, 1, 2)"));
   }
 
+  /// The unique keys of these rows lie on several shards.
+  @ParameterizedTest
+  @ValueSource(strings = {"serializable", "repeatable read", "read committed"})
+  void anInsertLocksItsKeysInTheRoundTripThatReadsThem(String isolation) throws Exception {
+    String insert = "insert into counter select g, 0, g from generate_series(11, 30) g";
+    for (String statement :
+        List.of(
+            insert,
+            insert + " on conflict do nothing",
+            "insert into account values (0, 0, 0) on conflict (id) do update set n = 1")) {
+      takes(1, isolation, () -> run(sql, statement));
+    }
+  }
+
   private int[] batch(String statement) throws SQLException {
     try (PreparedStatement prepared = sql.prepareStatement(statement)) {
       for (int id = 1; id <= BATCH; id++) {

@@ -1,0 +1,123 @@
+package io.halcyon.integration.sql.txn;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.integration.sql.JdbcSession;
+import io.halcyon.testkit.SharedCluster;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Autocommit statements of many sessions on one row all succeed, in a few attempts each.
+@Timeout(180)
+class AutocommitContentionIT {
+  private static final int SESSIONS = Integer.getInteger("halcyon.sessions", 16);
+  private static final int ROUNDS = 2;
+  private static final int RETRIES_EACH_MAX = 4;
+
+  private static final List<String> LEVELS =
+      List.of("serializable", "repeatable read", "read committed");
+
+  /// Each adds one to the row's `n`.
+  private static final List<String> INCREMENTS =
+      List.of(
+          "UPDATE tally SET n = n + 1 WHERE name = 'hot'",
+          "UPDATE tally SET n = n + 1 WHERE kind = 1",
+          "UPDATE tally SET n = n + 1 WHERE id + 0 = 1",
+          "UPDATE tally t SET n = (SELECT max(n) FROM tally) * 0 + t.n + 1 FROM kinds k WHERE k.id = kind AND k.id = 1",
+          "INSERT INTO tally VALUES (3, 'hot') ON CONFLICT (name) DO UPDATE SET n = tally.n + 1",
+          "MERGE INTO tally USING (VALUES ('hot')) v (w) ON name = w WHEN MATCHED THEN UPDATE SET n = n + 1",
+          "WITH c AS (UPDATE tally SET n = n + 1 WHERE name = 'hot' RETURNING n)"
+              + " SELECT repeat('x', 100) FROM c, generate_series(1, 3000)",
+          "DO $$ BEGIN UPDATE tally SET n = n + 1 WHERE name = 'hot'; END $$");
+
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+
+  @BeforeAll
+  static void createTables() throws SQLException {
+    try (JdbcSession session = connect()) {
+      session.ok(
+          """
+          CREATE TABLE kinds (id int PRIMARY KEY);
+          CREATE TABLE tally (id int PRIMARY KEY, name text UNIQUE, kind int REFERENCES kinds, n int);
+          CREATE INDEX ON tally (kind);
+          CREATE TABLE tickets (n int PRIMARY KEY);
+          INSERT INTO kinds VALUES (1), (2);
+          INSERT INTO tally VALUES (1, 'hot', 1, 0), (2, 'cold', 2, 0)
+          """);
+    }
+  }
+
+  private static JdbcSession connect() throws SQLException {
+    return new JdbcSession(CLUSTER.jdbcUrl("test"));
+  }
+
+  static Stream<Arguments> increments() {
+    return LEVELS.stream()
+        .flatMap(level -> INCREMENTS.stream().map(sql -> Arguments.of(level, sql)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("increments")
+  void noIncrementFailsOrIsLost(String level, String increment) throws Exception {
+    try (JdbcSession observer = connect()) {
+      observer.ok("UPDATE tally SET n = 0");
+      long retries = retries(observer);
+      runInAllSessions(level, increment);
+      assertThat(observer.run("SELECT n FROM tally WHERE id = 1"))
+          .isEqualTo("" + SESSIONS * ROUNDS);
+      System.out.println(
+          "RETRIES " + (retries(observer) - retries) + " " + level + " " + increment);
+      assertThat(retries(observer) - retries)
+          .isLessThanOrEqualTo((long) SESSIONS * ROUNDS * RETRIES_EACH_MAX);
+    }
+  }
+
+  /// No row lock helps these statements, because each writes another row.
+  @Test
+  void statementsThatScanWhatTheOthersInsertAllSucceed() throws Exception {
+    runInAllSessions("serializable", "INSERT INTO tickets SELECT count(*) FROM tickets");
+    try (JdbcSession observer = connect()) {
+      assertThat(observer.run("SELECT count(*), max(n) + 1 FROM tickets"))
+          .isEqualTo(SESSIONS * ROUNDS + "|" + SESSIONS * ROUNDS);
+    }
+  }
+
+  private static long retries(JdbcSession observer) {
+    return Long.parseLong(
+        observer.run(
+            "SELECT coalesce(sum(retries), 0) FROM pg_stat_statements s JOIN pg_database d ON d.oid = dbid"
+                + " WHERE datname = current_database()"));
+  }
+
+  private static void runInAllSessions(String level, String statement) throws Exception {
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      List<Future<?>> all = new ArrayList<>();
+      for (int i = 0; i < SESSIONS; i++) {
+        all.add(
+            threads.submit(() -> {
+              try (JdbcSession session = connect()) {
+                session.ok("SET default_transaction_isolation = '" + level + "'");
+                for (int round = 0; round < ROUNDS; round++) {
+                  session.ok(statement);
+                }
+              }
+              return true;
+            }));
+      }
+      for (Future<?> each : all) {
+        each.get();
+      }
+    }
+  }
+}
