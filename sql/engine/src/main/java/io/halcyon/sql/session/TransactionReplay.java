@@ -148,7 +148,7 @@ final class TransactionReplay {
       log.discard(NOT_APPLICABLE);
     }
     try {
-      if (!isSerializableWriter() && (kind == Kind.STATEMENT || transaction.hasRead())) {
+      if (!isReplayable() && (kind == Kind.STATEMENT || transaction.hasRead())) {
         log.discard(NOT_APPLICABLE);
       }
       if (log.obstacle() == null && (kind == Kind.STATEMENT || kind == Kind.CONTROL)) {
@@ -175,10 +175,17 @@ final class TransactionReplay {
         transaction.statementMicros());
   }
 
-  private boolean isSerializableWriter() {
+  /// An implicit transaction, such as a `COPY`, is replayed under `REPEATABLE READ` too, because
+  /// its client expects of it what it expects of an autocommit statement.
+  private boolean isReplayable() {
     TransactionMode mode =
         transaction.state() == SessionState.IDLE ? transaction.defaultMode() : transaction.mode();
-    return mode.isolation() == TransactionMode.Isolation.SERIALIZABLE && !mode.readOnly();
+    return !mode.readOnly()
+        && switch (mode.isolation()) {
+          case SERIALIZABLE -> true;
+          case SNAPSHOT -> !transaction.state().isInTransactionBlock();
+          case READ_COMMITTED -> false;
+        };
   }
 
   /// Returns the size of a statement's trees and plans, unless an earlier step has retained them.
