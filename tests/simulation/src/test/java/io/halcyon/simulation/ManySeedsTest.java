@@ -51,6 +51,7 @@ class ManySeedsTest {
           txn("splitting", TxnSimulation::runSplitting),
           txn("erasing", TxnSimulation::runErasing),
           txn("reading at followers", TxnSimulation::runReadingAtFollowers),
+          txn("replaying", TxnSimulation::runReplaying),
           txn("at a distance", TxnSimulation::runAtADistance));
 
   @Test

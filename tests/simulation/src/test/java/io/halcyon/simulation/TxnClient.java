@@ -7,7 +7,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// A client that runs one transaction at a time. It retries at different routers with the same
-/// request id until it learns that the transaction has committed.
+/// request id until it learns that the transaction has committed. It never retries a transaction
+/// that its router replays.
 final class TxnClient {
   private static final int STATUS_REQUESTS = 3;
 
@@ -61,7 +62,9 @@ final class TxnClient {
   private void next() {
     if (!stopped) {
       RandomGenerator random = cluster.scheduler().random();
-      if (context.holding()) {
+      if (context.replaying() && random.nextInt(4) > 0) {
+        run(TxnReplay.program(nextRequest(), context.locking(), random));
+      } else if (context.holding()) {
         run(
             random.nextBoolean()
                 ? TxnHeldRows.program(nextRequest(), random)
@@ -86,15 +89,21 @@ final class TxnClient {
     attempts++;
     long attempt = attempts;
     TxnRouter router = router();
+    boolean[] delivered = {false};
     cluster
         .network()
         .send(
             router.process(),
-            () ->
+            () -> {
+              // A session that replays has a connection, which delivers no duplicates.
+              if (!delivered[0] || !replays(program)) {
+                delivered[0] = true;
                 router.run(
                     program,
                     result ->
-                        cluster.network().send(process, () -> onResult(program, attempt, result))));
+                        cluster.network().send(process, () -> onResult(program, attempt, result)));
+              }
+            });
     cluster
         .scheduler()
         .after(cluster.scheduler().between(150, 1_200), process, () -> retry(program, attempt));
@@ -105,9 +114,19 @@ final class TxnClient {
   }
 
   private void retry(TxnProgram program, long attempt) {
-    if (program.equals(current) && attempts == attempt) {
+    if (!program.equals(current) || attempts != attempt) {
+      return;
+    }
+    if (replays(program)) {
+      current = null;
+      next();
+    } else {
       attempt(program);
     }
+  }
+
+  private static boolean replays(TxnProgram program) {
+    return program.onConflict() == TxnProgram.OnConflict.REPLAY;
   }
 
   private void onResult(TxnProgram program, long attempt, TxnResult result) {

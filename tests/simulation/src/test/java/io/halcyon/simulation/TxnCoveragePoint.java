@@ -40,6 +40,10 @@ public enum TxnCoveragePoint {
   /// A transaction exceeded its lifetime.
   TIMEOUT,
   ROUTER_CRASHED,
+  /// A transaction committed after a replay.
+  REPLAY_COMMITTED,
+  /// A replay gave another result than the client had seen.
+  REPLAY_DIVERGED,
   /// Keys have moved to the other shard.
   MOVED,
   /// A move of keys was aborted.
@@ -48,6 +52,11 @@ public enum TxnCoveragePoint {
   /// Returns whether only runs with moving keys can reach this point.
   public boolean ofMovement() {
     return this == MOVED || this == MOVE_UNDONE;
+  }
+
+  /// Returns whether only runs with replays can reach this point.
+  public boolean ofReplay() {
+    return this == REPLAY_COMMITTED || this == REPLAY_DIVERGED;
   }
 
   /// Returns the coverage point of a shard's response, if any.

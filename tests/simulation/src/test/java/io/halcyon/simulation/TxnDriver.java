@@ -34,7 +34,8 @@ final class TxnDriver {
 
   private final TxnSimulationContext context;
   private final TxnProgram program;
-  private final Coordinator coordinator;
+  private final @Nullable TxnReplay replay;
+  private Coordinator coordinator;
   private final TxnRouting routing;
   private final long bornNanos;
   private final List<Seen> seen = new ArrayList<>();
@@ -68,6 +69,16 @@ final class TxnDriver {
     this.program = program;
     this.coordinator = coordinator;
     this.routing = routing;
+    this.replay =
+        program.onConflict() == TxnProgram.OnConflict.REPLAY ? new TxnReplay(context, this) : null;
+  }
+
+  @Nullable TxnReplay replay() {
+    return replay;
+  }
+
+  void continueWith(Coordinator next) {
+    coordinator = next;
   }
 
   TxnProgram program() {
@@ -169,6 +180,10 @@ final class TxnDriver {
     inProgress = true;
   }
 
+  void commandEnded() {
+    inProgress = false;
+  }
+
   /// Returns whether a command is in progress.
   boolean inProgress() {
     return inProgress;
@@ -216,7 +231,11 @@ final class TxnDriver {
         return null;
       }
     }
-    return command();
+    TxnCommand command = command();
+    if (replay != null) {
+      replay.onCommand(command);
+    }
+    return command;
   }
 
   private void locked(TxnResult.Locked locked) {
@@ -230,7 +249,7 @@ final class TxnDriver {
       if (held) {
         locks.add(new TxnLocks.Granted(row, lock.mode(), context.nowNanos()));
       }
-      if (lock.mode() != LockMode.KEY_SHARED) {
+      if (lock.mode() != LockMode.KEY_SHARED && !touched().contains(row.key())) {
         seen.add(
             new Seen(held ? lock : new TxnCommand.Get(lock.keys()), locked.readAt(), List.of(row)));
       }
@@ -365,17 +384,21 @@ final class TxnDriver {
 
   /// Returns the client's response, which lists all rows read. It is the same from any router.
   private Value report() {
+    String text = text(seen.stream().flatMap(each -> each.rows().stream()).toList());
+    return new Value(text.getBytes(StandardCharsets.UTF_8), 0);
+  }
+
+  /// Returns the keys and values of rows.
+  static String text(List<Row> rows) {
     StringBuilder text = new StringBuilder();
-    for (Seen each : seen) {
-      for (Row row : each.rows()) {
-        Value value = row.version().value();
-        text.append(row.key())
-            .append('=')
-            .append(value == null ? "-" : new String(value.bytes(), StandardCharsets.UTF_8))
-            .append(' ');
-      }
+    for (Row row : rows) {
+      Value value = row.version().value();
+      text.append(row.key())
+          .append('=')
+          .append(value == null ? "-" : new String(value.bytes(), StandardCharsets.UTF_8))
+          .append(' ');
     }
-    return new Value(text.toString().getBytes(StandardCharsets.UTF_8), 0);
+    return text.toString();
   }
 
   @Override

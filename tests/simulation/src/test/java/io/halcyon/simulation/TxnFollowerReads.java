@@ -63,7 +63,10 @@ final class TxnFollowerReads {
     long wanted = node.hlc().tick() - ClosedTimestampPolicy.PROMPT_LAG;
     Participant participant = replica.closing(wanted);
     if (participant != null) {
-      participant.closeTimestamp(participant.maxClosableTimestamp(wanted));
+      participant.closeTimestamp(
+          context.hasMutation(TxnMutation.CLOSING_IGNORES_RESERVATIONS)
+              ? wanted
+              : participant.maxClosableTimestamp(wanted));
     } else if (replica.leads() && !replica.ownership().busy() && replica.proposals() == 0) {
       replica.propose(new LogEntry.Effect.Nothing(), _ -> {});
     }

@@ -216,10 +216,7 @@ final class TxnMutants {
   }
 
   Response rewritten(Response response) {
-    if (response instanceof Response.MustMove
-        && context.hasMutation(TxnMutation.MOVED_COMMIT_ABORTED)) {
-      return new Response.WriteConflict(driver.program().anchor(), 0, null, true);
-    }
+
     return response instanceof Response.Prepared
             && context.hasMutation(TxnMutation.IGNORE_PREPARED_TIMESTAMP)
         ? new Response.Prepared(0)

@@ -162,13 +162,21 @@ public enum TxnMutation {
   /// An erasure removes commit records without waiting for older intents.
   ERASE_DESPITE_INTENTS,
 
+  /// A replay's results are not compared with those that the client has seen.
+  REPLAY_NOT_COMPARED,
+  /// A read that found nothing is not replayed.
+  EMPTY_RESULT_NOT_RECORDED,
+  /// A scan is replayed only up to its last row.
+  END_OF_SCAN_NOT_RECORDED,
+  /// A commit whose outcome is unknown is replayed.
+  AMBIGUOUS_COMMIT_REPLAYED,
   /// Liveness: a call that has waited for a lock gets it, but is not answered until it is resent.
   LOCK_WAITER_NOT_WOKEN,
 
   /// Liveness: a router does not resend a read that a former leader has refused.
   REFUSED_READ_NOT_RESENT,
-  /// Liveness: a commit that must move its timestamp is aborted instead.
-  MOVED_COMMIT_ABORTED,
+  /// Liveness: a leader closes the timestamp that a distant commit has reserved.
+  CLOSING_IGNORES_RESERVATIONS,
   /// R1: the source serves moving keys until the ring assigns them to the target.
   MOVE_WITHOUT_FREEZE,
   /// C1: the target may write below reads that the source has served.
@@ -233,7 +241,12 @@ public enum TxnMutation {
 
   /// Returns whether the mutation breaks no invariant, and only prevents progress.
   public boolean ofLiveness() {
-    return compareTo(LOCK_WAITER_NOT_WOKEN) >= 0 && compareTo(MOVED_COMMIT_ABORTED) <= 0;
+    return compareTo(LOCK_WAITER_NOT_WOKEN) >= 0 && compareTo(CLOSING_IGNORES_RESERVATIONS) <= 0;
+  }
+
+  /// Returns whether the mutation concerns replays.
+  public boolean ofReplay() {
+    return compareTo(REPLAY_NOT_COMPARED) >= 0 && compareTo(AMBIGUOUS_COMMIT_REPLAYED) <= 0;
   }
 
   /// Returns whether the mutation concerns erasures.

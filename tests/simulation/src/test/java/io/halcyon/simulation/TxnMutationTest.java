@@ -40,7 +40,8 @@ class TxnMutationTest {
   private static long detectingSeed(TxnMutation mutation) {
     return switch (mutation) {
       case EVALUATE_OLD_REQUESTS, SPLIT_BEFORE_LOCKS_SAVED -> 4;
-      case RECOVER_WITHOUT_RECORD -> 5;
+      case EMPTY_RESULT_NOT_RECORDED -> 3;
+      case RECOVER_WITHOUT_RECORD, AMBIGUOUS_COMMIT_REPLAYED -> 5;
       case HANDOVER_OF_KEYS_GIVEN_UP, VALIDATION_OF_FIRST_PAGE, MOVE_WITHOUT_FREEZE -> 12;
       case MOVE_WITHOUT_SESSIONS -> 18;
       case KEY_SHARE_NOT_PINNED, REGROUP_WITHOUT_STATUS -> 23;
@@ -84,7 +85,13 @@ class TxnMutationTest {
 
   private static TxnSimulation.Result run(long seed, TxnMutation mutation) {
     Set<TxnMutation> mutations = EnumSet.of(mutation);
-    if (mutation.ofFollowerReads() || mutation == TxnMutation.MOVED_COMMIT_ABORTED) {
+    if (mutation.ofReplay()) {
+      return TxnSimulation.runReplaying(seed, mutations, false);
+    }
+    if (mutation == TxnMutation.CLOSING_IGNORES_RESERVATIONS) {
+      return TxnSimulation.runAtADistance(seed, mutations, false);
+    }
+    if (mutation.ofFollowerReads()) {
       return TxnSimulation.runReadingAtFollowers(seed, mutations, false);
     }
     if (mutation.ofSplits()) {

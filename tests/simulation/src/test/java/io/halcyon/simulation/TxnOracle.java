@@ -49,6 +49,8 @@ final class TxnOracle {
   private final Map<Key, Intent> intents = new TreeMap<>();
   private final Map<TxnId, TxnOutcome> decided = new HashMap<>();
   private final Map<RequestId, RequestOutcome> requests = new HashMap<>();
+  // For the request of each replay, the client's request.
+  private final Map<RequestId, RequestId> replayed = new HashMap<>();
   private final Set<OnKey> resolved = new HashSet<>();
   private final Set<TxnId> aborted = new HashSet<>();
   private final Map<TxnId, Long> pushed = new HashMap<>();
@@ -142,9 +144,14 @@ final class TxnOracle {
     return new TxnReferenceModel.Written(writer, Optional.ofNullable(put.value()));
   }
 
-  /// T3: at most one attempt of a request commits.
+  /// Records that a replay continues a client's request under a new id.
+  void replays(RequestId original, RequestId replay) {
+    replayed.put(replay, original);
+  }
+
+  /// T3: at most one attempt or replay of a request commits.
   private void requestEnds(RequestId request, RequestOutcome outcome) {
-    RequestOutcome before = requests.put(request, outcome);
+    RequestOutcome before = requests.put(replayed.getOrDefault(request, request), outcome);
     check(before == null || before.equals(outcome), "two effects of one request", outcome);
   }
 
@@ -334,9 +341,9 @@ final class TxnOracle {
             && Objects.equals(outcome.answer(), answer.answer()),
         "acknowledged without effect",
         program);
-    acknowledged.add(program.request());
+    acknowledged.add(Objects.requireNonNull(outcome).winner().request());
     Key single = program.single();
-    if (single != null && outcome != null) {
+    if (single != null) {
       Version before = model.at(single, answer.at(), outcome.winner().owner());
       check(
           answer.answer().equals(TxnSingle.report(before.value())),

@@ -25,6 +25,8 @@ record TxnProgram(
   enum OnConflict {
     /// It runs the program again, and the client sees only the last attempt.
     RESTART,
+    /// It replays the commands without the client's knowledge: see {@link TxnReplay}.
+    REPLAY,
     /// It ends, because the program is a probe that must not have a conflict.
     FAIL
   }

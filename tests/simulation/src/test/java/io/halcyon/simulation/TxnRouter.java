@@ -1,6 +1,7 @@
 package io.halcyon.simulation;
 
 import io.halcyon.core.id.NodeId;
+import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.coordinator.Coordinator;
@@ -32,14 +33,15 @@ final class TxnRouter {
   private final TxnSimulationContext context;
   private final int number;
   private SimulatedProcess process = new SimulatedProcess();
-  private final Map<Long, TxnDriver> drivers = new LinkedHashMap<>();
-  private final Map<Long, Consumer<TxnResult>> clients = new HashMap<>();
+  // A session that replays may have several coordinators, of which all but the last only clean up.
+  private final Map<Coordinator, TxnDriver> drivers = new LinkedHashMap<>();
+  private final Map<TxnDriver, Consumer<TxnResult>> clients = new HashMap<>();
   private final Map<ShardId, NodeId> leader = new HashMap<>();
   private final Map<ShardId, NodeId> leaderBefore = new HashMap<>();
   // The shards to which a request has been misrouted since the probes began.
   private final Set<ShardId> misrouted = new HashSet<>();
   private final List<TxnProgram> singles = new ArrayList<>();
-  private long created;
+
   private long hlcSeen;
   private double crashChance;
   private TxnRing.@Nullable Version known;
@@ -85,8 +87,7 @@ final class TxnRouter {
       new TxnSnapshotQuery(this, cluster.oracle().shownMax())
           .run(TxnIndexReads.lookup(cluster.scheduler().random()));
     }
-    created++;
-    long id = created;
+
     long name = cluster.scheduler().random().nextLong(1L << 40);
     Key single = program.single();
     if (single != null) {
@@ -96,18 +97,26 @@ final class TxnRouter {
       return;
     }
     TxnRouting routing = new TxnRouting(context, this::ring, context.writesWithDecision());
-    Coordinator coordinator =
-        new Coordinator(
-            context.coordinators(),
-            routing,
-            new Coordinator.Start(
-                program.request(), name, program.anchor(), program.isolation(), 0),
-            millis());
+    Coordinator coordinator = begin(program, program.request(), name, routing);
     TxnDriver driver =
         new TxnDriver(context, program, coordinator, routing, cluster.scheduler().now());
-    drivers.put(id, driver);
-    clients.put(id, client);
-    issue(id, driver, driver.next(null));
+    drivers.put(coordinator, driver);
+    clients.put(driver, client);
+    issue(coordinator, driver, driver.next(null));
+  }
+
+  private Coordinator begin(TxnProgram program, RequestId request, long name, TxnRouting routing) {
+    var start = new Coordinator.Start(request, name, program.anchor(), program.isolation(), 0);
+    return new Coordinator(context.coordinators(), routing, start, millis());
+  }
+
+  /// Continues a session in a new transaction, which shards cannot relate to the earlier one.
+  private void beginAgain(TxnDriver driver) {
+    long name = cluster.scheduler().random().nextLong(1L << 40);
+    RequestId request = new RequestId(-name, 1, VirtualClock.EPOCH_MILLIS + millis());
+    context.oracle().replays(driver.program().request(), request);
+    driver.continueWith(begin(driver.program(), request, name, driver.routing()));
+    drivers.put(driver.coordinator(), driver);
   }
 
   /// Returns whether every request and its cleanup have finished.
@@ -141,21 +150,24 @@ final class TxnRouter {
             cluster.scheduler().between(4, 10),
             process,
             () -> {
-              for (Map.Entry<Long, TxnDriver> entry : List.copyOf(drivers.entrySet())) {
+              for (Map.Entry<Coordinator, TxnDriver> entry : List.copyOf(drivers.entrySet())) {
                 input(entry.getKey(), entry.getValue(), new Input.Tick());
                 giveUpAtTimes(entry.getKey(), entry.getValue());
               }
-              drivers.values().removeIf(each -> each.coordinator().isFinished());
+              drivers.keySet().removeIf(Coordinator::isFinished);
               tick();
             });
   }
 
   /// Randomly abandons a transaction, as a router does when its client disconnects.
-  private void giveUpAtTimes(long id, TxnDriver driver) {
-    if (driver.equals(drivers.get(id)) && driver.inProgress() && context.givesUp(0.1)) {
-      boolean deserts = driver.coordinator().mayStillCommit() || cluster.scheduler().chance(0.5);
+  private void giveUpAtTimes(Coordinator coordinator, TxnDriver driver) {
+    if (drivers.containsKey(coordinator)
+        && coordinator.equals(driver.coordinator())
+        && driver.inProgress()
+        && context.givesUp(0.1)) {
+      boolean deserts = coordinator.mayStillCommit() || cluster.scheduler().chance(0.5);
       input(
-          id,
+          coordinator,
           driver,
           deserts
               ? new Input.ClientAbandoned()
@@ -163,31 +175,31 @@ final class TxnRouter {
     }
   }
 
-  private void issue(long id, TxnDriver driver, @Nullable TxnCommand command) {
+  private void issue(Coordinator coordinator, TxnDriver driver, @Nullable TxnCommand command) {
     if (command != null) {
       driver.routing().statement();
       driver.commandIssued();
       if (context.spilling() && cluster.scheduler().chance(0.6)) {
-        var _ = driver.coordinator().spill(new TxnSpill(), TxnSpill.CONFIG);
+        var _ = coordinator.spill(new TxnSpill(), TxnSpill.CONFIG);
       }
-      input(id, driver, new Input.CommandReceived(command));
+      input(coordinator, driver, new Input.CommandReceived(command));
     }
   }
 
-  private void input(long id, TxnDriver driver, Input input) {
+  private void input(Coordinator coordinator, TxnDriver driver, Input input) {
     SimulatedProcess alive = process;
     if (input instanceof Input.ResponseReceived(long call, Response.NotDecided _)
-        && driver.coordinator().isPending(call)) {
-      context.oracle().undecided(driver.coordinator().id());
+        && coordinator.isPending(call)) {
+      context.oracle().undecided(coordinator.id());
     }
     driver.routing().step();
-    for (Effect effect : driver.coordinator().step(input, millis())) {
+    for (Effect effect : coordinator.step(input, millis())) {
       if (process != alive) {
         return;
       }
       switch (effect) {
-        case Effect.Send send -> send(id, driver, send);
-        case Effect.ReturnResult returned -> onResult(id, driver, returned.result());
+        case Effect.Send send -> send(coordinator, driver, send);
+        case Effect.ReturnResult returned -> onResult(coordinator, driver, returned.result());
       }
     }
   }
@@ -198,11 +210,25 @@ final class TxnRouter {
     }
   }
 
-  private void onResult(long id, TxnDriver driver, TxnResult result) {
+  private void onResult(Coordinator coordinator, TxnDriver driver, TxnResult result) {
     count(TxnCoveragePoint.of(result));
+    TxnReplay replay = driver.replay();
+    switch (replay == null ? new TxnReplay.Deliver(result) : replay.onResult(result)) {
+      case TxnReplay.Deliver(TxnResult seen) -> deliverResult(coordinator, driver, seen);
+      case TxnReplay.Issue(TxnCommand command, boolean inNewTransaction) -> {
+        driver.commandEnded();
+        if (inNewTransaction) {
+          beginAgain(driver);
+        }
+        later(() -> issue(driver.coordinator(), driver, command));
+      }
+    }
+  }
+
+  private void deliverResult(Coordinator coordinator, TxnDriver driver, TxnResult result) {
     TxnCommand next = driver.next(result);
     if (next != null) {
-      later(() -> issue(id, driver, next));
+      later(() -> issue(coordinator, driver, next));
       return;
     }
     boolean outlived =
@@ -212,7 +238,7 @@ final class TxnRouter {
         "a transaction outlived its limit although nothing was broken",
         driver);
     context.oracle().concluded(driver, result);
-    Consumer<TxnResult> client = clients.remove(id);
+    Consumer<TxnResult> client = clients.remove(driver);
     if (client != null) {
       client.accept(result);
     }
@@ -222,7 +248,7 @@ final class TxnRouter {
     cluster.scheduler().after(cluster.pause(), process, step);
   }
 
-  private void send(long id, TxnDriver driver, Effect.Send send) {
+  private void send(Coordinator coordinator, TxnDriver driver, Effect.Send send) {
     if (cluster.scheduler().chance(crashChance)) {
       crash();
       return;
@@ -234,7 +260,7 @@ final class TxnRouter {
     }
     Response made = mutants.answeredWithoutAsking(request);
     if (made != null) {
-      later(() -> input(id, driver, new Input.ResponseReceived(send.call(), made)));
+      later(() -> input(coordinator, driver, new Input.ResponseReceived(send.call(), made)));
       return;
     }
     mutants
@@ -250,15 +276,17 @@ final class TxnRouter {
       }
       afterRingChange(
           context.ring().current().epoch(),
-          () -> input(id, driver, new Input.RequestFailed(send.call())));
+          () -> input(coordinator, driver, new Input.RequestFailed(send.call())));
       return;
     }
     boolean ends = request instanceof Request.Commit || request instanceof Request.Resolve;
     long delay = ends ? context.commitDelay() : 0;
     if (delay == 0) {
-      call(id, driver, send, request, mutants);
+      call(coordinator, driver, send, request, mutants);
     } else {
-      cluster.scheduler().after(delay, process, () -> call(id, driver, send, request, mutants));
+      cluster
+          .scheduler()
+          .after(delay, process, () -> call(coordinator, driver, send, request, mutants));
     }
   }
 
@@ -280,7 +308,11 @@ final class TxnRouter {
   }
 
   private void call(
-      long id, TxnDriver driver, Effect.Send send, Request request, TxnMutants mutants) {
+      Coordinator coordinator,
+      TxnDriver driver,
+      Effect.Send send,
+      Request request,
+      TxnMutants mutants) {
     long epoch = driver.routing().epoch(request, send.shard());
     call(
         send.shard(),
@@ -289,14 +321,17 @@ final class TxnRouter {
         response -> {
           if (response != null) {
             count(TxnCoveragePoint.of(request, response));
-            input(id, driver, new Input.ResponseReceived(send.call(), mutants.rewritten(response)));
+            input(
+                coordinator,
+                driver,
+                new Input.ResponseReceived(send.call(), mutants.rewritten(response)));
           } else if (!context.hasMutation(TxnMutation.REFUSED_READ_NOT_RESENT)
               || !(request instanceof Request.Read)) {
             driver.routing().refused(request);
-            input(id, driver, new Input.RequestFailed(send.call()));
+            input(coordinator, driver, new Input.RequestFailed(send.call()));
           }
         },
-        () -> input(id, driver, new Input.RequestFailed(send.call())));
+        () -> input(coordinator, driver, new Input.RequestFailed(send.call())));
   }
 
   /// Sends a request. `reply` gets the response, or null on a refusal or timeout.

@@ -352,6 +352,24 @@ public final class TxnSimulation {
     return run(seed, LONG_TIMEOUTS, mutations, seed % 5 == 0, configure, tracing);
   }
 
+  /// Runs one seed in which routers replay transactions. Some seeds add lock modes and cached rows,
+  /// moving keys, sessions that give up, or lock handovers.
+  public static Result runReplaying(long seed, Set<TxnMutation> mutations, boolean tracing) {
+    Consumer<TxnSimulationContext> configure =
+        context -> {
+          context.replay();
+          if (seed % 2 == 0) {
+            context.holdRows();
+          }
+          if (seed % 5 == 0) {
+            context.abandonAtRandom();
+          } else if (seed % 4 == 0) {
+            context.handOver();
+          }
+        };
+    return run(seed, mutations, seed % 3 == 0, configure, tracing);
+  }
+
   private void play() {
     Settings settings = cluster.settings();
     Scheduler scheduler = cluster.scheduler();

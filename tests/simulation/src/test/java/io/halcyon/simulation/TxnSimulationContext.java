@@ -47,6 +47,8 @@ final class TxnSimulationContext {
   private long calmNanos;
   private boolean probing;
   private boolean watched;
+  private boolean hasLatency;
+  private boolean replaying;
   private final Map<TxnCoveragePoint, Integer> coverage = new EnumMap<>(TxnCoveragePoint.class);
   private final List<TxnRouter> routers = new ArrayList<>();
   private final TxnRing ring = new TxnRing(KEYS);
@@ -80,23 +82,22 @@ final class TxnSimulationContext {
     return mutations.stream().allMatch(TxnMutation::ofLiveness);
   }
 
-  /// Uses short timeouts, so that rare paths are taken often.
+  /// Uses short timeouts, so that rare paths are taken often. Runs with latency use those of
+  /// production.
   ParticipantConfig participants() {
     boolean neverTimesOut = hasMutation(TxnMutation.WAIT_FOR_THE_DEAD);
-    return new ParticipantConfig(
-        scaled(neverTimesOut ? 1_000_000 : 300),
-        scaled(15),
-        scaled(150),
-        scaled(TICK_MILLIS),
-        scaled(neverTimesOut ? 1_000_001 : forgets ? 2_000 : 60_000),
-        1_000);
-  }
-
-  private long scaled(long millis) {
-    return millis * cluster.settings().timeScale();
+    if (hasLatency) {
+      return ParticipantConfig.DEFAULT;
+    }
+    return neverTimesOut
+        ? new ParticipantConfig(1_000_000, 15, 150, TICK_MILLIS, 1_000_001, 1_000)
+        : new ParticipantConfig(300, 15, 150, TICK_MILLIS, forgets ? 2_000 : 60_000, 1_000);
   }
 
   CoordinatorConfig coordinators() {
+    if (hasLatency) {
+      return CoordinatorConfig.DEFAULT;
+    }
     long lifetime = givesUp(0.3) ? cluster.scheduler().random().nextLong(10, 200) : lifetime();
     // A delayed push is evaluated again at a tick, where the mutation cannot tell it from a read.
     long pushDelayMillis = hasMutation(TxnMutation.PUSH_WITHOUT_BOUND) ? 0 : 4;
@@ -107,12 +108,12 @@ final class TxnSimulationContext {
         1 << 20,
         100,
         50,
-        scaled(60),
+        60,
         pushDelayMillis,
         0,
-        scaled(800),
-        scaled(lifetime),
-        scaled(lifetime),
+        800,
+        lifetime,
+        lifetime,
         8,
         abandoning ? 1 : 3,
         1_000,
@@ -128,6 +129,15 @@ final class TxnSimulationContext {
   /// Makes sessions give up at random moments, and shortens transaction lifetimes.
   void abandonAtRandom() {
     abandoning = true;
+  }
+
+  /// Makes routers replay most transactions after a conflict: see {@link TxnReplay}.
+  void replay() {
+    replaying = true;
+  }
+
+  boolean replaying() {
+    return replaying;
   }
 
   /// Enables erasures: see {@link TxnErasure}.
@@ -165,6 +175,7 @@ final class TxnSimulationContext {
   /// Gives routers a round trip of up to 300 ms to the nodes. In some runs the nodes are as far
   /// from each other, or take up to 20 ms for each step.
   void addLatency() {
+    hasLatency = true;
     Scheduler scheduler = cluster.scheduler();
     cluster.network().roundTrips(roundTrip(), scheduler.chance(0.3) ? roundTrip() : 0);
     for (Machine machine : cluster.machines()) {

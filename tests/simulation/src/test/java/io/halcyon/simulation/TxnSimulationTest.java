@@ -68,7 +68,9 @@ class TxnSimulationTest {
           .containsOnlyKeys(
               Arrays.stream(TxnCoveragePoint.values())
                   .filter(coveragePoint ->
-                      !coveragePoint.ofMovement() && coveragePoint != TxnCoveragePoint.LOCK_LOST)
+                      !coveragePoint.ofMovement()
+                          && !coveragePoint.ofReplay()
+                          && coveragePoint != TxnCoveragePoint.LOCK_LOST)
                   .toArray(TxnCoveragePoint[]::new));
     }
   }
@@ -213,6 +215,31 @@ class TxnSimulationTest {
                   + seed
                   + "\n"
                   + end(TxnSimulation.runReadingAtFollowers(seed, Set.of(), true)))
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void replayedTransactionsAreSerializableAsTheirClientsSawThem() {
+    Set<TxnCoveragePoint> reached = EnumSet.noneOf(TxnCoveragePoint.class);
+    for (long seed : SimulationSeeds.of(new long[] {}, IMPATIENT, GENERATED / 10)) {
+      TxnSimulation.Result result = TxnSimulation.runReplaying(seed, Set.of(), false);
+      assertThat(result.violation())
+          .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runReplaying(seed, Set.of(), true)))
+          .isEmpty();
+      reached.addAll(result.coverage().keySet());
+    }
+    if (SimulationSeeds.areComplete()) {
+      assertThat(reached)
+          .contains(TxnCoveragePoint.REPLAY_COMMITTED, TxnCoveragePoint.REPLAY_DIVERGED);
+    }
+  }
+
+  @Test
+  void slowLinksAndSlowNodesFailNothingBesideAWatch() {
+    for (long seed : SimulationSeeds.of(new long[] {}, IMPATIENT / 2, GENERATED / 10)) {
+      assertThat(TxnSimulation.runAtADistance(seed, Set.of(), false).violation())
+          .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runAtADistance(seed, Set.of(), true)))
           .isEmpty();
     }
   }
