@@ -108,15 +108,28 @@ public final class ProgressMonitor implements AutoCloseable {
     unsettled.clear();
   }
 
+  /// Measures the fault-free rate again, for one window. Every server must be ready.
+  public void remeasure(FaultLog run) {
+    LockSupport.parkNanos(window.toNanos());
+    RecoveryCheck measured = started().remeasured(sessions.attempts(), run.nowNanos());
+    recovery = measured;
+    run.report("uncontended sessions: " + measured.describeBaseline());
+  }
+
+  private RecoveryCheck started() {
+    RecoveryCheck check = recovery;
+    if (check == null) {
+      throw new IllegalStateException("the sessions have not been started");
+    }
+    return check;
+  }
+
   /// Waits until throughput has returned, for one window at least and the timeout at most.
   ///
   /// @param after names the fault, which must be healed
   /// @return whether it has returned
   public boolean awaitRecovery(String after, FaultLog run) {
-    RecoveryCheck check = recovery;
-    if (check == null) {
-      throw new IllegalStateException("the sessions have not been started");
-    }
+    RecoveryCheck check = started();
     long healed = run.nowNanos();
     LockSupport.parkNanos(window.minus(TICK).toNanos());
     RecoveryCheck.Reading reading;

@@ -8,15 +8,18 @@ import java.util.TreeSet;
 
 /// Decides whether the throughput of the uncontended sessions has returned after a fault.
 ///
-/// The sessions are paced and their data does not grow, so a slower machine lowers their rate only
-/// once it has used up their pauses. A baseline that was taken before the JIT compilers have
-/// finished errs on the low side.
+/// The sessions are paced and their data does not grow. But the workloads compete for the same
+/// cores, and some get more expensive as their data grows, so later measurements may lower the
+/// baseline.
 ///
-/// @param baseline commits per second without faults
+/// @param first commits per second before the first fault
+/// @param baseline commits per second that count as the fault-free rate now
 /// @param window the time over which a rate is measured
-record RecoveryCheck(Set<String> sessions, double baseline, Duration window) {
-  /// The share of the baseline that must return. The workloads compete for the same cores, and some
-  /// of them get more expensive as their data grows.
+record RecoveryCheck(Set<String> sessions, double first, double baseline, Duration window) {
+  /// How far the baseline may fall, so that a cluster that is already stalled does not set it.
+  private static final int SLOWDOWN_MAX = 3;
+
+  /// The share of the baseline that must return.
   static final int PERCENT_MIN = 33;
 
   /// The throughput in one window.
@@ -38,8 +41,15 @@ record RecoveryCheck(Set<String> sessions, double baseline, Duration window) {
   /// Takes the baseline from a window without faults that ends now.
   static RecoveryCheck of(
       Set<String> sessions, List<Attempt> attempts, long nowNanos, Duration window) {
+    double rate = rate(attempts, nowNanos - window.toNanos(), nowNanos);
+    return new RecoveryCheck(sessions, rate, rate, window);
+  }
+
+  /// Takes the baseline again from a window between two faults that ends now.
+  RecoveryCheck remeasured(List<Attempt> attempts, long nowNanos) {
+    double rate = rate(attempts, nowNanos - window.toNanos(), nowNanos);
     return new RecoveryCheck(
-        sessions, rate(attempts, nowNanos - window.toNanos(), nowNanos), window);
+        sessions, first, Math.clamp(rate, first / SLOWDOWN_MAX, first), window);
   }
 
   /// Measures the window that ends now. Transactions that began before the heal do not count.
@@ -56,7 +66,8 @@ record RecoveryCheck(Set<String> sessions, double baseline, Duration window) {
   }
 
   String describeBaseline() {
-    return String.format(Locale.ROOT, "%.1f commits a second without faults", baseline);
+    return String.format(Locale.ROOT, "%.1f commits a second without faults", baseline)
+        + (baseline < first ? String.format(Locale.ROOT, " (%.1f at first)", first) : "");
   }
 
   private static double rate(List<Attempt> attempts, long fromNanos, long toNanos) {

@@ -188,6 +188,7 @@ final class Chaos implements FaultInjector {
       if (!ready("before: " + planned.fault().describe(), faults)) {
         return false;
       }
+      monitor.ifPresent(each -> each.remeasure(faults));
     } else if (monitor.isPresent() && cluster.unready().isEmpty()) {
       monitor.get().ready(faults.nowNanos());
     }

@@ -29,9 +29,33 @@ class RecoveryCheckTest {
     run(BOTH, from, to, perSecond, Outcome.COMMITTED);
   }
 
+  private RecoveryCheck first() {
+    return RecoveryCheck.of(BOTH, attempts, 20 * SECOND, Duration.ofSeconds(10));
+  }
+
   private RecoveryCheck.Reading at(int second) {
-    return RecoveryCheck.of(BOTH, attempts, 20 * SECOND, Duration.ofSeconds(10))
-        .read(attempts, 100 * SECOND, second * SECOND);
+    return first().read(attempts, 100 * SECOND, second * SECOND);
+  }
+
+  private RecoveryCheck.Reading afterRemeasuring() {
+    return first().remeasured(attempts, 80 * SECOND).read(attempts, 100 * SECOND, 110 * SECOND);
+  }
+
+  @Test
+  void aSlowdownThatPrecedesTheFaultLowersTheBaseline() {
+    commit(0, 20, 20);
+    commit(70, 110, 4);
+
+    assertThat(at(110).recovered()).isFalse();
+    assertThat(afterRemeasuring().recovered()).isTrue();
+  }
+
+  @Test
+  void aRetryStormThatPrecedesTheFaultStillFails() {
+    commit(0, 20, 20);
+    commit(70, 110, 2);
+
+    assertThat(afterRemeasuring().recovered()).isFalse();
   }
 
   @Test
