@@ -3,11 +3,12 @@
 # a twentieth of a core. Needs Linux and psql.
 #
 # The script enforces the quota itself, so it needs neither root nor cgroups: it stops the process whenever its CPU time
-# is ahead of its share. CPU times are those of the whole process, so they include its background work. While the
-# transaction runs, another session updates a row of another table again and again.
+# is ahead of its share. CPU times are those of the whole process, so they include its background work. They also
+# include the cost of the signals, which wake every thread. In the part "beside", other sessions update another table.
 #
 # Environment: HALCYON (./halcyon), BENCH_WORK, DIVISORS ("1 20": the quota is one core divided by each; 1 for none),
-# PARTS ("start sample transaction"), ROWS (5000), HALCYON_JAVA_OPTS (-Xmx1g -XX:TieredStopAtLevel=1).
+# PARTS ("start sample transaction beside"), ROWS (5000),
+# HALCYON_JAVA_OPTS (-Xmx1g -XX:TieredStopAtLevel=1).
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 begin little-cpu
 export HALCYON_JAVA_OPTS=${HALCYON_JAVA_OPTS--Xmx1g -XX:TieredStopAtLevel=1}
@@ -23,7 +24,7 @@ read_cpu() {
   cpu=$(((stat[13] + stat[14]) * tick_micros))
 }
 
-# Holds the demo to its share until the demo or this job ends. Unused time is kept for 200 ms.
+# Holds the demo to its share until the demo or this job ends. It runs for about 20 ms at a time.
 throttle() { # divisor
   local credit=0 before=${EPOCHREALTIME/./} used now never pause
   exec {never}<> <(:)
@@ -31,10 +32,10 @@ throttle() { # divisor
   while used=$cpu && read_cpu 2>/dev/null; do
     now=${EPOCHREALTIME/./}
     credit=$((credit + (now - before) / $1 - (cpu - used)))
-    credit=$((credit > 200000 / $1 ? 200000 / $1 : credit))
+    credit=$((credit > 20000 ? 20000 : credit))
     before=$now
     pause=10000
-    ((credit >= 0)) || { pause=$((-credit * $1)) && kill -STOP "$demo"; }
+    ((credit >= 0)) || { pause=$(((10000 - credit) * $1)) && kill -STOP "$demo"; }
     printf -v pause %d.%06d $((pause / 1000000)) $((pause % 1000000))
     read -rt "$pause" -u "$never" || true
     ((credit >= 0)) || kill -CONT "$demo"
@@ -96,7 +97,9 @@ update_beside() { # divisor
   done
 }
 
-measure_transaction() { # divisor
+measure_beside() { measure_transaction "$1" ", updates beside it"; } # divisor
+
+measure_transaction() { # divisor [title of the updates]
   local since before
   launch_demo --empty
   await_demo
@@ -112,11 +115,12 @@ insert into child values (0, 0);
 update small set n = n + 1 where id = 1;
 SQL
   start_quota "$1"
-  update_beside "$1" >"$work/updates" &
+  : >"$work/updates"
+  [ -z "${2:-}" ] || update_beside "$1" >"$work/updates" &
   read_cpu
   since=$SECONDS before=$cpu
-  sql -o "$work/statements" <<SQL
-\timing on
+  sql <<SQL
+
 begin;
 insert into parent select g, g % 10, repeat(md5(g::text), 40), g from generate_series(1, $rows) g;
 insert into child select g, g from generate_series(1, $rows) g;
@@ -125,10 +129,10 @@ delete from parent where id between $rows / 50 and $rows * 3 / 5;
 commit;
 SQL
   read_cpu
-  report "Transaction" "$1" $((cpu - before)) $((SECONDS - since)) "$(sort -n "$work/updates" | tail -1)"
+  report "Transaction${2:-}" "$1" $((cpu - before)) $((SECONDS - since)) "$(sort -n "$work/updates" | tail -1)"
 }
 
-for part in ${PARTS:-start sample transaction}; do
+for part in ${PARTS:-start sample transaction beside}; do
   for divisor in ${DIVISORS:-1 20}; do
     "measure_$part" "$divisor" >>"$work/rows.$$"
     stop_demo

@@ -56,9 +56,9 @@ final class PeriodicTasks implements AutoCloseable {
   private static final int TICKS_PER_LEASE_CHECK = 5;
 
   /// Requests wait for the timestamp lease and for clocks, so those tasks slow down only this much.
-  private static final int LEASE_SLOWDOWN_MAX = 2;
+  private static final int LEASE_SLOWDOWN_MAX = 3;
 
-  private static final int CLOCK_SLOWDOWN_MAX = 8;
+  private static final int CLOCK_SLOWDOWN_MAX = 10;
 
   private static final Duration EXPIRY_PERIOD = Duration.ofSeconds(1);
   private static final Duration SWEEP_PERIOD = Duration.ofSeconds(2);

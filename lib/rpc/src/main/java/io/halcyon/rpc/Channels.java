@@ -66,9 +66,12 @@ public final class Channels {
     }
   }
 
-  /// Opens a channel whose connections all live on one loop.
+  /// Opens a channel whose connections all live on one loop, for a stream that has its own {@link
+  /// KeepAliveMonitor}. gRPC's keepalive has a fixed timeout, and must not end the stream first.
   static ManagedChannel openOn(EventLoop loop, EventLoops loops, String address) {
-    return configured(address, ChannelConfig.DEFAULT, loop, loops).build();
+    return configured(address, ChannelConfig.DEFAULT, loop, loops)
+        .keepAliveTimeout(1, TimeUnit.MINUTES)
+        .build();
   }
 
   private static NettyChannelBuilder configured(

@@ -12,6 +12,8 @@ record StallEstimate(Window lasting, Window recent, double peakSlowdown, double 
   /// A shorter delay is ordinary scheduling.
   static final long STALL_NANOS_MIN = 20_000_000;
 
+  private static final long TIMER_SLACK_NANOS = 1_000_000;
+
   static final int SLOWDOWN_MAX = 20;
 
   private static final double PEAK_MEMORY_NANOS = 6e9;
@@ -41,7 +43,9 @@ record StallEstimate(Window lasting, Window recent, double peakSlowdown, double 
 
   /// Returns the estimate after a sleep that ended `lateNanos` after it was due.
   StallEstimate after(long sleepNanos, long lateNanos) {
-    long stall = lateNanos < STALL_NANOS_MIN ? 0 : lateNanos;
+    // Between stalls that take most of the time, shorter delays are part of the same lack of CPU.
+    long stall =
+        lateNanos < (lasting.slowdown() < 3 ? STALL_NANOS_MIN : TIMER_SLACK_NANOS) ? 0 : lateNanos;
     long counted = Math.min(stall, COUNTED_NANOS_MAX);
     long elapsed = sleepNanos + counted;
 
