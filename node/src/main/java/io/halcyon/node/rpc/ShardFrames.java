@@ -62,8 +62,11 @@ final class ShardFrames implements FrameHandler {
 
   @Override
   public void handle(OpRequest request, Responder responder) {
+    boolean probe = request.kind() == OpKind.TXN_CALL && request.bodyLength() == 0;
     Reply reply =
-        TracedReply.of(tracing, request, metrics.timed(request.unbound().kind(), responder));
+        probe
+            ? new ProbeReply(responder)
+            : TracedReply.of(tracing, request, metrics.timed(request.unbound().kind(), responder));
     ReplicaSet hosted = replicas.get();
     Replica replica = hosted == null ? null : hosted.find(request.shard());
     if (replica == null) {
@@ -96,6 +99,19 @@ final class ShardFrames implements FrameHandler {
         replica.transact(request, reply);
         touch(replica);
       }
+    }
+  }
+
+  /// The reply to a router's probe, which counts as no operation.
+  private record ProbeReply(Responder responder) implements Reply {
+    @Override
+    public void ok(byte[] body) {
+      responder.ok(body);
+    }
+
+    @Override
+    public void fail(Failure failure) {
+      responder.fail(failure);
     }
   }
 

@@ -407,6 +407,13 @@ public final class TransactionDriver {
           private long waitedMillis;
           private volatile boolean cancelled;
 
+          /// Newer heartbeats replace this one, so its retries end even if timeouts have stretched.
+          @Override
+          public boolean isWanted() {
+            return !isHeartbeat(send.request())
+                || nanos() - sent < transactions.config().callTimeout().toNanos();
+          }
+
           /// If the strand is busy, a cancellation shows only at the next call.
           @Override
           public boolean isStillAwaited() {

@@ -512,6 +512,7 @@ public final class Replica implements ReplicaMetrics.Source {
 
   /// See `ReplicatedLog.resign`.
   public CompletableFuture<Void> resign(NodeId successor) {
+    callQueue.onResigning();
     return logHandle.get().resign(successor);
   }
 

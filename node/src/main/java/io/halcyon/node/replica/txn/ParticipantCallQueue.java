@@ -12,6 +12,7 @@ import io.halcyon.node.replica.state.ReplicaData;
 import io.halcyon.node.replica.state.ReplicaRole;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txnwire.TxnCodec;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class ParticipantCallQueue {
   private static final int LARGE_BYTES = 16 << 10;
+  private static final long RESIGNING_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private static final Failure GIVEN_UP =
       new Failure.DeadlineExceeded("the request timed out in the queue");
@@ -42,6 +44,7 @@ public final class ParticipantCallQueue {
   private final Runnable flush;
   private final Queue<ParticipantCall> calls = new ConcurrentLinkedQueue<>();
   private final Queue<LargeCall> large = new ConcurrentLinkedQueue<>();
+  private volatile OptionalLong resigningUntilNanos = OptionalLong.empty();
 
   /// @param flush starts a run of the shard's executor
   public ParticipantCallQueue(
@@ -65,7 +68,7 @@ public final class ParticipantCallQueue {
   public void transact(OpRequest request, Reply reply) {
     Failure refused = ParticipantPreconditions.checkLeader(role);
     if (request.bodyLength() == 0 && (refused == null || isAboutToServe(refused))) {
-      reply.ok(new byte[0]);
+      confirmUnlessResigning(reply);
     } else if (request.bodyLength() > Command.CALL_BYTES_MAX) {
       reply.fail(
           new Failure.Invalid(
@@ -86,6 +89,21 @@ public final class ParticipantCallQueue {
       if (call != null) {
         submit(call);
       }
+    }
+  }
+
+  /// Records that the leader has asked another replica to take over because its disk hangs. It may
+  /// then be unable to step down, and routers must not keep waiting for it.
+  public void onResigning() {
+    resigningUntilNanos = OptionalLong.of(nowNanos() + RESIGNING_NANOS);
+  }
+
+  private void confirmUnlessResigning(Reply probe) {
+    OptionalLong until = resigningUntilNanos;
+    if (until.isPresent() && nowNanos() - until.getAsLong() < 0) {
+      probe.fail(new Failure.Unavailable("the leader is resigning"));
+    } else {
+      probe.ok(new byte[0]);
     }
   }
 

@@ -111,6 +111,11 @@ class ParticipantCallQueueTest {
 
       assertThat(atLeader.body()).isEmpty();
       assertThat(atFollower.failure()).isInstanceOf(Failure.NotLeader.class);
+
+      Answer afterResigning = new Answer();
+      var _ = shard.replica(1).resign(shard.node(2).id());
+      shard.replica(1).transact(Requests.request(OpKind.TXN_CALL, new byte[0]), afterResigning);
+      assertThat(afterResigning.succeeded()).isFalse();
     }
   }
 }

@@ -41,6 +41,11 @@ public final class MeteredCalls {
       }
 
       @Override
+      public boolean isWanted() {
+        return reply.isWanted();
+      }
+
+      @Override
       public boolean isStillAwaited() {
         return reply.isStillAwaited();
       }

@@ -41,6 +41,11 @@ public final class TxnShardClient {
       return false;
     }
 
+    /// See {@link Completion#isWanted}. Callable from any thread.
+    default boolean isWanted() {
+      return true;
+    }
+
     /// The request may have been evaluated, unless the kind of failure rules that out.
     void onFailure(Failure failure);
   }
@@ -182,6 +187,11 @@ public final class TxnShardClient {
       }
       reply.onLockWait(timed.lockWaitMillis());
       reply.onResponse(timed.response());
+    }
+
+    @Override
+    public boolean isWanted() {
+      return reply.isWanted();
     }
 
     @Override
