@@ -16,4 +16,19 @@
     <dependency><groupId>io.halcyon</groupId><artifactId>core</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 
+  <profiles>
+    <profile>
+      <id>all</id>
+      <activation><property><name>all</name></property></activation>
+      <dependencies>
+        <dependency>
+          <!-- Only for the order: the SQL modules are the longest chain of the build and go first. This module and
+               those that need it then use the second core while the SQL engine compiles. -->
+          <groupId>io.halcyon</groupId><artifactId>sql-planner</artifactId><version>${project.version}</version><type>pom</type>
+          <scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
