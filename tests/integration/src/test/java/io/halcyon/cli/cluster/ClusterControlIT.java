@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.chaos.launcher.Processes;
 import io.halcyon.cli.output.Terminal;
+import io.halcyon.router.sql.DefaultIsolation;
 import io.halcyon.rpc.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -57,6 +58,7 @@ class ClusterControlIT {
         control.startAll(PATIENCE);
 
         assertThat(List.of(port, port + 1)).noneMatch(FreePorts::isFree);
+        assertThat(directory.resolve("r2.log")).content().contains("read-committed");
       } finally {
         control.cluster().members().stream()
             .flatMap(member -> MemberProcess.process(member).stream())
@@ -75,7 +77,8 @@ class ClusterControlIT {
             .map(name ->
                 new Member(name, FreePorts.take(), FreePorts.take(), FreePorts.take(), 0, 0))
             .toList();
-    return new ClusterManifest(1, 1, config.toString(), tls, members, null);
+    return new ClusterManifest(
+        1, 1, config.toString(), tls, members, DefaultIsolation.READ_COMMITTED);
   }
 
   private ClusterControl open(ClusterManifest cluster) throws IOException {
