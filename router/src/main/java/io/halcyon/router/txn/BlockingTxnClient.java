@@ -215,6 +215,7 @@ public final class BlockingTxnClient {
           TxnCommand.Patch _,
           TxnCommand.NewSnapshot _,
           TxnCommand.SwapSnapshot _,
+          TxnCommand.EndSnapshot _,
           TxnCommand.Savepoint _,
           TxnCommand.RollbackTo _,
           TxnCommand.ReleaseSavepoint _,

@@ -45,6 +45,7 @@ final class TransactionTimer {
           TxnCommand.Patch _,
           TxnCommand.NewSnapshot _,
           TxnCommand.SwapSnapshot _,
+          TxnCommand.EndSnapshot _,
           TxnCommand.Advance _,
           TxnCommand.Savepoint _,
           TxnCommand.RollbackTo _,

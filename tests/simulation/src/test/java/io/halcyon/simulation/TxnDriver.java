@@ -367,6 +367,7 @@ final class TxnDriver {
           TxnCommand.Patch _,
           TxnCommand.NewSnapshot _,
           TxnCommand.SwapSnapshot _,
+          TxnCommand.EndSnapshot _,
           TxnCommand.Advance _,
           TxnCommand.ReleaseSavepoint _,
           TxnCommand.Commit _,

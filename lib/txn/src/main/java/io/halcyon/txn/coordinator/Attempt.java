@@ -51,6 +51,8 @@ final class Attempt {
   private long readAt;
   private long firstReadAt;
   private long firstLockAt;
+  // The snapshot that the session has ended; 0 if it has not.
+  private long endedSnapshot;
   private boolean hasRead;
   private int restarts;
   private boolean preparing;
@@ -207,6 +209,14 @@ final class Attempt {
     return left;
   }
 
+  /// See {@link TxnCommand.EndSnapshot}.
+  void endSnapshot() {
+    if (isolation == Isolation.SNAPSHOT && endedSnapshot == 0) {
+      endedSnapshot = readAt;
+      hasRead = false;
+    }
+  }
+
   boolean sharesSnapshots() {
     return sharesSnapshots;
   }
@@ -216,7 +226,10 @@ final class Attempt {
   /// writes in between.
   void write(TxnCommand.Put put) {
     Key key = put.key();
-    boolean bySnapshot = sharesSnapshots && !put.derived() && reads.lockedAt(key) == null;
+    boolean bySnapshot =
+        endedSnapshot != 0
+            ? !writes.contains(key)
+            : sharesSnapshots && !put.derived() && reads.lockedAt(key) == null;
     writes.put(key, put.value(), bySnapshot ? readAt : 0, put.keepsKey());
   }
 
@@ -376,6 +389,7 @@ final class Attempt {
     reads.clear();
     rows = new TxnRowCache();
     readAt = givenReadAt;
+    endedSnapshot = 0;
     hasRead = false;
     preparing = false;
     commitVariants = 0;
@@ -438,6 +452,9 @@ final class Attempt {
       }
       case SNAPSHOT -> {
         long snapshot = readAt == 0 ? Write.BLIND : readAt;
+        if (endedSnapshot != 0) {
+          snapshot = Math.max(endedSnapshot, write.snapshot());
+        }
         if (locked == null) {
           yield snapshot;
         }

@@ -466,6 +466,10 @@ public final class Coordinator {
           context.returnResult(
               step, new TxnResult.Rows(attempt.swapSnapshot(swap.to()), List.of(), false));
       case TxnCommand.Advance advance -> advance(step, advance.to());
+      case TxnCommand.EndSnapshot _ -> {
+        attempt.endSnapshot();
+        context.returnResult(step, new TxnResult.Done());
+      }
       case TxnCommand.Savepoint savepoint -> {
         attempt.writes().savepoint(savepoint.name());
         attempt.locks().savepoint();

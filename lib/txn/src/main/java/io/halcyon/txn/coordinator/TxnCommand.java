@@ -221,6 +221,11 @@ public sealed interface TxnCommand {
   /// `READ_COMMITTED` a new snapshot starts. Result: `Done`.
   record Advance(long to) implements TxnCommand {}
 
+  /// Under `SNAPSHOT`, declares that the session needs its snapshot no longer, so that a lock or an
+  /// `Advance` may move it until the next read. The writes so far are still validated from the old
+  /// snapshot, and later ones from the snapshot at which they are made. Result: `Done`.
+  record EndSnapshot() implements TxnCommand {}
+
   /// Creates a savepoint. Result: `Done`.
   record Savepoint(String name) implements TxnCommand {}
 

@@ -9,12 +9,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.txn.fake.FakeCluster;
 import io.halcyon.txn.fake.FakeCluster.Session;
+import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request.Check;
+import io.halcyon.txn.participant.Request.WaitPolicy;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.Value;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a commit can be bound to: a timestamp, and single reads (docs/adr/0016).
 class CommitBoundTest {
@@ -112,6 +116,27 @@ class CommitBoundTest {
     cluster.put("a1", "new");
     read("b1");
     assertThat(txn.say(commit())).isInstanceOf(TxnResult.Committed.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anEndedSnapshotAdvancesButItsWritesStillConflict(boolean overwritten) {
+    cluster.put("a1", "old");
+    Session snapshot = cluster.begin(Isolation.SNAPSHOT);
+    snapshot.say(get("a1"));
+    snapshot.say(put("a1", "mine"));
+    cluster.put("a2", "new");
+    cluster.put(overwritten ? "a1" : "a3", "new");
+    cluster.put("a4", "new");
+
+    snapshot.say(new TxnCommand.EndSnapshot());
+    snapshot.say(
+        new TxnCommand.Lock(List.of(Key.of("a4")), LockMode.EXCLUSIVE, WaitPolicy.WAIT),
+        TxnResult.Locked.class);
+    snapshot.say(put("a2", "mine"));
+
+    assertThat(snapshot.say(new TxnCommand.Commit(Value.EMPTY, false)))
+        .isInstanceOf(overwritten ? TxnResult.MustRestart.class : TxnResult.Committed.class);
   }
 
   @Test

@@ -154,6 +154,11 @@ final class DistributedTransaction implements StorageTransaction {
   }
 
   @Override
+  public void endSnapshot() {
+    txnClient.run(new TxnCommand.EndSnapshot());
+  }
+
+  @Override
   public long swapSnapshot(long to) {
     return txnClient.read(new TxnCommand.SwapSnapshot(to)).readAt();
   }

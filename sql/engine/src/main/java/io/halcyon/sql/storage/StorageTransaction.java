@@ -52,6 +52,10 @@ public interface StorageTransaction {
   /// read.
   void advance(long timestamp);
 
+  /// Under `SNAPSHOT`, lets the snapshot advance again. The writes so far still conflict with all
+  /// that was committed after the old snapshot.
+  default void endSnapshot() {}
+
   /// Starts a statement, which under `READ_COMMITTED` gets a new snapshot. Does nothing at other
   /// isolation levels.
   void newSnapshot();

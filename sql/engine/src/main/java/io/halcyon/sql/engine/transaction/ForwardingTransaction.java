@@ -45,6 +45,11 @@ abstract class ForwardingTransaction implements StorageTransaction {
   }
 
   @Override
+  public void endSnapshot() {
+    inner.endSnapshot();
+  }
+
+  @Override
   public void assumeUnchanged(KeyRange keys, long until) {
     inner.assumeUnchanged(keys, until);
   }
