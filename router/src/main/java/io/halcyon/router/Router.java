@@ -9,6 +9,7 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.proto.internal.v1.RouterName;
 import io.halcyon.proto.v1.HoldHistoryRequest;
+import io.halcyon.proto.v1.RouterList;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.activity.CarrierScheduler;
 import io.halcyon.router.activity.ClusterEvents;
@@ -104,6 +105,7 @@ import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -245,14 +247,10 @@ public final class Router implements AutoCloseable {
     ClusterIsolation isolation =
         new ClusterIsolation(
             peers, this::shownAddress, config.sql().defaultIsolation().sqlName(), failures::recent);
+    Supplier<RouterList> routers =
+        () -> cluster.routers(Build.CURRENT.router(id, shownAddress()).build());
     ClusterAdmin operators =
-        new ClusterAdmin(
-            view,
-            cluster.nodeAdmin(),
-            clock,
-            () ->
-                isolation.addTo(
-                    () -> cluster.routers(Build.CURRENT.router(id, shownAddress()).build())));
+        new ClusterAdmin(view, cluster.nodeAdmin(), clock, () -> isolation.addTo(routers));
     admin = operators;
     BulkAccess bulk = new BulkAccess(dispatcher, clock, config.admission().ingestBytesMax());
     TransactionStorage storage =
@@ -261,7 +259,8 @@ public final class Router implements AutoCloseable {
             shards,
             bulk,
             watches,
-            new SqlPlacement(new PlacementRules(operators, view)));
+            new SqlPlacement(new PlacementRules(operators, view)),
+            routers);
     sqlStorage = storage;
     DistributedSqlEngine engine =
         engine(

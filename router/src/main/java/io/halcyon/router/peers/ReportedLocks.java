@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.proto.internal.v1.SessionInfo;
 import io.halcyon.proto.internal.v1.TxnLocks;
+import io.halcyon.sql.catalog.store.ActingRoles;
 import io.halcyon.sql.context.ClusterLocks;
 import io.halcyon.sql.context.ClusterLocks.Mode;
 import io.halcyon.sql.context.ClusterLocks.RowLock;
@@ -27,7 +28,7 @@ final class ReportedLocks {
   static Sessions.Locks of(SessionInfo info) {
     SessionInfo.AdvisoryWait wait = info.getAdvisoryWait();
     return new Sessions.Locks(
-        tables(info),
+        Lists.filter(tables(info), lock -> !ActingRoles.isAccessId(lock.table())),
         info.hasAdvisoryWait()
             ? new ClusterLocks.AdvisoryWait(
                 wait.getSpace(), wait.getNumber(), wait.getShared(), wait.getHoldersList())

@@ -68,7 +68,7 @@ final class RowLockReport {
     // Sessions report their table locks themselves.
     if (wait != null
         && DecodedKey.storageOf(wait.key().bytes()) != 0
-        && LeaseStore.metadataLockOf(wait.key().bytes()) == 0) {
+        && !LeaseStore.isLockKey(wait.key().bytes())) {
       add(wait, locks);
     }
     return locks.build();

@@ -100,6 +100,11 @@ public record DatabaseDescriptor(
     Map<Integer, Map<String, String>> all = new HashMap<>(settings);
     all.put(role.id(), Map.copyOf(values));
     all.values().removeIf(Map::isEmpty);
+    return withSettings(all);
+  }
+
+  /// @param all the settings by role id
+  public DatabaseDescriptor withSettings(Map<Integer, Map<String, String>> all) {
     return new DatabaseDescriptor(
         id,
         name,

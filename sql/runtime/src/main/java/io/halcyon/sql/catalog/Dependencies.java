@@ -172,8 +172,7 @@ public final class Dependencies {
     return name.matches("[\\w$\\P{ASCII}]+") ? "(?:%s|%s)".formatted(quoted, bare) : quoted;
   }
 
-  /// Returns `ids`, their transitive dependencies, and the tables that their own foreign keys
-  /// reference.
+  /// Returns `ids` and their transitive dependencies, apart from foreign keys.
   public Set<Integer> of(Collection<Integer> ids) {
     Set<Integer> reached = new HashSet<>(ids);
     Deque<Integer> left = new ArrayDeque<>(ids);
@@ -181,11 +180,6 @@ public final class Dependencies {
       Descriptor object = catalog.find(id);
       if (object != null) {
         direct(object).stream().filter(reached::add).forEach(left::add);
-      }
-    }
-    for (int id : ids) {
-      if (catalog.find(id) instanceof TableDescriptor table) {
-        table.foreignKeys().forEach(key -> reached.add(key.table()));
       }
     }
     return reached;
@@ -202,7 +196,6 @@ public final class Dependencies {
         }
       }
     }
-    catalog.referring(target).forEach(child -> reached.add(child.id()));
     return reached;
   }
 

@@ -20,6 +20,12 @@ public final class SchemaConflicts {
         "Table \"%s\" was changed after this transaction had begun.".formatted(table.name()));
   }
 
+  /// As {@link #changedMeanwhile()}, naming the role that has lost a privilege.
+  public static SqlError revokedMeanwhile(RoleDescriptor role) {
+    return changedMeanwhile(
+        "Role \"%s\" lost a privilege after this transaction had begun.".formatted(role.name()));
+  }
+
   public static SqlError changedMeanwhile(String detail) {
     return changedMeanwhile()
         .withDetail(detail)

@@ -4,7 +4,6 @@ import static io.halcyon.integration.sql.Jdbc.failsWith;
 import static io.halcyon.integration.sql.Jdbc.rows;
 import static io.halcyon.integration.sql.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.testkit.SharedCluster;
 import java.sql.Connection;
@@ -67,7 +66,7 @@ class ConcurrentDdlIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"serializable", "read committed"})
+  @ValueSource(strings = {"serializable", "repeatable read", "read committed"})
   void tenantsAreMadeSideBySide(String isolation) throws Exception {
     String tenant = isolation.substring(0, 4);
     inStep(
@@ -98,26 +97,15 @@ class ConcurrentDdlIT {
   }
 
   @Test
-  void aSnapshotThatCannotMoveIsToldWhatWouldHelp() throws Exception {
-    try (Connection block = connect();
-        Connection other = connect()) {
-      run(block, "begin isolation level repeatable read; create table early (id int)");
-      run(other, "create table late (id int)");
-      assertThatThrownBy(() -> run(block, "commit"))
-          .hasFieldOrPropertyWithValue("SQLState", "40001")
-          .hasMessageContaining("under SERIALIZABLE or READ COMMITTED only");
-    }
-  }
-
-  @Test
-  void aBlockThatChangesTheSchemaStillLosesOverRowsThatItHasGoneBy() throws Exception {
+  void aBlockThatChangesTheSchemaKeepsTheRowsThatItHasGoneBy() throws Exception {
     try (Connection block = connect();
         Connection other = connect()) {
       run(other, "create table parent (id int primary key); insert into parent values (1)");
       run(block, "begin; create table child (id int references parent)");
       run(block, "insert into child values (1)");
-      run(other, "create table unrelated (id int)", "truncate parent");
-      failsWith("40001", () -> run(block, "commit"));
+      run(other, "create table unrelated (id int)", "set lock_timeout = 100");
+      failsWith("55P03", () -> run(other, "truncate parent"));
+      run(block, "commit");
     }
   }
 }

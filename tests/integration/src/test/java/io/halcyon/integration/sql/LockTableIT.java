@@ -79,14 +79,15 @@ class LockTableIT {
     assertThat(sql.query("SELECT DISTINCT n FROM t")).hasSize(3);
   }
 
-  /// One that holds rows does not wait for long: the other might be waiting for these.
+  /// Except at READ COMMITTED, one that holds rows does not wait for long: the other might be
+  /// waiting for these.
   @Test
   void itLosesIfAnotherHasWrittenAllTheSame() {
     try (SqlSession locker = sql.open();
         SqlSession other = sql.open()) {
       other.update("BEGIN ISOLATION LEVEL READ COMMITTED; " + NEXT);
       locker.update(
-          "BEGIN ISOLATION LEVEL READ COMMITTED; SELECT FROM other FOR UPDATE; LOCK t; " + NEXT);
+          "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT FROM other FOR UPDATE; LOCK t; " + NEXT);
       other.update("COMMIT");
 
       failsWith("40001", () -> locker.update("COMMIT"));

@@ -2,53 +2,71 @@ package io.halcyon.sql.catalog.store;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.DatabaseDescriptor;
-import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
-import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.PartitionTrees;
-import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
-import io.halcyon.sql.catalog.ViewDescriptor;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Determines the tables that a catalog change affects. A transaction that has used one of them
-/// under the old catalog must not commit after the change. The tables are derived by comparing the
-/// two catalogs, regardless of the statements. Stateless.
-public final class AffectedTables {
-  private AffectedTables() {}
-
-  /// Returns the ids of the affected tables. New and temporary tables are never included.
-  public static SortedSet<Integer> tables(CatalogSnapshot from, CatalogSnapshot to) {
-    return tables(from, to, _ -> true);
-  }
-
-  /// Returns the tables whose change also invalidates a transaction that has only read them.
-  public static SortedSet<Integer> forReaders(CatalogSnapshot from, CatalogSnapshot to) {
-    return tables(
-        from,
-        to,
-        change -> !ReadVersions.isReadCompatible(change.oldDescriptor(), change.newDescriptor()));
-  }
-
-  private static SortedSet<Integer> tables(
-      CatalogSnapshot from, CatalogSnapshot to, Predicate<DescriptorDiff> counts) {
+/// The transactions that a catalog change affects. One that has used such a table, or relied on
+/// such an access, under the old catalog must not commit after the change. They are derived by
+/// comparing the two catalogs, regardless of the statements. New and temporary tables are never
+/// included.
+///
+/// @param tables the ids of the affected tables
+/// @param forReaders those whose change also invalidates a transaction that has only read them
+/// @param accessIds what roles have lost, as in {@link ActingRoles#accessIds}
+/// @param byRole whether there are such losses, and the tables need not stand for them
+public record AffectedTables(
+    SortedSet<Integer> tables,
+    SortedSet<Integer> forReaders,
+    List<Integer> accessIds,
+    boolean byRole) {
+  /// @param validatesRoles whether all transactions validate their roles' accesses, so that a
+  ///   revocation need not affect the tables; asked only if there is a revocation
+  public static AffectedTables between(
+      CatalogSnapshot from, CatalogSnapshot to, BooleanSupplier validatesRoles) {
     CatalogSnapshot before = from.whole();
     CatalogSnapshot after = to.whole();
+    List<DescriptorDiff> changes = DescriptorDiff.between(before, after);
+    SortedSet<Integer> tables = redefinedBy(changes, before, after);
+    SortedSet<Integer> forReaders =
+        redefinedBy(
+            Lists.filter(
+                changes,
+                each -> !ReadVersions.isReadCompatible(each.oldDescriptor(), each.newDescriptor())),
+            before,
+            after);
+    Revocations revocations =
+        new Revocations(before, after, Lists.map(changes, each -> each.latest().id()));
+    Set<Access> lost = revocations.forDml();
+    boolean byRole = !lost.isEmpty() && validatesRoles.getAsBoolean();
+    Set<Integer> reached =
+        lost.isEmpty() || byRole
+            ? revocations.objectsThroughOwners()
+            : revocations.objectsOfAnyRole();
+    for (int table : Lists.filter(reached, id -> isStoredTable(id, before))) {
+      tables.add(table);
+      forReaders.add(table);
+    }
+    return new AffectedTables(
+        tables, forReaders, lost.stream().map(Access::id).distinct().toList(), byRole);
+  }
+
+  /// Returns the ids of the tables whose definition some changes affect.
+  static SortedSet<Integer> redefinedBy(
+      List<DescriptorDiff> changes, CatalogSnapshot before, CatalogSnapshot after) {
     SortedSet<Integer> ids = new TreeSet<>();
-    for (DescriptorDiff change : Lists.filter(DescriptorDiff.between(before, after), counts)) {
+    for (DescriptorDiff change : changes) {
       if (change.latest() instanceof TableDescriptor table) {
         ids.add(table.id());
         for (int referenced : parents(change)) {
@@ -59,12 +77,14 @@ public final class AffectedTables {
         relatedPartitions(change, before, after).forEach(each -> ids.add(each.id()));
       } else if (change.oldDescriptor() instanceof UserDefinedType type) {
         before.tablesUsing(type).forEach(table -> ids.add(table.id()));
-      } else if (change.oldDescriptor() instanceof RoleDescriptor role) {
-        ids.addAll(objectsWithLostPrivileges(role, change.newDescriptor(), after));
       }
     }
-    ids.removeIf(id -> !(before.find(id) instanceof TableDescriptor table) || table.temporary());
+    ids.removeIf(id -> !isStoredTable(id, before));
     return ids;
+  }
+
+  private static boolean isStoredTable(int id, CatalogSnapshot catalog) {
+    return catalog.find(id) instanceof TableDescriptor table && !table.temporary();
   }
 
   /// Returns a partition's ancestors, whose statements use it without naming it. If it was just
@@ -110,97 +130,5 @@ public final class AffectedTables {
     return child instanceof TableDescriptor table
         ? Lists.filter(table.foreignKeys(), key -> key.table() == parent)
         : List.of();
-  }
-
-  /// Returns the objects on which a role may have lost privileges, or all objects if the loss
-  /// cannot be narrowed down.
-  private static List<Integer> objectsWithLostPrivileges(
-      RoleDescriptor old, @Nullable Descriptor changed, CatalogSnapshot after) {
-    if (!(changed instanceof RoleDescriptor current)
-        || !current.attributes().containsAll(old.attributes())
-        || current.is(RoleDescriptor.Attribute.NO_INHERIT)
-            != old.is(RoleDescriptor.Attribute.NO_INHERIT)
-        || !current.memberOf().containsAll(old.memberOf())) {
-      return ids(after);
-    }
-    List<Integer> lost =
-        Lists.filter(
-            old.objectsDifferingIn(current),
-            object -> !current.grantOn(object).includes(old.grantOn(object)));
-    List<Integer> reached = new ArrayList<>();
-    Set<Integer> databases = new HashSet<>();
-    for (int id : lost) {
-      switch (after.find(id)) {
-        case null -> {
-          // The object was dropped.
-        }
-        case TableDescriptor _, DatabaseDescriptor _, TablespaceDescriptor _ -> reached.add(id);
-        case ViewDescriptor view -> {
-          List<Descriptor> sources = sources(view, after);
-          sources.forEach(source -> reached.add(source.id()));
-          if (!keepsAccess(current, id, after)
-              && !sources.stream().allMatch(source -> usesOnlyRelations(source, after))) {
-            databases.add(after.databaseOf(view));
-          }
-        }
-        // The behaviour of these functions depends on their owner.
-        case FunctionDescriptor function when function.definer() || function.overloads() ->
-            databases.add(after.databaseOf(function));
-        // A statement on any table may use a schema, sequence, type or function.
-        case Descriptor other -> {
-          if (!keepsAccess(current, id, after)) {
-            databases.add(after.databaseOf(other));
-          }
-        }
-      }
-    }
-    databases.forEach(database -> reached.addAll(ids(after.in(database))));
-    return reached;
-  }
-
-  /// Returns whether a role and its members have all privileges on an object without their own
-  /// grant, as after `OWNER TO` in a dump.
-  private static boolean keepsAccess(RoleDescriptor role, int object, CatalogSnapshot catalog) {
-    if (role.is(RoleDescriptor.Attribute.SUPERUSER)) {
-      return !Lists.any(catalog.roles(), member -> member.memberOf().contains(role.id()));
-    }
-    RoleDescriptor owner = catalog.owner(object);
-    return role.memberOf().contains(owner.id())
-        && !role.is(RoleDescriptor.Attribute.NO_INHERIT)
-        && owner.owns().contains(object)
-        && owner.forgoneOn(object).isEmpty();
-  }
-
-  /// Returns a view and the relations that it reads, directly or through other views.
-  private static List<Descriptor> sources(ViewDescriptor view, CatalogSnapshot catalog) {
-    List<Descriptor> found = new ArrayList<>(List.of(view));
-    Set<Integer> seen = new HashSet<>(Set.of(view.id()));
-    for (int i = 0; i < found.size(); i++) {
-      if (found.get(i) instanceof ViewDescriptor each) {
-        each.uses().stream()
-            .filter(seen::add)
-            .flatMap(id -> Stream.ofNullable(catalog.find(id)))
-            .forEach(found::add);
-      }
-    }
-    return found;
-  }
-
-  /// Returns whether a relation is a table, or a view that affects only the relations that it
-  /// names.
-  private static boolean usesOnlyRelations(Descriptor relation, CatalogSnapshot catalog) {
-    return relation instanceof TableDescriptor
-        || (relation instanceof ViewDescriptor view
-            && !view.uses().isEmpty()
-            && view.triggers().isEmpty()
-            && catalog
-                .in(catalog.databaseOf(view))
-                .routines()
-                .calledIn(Dependencies.texts(view))
-                .isEmpty());
-  }
-
-  private static List<Integer> ids(CatalogSnapshot catalog) {
-    return catalog.all().stream().map(Descriptor::id).toList();
   }
 }

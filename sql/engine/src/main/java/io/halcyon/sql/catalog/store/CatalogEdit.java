@@ -12,9 +12,14 @@ import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction's working copy of the catalog: a committed base version, and the transaction's
@@ -23,14 +28,22 @@ public final class CatalogEdit {
   private final Savepoints<State> savepoints = new Savepoints<>();
   // Created lazily, because few transactions need it.
   private @Nullable CatalogSize size;
+  private final ActingRoles roles;
   private CatalogSnapshot base;
   private State state;
 
   /// @param shared the ids of the written or removed persistent objects
   /// @param temporary the ids of the written or removed temporary objects
-  private record State(CatalogSnapshot catalog, IdSet shared, IdSet temporary) {
+  /// @param steps the last step that has a footprint; null if there is none
+  /// @param recorded the catalog after that step
+  private record State(
+      CatalogSnapshot catalog,
+      IdSet shared,
+      IdSet temporary,
+      @Nullable Step steps,
+      CatalogSnapshot recorded) {
     State(CatalogSnapshot unchanged) {
-      this(unchanged, IdSet.EMPTY, IdSet.EMPTY);
+      this(unchanged, IdSet.EMPTY, IdSet.EMPTY, null, unchanged);
     }
 
     boolean isEmpty() {
@@ -38,7 +51,27 @@ public final class CatalogEdit {
     }
   }
 
+  /// The footprint of some edits, usually those of a statement. A rebase probes these, so a long
+  /// migration does not compare its whole catalog again for each concurrent commit.
+  private static final class Step {
+    private final @Nullable Step previous;
+    private final Footprint stored;
+    private final Footprint temporary;
+
+    Step(@Nullable Step previous, Footprint stored, Footprint temporary) {
+      this.previous = previous;
+      this.stored = stored;
+      this.temporary = temporary;
+    }
+  }
+
+  /// Starts edits that rely on no role's privileges.
   public CatalogEdit(CatalogSnapshot base) {
+    this(base, new ActingRoles());
+  }
+
+  public CatalogEdit(CatalogSnapshot base, ActingRoles roles) {
+    this.roles = roles;
     this.base = base;
     this.state = new State(base);
   }
@@ -93,8 +126,38 @@ public final class CatalogEdit {
       shared = shared.with(List.of(id), latest != null && !own);
       temporary = temporary.with(List.of(id), own);
     }
-    State next = new State(catalog, shared, temporary);
+    State next = new State(catalog, shared, temporary, state.steps(), state.recorded());
     state = next.isEmpty() ? new State(base) : next;
+  }
+
+  /// Ends a step of edits, and returns its footprint on persistent objects.
+  public Footprint endStep() {
+    CatalogSnapshot from = state.recorded();
+    CatalogSnapshot to = state.catalog();
+    if (from == to) {
+      return new Footprint();
+    }
+    Map<Boolean, List<DescriptorDiff>> changes =
+        DescriptorDiff.between(from.whole(), to.whole()).stream()
+            .collect(
+                Collectors.partitioningBy(each -> SchemaDescriptor.isTemporary(each.latest())));
+    Step step =
+        new Step(
+            state.steps(),
+            Footprints.ofEdits(from, to, changes.getOrDefault(false, List.of()), roles),
+            Footprints.ofEdits(from, to, changes.getOrDefault(true, List.of()), roles));
+    state = new State(to, state.shared(), state.temporary(), step, to);
+    return step.stored;
+  }
+
+  /// Returns the footprint of all edits on persistent objects.
+  public Footprint footprint() {
+    var _ = endStep();
+    Footprint all = new Footprint();
+    for (Step step = state.steps(); step != null; step = step.previous) {
+      all.addAll(step.stored);
+    }
+    return all;
   }
 
   /// Rebases the edits onto a later committed version.
@@ -102,10 +165,10 @@ public final class CatalogEdit {
   /// @throws io.halcyon.sql.error.SqlError 40001 if the edits, or those at a savepoint, are not
   ///   independent of the committed changes; nothing changes in that case
   public void rebase(CatalogSnapshot committed) {
-    State moved = rebased(state, committed);
-    IdentityHashMap<State, State> known = new IdentityHashMap<>();
-    known.put(state, moved);
-    savepoints.replaceAll(saved -> known.computeIfAbsent(saved, _ -> rebased(saved, committed)));
+    var _ = endStep();
+    Rebase rebase = new Rebase(committed);
+    State moved = rebase.of(state);
+    savepoints.replaceAll(rebase::of);
     base = committed;
     state = moved;
   }
@@ -114,28 +177,45 @@ public final class CatalogEdit {
   ///
   /// @throws io.halcyon.sql.error.SqlError 40001
   public void requireIndependentOf(CatalogSnapshot committed) {
-    var _ = rebased(state, committed);
+    var _ = endStep();
+    var _ = new Rebase(committed).of(state);
   }
 
-  private State rebased(State own, CatalogSnapshot committed) {
-    if (own.isEmpty()) {
-      return new State(committed);
+  /// Moves states to a later version. The states of savepoints share most of their steps.
+  private final class Rebase {
+    private final CatalogSnapshot committed;
+    private final IdentityHashMap<State, State> moved = new IdentityHashMap<>();
+    private final Set<Step> checked = new HashSet<>();
+    private @Nullable Footprint first;
+
+    Rebase(CatalogSnapshot committed) {
+      this.committed = committed;
     }
-    CatalogChange first = new CatalogChange(base, committed);
-    new CatalogChange(base, own.catalog())
-        .requireIndependentOf(
-            first, id -> own.shared().contains(id) || own.temporary().contains(id));
-    CatalogSnapshot both = first.appliedTo(own.catalog());
-    // One change may have stored results of a function that the other has modified.
-    List<Descriptor> theirs = DescriptorDiff.written(DescriptorDiff.between(base, committed));
-    if (new PinnedFunctions(own.catalog()).outdatedIn(both) != null
-        || new PinnedFunctions(committed).outdatedIn(both, theirs) != null) {
-      throw SchemaConflicts.changedMeanwhile();
+
+    State of(State own) {
+      return own.isEmpty() ? new State(committed) : moved.computeIfAbsent(own, this::merge);
     }
-    return new State(both, own.shared(), own.temporary());
+
+    private State merge(State own) {
+      first = first == null ? Footprints.ofCommitted(base, committed) : first;
+      List<CatalogSnapshot> names = List.of(base, own.catalog(), committed);
+      for (Step step = own.steps(); step != null && checked.add(step); step = step.previous) {
+        step.stored.requireIndependentOf(first, names);
+        step.temporary.requireIndependentOf(first, names);
+      }
+      CatalogSnapshot both = new CatalogChange(base, committed).appliedTo(own.catalog());
+      // One change may have stored results of a function that the other has modified.
+      List<Descriptor> theirs = DescriptorDiff.written(DescriptorDiff.between(base, committed));
+      if (new PinnedFunctions(own.catalog()).outdatedIn(both) != null
+          || new PinnedFunctions(committed).outdatedIn(both, theirs) != null) {
+        throw SchemaConflicts.changedMeanwhile();
+      }
+      return new State(both, own.shared(), own.temporary(), own.steps(), both);
+    }
   }
 
   public void savepoint(String name) {
+    var _ = endStep();
     savepoints.add(name, state);
   }
 
@@ -147,13 +227,20 @@ public final class CatalogEdit {
     savepoints.release(name);
   }
 
+  /// Returns what the edits affect; see {@link AffectedTables#between}.
+  public AffectedTables affected(BooleanSupplier validatesRoles) {
+    return AffectedTables.between(stored(base), stored(snapshot()), validatesRoles);
+  }
+
   /// Writes the edits.
   ///
   /// @param level the cluster version
+  /// @param byRole see {@link AffectedTables#byRole}
   /// @param locked selects the tables that the transaction has locked against readers
-  public void write(StorageTransaction transaction, int level, IntPredicate locked) {
+  public void write(
+      StorageTransaction transaction, int level, boolean byRole, IntPredicate locked) {
     new CatalogWriter(transaction, level)
-        .write(stored(base), stored(snapshot()), state.shared(), locked);
+        .write(stored(base), stored(snapshot()), state.shared(), affected(() -> byRole), locked);
   }
 
   private static CatalogSnapshot stored(CatalogSnapshot catalog) {

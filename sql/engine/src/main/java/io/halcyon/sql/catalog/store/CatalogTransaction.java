@@ -10,8 +10,7 @@ public interface CatalogTransaction {
   /// Returns the transaction's editable catalog. Call {@link #catalogChanged} after each edit.
   CatalogEdit edit();
 
-  /// Rebuilds the table layouts after a catalog edit. Also releases the transaction's shared
-  /// metadata locks, unless only temporary objects have changed.
+  /// Rebuilds the table layouts after a catalog edit.
   void catalogChanged();
 
   /// Returns the allocator of object ids.

@@ -43,12 +43,18 @@ final class CatalogWriter {
   /// @param ids the objects to write, or to remove if `after` lacks them
   /// @param locked selects the tables that were locked against readers, even if they are unchanged
   void write(
-      CatalogSnapshot before, CatalogSnapshot after, Collection<Integer> ids, IntPredicate locked) {
+      CatalogSnapshot before,
+      CatalogSnapshot after,
+      Collection<Integer> ids,
+      AffectedTables affected,
+      IntPredicate locked) {
     Map<Integer, DescriptorDiff> changes = new TreeMap<>();
     ids.forEach(id -> changes.put(id, new DescriptorDiff(before.find(id), after.find(id))));
-    Set<Integer> forReaders = AffectedTables.forReaders(before, after);
-    for (int id : AffectedTables.tables(before, after)) {
-      if (forReaders.contains(id) || locked.test(id)) {
+    affected
+        .accessIds()
+        .forEach(id -> ReadVersions.write(transaction, id, before.version() + 1, true));
+    for (int id : affected.tables()) {
+      if (affected.forReaders().contains(id) || locked.test(id)) {
         ReadVersions.write(transaction, id, before.version() + 1, after.find(id) == null);
       }
       if (after.find(id) instanceof TableDescriptor table

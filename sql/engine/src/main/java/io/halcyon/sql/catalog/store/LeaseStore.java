@@ -63,10 +63,16 @@ public final class LeaseStore {
         .toBytes();
   }
 
+  /// Returns whether a key is that of any lock on the catalog's objects.
+  public static boolean isLockKey(byte[] key) {
+    byte[] prefix = CatalogIndex.GATES.key().toBytes();
+    return Arrays.mismatch(prefix, key) == prefix.length;
+  }
+
   /// Returns the number in a metadata lock's key; 0 for any other key.
   public static int metadataLockOf(byte[] key) {
     byte[] prefix = CatalogIndex.GATES.key().toBytes();
-    if (Arrays.mismatch(prefix, key) != prefix.length || key.length != metadataLockKey(0).length) {
+    if (!isLockKey(key) || key.length != metadataLockKey(0).length) {
       return 0;
     }
     KeyDecoder columns = new KeyDecoder(key, prefix.length, key.length - prefix.length);

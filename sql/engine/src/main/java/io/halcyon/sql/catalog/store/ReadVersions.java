@@ -23,9 +23,11 @@ import org.jspecify.annotations.Nullable;
 /// cluster version, because routers learn of a new one at different times; older releases never
 /// read them. They are relied on only from {@link CatalogVersionGate#INCREMENTAL} on.
 ///
+/// A revocation writes such a key for each {@link Access} that it takes away, with that id.
+///
 /// An instance serves one transaction.
 public final class ReadVersions {
-  /// Longer than any transaction that can have read a dropped table.
+  /// Longer than any transaction that can have read a dropped table, or used a revoked privilege.
   private static final Duration RETENTION_AFTER_DROP = Duration.ofDays(2);
 
   private final Storage storage;
@@ -39,6 +41,11 @@ public final class ReadVersions {
   /// Returns the key that changes when the readers of a table must not commit.
   public byte[] keyToValidate(int table) {
     return reliable ? key(table) : CatalogStore.objectKey(table);
+  }
+
+  /// Returns the key that changes when a role loses one of {@link ActingRoles#accessIds}.
+  public static byte[] accessKey(int accessId) {
+    return key(accessId);
   }
 
   /// Returns whether a table can still be read with its descriptor from an earlier catalog. Blocks
@@ -55,9 +62,9 @@ public final class ReadVersions {
     return value == null ? 0 : ByteBuffer.wrap(value).getLong();
   }
 
-  static void write(StorageTransaction transaction, int table, long version, boolean dropped) {
+  static void write(StorageTransaction transaction, int table, long version, boolean expires) {
     byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(version).array();
-    if (dropped) {
+    if (expires) {
       // Deleting a key that was never written would not be seen as a change.
       transaction.putWithTtl(key(table), value, RETENTION_AFTER_DROP);
     } else {

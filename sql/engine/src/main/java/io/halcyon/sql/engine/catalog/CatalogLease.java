@@ -22,6 +22,7 @@ public final class CatalogLease {
   private volatile Term term;
   private volatile boolean closed;
   private volatile boolean revoked;
+  private volatile boolean returnedInTime;
 
   /// @param readAt the timestamp at which the version was read
   /// @param expiry the last timestamp that the lease covers
@@ -115,6 +116,19 @@ public final class CatalogLease {
   /// Makes the users of a closed lease treat it as expired.
   void revoke() {
     revoked = true;
+  }
+
+  /// Records a timestamp that was read after the revocation.
+  void onReturned(long timestamp) {
+    if (timestamp <= term.expiry()) {
+      returnedInTime = true;
+    }
+  }
+
+  /// Returns whether the lease was revoked before it expired. The version was then current at every
+  /// moment at which a user found the lease valid.
+  public boolean wasReturnedInTime() {
+    return returnedInTime;
   }
 
   boolean revoked() {

@@ -54,9 +54,10 @@ public final class CatalogLeases {
   private final LongSupplier nanoTime;
   private final long holder = Randomness.identity();
   private final AtomicBoolean requestInFlight = new AtomicBoolean();
-  // Serializes changes of this process's stored lease row, and guards the two fields below.
+  // Serializes changes of this process's stored lease row, and guards the three fields below.
   private final Object storedLeaseLock = new Object();
   private final Set<CatalogLease> draining = new HashSet<>();
+  private final Set<CatalogLease> drained = new HashSet<>();
   private boolean stored;
   // Not guarded by `storedLeaseLock`, which is held during calls to the cluster. Raised before a
   // commit ends.
@@ -213,6 +214,8 @@ public final class CatalogLeases {
       current = lease;
     }
     stored = true;
+    drained.forEach(each -> each.onReturned(term.readAt()));
+    drained.clear();
     inBackground(() -> renewAfter(lease, term));
   }
 
@@ -235,6 +238,9 @@ public final class CatalogLeases {
     }
     synchronized (storedLeaseLock) {
       draining.remove(lease);
+      if (stored) {
+        drained.add(lease);
+      }
     }
     removeStoredLease();
   }
@@ -295,6 +301,8 @@ public final class CatalogLeases {
     // Every read and commit under the lease is below the snapshot taken here, and therefore below
     // the removal.
     var _ = LeaseStore.leases(transaction);
+    drained.forEach(lease -> lease.onReturned(transaction.readTimestamp()));
+    drained.clear();
     long unsettled = ambiguousCommitUntil.get();
     if (unsettled >= transaction.readTimestamp()) {
       LeaseStore.putLease(transaction, holder, unsettled);

@@ -9,6 +9,7 @@ import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.LeaseStore;
+import io.halcyon.sql.engine.lock.DeadlockWatch;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.lock.MetadataLocks;
 import io.halcyon.sql.storage.Storage;
@@ -143,6 +144,16 @@ public final class SchemaChangeBarrier implements AutoCloseable {
     return lockedIds.contains(lockId) || lockedIds.contains(MetadataLocks.table(lockId));
   }
 
+  /// How DDL waits for metadata locks.
+  ///
+  /// @param holdsRows whether the transaction may have locked rows
+  /// @param untilDeadlock whether DDL that cannot back off waits until it finds a deadlock, instead
+  ///   of for a second
+  /// @param beforeAttempt runs before each attempt
+  /// @param onBackOff releases whatever else the tables' users may be waiting for
+  public record WaitPolicy(
+      boolean holdsRows, boolean untilDeadlock, Runnable beforeAttempt, Runnable onBackOff) {}
+
   /// Locks tables exclusively until {@link #close}, waiting until no other transaction uses them.
   /// While it waits for a long transaction, it backs off and lets the others run most of the time.
   ///
@@ -151,14 +162,8 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   ///
   /// @param tables the tables' locks, or only their {@linkplain MetadataLocks#writerLocks writers'
   ///   locks}
-  /// @param singleAttempt whether to try only once in any case, as when the transaction may have
-  ///   locked rows
-  /// @param beforeAttempt runs before each attempt
   public void lockExclusive(
-      Collection<Integer> tables,
-      boolean singleAttempt,
-      LockWaitTimeout timeout,
-      Runnable beforeAttempt) {
+      Collection<Integer> tables, WaitPolicy policy, LockWaitTimeout timeout) {
     if (holds(tables)) {
       return;
     }
@@ -167,7 +172,7 @@ public final class SchemaChangeBarrier implements AutoCloseable {
       // The DDL's own shared lock on the table would block it.
       releaseSharedLocks();
     }
-    boolean once = singleAttempt || !lockedIds.isEmpty();
+    boolean once = policy.holdsRows() || !lockedIds.isEmpty();
     List<Integer> missing = tables.stream().filter(lockId -> !holds(lockId)).toList();
     tableUses.record(missing, TableUses.Kind.AWAITS_CHANGE, missing);
     Runnable checkTimeout = timeout.startWait();
@@ -177,7 +182,7 @@ public final class SchemaChangeBarrier implements AutoCloseable {
             timer.waiting();
             checkTimeout.run();
           };
-      lockWithBackoff(missing, once, waiting, beforeAttempt);
+      lockWithBackoff(missing, once, waiting, policy, timeout);
       lockedIds.addAll(missing);
       tableUses.record(this, TableUses.Kind.CHANGES, lockedIds);
     } finally {
@@ -186,17 +191,33 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   }
 
   private void lockWithBackoff(
-      List<Integer> missing, boolean once, Runnable waiting, Runnable beforeAttempt) {
+      List<Integer> missing,
+      boolean once,
+      Runnable waiting,
+      WaitPolicy policy,
+      LockWaitTimeout timeout) {
     Duration span = TRY_MIN;
     while (true) {
       fenceAndAwaitLeases(Duration.ZERO);
-      beforeAttempt.run();
-      boolean locked = tryLock(missing, waitAtMost(span, waiting));
+      policy.beforeAttempt().run();
+      DeadlockWatch watch = timeout.watchForDeadlock();
+      BooleanSupplier inTime = waitAtMost(span, waiting);
+      BooleanSupplier keepWaiting =
+          once && policy.untilDeadlock()
+              ? () -> {
+                waiting.run();
+                return !watch.isDue(DeadlockWatch.Remedy.PROCEED_WITHOUT_LOCK);
+              }
+              : () ->
+                  inTime.getAsBoolean()
+                      && !(watch.isExact() && watch.isDue(DeadlockWatch.Remedy.BACK_OFF));
+      boolean locked = tryLock(missing, keepWaiting);
       if (locked || once) {
         gaveUp |= !locked;
         return;
       }
       removeFence();
+      policy.onBackOff().run();
       backOff(missing, waitAtMost(span.multipliedBy(BACKOFF_FACTOR), waiting));
       span = span.compareTo(TRY_MAX) < 0 ? span.multipliedBy(2) : span;
     }

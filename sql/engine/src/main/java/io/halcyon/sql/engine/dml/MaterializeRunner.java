@@ -1,8 +1,10 @@
 package io.halcyon.sql.engine.dml;
 
 import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.ddl.expression.ScannedRelations;
 import io.halcyon.sql.ddl.relation.Materializer;
 import io.halcyon.sql.engine.prepare.PreparedStatement;
@@ -66,6 +68,7 @@ public record MaterializeRunner(
   }
 
   private long load(int table, Supplier<@Nullable Batch> batches, EvaluationContext evaluation) {
+    transaction.ddlSerializer().lockLatestEdits();
     long count = 0;
     try (RowLoad load =
         RowLoad.rewriting(transaction, transaction.engineStorage(), table, evaluation)) {
@@ -98,8 +101,12 @@ public record MaterializeRunner(
     EngineTransaction snapshotReader =
         transactions.beginReadOnlyWithoutLease(transaction.snapshot().database().id());
     try {
-      if (snapshotReader.snapshot().version() != transaction.snapshot().version()) {
-        throw SchemaConflicts.changedMeanwhile();
+      CatalogSnapshot bound = transaction.snapshot();
+      for (int id : ScannedRelations.of(query)) {
+        if (bound.find(id) instanceof TableDescriptor table
+            && !bound.sameTable(id, snapshotReader.snapshot())) {
+          throw SchemaConflicts.changedMeanwhile(table);
+        }
       }
       snapshotReader
           .tables()

@@ -15,18 +15,28 @@ import java.util.function.BooleanSupplier;
 ///
 /// @param cancelled whether the statement has been cancelled
 /// @param lockTimeoutMillis 0 for no timeout
+/// @param session the waiter, for deadlock detection
 public record LockWaitTimeout(
-    PhysicalClock clock, BooleanSupplier cancelled, long lockTimeoutMillis) {
+    PhysicalClock clock,
+    BooleanSupplier cancelled,
+    long lockTimeoutMillis,
+    SessionServices session) {
+  /// Creates a timeout for work outside any session.
+  public LockWaitTimeout(PhysicalClock clock, BooleanSupplier cancelled, long lockTimeoutMillis) {
+    this(clock, cancelled, lockTimeoutMillis, SessionServices.NONE);
+  }
+
   /// Returns the timeout from a session's current settings.
   public static LockWaitTimeout of(
       SessionServices session, PhysicalClock clock, BooleanSupplier cancelled) {
     String timeout = session.setting("lock_timeout");
-    return new LockWaitTimeout(clock, cancelled, timeout == null ? 0 : Long.parseLong(timeout));
+    return new LockWaitTimeout(
+        clock, cancelled, timeout == null ? 0 : Long.parseLong(timeout), session);
   }
 
   /// Returns the timeout for `NOWAIT`: the first attempt that finds a table locked is the last.
   public LockWaitTimeout noWait() {
-    return new LockWaitTimeout(clock, cancelled, 1);
+    return new LockWaitTimeout(clock, cancelled, 1, session);
   }
 
   /// Starts a wait. The caller runs the result repeatedly; it throws 57014 or 55P03 when the wait
@@ -38,9 +48,15 @@ public record LockWaitTimeout(
       long waited = Duration.ofNanos(clock.monotonicNanos() - since).toMillis();
       if (lockTimeoutMillis > 0 && waited >= lockTimeoutMillis) {
         throw new SqlError(SqlState.LOCK_NOT_AVAILABLE, "canceling statement due to lock timeout")
-            .withDetail("DDL on a table and transactions that use the table block each other.");
+            .withDetail(
+                "DDL and the transactions that use or change the same objects block each other.");
       }
     };
+  }
+
+  /// Starts looking for a deadlock through a wait.
+  public DeadlockWatch watchForDeadlock() {
+    return new DeadlockWatch(session, clock);
   }
 
   /// @throws SqlError 57014 if the statement has been cancelled

@@ -12,10 +12,13 @@ import io.halcyon.sql.storage.WaitTimer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /// A set of metadata locks on tables. Separate transactions hold the locks, so they can be released
 /// early, can be acquired by another thread, and add no shard to a commit. The locks may be lost at
@@ -27,11 +30,12 @@ import java.util.function.BooleanSupplier;
 /// Owned by one thread at a time.
 public final class MetadataLocks implements AutoCloseable {
   /// How often a waiter checks whether to keep waiting.
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+  static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private final Storage storage;
   private final LockStrength strength;
-  private final List<StorageTransaction> lockHolders = new ArrayList<>();
+  // The transactions, each with the locks that it holds.
+  private final Map<StorageTransaction, List<Integer>> lockHolders = new HashMap<>();
   private final Set<Integer> held = new HashSet<>();
 
   public MetadataLocks(Storage storage, LockStrength strength) {
@@ -67,11 +71,13 @@ public final class MetadataLocks implements AutoCloseable {
       return wanted;
     }
     List<byte[]> lockKeys = wanted.stream().map(LeaseStore::metadataLockKey).toList();
-    boolean[] skipped = newLockHolder().lock(lockKeys, strength, LockWait.SKIP).skipped();
+    List<Integer> granted = new ArrayList<>();
+    boolean[] skipped = newLockHolder(granted).lock(lockKeys, strength, LockWait.SKIP).skipped();
     List<Integer> others = new ArrayList<>();
     for (int i = 0; i < skipped.length; i++) {
-      (skipped[i] ? others : held).add(wanted.get(i));
+      (skipped[i] ? others : granted).add(wanted.get(i));
     }
+    held.addAll(granted);
     return others;
   }
 
@@ -80,10 +86,10 @@ public final class MetadataLocks implements AutoCloseable {
   public boolean acquire(Collection<Integer> tables, BooleanSupplier keepWaiting) {
     for (int table : acquireAvailable(tables)) {
       // Each wait uses a new transaction that holds no lock, so it is never a deadlock victim.
-      StorageTransaction lockHolder = newLockHolder();
+      StorageTransaction lockHolder = newLockHolder(List.of(table));
       try (WaitTimer timer = storage.waitTimer()) {
         timer.waiting();
-        while (!await(lockHolder, table)) {
+        while (!await(lockHolder, LeaseStore.metadataLockKey(table), strength)) {
           if (!keepWaiting.getAsBoolean()) {
             lockHolder.rollback();
             return false;
@@ -95,9 +101,10 @@ public final class MetadataLocks implements AutoCloseable {
     return true;
   }
 
-  private boolean await(StorageTransaction lockHolder, int table) {
+  /// Waits for a lock until the holder's timeout, and returns whether it was acquired.
+  static boolean await(StorageTransaction lockHolder, byte[] key, LockStrength strength) {
     try {
-      var _ = lockHolder.lock(List.of(LeaseStore.metadataLockKey(table)), strength, LockWait.WAIT);
+      var _ = lockHolder.lock(List.of(key), strength, LockWait.WAIT);
       return true;
     } catch (HalcyonException e) {
       if (e.failure() instanceof Failure.LockNotAvailable) {
@@ -109,22 +116,33 @@ public final class MetadataLocks implements AutoCloseable {
 
   /// Takes over the locks of another set of the same strength, and leaves that set empty.
   void takeOver(MetadataLocks others) {
-    lockHolders.addAll(others.lockHolders);
+    lockHolders.putAll(others.lockHolders);
     held.addAll(others.held);
     others.lockHolders.clear();
     others.held.clear();
   }
 
-  private StorageTransaction newLockHolder() {
+  /// Releases the selected locks, and those that were acquired together with them.
+  void release(Predicate<Integer> selected) {
+    for (var holder : Map.copyOf(lockHolders).entrySet()) {
+      if (Lists.any(holder.getValue(), selected)) {
+        holder.getKey().rollback();
+        holder.getValue().forEach(held::remove);
+        lockHolders.remove(holder.getKey());
+      }
+    }
+  }
+
+  private StorageTransaction newLockHolder(List<Integer> locks) {
     StorageTransaction lockHolder = storage.beginLockHolder(POLL_INTERVAL);
-    lockHolders.add(lockHolder);
+    lockHolders.put(lockHolder, locks);
     return lockHolder;
   }
 
   /// Releases all locks. The object can be used again.
   @Override
   public void close() {
-    lockHolders.forEach(StorageTransaction::rollback);
+    lockHolders.keySet().forEach(StorageTransaction::rollback);
     lockHolders.clear();
     held.clear();
   }

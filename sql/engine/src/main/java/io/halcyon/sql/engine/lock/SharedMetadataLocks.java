@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -83,6 +84,20 @@ public final class SharedMetadataLocks implements AutoCloseable {
       // The next statement retries. Until then, DDL may cause a serialization failure.
       log.atDebug().addKeyValue("problem", e.getMessage()).log("tables could not be claimed");
     }
+  }
+
+  /// Gives up both locks of some tables, so that the transaction's own DDL can take them.
+  public void release(Collection<Integer> lockIds) {
+    Set<Integer> tables = Set.copyOf(MetadataLocks.tables(lockIds));
+    Predicate<Integer> selected = lockId -> tables.contains(MetadataLocks.table(lockId));
+    synchronized (this) {
+      if (!needed.removeIf(selected)) {
+        return;
+      }
+      locks.release(selected);
+      tableUses.record(this, TableUses.Kind.USES, needed);
+    }
+    acquireAvailable();
   }
 
   private synchronized List<Integer> missing() {

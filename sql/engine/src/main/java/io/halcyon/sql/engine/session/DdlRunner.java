@@ -7,11 +7,13 @@ import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.DdlExecutor;
+import io.halcyon.sql.ddl.edit.NamedFootprint;
 import io.halcyon.sql.engine.schemachange.Backfills;
 import io.halcyon.sql.engine.schemachange.Jobs;
 import io.halcyon.sql.engine.schemachange.SchemaChangeRunner;
 import io.halcyon.sql.engine.schemachange.TablespaceMove;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
+import io.halcyon.sql.engine.transaction.WriteAccess;
 import io.halcyon.sql.table.backfill.BackfillPlan;
 import io.halcyon.sql.text.PosixZone;
 import java.util.function.BooleanSupplier;
@@ -29,6 +31,22 @@ record DdlRunner(
     Supplier<TransactionState> state,
     Runnable discardTransaction,
     BooleanSupplier cancelled) {
+  private record Applied(CatalogSnapshot before, DdlExecutor.DdlResult result) {}
+
+  /// Waits for other DDL on the objects that a statement names, before it is bound and before it
+  /// blocks their users.
+  void lockObjectsUpFront(
+      Statement statement, EngineTransaction transaction, SessionContext context) {
+    while (!transaction.mode().readOnly()
+        && transaction
+            .ddlSerializer()
+            .lockUpFront(
+                NamedFootprint.of(statement, transaction.view(context), context),
+                transaction.timeout())) {
+      // The catalog changed, so the names may now resolve to other objects.
+    }
+  }
+
   /// See {@link SchemaChangeRunner#lockTablesUpFront}.
   void lockTablesUpFront(
       Statement statement, EngineTransaction transaction, SessionContext context) {
@@ -38,12 +56,20 @@ record DdlRunner(
   /// Returns the command tag.
   String run(Statement statement, EngineTransaction transaction, SessionContext context) {
     SchemaChangeRunner runner = new SchemaChangeRunner(backfills, transaction, statement);
-    CatalogSnapshot before = transaction.snapshot();
-    DdlExecutor.DdlResult changed =
-        runner.applyToCatalog(
-            context,
-            state.get().isImplicit(),
-            () -> StorageIdAllocator.allocateForSequence(transaction.engineStorage()));
+    WriteAccess.require(transaction, statement);
+    Applied applied =
+        transaction
+            .ddlSerializer()
+            .run(() ->
+                new Applied(
+                    transaction.snapshot(),
+                    runner.applyToCatalog(
+                        context,
+                        state.get().isImplicit(),
+                        () ->
+                            StorageIdAllocator.allocateForSequence(transaction.engineStorage()))));
+    CatalogSnapshot before = applied.before();
+    DdlExecutor.DdlResult changed = applied.result();
     // A function that the statement has just called may have added statements to the transaction.
     boolean autocommit = state.get().isAutocommit();
     TablespaceMove move = TablespaceMove.of(statement, before, transaction.snapshot(), changed);

@@ -289,6 +289,9 @@ public final class DistributedEngineSession implements EngineSession, StatementS
         openStatements.materializeAll();
       }
       transaction.beginStatement();
+      if (given.isDdl()) {
+        ddl.lockObjectsUpFront(given.statement(), transaction, sessionContext);
+      }
       if (given.bound() instanceof PreparedStatement.OfDdl(var change)) {
         services.reservations().returnUnused();
         ddl.lockTablesUpFront(change, transaction, sessionContext);
@@ -382,6 +385,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
       CachedStatement cached, EngineTransaction transaction, SessionContext sessionContext) {
     while (true) {
       PreparedStatement statement = bind(cached, transaction, sessionContext);
+      transaction.actAs(sessionContext);
       // A read-only statement in an implicit transaction needs no protection from DDL.
       if ((state.isImplicit() && statement.onlyReads())
           || transaction.lockTablesShared(
@@ -422,6 +426,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
       transaction.beginStatement();
       transaction.lockRowsEagerly();
       restoreContext(sessionContext);
+      transaction.actAs(sessionContext);
       while (transaction.view(sessionContext).find(table) instanceof TableDescriptor target
           && !transaction.lockSharedForWrite(target)) {
         // The catalog changed, so the name may now resolve to another table.

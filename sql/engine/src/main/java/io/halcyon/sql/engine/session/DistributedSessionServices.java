@@ -338,6 +338,7 @@ public final class DistributedSessionServices extends CatalogServices
     currentTransaction = transaction;
     readsPast = transaction.mode().readAt() != null;
     onSnapshot = snapshotCallback;
+    transaction.actAs(session);
     attach(
         session.services(),
         () -> transaction.view(session),

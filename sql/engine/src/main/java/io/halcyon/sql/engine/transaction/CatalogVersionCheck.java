@@ -22,7 +22,8 @@ public final class CatalogVersionCheck {
 
   /// Reads the catalog version, unless an earlier read would already have revealed a change.
   ///
-  /// @throws io.halcyon.sql.error.SqlError 40001 if the catalog has changed
+  /// @throws io.halcyon.sql.error.SqlError 40001 if the catalog may have changed before the
+  ///   statement began
   public void verifyIfUnconfirmed() {
     if (storage.isLeaseUnconfirmed() && deferring) {
       due = true;
@@ -55,7 +56,7 @@ public final class CatalogVersionCheck {
   }
 
   private void requireUnchanged() {
-    if (switchToLatestCatalog.getAsBoolean()) {
+    if (!storage.wasLeaseReturnedInTime() && switchToLatestCatalog.getAsBoolean()) {
       throw SchemaConflicts.changedMeanwhile();
     }
   }

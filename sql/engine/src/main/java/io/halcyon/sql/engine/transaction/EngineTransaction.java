@@ -10,23 +10,28 @@ import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.AffectedTables;
 import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.catalog.store.CatalogStore;
+import io.halcyon.sql.catalog.store.Footprint;
 import io.halcyon.sql.catalog.store.ObjectIds;
 import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.catalog.store.StatisticsStore;
 import io.halcyon.sql.catalog.store.TablespaceRules;
+import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.edit.DdlTransaction;
 import io.halcyon.sql.encoding.RowVersions;
 import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.engine.catalog.ExclusiveMetadataLocks;
 import io.halcyon.sql.engine.catalog.LayoutCache;
+import io.halcyon.sql.engine.catalog.SchemaChangeBarrier.WaitPolicy;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.lock.MetadataLocks;
+import io.halcyon.sql.engine.lock.ObjectLocks;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.fragment.Fragment;
@@ -73,10 +78,13 @@ public final class EngineTransaction implements DdlTransaction {
 
   private final ExclusiveMetadataLocks exclusiveLocks;
   private final CatalogVersionCheck catalogCheck;
-  // This field and the next are created lazily; a query needs neither.
+  // This field and the next two are created lazily; a query needs none.
+  private @Nullable DdlSerializer ddlSerializer;
   private @Nullable TableModifier tableModifier;
   private @Nullable ShadowStorageLeases shadowStorage;
   private TransactionMode mode;
+  // The committed catalog; the next field adds the temporary objects.
+  private CatalogSnapshot stored;
   private LayoutCache committed;
   private LayoutCache layouts;
   private int rowVersion = RowVersions.NONE;
@@ -113,8 +121,9 @@ public final class EngineTransaction implements DdlTransaction {
     this.begunNanos = clock.monotonicNanos();
     this.mode = mode;
     this.temporary = temporary;
+    this.stored = storage.latest().snapshot();
     this.committed = temporary.overlay(storage.latest());
-    this.edit = new CatalogEdit(committed.snapshot());
+    this.edit = new CatalogEdit(committed.snapshot(), storage.roles());
     this.ids = new ObjectIds(cluster);
 
     this.exclusiveLocks = exclusiveLocks;
@@ -221,6 +230,7 @@ public final class EngineTransaction implements DdlTransaction {
   public void savepoint(String name) {
     storage.savepoint(name);
     edit.savepoint(name);
+    ddlSerializer().savepoint(name);
     tableModifier().deferredConstraints().savepoint(name);
   }
 
@@ -228,6 +238,7 @@ public final class EngineTransaction implements DdlTransaction {
     edit.requireSavepoint(name);
     storage.rollbackTo(name);
     edit.rollbackTo(name);
+    ddlSerializer().rollbackTo(name);
     tableModifier().deferredConstraints().rollbackTo(name);
     tableModifier().prefetches().onRollbackToSavepoint();
     catalogChanged();
@@ -237,6 +248,7 @@ public final class EngineTransaction implements DdlTransaction {
     edit.requireSavepoint(name);
     storage.release(name);
     edit.release(name);
+    ddlSerializer().release(name);
     tableModifier().deferredConstraints().release(name);
   }
 
@@ -259,8 +271,22 @@ public final class EngineTransaction implements DdlTransaction {
       if (!storage.hasValidLease()) {
         storage.rereadCatalogVersion();
       }
+    } else if (!restartable
+        && storage.isLeaseUnconfirmed()
+        && statementStack().isEmpty()
+        && !storage.hasValidLease()) {
+      storage.rereadCatalogVersion();
     }
     var _ = switchToLatestCatalog();
+  }
+
+  /// Records the roles with whose privileges a statement runs.
+  public void actAs(SessionContext context) {
+    if (storage
+        .roles()
+        .add(SecurityContext.of(context), context.services().authenticated(), snapshot())) {
+      storage.requirePrivileges(committed.snapshot());
+    }
   }
 
   /// Switches to the latest known catalog, and returns whether it differs from the previous one.
@@ -275,6 +301,7 @@ public final class EngineTransaction implements DdlTransaction {
     LayoutCache latest = temporary.overlay(storage.latest());
     edit.rebase(latest.snapshot());
     ids.discardPreallocated();
+    stored = storage.latest().snapshot();
     committed = latest;
     catalogChanged();
     return true;
@@ -308,14 +335,17 @@ public final class EngineTransaction implements DdlTransaction {
     List<Integer> shared = Lists.filter(ids, id -> isShared(seen, id));
     List<Integer> wanted = new ArrayList<>(shared);
     wanted.addAll(MetadataLocks.writerLocks(Lists.filter(shared, written::contains)));
-    // A transaction that holds or will take exclusive metadata locks must not wait for its own
-    // locks, nor for those of a transaction that may be waiting for it. A transaction whose
-    // snapshot is pinned cannot switch catalogs.
+    int database = seen.database().id();
+    wanted.addAll(storage.roles().accessIds(shared, database));
+    boolean exclusive = exclusiveLocks.mayBeHeld();
+    if (exclusive) {
+      wanted.removeIf(lockId -> exclusiveLocks.holds(List.of(lockId)));
+    }
+    // A transaction whose snapshot is pinned cannot switch catalogs.
     if (mode.readOnly()
-        || edit.hasChanges()
-        || exclusiveLocks.mayBeHeld()
+        || exclusiveLocks.isHeldForRetry()
         || statementStack().isSnapshotPinned()
-        || !storage.lockTablesShared(wanted, nowait ? timeout().noWait() : timeout())) {
+        || !storage.lockTablesShared(wanted, nowait ? timeout().noWait() : timeout(), exclusive)) {
       return true;
     }
     CatalogSnapshot newest = catalogs.current();
@@ -328,7 +358,11 @@ public final class EngineTransaction implements DdlTransaction {
         return !switchToLatestCatalog();
       }
     }
-    return true;
+    RoleDescriptor revoked = storage.roles().revokedFrom(shared, database, seen, newest);
+    if (revoked != null && !refreshCatalog()) {
+      throw SchemaConflicts.revokedMeanwhile(revoked);
+    }
+    return revoked == null;
   }
 
   /// Like {@link #lockTablesShared}, for a table and all tables that its foreign keys reach.
@@ -367,7 +401,10 @@ public final class EngineTransaction implements DdlTransaction {
     List<Integer> shared = sharedWithAncestors(ids);
     List<Integer> wanted = onlyWriters ? writerLocks(shared) : shared;
     if (!wanted.isEmpty() && !exclusiveLocks.holds(wanted)) {
-      acquireExclusive(wanted, storage.hasLocked(), timeout, beforeAttempt);
+      // DDL that is ahead in the queue would wait for them.
+      storage.releaseSharedLocks(wanted);
+      var _ = ddlSerializer().lock(DdlSerializer.ofDefinitions(shared), timeout);
+      acquireExclusive(wanted, waitPolicy(timeout, beforeAttempt), timeout);
     }
   }
 
@@ -382,6 +419,21 @@ public final class EngineTransaction implements DdlTransaction {
         .toList();
   }
 
+  /// DDL that backs off releases its other locks, because a table's user may be waiting for them.
+  private WaitPolicy waitPolicy(LockWaitTimeout timeout, Runnable beforeAttempt) {
+    return new WaitPolicy(
+        storage.hasLocked(),
+        hasSnapshotPerStatement(),
+        () -> {
+          var _ = ddlSerializer().lock(new Footprint(), timeout);
+          beforeAttempt.run();
+        },
+        () -> {
+          ddlSerializer().suspend();
+          storage.releaseSharedLocks();
+        });
+  }
+
   /// Routers of older releases do not take the writers' lock.
   private List<Integer> writerLocks(List<Integer> tables) {
     return cluster.clusterVersion() >= CatalogVersionGate.INCREMENTAL
@@ -390,11 +442,12 @@ public final class EngineTransaction implements DdlTransaction {
   }
 
   /// Returns the metadata locks that must be held exclusively to commit the catalog changes.
-  private List<Integer> locksNeededToCommit() {
-    Set<Integer> forReaders = AffectedTables.forReaders(committed.snapshot(), snapshot());
-    Set<Integer> all = AffectedTables.tables(committed.snapshot(), snapshot());
-    List<Integer> wanted = new ArrayList<>(forReaders);
-    wanted.addAll(writerLocks(Lists.filter(all, table -> !forReaders.contains(table))));
+  private List<Integer> locksNeededToCommit(AffectedTables affected) {
+    List<Integer> wanted = new ArrayList<>(affected.forReaders());
+    wanted.addAll(
+        writerLocks(
+            Lists.filter(affected.tables(), table -> !affected.forReaders().contains(table))));
+    wanted.addAll(affected.accessIds());
     return wanted;
   }
 
@@ -408,7 +461,10 @@ public final class EngineTransaction implements DdlTransaction {
   ///
   /// @param expected the expected duration of the transaction; the locks are released soon after it
   boolean tryLockTablesForRetry(List<Integer> tables, Duration expected) {
-    acquireExclusive(writerLocks(sharedWithAncestors(tables)), true, timeout(), () -> {});
+    acquireExclusive(
+        writerLocks(sharedWithAncestors(tables)),
+        new WaitPolicy(true, false, () -> {}, () -> {}),
+        timeout());
     if (exclusiveLocks.barrier().hasGivenUp()) {
       exclusiveLocks.close();
       return false;
@@ -434,12 +490,11 @@ public final class EngineTransaction implements DdlTransaction {
     catalogChanged();
   }
 
-  private void acquireExclusive(
-      List<Integer> tables, boolean once, LockWaitTimeout timeout, Runnable beforeAttempt) {
+  private void acquireExclusive(List<Integer> tables, WaitPolicy policy, LockWaitTimeout timeout) {
     // Give up the lease and the shared locks, so that the transaction does not wait for itself.
     storage.rereadCatalogVersion();
-    storage.releaseSharedLocks();
-    exclusiveLocks.barrier().lockExclusive(tables, once, timeout, beforeAttempt);
+    storage.releaseSharedLocks(tables);
+    exclusiveLocks.barrier().lockExclusive(tables, policy, timeout);
     advanceSnapshot();
     if (!ddlStarted) {
       var _ = switchToLatestCatalog();
@@ -458,15 +513,18 @@ public final class EngineTransaction implements DdlTransaction {
       }
       return storage.commit(notAfter);
     }
-    requireSnapshotOfNewestCatalog();
     var _ = storage.validateReads(true);
-    storage.releaseSharedLocks();
     shadowStorage().publish(edit.snapshot(), storage);
-    exclusiveLocks
-        .barrier()
-        .lockExclusive(locksNeededToCommit(), storage.hasLocked(), timeout(), () -> {});
+    storage.endSnapshot();
+    var _ = ddlSerializer().lock(edit.footprint(), timeout());
+    AffectedTables affected = edit.affected(cluster::validatesRoles);
+    List<Integer> needed = locksNeededToCommit(affected);
+    storage.releaseSharedLocks(needed);
+    exclusiveLocks.barrier().lockExclusive(needed, waitPolicy(timeout(), () -> {}), timeout());
     Duration age = Duration.ofNanos(clock.monotonicNanos() - begunNanos);
     exclusiveLocks.barrier().fenceAndAwaitLeases(age);
+    // An older router may have started during the wait.
+    boolean byRole = affected.byRole() && cluster.validatesRoles();
     if (CatalogStore.lockVersion(storage) != committed.snapshot().version()) {
       advanceSnapshot();
       var _ = switchToLatestCatalog();
@@ -479,7 +537,8 @@ public final class EngineTransaction implements DdlTransaction {
     if (CatalogStore.version(storage) != committed.snapshot().version()) {
       throw SchemaConflicts.changedMeanwhile();
     }
-    edit.write(storage, cluster.clusterVersion(), table -> exclusiveLocks.holds(List.of(table)));
+    edit.write(
+        storage, cluster.clusterVersion(), byRole, table -> exclusiveLocks.holds(List.of(table)));
     long createdMillis = clock.millis();
     long at = exclusiveLocks.barrier().commit(storage, notAfter);
     TableCounts.indexesCreated(committed.snapshot(), snapshot(), counters, createdMillis);
@@ -494,18 +553,6 @@ public final class EngineTransaction implements DdlTransaction {
         : List.of();
   }
 
-  /// Fails early with a clear error. The commit would fail anyway, but on a key that means nothing
-  /// to the user.
-  private void requireSnapshotOfNewestCatalog() {
-    if (mode.isolation() == TransactionMode.Isolation.SNAPSHOT
-        && catalogs.current().version() != committed.snapshot().version()) {
-      throw SchemaConflicts.changedMeanwhile()
-          .withHint(
-              "Retry the transaction. Under REPEATABLE READ it conflicts with any concurrent "
-                  + "DDL; under SERIALIZABLE or READ COMMITTED only with DDL on the same objects.");
-    }
-  }
-
   /// Ends the transaction, rolling it back unless it has committed.
   public void end() {
     if (shadowStorage != null) {
@@ -518,7 +565,28 @@ public final class EngineTransaction implements DdlTransaction {
       storage.rollback();
     } finally {
       exclusiveLocks.close();
+      if (ddlSerializer != null) {
+        ddlSerializer.close();
+      }
     }
+  }
+
+  public DdlSerializer ddlSerializer() {
+    if (ddlSerializer == null) {
+      ddlSerializer =
+          new DdlSerializer(this, catalogs, new ObjectLocks(cluster, id -> isShared(stored, id)));
+    }
+    return ddlSerializer;
+  }
+
+  /// Returns the committed catalog that the edits are based on, without temporary objects.
+  CatalogSnapshot storedCatalog() {
+    return stored;
+  }
+
+  /// Keeps the transaction from timing out as idle while its session waits elsewhere.
+  void keepAlive() {
+    var _ = storage.swapSnapshot(storage.swapSnapshot(0));
   }
 
   /// Returns whether each statement takes a new snapshot (READ COMMITTED).
@@ -613,7 +681,7 @@ public final class EngineTransaction implements DdlTransaction {
     if (!ddlStarted) {
       boolean unconfirmed = storage.isLeaseUnconfirmed();
       storage.rereadCatalogVersion();
-      if (unconfirmed && !usesLatestCatalog()) {
+      if (unconfirmed && !usesLatestCatalog() && !storage.wasLeaseReturnedInTime()) {
         throw SchemaConflicts.changedMeanwhile();
       }
       ddlStarted = true;
@@ -715,9 +783,6 @@ public final class EngineTransaction implements DdlTransaction {
 
   @Override
   public void catalogChanged() {
-    if (edit.hasChanges()) {
-      storage.releaseSharedLocks();
-    }
     layouts =
         edit.snapshot() == committed.snapshot() ? committed : committed.editedAs(edit.snapshot());
   }

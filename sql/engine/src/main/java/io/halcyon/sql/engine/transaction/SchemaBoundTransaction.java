@@ -5,14 +5,17 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.ActingRoles;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.ReadVersions;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.engine.catalog.CatalogLease;
 import io.halcyon.sql.engine.catalog.CatalogLeases;
 import io.halcyon.sql.engine.catalog.LayoutCache;
+import io.halcyon.sql.engine.lock.DeadlockWatch;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.lock.SharedMetadataLocks;
 import io.halcyon.sql.storage.ShardScan;
@@ -30,8 +33,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction that depends on the schema of the tables that it uses, and of no others
-/// (docs/adr/0016, 0048).
+/// A transaction that depends on the schema of the tables that it uses and on the privileges of its
+/// roles, and on no others (docs/adr/0016, 0048).
 ///
 /// It knows a catalog version and the timestamp up to which that version is current, either from a
 /// lease or from reading the version. When it reads above that timestamp, it reads the version
@@ -49,6 +52,8 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   private final Set<Integer> written = new HashSet<>();
   private final ReadVersions readVersions;
   private final ScannedTables scannedTables = new ScannedTables();
+  private final ActingRoles roles = new ActingRoles();
+  private final @Nullable CatalogLease firstLease;
   private @Nullable CatalogLease lease;
   private LayoutCache latest;
 
@@ -83,6 +88,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     this.leases = leases;
     this.catalogs = catalogs;
     this.sharedLocks = sharedLocks;
+    this.firstLease = lease;
     this.lease = lease;
     this.latest = (lease == null ? catalogs.apply(inner) : lease.layouts()).inDatabase(database);
     this.readUntil = inner.readTimestamp();
@@ -134,6 +140,11 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     return lease != null && inner.readTimestamp() == 0 && !hasBlindWrites;
   }
 
+  /// See {@link CatalogLease#wasReturnedInTime}.
+  boolean wasLeaseReturnedInTime() {
+    return firstLease != null && firstLease.wasReturnedInTime();
+  }
+
   /// Reads the catalog version at the transaction's snapshot, and gives up the lease.
   ///
   /// @throws io.halcyon.sql.error.SqlError 40001 if a table that the transaction has used has
@@ -144,6 +155,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
       for (int table : used) {
         requireUsable(table, written.contains(table), latest.snapshot(), current.snapshot());
       }
+      requirePrivileges(used, latest.snapshot(), current.snapshot());
     }
     latest = current;
     readUntil = inner.readTimestamp();
@@ -159,10 +171,29 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   void registerUse(int table, boolean writes, CatalogSnapshot seen) {
     if (!(writes ? written : used).contains(table) && isShared(seen, table)) {
       requireUsable(table, writes, seen, latest.snapshot());
+      requirePrivileges(List.of(table), seen, latest.snapshot());
       used.add(table);
       if (writes) {
         written.add(table);
       }
+    }
+  }
+
+  ActingRoles roles() {
+    return roles;
+  }
+
+  /// @throws io.halcyon.sql.error.SqlError 40001 if a role of the transaction has lost a privilege
+  ///   since `seen`
+  void requirePrivileges(CatalogSnapshot seen) {
+    requirePrivileges(used, seen, latest.snapshot());
+  }
+
+  private void requirePrivileges(
+      Collection<Integer> tables, CatalogSnapshot before, CatalogSnapshot current) {
+    RoleDescriptor role = roles.revokedFrom(tables, database, before, current);
+    if (role != null) {
+      throw SchemaConflicts.revokedMeanwhile(role);
     }
   }
 
@@ -208,8 +239,10 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
 
   /// Blocks DDL on tables until the transaction ends, and waits for DDL in progress.
   ///
+  /// @param mayDeadlock whether the transaction may hold exclusive metadata locks
   /// @return whether it acquired locks, in which case DDL may have committed just before
-  boolean lockTablesShared(Collection<Integer> tables, LockWaitTimeout timeout) {
+  boolean lockTablesShared(
+      Collection<Integer> tables, LockWaitTimeout timeout, boolean mayDeadlock) {
     if (!sharedLocks.register(tables)) {
       return false;
     }
@@ -221,8 +254,12 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
       }
     }
     Runnable waiting = timeout.startWait();
+    DeadlockWatch watch = timeout.watchForDeadlock();
     sharedLocks.acquireAll(() -> {
       waiting.run();
+      if (mayDeadlock) {
+        watch.failIfDue();
+      }
       // Keep the transaction from timing out as idle while it waits.
       inner.newSnapshot();
     });
@@ -231,6 +268,11 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
 
   void releaseSharedLocks() {
     sharedLocks.close();
+  }
+
+  /// See {@link SharedMetadataLocks#release}.
+  void releaseSharedLocks(Collection<Integer> lockIds) {
+    sharedLocks.release(lockIds);
   }
 
   /// Returns whether the transaction may be waiting for another transaction's lock. Any thread may
@@ -365,6 +407,9 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
                 ? CatalogStore.objectKey(table)
                 : readVersions.keyToValidate(table);
         inner.assumeUnchanged(new KeyRange(key, null, null), until);
+      }
+      for (int access : roles.accessIds(used, database)) {
+        inner.assumeUnchanged(new KeyRange(ReadVersions.accessKey(access), null, null), until);
       }
       if (hasBlindWrites && inner.readTimestamp() == 0) {
         inner.assumeUnchanged(new KeyRange(CatalogStore.versionKey(), null, null), until);

@@ -3,9 +3,13 @@ package io.halcyon.sql.engine.schemachange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.ActingRoles;
+import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.engine.EngineRunner;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,7 +75,9 @@ class DdlConflictsTest {
           alter sequence own owner to admin          | a b child
           alter sequence inherited owner to admin    | a b child
           """)
-  void exactlyTheConcernedTablesBecomeOthers(String change, @Nullable String tables) {
+  void exactlyTheConcernedTablesBecomeOthersBesideAnOldRouter(
+      String change, @Nullable String tables) {
+    sql.storage.validatesRoles = false;
     CatalogSnapshot before = sql.engine.catalog();
     sql.run(change);
     CatalogSnapshot after = sql.engine.catalog();
@@ -79,5 +85,53 @@ class DdlConflictsTest {
         .filteredOn(old -> old instanceof TableDescriptor && !before.sameTable(old.id(), after))
         .extracting(Descriptor::name)
         .containsExactly(tables == null ? new String[0] : tables.split(" "));
+  }
+
+  /// @param tables those whose users conflict, whatever their role
+  /// @param ofAlice the further ones whose use by alice conflicts
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          revoke select on b from alice                          |   | b
+          revoke select on v from alice                          |   | a
+          revoke usage on sequence q from alice                  |   | a b child
+          revoke usage on schema public from public              |   | a b child
+          grant create on schema public to alice; revoke create on schema public from alice | |
+          alter function definer owner to alice | a b child |
+          alter view v owner to alice | a |
+          alter user alice nologin                               |   | a b child
+          alter user admin nosuperuser                           | a |
+          create user root superuser; drop user root             |   |
+          create user bob; grant all on a to bob; drop owned by bob |  |
+          create role g role alice; drop role g                  |   |
+          create role g role alice; grant all on child to g; revoke g from alice | | child
+          create role g; grant all on a to g; create user bob in role g; drop user bob | |
+          create role g role alice; create policy p on b to g; revoke g from alice | | b
+          alter view v owner to alice; revoke select on a from alice | a |
+          """)
+  void aRevocationConcernsOnlyTheRolesThatLose(
+      String changes, @Nullable String tables, @Nullable String ofAlice) {
+    List<String> statements = List.of(changes.split(";"));
+    statements.subList(0, statements.size() - 1).forEach(sql::run);
+    CatalogSnapshot before = sql.engine.catalog();
+    ActingRoles alice = new ActingRoles();
+    alice.add(new SecurityContext("alice", "alice", SecurityContext.Reason.LOGIN), true, before);
+    sql.run(statements.getLast());
+    CatalogSnapshot after = sql.engine.catalog();
+
+    List<TableDescriptor> all = FullScans.all(before, TableDescriptor.class).toList();
+    assertThat(all)
+        .filteredOn(old -> !before.sameTable(old.id(), after))
+        .extracting(Descriptor::name)
+        .containsExactly(tables == null ? new String[0] : tables.split(" "));
+    assertThat(all)
+        .filteredOn(old ->
+            before.sameTable(old.id(), after)
+                && alice.revokedFrom(List.of(old.id()), DatabaseDescriptor.FIRST_ID, before, after)
+                    != null)
+        .extracting(Descriptor::name)
+        .containsExactly(ofAlice == null ? new String[0] : ofAlice.split(" "));
   }
 }

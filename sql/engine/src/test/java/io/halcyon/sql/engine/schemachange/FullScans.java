@@ -13,6 +13,7 @@ import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.PinnedFunctions;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -27,6 +28,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +55,59 @@ final class FullScans {
     return catalog.all().stream().filter(kind::isInstance).map(kind::cast);
   }
 
-  /// Of a catalog with one database.
+  /// Returns all objects, without the grants on dropped ones.
+  static List<Descriptor> contents(CatalogSnapshot catalog) {
+    List<Descriptor> contents = new ArrayList<>();
+    for (Descriptor object : catalog.all()) {
+      if (object instanceof RoleDescriptor role) {
+        RoleDescriptor pruned = role.withoutObjects();
+        for (Descriptor granted : catalog.all()) {
+          pruned = pruned.with(role.grantOn(granted.id()));
+        }
+        contents.add(pruned);
+      } else {
+        contents.add(object);
+      }
+    }
+    return contents;
+  }
+
+  /// Returns all that a role may do with a table, directly or through some views of it.
+  static Set<String> uses(
+      RoleDescriptor role,
+      TableDescriptor table,
+      CatalogSnapshot catalog,
+      Predicate<Descriptor> views) {
+    Set<String> uses = new HashSet<>();
+    PrivilegeChecker user = PrivilegeChecker.of(catalog, role.name());
+    if (user.hasPrivilege(Privilege.USAGE, table.schema())) {
+      addUses("", user, table, uses);
+    }
+    all(catalog, ViewDescriptor.class)
+        .filter(views)
+        .filter(view ->
+            view.uses().contains(table.id()) && user.hasPrivilege(Privilege.SELECT, view.id()))
+        .forEach(view ->
+            addUses(view.id() + " ", PrivilegeChecker.ofOwner(catalog, view.id()), table, uses));
+    return uses;
+  }
+
+  private static void addUses(
+      String path, PrivilegeChecker user, TableDescriptor table, Set<String> uses) {
+    for (Privilege privilege : List.of(Privilege.SELECT, Privilege.UPDATE, Privilege.DELETE)) {
+      if (user.hasAnyColumnPrivilege(privilege, table.id())) {
+        boolean unrestricted = !user.isSubjectToPoliciesOf(table);
+        uses.add(path + privilege);
+        uses.add(path + privilege + (unrestricted ? " of all rows" : ""));
+        Lists.filter(
+                table.security().policies(),
+                policy -> unrestricted || user.hasAnyRole(policy.roles()))
+            .forEach(policy -> uses.add(path + privilege + " by " + policy.name()));
+      }
+    }
+  }
+
+  /// Of a catalog with one database, and routers that do not validate roles.
   static List<Integer> concerned(CatalogSnapshot before, CatalogSnapshot after) {
     return all(before, TableDescriptor.class)
         .filter(table ->
@@ -171,8 +225,8 @@ final class FullScans {
                     .equals(new PinnedFunctions(after).meaning(table)));
   }
 
-  /// Returns whether two changes of one version conflict over a role, an object or a name.
-  static boolean conflict(CatalogSnapshot base, CatalogSnapshot first, CatalogSnapshot second) {
+  /// Returns whether two changes of one version have a role, an object or a name in common.
+  static boolean overlap(CatalogSnapshot base, CatalogSnapshot first, CatalogSnapshot second) {
     Set<Integer> theirs = changed(base, first, false);
     Set<Integer> mine = changed(base, second, true);
     return changesRole(base, first)
@@ -189,8 +243,7 @@ final class FullScans {
     return all(before, RoleDescriptor.class)
         .anyMatch(old ->
             !(after.find(old.id()) instanceof RoleDescriptor now
-                && old.memberOf().equals(now.memberOf())
-                && old.defaults().equals(now.defaults())));
+                && old.withoutObjects().equals(now.withoutObjects())));
   }
 
   private static Set<Integer> changed(
@@ -209,6 +262,9 @@ final class FullScans {
             : catalog.find(id));
     state.add(catalog.owner(id).id());
     state.add(catalog.owner(id).forgoneOn(id));
+    all(catalog, RoleDescriptor.class)
+        .filter(role -> role.entries().containsKey(id))
+        .forEach(role -> state.add(List.of(role.id(), role.entriesOn(id))));
     all(catalog, RoleDescriptor.class)
         .filter(role -> role.privileges().containsKey(id))
         .forEach(

@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine.schemachange;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Lists;
@@ -12,11 +13,14 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.ActingRoles;
 import io.halcyon.sql.catalog.store.AffectedTables;
 import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.ChangeLog;
+import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.DdlExecutor;
 import io.halcyon.sql.engine.EngineRunner;
@@ -31,12 +35,17 @@ import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +54,8 @@ import org.junit.jupiter.api.Test;
 class IncrementalCatalogPropertyTest {
   private final EngineRunner admin = new EngineRunner();
   private final InMemoryStorage storage = admin.storage;
+  private final Map<String, Integer> firstIds = new HashMap<>();
+  private int nextId = 100_000;
 
   private static boolean succeeds(Runnable statement) {
     try {
@@ -118,8 +129,8 @@ class IncrementalCatalogPropertyTest {
     }
   }
 
-  /// Runs a statement and rolls it back; null if it fails or changes nothing.
-  private @Nullable CatalogSnapshot uncommitted(String sql) {
+  /// Runs statements and rolls them back; null if one fails or they change nothing.
+  private @Nullable CatalogSnapshot uncommitted(String... statements) {
     EngineTransaction transaction =
         admin
             .transactions()
@@ -131,38 +142,91 @@ class IncrementalCatalogPropertyTest {
           ((DistributedEngineSession) admin.session)
               .withServices(EngineRunner.CONTEXT, transaction);
       transaction.tableModifier().beginStatement(Executor.contextWithoutTables(session));
-      DdlExecutor ddl = new DdlExecutor(transaction, session, storage);
-      return succeeds(() -> ddl.run(Parser.parse(sql).getFirst(), true))
-              && !FullScans.differences(admin.engine.catalog(), transaction.snapshot()).isEmpty()
-          ? transaction.snapshot()
-          : null;
+      for (String sql : statements) {
+        // A statement gets the same ids in every run.
+        numberFrom(firstIds.computeIfAbsent(sql, _ -> nextId += 100));
+        transaction.ids().discardPreallocated();
+        DdlExecutor ddl = new DdlExecutor(transaction, session, storage);
+        if (!succeeds(() -> ddl.run(Parser.parse(sql).getFirst(), true))) {
+          return null;
+        }
+      }
+      return FullScans.differences(admin.engine.catalog(), transaction.snapshot()).isEmpty()
+          ? null
+          : transaction.snapshot();
     } finally {
       transaction.end();
     }
   }
 
+  private void numberFrom(int first) {
+    OverlappingChangesTest.numberFrom(storage, first);
+  }
+
   @SeededTest(runs = 4, regressions = -182302607485724508L)
-  void concurrentChangesConflictAsFullScansSay(RandomGenerator random) {
+  void concurrentChangesConflictOrGiveASerialResult(RandomGenerator random) {
+    overlapChanges(
+        () -> RandomDdl.next(random),
+        (base, change) ->
+            assertThat(List.copyOf(AffectedTables.between(base, change, () -> false).tables()))
+                .isEqualTo(FullScans.concerned(base, change)));
+  }
+
+  @SeededTest(runs = 4)
+  void soDoChangesOfRolesAndPrivileges(RandomGenerator random) {
+    overlapChanges(() -> RandomDdl.nextWithAuthorization(random), this::requireLossesNoticed);
+  }
+
+  /// @param check gets the catalogs before and after each single change
+  private void overlapChanges(
+      Supplier<String> statements, BiConsumer<CatalogSnapshot, CatalogSnapshot> check) {
     RandomDdl.SETUP.forEach(admin::run);
     Set<Boolean> outcomes = new HashSet<>();
     for (int round = 0; round < 6; round++) {
+      firstIds.clear();
+      numberFrom(nextId + 100);
+      nextId += 10_000;
       for (int i = 0; i < 30; i++) {
-        var _ = succeeds(() -> admin.run(RandomDdl.next(random)));
+        var _ = succeeds(() -> admin.run(statements.get()));
       }
       CatalogSnapshot base = admin.engine.catalog().in(DatabaseDescriptor.FIRST_ID);
       Map<String, CatalogSnapshot> changes = new LinkedHashMap<>();
       for (int i = 0; i < 40; i++) {
-        changes.computeIfAbsent(RandomDdl.next(random), this::uncommitted);
+        changes.computeIfAbsent(statements.get(), this::uncommitted);
       }
       changes.forEach((sql, first) -> {
-        assertThat(List.copyOf(AffectedTables.tables(base, first)))
-            .as(sql)
-            .isEqualTo(FullScans.concerned(base, first));
-        changes.forEach(
-            (other, second) -> outcomes.add(rebases(base, first, second, sql + "; " + other)));
+        assertThatCode(() -> check.accept(base, first)).as(sql).doesNotThrowAnyException();
+        changes.forEach((other, second) -> outcomes.add(rebases(base, sql, first, other, second)));
       });
     }
     assertThat(outcomes).containsOnly(true, false);
+  }
+
+  /// A transaction that may no longer do what it did on a table must notice, on any router.
+  private void requireLossesNoticed(CatalogSnapshot before, CatalogSnapshot after) {
+    Predicate<Descriptor> kept = view -> view.equals(after.find(view.id()));
+    AffectedTables byRole = AffectedTables.between(before, after, () -> true);
+    AffectedTables byTable = AffectedTables.between(before, after, () -> false);
+    for (RoleDescriptor role : Lists.filter(before.roles(), each -> !each.isBuiltIn())) {
+      ActingRoles acting = new ActingRoles();
+      acting.add(
+          new SecurityContext(role.name(), role.name(), SecurityContext.Reason.LOGIN),
+          true,
+          before);
+      for (TableDescriptor table : FullScans.all(before, TableDescriptor.class).toList()) {
+        if (!FullScans.uses(role, table, after, kept)
+            .containsAll(FullScans.uses(role, table, before, kept))) {
+          assertThat(byTable.forReaders()).as("%s", role).contains(table.id());
+          List<Integer> validated =
+              acting.accessIds(List.of(table.id()), DatabaseDescriptor.FIRST_ID);
+          assertThat(
+                  byRole.forReaders().contains(table.id())
+                      || Lists.any(validated, byRole.accessIds()::contains))
+              .as("%s on %s", role, table.name())
+              .isTrue();
+        }
+      }
+    }
   }
 
   private static CatalogEdit edit(CatalogSnapshot base, List<DescriptorDiff> change) {
@@ -171,13 +235,27 @@ class IncrementalCatalogPropertyTest {
     return edit;
   }
 
-  private static boolean rebases(
-      CatalogSnapshot base, CatalogSnapshot first, CatalogSnapshot second, String both) {
+  private boolean rebases(
+      CatalogSnapshot base,
+      String firstSql,
+      CatalogSnapshot first,
+      String secondSql,
+      CatalogSnapshot second) {
+    String both = firstSql + "; " + secondSql;
     List<DescriptorDiff> change = FullScans.differences(base, second);
     CatalogEdit edit = edit(base, change);
     boolean rebased = succeeds(() -> edit.rebase(first));
-    if (FullScans.conflict(base, first, second)) {
-      assertThat(rebased).as(both).isFalse();
+    if (FullScans.overlap(base, first, second)) {
+      if (rebased) {
+        List<Descriptor> together = FullScans.contents(edit.snapshot());
+        assertThat(
+                Stream.of(List.of(firstSql, secondSql), List.of(secondSql, firstSql))
+                    .map(order -> uncommitted(order.toArray(String[]::new)))
+                    .anyMatch(
+                        serial -> serial != null && FullScans.contents(serial).equals(together)))
+            .as(both)
+            .isTrue();
+      }
     } else {
       CatalogSnapshot merged = edit(first, change).snapshot();
       assertThat(rebased)

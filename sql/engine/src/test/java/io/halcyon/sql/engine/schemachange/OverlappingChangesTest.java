@@ -99,6 +99,11 @@ class OverlappingChangesTest {
       drop schema empty
       drop schema s cascade
       drop role idle
+      grant alice to idle
+      comment on schema s is 'text'
+      create policy p on b to idle
+      grant usage on schema s to idle
+      alter table child add extra int
       """
           .lines()
           .toList();
@@ -121,7 +126,7 @@ class OverlappingChangesTest {
   }
 
   /// So that a statement makes the same objects, whether it runs first or second.
-  private static void numberFrom(InMemoryStorage storage, int first) {
+  static void numberFrom(InMemoryStorage storage, int first) {
     for (CatalogIndex counter : List.of(CatalogIndex.NEXT_ID, CatalogIndex.NEXT_NUMBER)) {
       int next = counter == CatalogIndex.NEXT_ID ? first : (1 << 30) + first / 2;
       storage.store(
@@ -156,11 +161,14 @@ class OverlappingChangesTest {
       List<Descriptor> together = overlapping(first, second);
       if (together != null) {
         InMemoryStorage inTurn = copy();
-        runFirst(inTurn, first);
-        numberFrom(inTurn, 20_000);
         EngineRunner sql = new EngineRunner(inTurn);
+        // As in PostgreSQL, an object gets the default privileges that its statement saw.
+        boolean before = first.startsWith("alter default") && second.startsWith("create");
         try {
-          sql.run(second);
+          for (String each : before ? List.of(second, first) : List.of(first, second)) {
+            numberFrom(inTurn, each.equals(second) ? 20_000 : 30_000);
+            sql.run(each);
+          }
         } catch (SqlError e) {
           throw new AssertionError("it has committed beside " + first, e);
         }
@@ -183,6 +191,22 @@ class OverlappingChangesTest {
           grant select on b to alice             | revoke select on a from alice
           refresh materialized view kept         | create role bob
           create temp table n (id int)           | drop table a
+          create temp table n (id int)           | drop role idle
+          create table n (id int)                | drop role idle
+          create table n (id int)                | grant idle to test
+          create table n (id int)                | alter role alice nologin
+          create table n (id int)                | alter database halcyon set work_mem = '8MB'
+          create table n (id int)                | alter default privileges grant select on tables to idle
+          create table s.n (id int)              | create extension citext schema s
+          create table s.n (id int)              | grant usage on schema s to alice
+          create table s.n (id int)              | comment on schema s is 'text'
+          create view n as select * from a       | revoke select on a from alice
+          alter table child add extra int        | alter table b add extra int
+          create extension citext                | create extension pgcrypto
+          grant usage on schema s to idle        | grant usage on schema s to alice
+          alter role alice nologin               | grant idle to alice
+          grant idle to test                     | grant alice to test
+          create role x role alice               | alter role alice set work_mem = '8MB'
           """)
   void changesOfDifferentThingsBothCommit(String one, String another) {
     assertThat(overlapping(one, another)).isNotNull();
@@ -198,11 +222,51 @@ class OverlappingChangesTest {
           drop view v4              | drop view v4              | Both change "v4".
           create table empty.n ()   | drop schema empty         | It changed "empty", which this transaction depends on.
           drop type unused          | create table n (u unused) | This transaction changes "unused", which the other depends on.
-          create table n (id int)   | grant idle to test        | One of the transactions changes role "test", which may affect all objects.
+          grant select on b to idle | drop role idle            | It changed "idle", which this transaction depends on.
+          drop role idle            | alter table b owner to idle | This transaction changes "idle", which the other depends on.
+          drop role idle            | create policy p on b to idle | This transaction changes "idle", which the other depends on.
+          grant idle to alice       | grant alice to idle       | Both change "idle".
+          grant idle to alice       | grant test to idle        | It gave role "idle" the rights of a superuser.
+          alter role idle login     | grant test to idle        | It gave role "idle" the rights of a superuser.
+          create table n (id int)   | alter role test nosuperuser | It revoked a privilege of role "test".
           """)
   void aLoserIsToldWhatWasInItsWay(String own, String first, String why) {
     assertThatThrownBy(() -> block.block(() -> other.run(first), own, "meanwhile"))
         .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.detail()).endsWith(why));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          create table s.n ()                    | revoke create on schema s from makers
+          create table s.n ()                    | revoke makers from alice
+          create table s.n (id int references b) | revoke references on b from public
+          create schema mine                     | revoke create on database halcyon from public
+          create role other                      | alter role alice nocreaterole
+          """)
+  void aBlockLosesIfItsRoleLosesWhatItHasUsed(String own, String first) {
+    other.block(
+        "create role makers role alice",
+        "alter role alice createrole",
+        "grant all on schema s to makers",
+        "grant references on b to public",
+        "grant create on database halcyon to public");
+
+    assertThatThrownBy(() -> block.as("alice").block(() -> other.run(first), own, "meanwhile"))
+        .isInstanceOfSatisfying(
+            SqlError.class, e -> assertThat(e.detail()).contains("It revoked a privilege"));
+  }
+
+  @Test
+  void membershipsThatFormACycleOnlyTogetherDoNotBothCommit() {
+    other.block("create role p", "create role q", "grant p to idle", "grant q to alice");
+
+    assertThatThrownBy(
+            () -> block.block(() -> other.run("grant alice to p"), "grant idle to q", "meanwhile"))
+        .isInstanceOfSatisfying(
+            SqlError.class, e -> assertThat(e.detail()).endsWith("a member of itself."));
   }
 
   @Test

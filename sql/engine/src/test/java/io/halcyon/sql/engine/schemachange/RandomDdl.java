@@ -89,13 +89,69 @@ final class RandomDdl {
           .lines()
           .toList();
 
+  /// Changes of roles, privileges and settings, several of which share one descriptor.
+  private static final List<String> AUTHORIZATION =
+      """
+      create role g#
+      create role h# in role g#
+      grant g# to r#
+      grant g# to g#
+      grant r# to g#
+      revoke g# from r#
+      revoke g# from g#
+      drop role g#
+      drop role r#
+      alter role r# superuser
+      alter role r# nosuperuser
+      alter role r# noinherit
+      alter role r# bypassrls
+      alter role r# nobypassrls
+      alter role g# connection limit #
+      alter role r# set work_mem = '1#MB'
+      alter role r# in database halcyon set work_mem = '1#MB'
+      alter database halcyon set work_mem = '1#MB'
+      comment on database halcyon is '#'
+      comment on schema s# is '#'
+      create extension citext schema s#
+      create extension pgcrypto schema s#
+      grant all on t# to g#
+      grant select on t# to public
+      grant select (n) on t# to r#
+      grant select on t# to r# with grant option
+      grant select on v# to g#
+      grant select on v# to public
+      grant usage on schema s# to g#
+      revoke all on t# from g#
+      revoke all on t# from public
+      revoke all on t# from r# cascade
+      revoke usage on schema s# from public
+      revoke create on schema s# from public
+      alter default privileges for role r# grant select on tables to g#
+      alter view v# owner to r#
+      alter table t# owner to g#
+      alter table t# enable row level security
+      create policy q# on t# to g# using (true)
+      reassign owned by r# to g#
+      drop owned by g#
+      """
+          .lines()
+          .toList();
+
   private static final List<String> CREATIONS =
       STATEMENTS.stream().filter(each -> each.startsWith("create")).toList();
 
   private RandomDdl() {}
 
   static String next(RandomGenerator random) {
-    List<String> choice = random.nextInt(3) == 0 ? CREATIONS : STATEMENTS;
+    return next(random, random.nextInt(3) == 0 ? CREATIONS : STATEMENTS);
+  }
+
+  /// Like {@link #next}, but mostly about roles and privileges.
+  static String nextWithAuthorization(RandomGenerator random) {
+    return random.nextInt(3) == 0 ? next(random) : next(random, AUTHORIZATION);
+  }
+
+  private static String next(RandomGenerator random, List<String> choice) {
     return Pattern.compile("#")
         .matcher(choice.get(random.nextInt(choice.size())))
         .replaceAll(_ -> Integer.toString(random.nextInt(2)))

@@ -129,7 +129,8 @@ class SandboxedFunctionCallsTest {
     SessionRunner other = new SessionRunner(session.storage);
     String index = "create index on t (outer_one(id))";
 
-    session.run("begin; " + (indexFirst ? REPLACE : index));
+    // A serializable transaction would be replayed, and build the index again.
+    session.run("begin isolation level read committed; " + (indexFirst ? REPLACE : index));
     other.run(indexFirst ? index : REPLACE);
 
     assertThat(state(session, "commit")).isEqualTo("40001");

@@ -144,7 +144,7 @@ class CatalogLeasesTest {
     SchemaBoundTransaction open = begin();
     assertThat(
             open.lockTablesShared(
-                List.of(table), new LockWaitTimeout(SystemClock.INSTANCE, () -> false, 0)))
+                List.of(table), new LockWaitTimeout(SystemClock.INSTANCE, () -> false, 0), false))
         .isFalse();
 
     leases.releaseForDdl();

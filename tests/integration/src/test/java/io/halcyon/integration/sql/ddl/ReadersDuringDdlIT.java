@@ -130,13 +130,13 @@ class ReadersDuringDdlIT {
     failsWith("40001", () -> run(reader, "insert into t values (3, 3)", "commit"));
   }
 
-  /// A transaction that has run DDL takes no metadata locks, so only its commit can notice.
   @Test
-  void aWriterWithoutLocksCannotCommitPastTheNewIndex() throws SQLException {
+  void aWriterThatHasRunDdlIsWaitedForToo() throws SQLException {
     run(reader, "begin", "create sequence q", "table t", "insert into t values (3, 3)");
-    run(ddl, INDEX);
+    run(ddl, "set lock_timeout = 100");
 
-    failsWith("40001", () -> run(reader, "commit"));
+    failsWith("55P03", () -> run(ddl, INDEX));
+    run(reader, "commit");
   }
 
   @ParameterizedTest
@@ -177,6 +177,13 @@ class ReadersDuringDdlIT {
     "drop table t, commit"
   })
   void aCommentHidesNoOtherChangeFromAReader(String change, String next) throws SQLException {
+    String role = "reader" + schemas;
+    run(
+        ddl,
+        "create role " + role,
+        "grant usage on schema s%d to %s".formatted(schemas, role),
+        "grant all on other to " + role);
+    run(reader, "set role " + role);
     run(reader, "begin isolation level read committed", "insert into other select id from t");
     run(
         ddl,
