@@ -70,9 +70,6 @@ final class TransactionReplay {
   /// The most replays for one step. Each loses to a transaction that has made progress.
   private static final int ATTEMPTS_MAX = 100;
 
-  /// The replays that follow their conflict at once. They hold locks for which others wait.
-  private static final int ATTEMPTS_WITHOUT_BACKOFF = 3;
-
   private static final int STEP_BYTES = 256;
   private static final int SHOWN_CHARS_MAX = 100;
   private static final String NOT_APPLICABLE =
@@ -308,9 +305,7 @@ final class TransactionReplay {
     hasReplayed = true;
     statistics.replayed(conflict);
     engine.markRetry();
-    if (attempt >= ATTEMPTS_WITHOUT_BACKOFF) {
-      timeouts.backOff(attempt - ATTEMPTS_WITHOUT_BACKOFF);
-    }
+    timeouts.backOff(attempt);
     try {
       SqlError error = repeatSteps();
       if (error != null) {

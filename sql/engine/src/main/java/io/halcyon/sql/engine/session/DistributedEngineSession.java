@@ -295,7 +295,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
       if (given.bound() instanceof PreparedStatement.OfDdl(var change)) {
         services.reservations().returnUnused();
         ddl.lockTablesUpFront(change, transaction, sessionContext);
-      } else if (!nested && retryEscalation.isRetry() && !given.isTableless()) {
+      } else if (!nested && retryEscalation.isRetry() && mayEscalate() && !given.isTableless()) {
         retryEscalation.escalateIfDue(transaction, sessionContext);
       }
       PreparedStatement statement = bindAndLockTables(cached, transaction, sessionContext);
@@ -606,9 +606,14 @@ public final class DistributedEngineSession implements EngineSession, StatementS
       services.sequences().onRestart();
       // No deadlock detector sees a wait for an advisory lock by the holder of row locks.
       boolean keepLocks = services.locks().onRestart();
-      boolean escalates = state.isImplicit() && retryEscalation.isDue();
+      boolean escalates = mayEscalate() && retryEscalation.isDue();
       return attempts.restart(leaveAttempt(), keepLocks && !escalates);
     });
+  }
+
+  /// A transaction may block a table's writers only if it will not wait for its client meanwhile.
+  private boolean mayEscalate() {
+    return state.isImplicit() || attempts.isCommitting();
   }
 
   @Override
@@ -752,8 +757,11 @@ public final class DistributedEngineSession implements EngineSession, StatementS
       }
       EngineTransaction transaction = currentTransaction;
       SqlError failed = SqlFailureTranslator.toSqlError(e, services::describeKey);
+      boolean timed = state.isImplicit() || attempts.isReplayingCommit();
       SqlError error =
-          transaction == null ? failed : retryEscalation.recordFailure(failed, e, transaction);
+          transaction == null
+              ? failed
+              : retryEscalation.recordFailure(failed, e, transaction, timed);
       throw services.redact(blindWritePolicy.errorToReport(error, transaction));
     } catch (SqlError e) {
       throw services.redact(blindWritePolicy.errorToReport(e, currentTransaction));

@@ -20,7 +20,7 @@ public final class Attempts {
   private boolean explicitLocks;
   private boolean committing;
   // Whether a commit has failed with the locks intact. The client relies on them no longer.
-  private boolean locksWaived;
+  private boolean replayingCommit;
   private int rowVersion = RowVersions.NONE;
 
   /// Begins the first or a later attempt.
@@ -59,6 +59,16 @@ public final class Attempts {
     committing = true;
   }
 
+  /// Returns whether the client has asked for the commit.
+  public boolean isCommitting() {
+    return committing;
+  }
+
+  /// Returns whether the current attempt has begun after a failed commit.
+  public boolean isReplayingCommit() {
+    return replayingCommit;
+  }
+
   /// Ends an attempt after a conflict.
   ///
   /// @param keepLocks false if the next attempt may wait for a transaction that waits for them
@@ -70,9 +80,9 @@ public final class Attempts {
     rowVersion = transaction.assignedRowVersion();
     explicitLocks |= transaction.hasExplicitLocks();
     boolean lost = explicitLocks && transaction.storage().hasLostLocks();
-    locksWaived |= committing && !lost;
+    replayingCommit |= committing && !lost;
     boolean kept = endAttempt(transaction, keepLocks);
-    return !explicitLocks || locksWaived || kept;
+    return !explicitLocks || replayingCommit || kept;
   }
 
   /// Returns whether the locks are kept. A transaction with DDL keeps none: it may hold the lock of
@@ -98,7 +108,7 @@ public final class Attempts {
     inherited = false;
     explicitLocks = false;
     committing = false;
-    locksWaived = false;
+    replayingCommit = false;
     rowVersion = RowVersions.NONE;
     try {
       releaseLocks();

@@ -96,8 +96,11 @@ public final class RetryEscalation {
 
   /// Records a failure of the current transaction, and returns its error, with a hint if a scan
   /// caused it.
+  ///
+  /// @param timed false if the attempt has waited for its client, so that its duration says nothing
+  ///   about the next one's
   public SqlError recordFailure(
-      SqlError error, HalcyonException exception, EngineTransaction transaction) {
+      SqlError error, HalcyonException exception, EngineTransaction transaction, boolean timed) {
     TxnConflict conflict =
         switch (exception.failure()) {
           case Failure.MustRestart(TxnConflict met) -> met;
@@ -113,7 +116,7 @@ public final class RetryEscalation {
       return error;
     }
     boolean scanned = transaction.hasScanned(conflict.key());
-    Duration attempt = since(begunNanos);
+    Duration attempt = timed ? since(begunNanos) : Duration.ZERO;
     tables.add(table.id());
     conflicts++;
     scanConflicts += scanned ? 1 : 0;

@@ -216,4 +216,16 @@ class LosingStatementTest implements Timeouts {
     assertThatThrownBy(() -> session.query(SCANS + " returning pg_advisory_unlock(id)", owner))
         .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("40001"));
   }
+
+  @Test
+  void aReplayedCommitIsGivenPrecedenceWhateverTimeItsClientHasTaken() {
+    session.query("begin; " + SCANS, owner);
+    clock.advanceMillis(60_000);
+    loseAfter(1);
+
+    session.query("commit", owner);
+
+    assertThat(attempts).isEqualTo(8);
+    assertThat(owner.run("select n from busy")).containsExactly("1");
+  }
 }
