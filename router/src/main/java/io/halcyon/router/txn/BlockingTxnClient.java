@@ -77,9 +77,17 @@ public final class BlockingTxnClient {
         && !(inProgress instanceof TxnCommand.Lock)
         && deferredSubmit == null) {
       pendingResult.completeExceptionally(new HalcyonException(TxnFailures.cancellation()));
-    } else {
+    } else if (!isUniquenessCheckWithoutWait(inProgress)) {
       var _ = driver.tryAbort(TxnFailures.rolledBack());
     }
+  }
+
+  /// Such a check gets the grace period to finish, so that a cancelled insert ends its transaction
+  /// only if it waits for a lock.
+  private boolean isUniquenessCheckWithoutWait(TxnCommand command) {
+    return command instanceof TxnCommand.Lock lock
+        && lock.purpose().inserts()
+        && coordinator.waitsFor().isEmpty();
   }
 
   public void lockTimeout(LongSupplier millis) {

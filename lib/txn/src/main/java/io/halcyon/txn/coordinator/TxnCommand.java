@@ -135,7 +135,7 @@ public sealed interface TxnCommand {
       /// Locks absent keys that are about to be inserted; existing keys are only read.
       INSERT_IF_ABSENT;
 
-      boolean inserts() {
+      public boolean inserts() {
         return this == INSERT || this == INSERT_IF_ABSENT;
       }
     }
