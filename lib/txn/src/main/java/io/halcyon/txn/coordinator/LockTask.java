@@ -354,7 +354,9 @@ final class LockTask {
     } else if (newer) {
       Key changed = grants.keySet().iterator().next();
       context.failAttempt(step, Conflict.of(Conflict.Kind.WRITE_CHANGED, null, changed, latest));
-    } else if (snapshot && !attempt.hasRead() && holdsOnlyNewKeys()) {
+    } else if (snapshot && attempt.hasRead()) {
+      finish(step);
+    } else if (snapshot && holdsOnlyNewKeys()) {
       // Each of these keys is validated from its own lock, so there is nothing to refresh.
       attempt.readAt(Math.max(before, latest));
       finish(step);
