@@ -37,7 +37,7 @@ public final class RetryEscalation {
   /// read a table takes its lock only for attempts shorter than this.
   private static final Duration RUN_MAX = Duration.ofSeconds(5);
 
-  /// After an escalation has blocked writers in vain, the next one waits this many times as long.
+  /// After an escalation has timed out, the next one waits this many times as long.
   private static final int PAUSE_FACTOR = 4;
 
   private final PhysicalClock clock;

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Autocommit statements of many sessions on one row all succeed, in a few attempts each.
 @Timeout(180)
 class AutocommitContentionIT {
-  private static final int SESSIONS = Integer.getInteger("halcyon.sessions", 16);
+  private static final int SESSIONS = 16;
   private static final int ROUNDS = 2;
   private static final int RETRIES_EACH_MAX = 4;
 
@@ -70,23 +70,29 @@ class AutocommitContentionIT {
   @ParameterizedTest
   @MethodSource("increments")
   void noIncrementFailsOrIsLost(String level, String increment) throws Exception {
+    increment(SESSIONS, level, increment);
+  }
+
+  @Test
+  void moreSessionsNeedNoMoreAttemptsEach() throws Exception {
+    increment(64, "serializable", INCREMENTS.getFirst());
+  }
+
+  private static void increment(int sessions, String level, String increment) throws Exception {
+    long statements = (long) sessions * ROUNDS;
     try (JdbcSession observer = connect()) {
       observer.ok("UPDATE tally SET n = 0");
       long retries = retries(observer);
-      runInAllSessions(level, increment);
-      assertThat(observer.run("SELECT n FROM tally WHERE id = 1"))
-          .isEqualTo("" + SESSIONS * ROUNDS);
-      System.out.println(
-          "RETRIES " + (retries(observer) - retries) + " " + level + " " + increment);
-      assertThat(retries(observer) - retries)
-          .isLessThanOrEqualTo((long) SESSIONS * ROUNDS * RETRIES_EACH_MAX);
+      runInSessions(sessions, level, increment);
+      assertThat(observer.run("SELECT n FROM tally WHERE id = 1")).isEqualTo("" + statements);
+      assertThat(retries(observer) - retries).isLessThanOrEqualTo(statements * RETRIES_EACH_MAX);
     }
   }
 
   /// No row lock helps these statements, because each writes another row.
   @Test
   void statementsThatScanWhatTheOthersInsertAllSucceed() throws Exception {
-    runInAllSessions("serializable", "INSERT INTO tickets SELECT count(*) FROM tickets");
+    runInSessions(SESSIONS, "serializable", "INSERT INTO tickets SELECT count(*) FROM tickets");
     try (JdbcSession observer = connect()) {
       assertThat(observer.run("SELECT count(*), max(n) + 1 FROM tickets"))
           .isEqualTo(SESSIONS * ROUNDS + "|" + SESSIONS * ROUNDS);
@@ -100,10 +106,10 @@ class AutocommitContentionIT {
                 + " WHERE datname = current_database()"));
   }
 
-  private static void runInAllSessions(String level, String statement) throws Exception {
+  private static void runInSessions(int sessions, String level, String statement) throws Exception {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<?>> all = new ArrayList<>();
-      for (int i = 0; i < SESSIONS; i++) {
+      for (int i = 0; i < sessions; i++) {
         all.add(
             threads.submit(() -> {
               try (JdbcSession session = connect()) {
