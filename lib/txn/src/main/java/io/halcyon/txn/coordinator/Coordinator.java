@@ -638,6 +638,8 @@ public final class Coordinator {
     if (txn != null && holds && step.millis() - lastHeartbeatMillis >= config.heartbeatMillis()) {
       lastHeartbeatMillis = step.millis();
       pusher.heartbeat(step, txn);
+    } else if (txn != null) {
+      pusher.renewWaitEdges(step, txn);
     }
   }
 

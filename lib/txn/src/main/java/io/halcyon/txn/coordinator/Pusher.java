@@ -35,8 +35,13 @@ final class Pusher {
 
   private static final int REMEMBERED_MAX = 8;
 
+  /// An anchor forgets wait-for edges after 400 ms. At a distance, a lock request and its search
+  /// for a deadlock take longer than that.
+  private static final long EDGE_RENEWAL_MILLIS = 250;
+
   private final CoordinatorContext context;
   private final List<PushResult.Above> remembered = new ArrayList<>();
+  private long edgesReportedMillis;
 
   Pusher(CoordinatorContext context) {
     this.context = context;
@@ -245,6 +250,14 @@ final class Pusher {
     }
   }
 
+  /// Reports this transaction's wait-for edges again before the anchor forgets them.
+  void renewWaitEdges(CoordinatorStep step, TxnRef self) {
+    if (!context.waitsFor().isEmpty()
+        && step.millis() - edgesReportedMillis >= EDGE_RENEWAL_MILLIS) {
+      heartbeatAnchor(step, self);
+    }
+  }
+
   /// Sends a heartbeat to the anchor and to the other shards with locks.
   void heartbeat(CoordinatorStep step, TxnRef self) {
     context.followMovedLocks();
@@ -259,6 +272,7 @@ final class Pusher {
   /// Sends a heartbeat with the wait-for edges to the anchor, and returns the anchor's shard.
   private ShardId heartbeatAnchor(CoordinatorStep step, TxnRef self) {
     ShardId anchor = context.routing().shardOf(self.anchor());
+    edgesReportedMillis = step.millis();
     sendHeartbeat(step, anchor, new Request.Heartbeat(self, context.waitsFor()));
     return anchor;
   }

@@ -31,7 +31,7 @@ class DistantLocksTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 3, 6})
-  void theYoungestOfACycleFindsIt(int size) {
+  void theYoungestOfACycleFindsItInItsNextSearch(int size) {
     for (int roundTrip : new int[] {200, 300}) {
       for (int stagger = 0; stagger < 600; stagger += 260) {
         FakeCluster cluster = cluster();
@@ -45,7 +45,10 @@ class DistantLocksTest {
           cycle.get(i).say(lock((i + 1) % size));
         }
 
-        cluster.pass(6_000);
+        // The leader reports a wait after at most 200 ms. A search takes a round trip for each
+        // other
+        // member, and one may have begun already. The victim then releases its locks.
+        cluster.pass(2 * (210 + (long) size * roundTrip) + roundTrip);
 
         assertThat(cycle.getLast().last())
             .as("%d ms apart at %d ms", stagger, roundTrip)
