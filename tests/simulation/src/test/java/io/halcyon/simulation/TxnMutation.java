@@ -33,6 +33,8 @@ public enum TxnMutation {
   DECISION_IGNORES_PUSHES,
   /// The anchor may decide a commit timestamp above the one up to which the reads were validated.
   DECISION_PASSES_READS,
+  /// A read above a reserved timestamp neither waits for the commit nor pushes it.
+  READ_PASSES_RESERVATION,
   /// The commit timestamp ignores the participants' prepare timestamps.
   IGNORE_PREPARED_TIMESTAMP,
   /// Intents are resolved as committed before the decision is made.

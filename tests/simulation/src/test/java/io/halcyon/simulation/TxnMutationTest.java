@@ -40,7 +40,7 @@ class TxnMutationTest {
   private static long detectingSeed(TxnMutation mutation) {
     return switch (mutation) {
       case EVALUATE_OLD_REQUESTS, SPLIT_BEFORE_LOCKS_SAVED -> 4;
-      case EMPTY_RESULT_NOT_RECORDED -> 3;
+      case EMPTY_RESULT_NOT_RECORDED, READ_PASSES_RESERVATION -> 3;
       case RECOVER_WITHOUT_RECORD, AMBIGUOUS_COMMIT_REPLAYED -> 5;
       case HANDOVER_OF_KEYS_GIVEN_UP, VALIDATION_OF_FIRST_PAGE, MOVE_WITHOUT_FREEZE -> 12;
       case MOVE_WITHOUT_SESSIONS -> 18;

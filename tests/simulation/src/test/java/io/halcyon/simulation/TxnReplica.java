@@ -15,6 +15,7 @@ import io.halcyon.txn.participant.StepTime;
 import io.halcyon.txn.participant.TermBound;
 import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnOutcome;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,6 +48,8 @@ final class TxnReplica implements RaftMember.Listener {
     private final List<Runnable> deferred = new ArrayList<>();
     private @Nullable Participant participant;
     private @Nullable TxnDisk disk;
+    // The attempt whose one-phase commit has most recently had to move.
+    private @Nullable TxnId moved;
     private long lastCall;
     private int proposals;
     // All keys count as read up to this timestamp.
@@ -292,7 +295,25 @@ final class TxnReplica implements RaftMember.Listener {
     leader.calls.put(
         leader.lastCall,
         new PendingCall(request, node.lease().session(), state.owned(), known, reply));
-    step(new Input.RequestReceived(leader.lastCall, request), request);
+    step(new Input.RequestReceived(leader.lastCall, mutated(leader, request)), request);
+  }
+
+  /// A read passes a reservation if it counts as the holder's own. The holder has no intents here
+  /// that this would hide too.
+  private Request mutated(TermState leader, Request request) {
+    return request instanceof Request.Read read
+            && leader.moved != null
+            && context.writesWithDecision()
+            && context.hasMutation(TxnMutation.READ_PASSES_RESERVATION)
+        ? new Request.Read(
+            leader.moved,
+            read.readAt(),
+            read.spans(),
+            read.limit(),
+            read.reverse(),
+            read.known(),
+            read.limitEach())
+        : request;
   }
 
   private void step(Input input, @Nullable Request request) {
@@ -432,7 +453,10 @@ final class TxnReplica implements RaftMember.Listener {
     if (waiting == null) {
       return;
     }
-
+    if (waiting.request instanceof Request.CommitOnePhase commit
+        && reply.response() instanceof Response.MustMove) {
+      leader.moved = commit.txn().id();
+    }
     if (waiting.request instanceof Request.Push
         && reply.response() instanceof Response.Pending(long above, _, _)
         && above > 0) {
