@@ -395,7 +395,9 @@ final class Writer {
       }
       for (Blocker other : context.locks().blockers(txn, key, LockMode.EXCLUSIVE, step.millis())) {
         boolean holds = !other.queued() && other.mode().isExclusive();
-        if (holds && other.txn().id().attempt() > 0) {
+        // The owner of an older intent may be dead, and only a waiter finds that out.
+        boolean prepared = intent != null && intent.txn().id().equals(other.txn().id());
+        if (holds && !prepared && other.txn().id().attempt() > 0) {
           return new Response.WriteConflict(key, 0, other.txn(), true);
         }
       }

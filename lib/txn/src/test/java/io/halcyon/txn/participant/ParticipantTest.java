@@ -83,6 +83,21 @@ class ParticipantTest {
   }
 
   @Test
+  void aWriteWaitsForAnOlderIntentOfARestartedTransactionWhoseRouterMayBeDead() {
+    TxnRef restarted = new TxnRef(new TxnId(txn(1).id().request(), 1, 1), KEY);
+    long basis = prepared(restarted) + 1;
+
+    long call =
+        shard.ask(new Request.Prepare(txn(2), List.of(new Write(KEY, VALUE, basis)), basis));
+    assertThat(shard.answer(call)).isNull();
+    answer(
+        new Request.Resolve(
+            restarted, List.of(KEY), new TxnOutcome.Aborted(Cause.COORDINATOR_SILENT), true));
+
+    assertThat(shard.answer(call)).isInstanceOf(Response.Prepared.class);
+  }
+
+  @Test
   void aReadAboveTheBoundWaitsForOne() {
     answer(read(0));
     shard.cutOff();
