@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a cluster after its faults have stopped, and requires progress within bounds of simulated
@@ -114,6 +115,13 @@ final class LivenessCheck {
                   .findFirst()
                   .orElse(null));
     }
+  }
+
+  /// Returns whether all replicas of each data shard have applied the same entries at this moment.
+  boolean dataReplicasAgree() {
+    return Stream.of(SimulatedCluster.FIRST, SimulatedCluster.SECOND)
+        .allMatch(shard ->
+            cluster.voters(shard).stream().map(id -> applied(id, shard)).distinct().count() == 1);
   }
 
   /// Heals the remaining faults. All nodes must then join, complete a change of the grantors, and

@@ -39,6 +39,10 @@ final class TxnMover {
     resting = true;
   }
 
+  void stop() {
+    process.kill();
+  }
+
   /// Crashes the mover and starts a successor. Messages already sent are still delivered.
   void crash() {
     process.kill();

@@ -410,6 +410,11 @@ public final class TxnSimulation {
     process.kill();
     context.calm();
     movers.forEach(TxnMover::rest);
+    if (cluster.settings().timeScale() > 1) {
+      // Over slow links two movers would preempt each other for long. A deposed leader stops its
+      // own.
+      movers.stream().skip(1).forEach(TxnMover::stop);
+    }
     context.routers().forEach(router -> router.fragile(0));
     clients.forEach(TxnClient::stop);
     LivenessCheck liveness = new LivenessCheck(cluster);
@@ -543,17 +548,17 @@ public final class TxnSimulation {
               Isolation.SERIALIZABLE,
               List.of(new TxnProgram.Step.Say(scan))));
       liveness.await(cluster.settings().healMillis(), "a scan has not finished", this::unfinished);
-      if (liveness.runUntil(600, () -> busyRouter() == null && context.oracle().leftovers() == null)
-          || context.oracle().leftovers() == null) {
-        match(liveness);
+      liveness.awaitCatchUp();
+      if (liveness.runUntil(
+          600, () -> context.oracle().leftovers() == null && liveness.dataReplicasAgree())) {
+        match();
         return;
       }
     }
     throw LivenessCheck.violation("never resolved: " + context.oracle().leftovers());
   }
 
-  private void match(LivenessCheck liveness) {
-    liveness.awaitCatchUp();
+  private void match() {
     for (ShardId shard : List.of(SimulatedCluster.FIRST, SimulatedCluster.SECOND)) {
       Set<Key> keys = context.ring().current().keysOf(shard);
       for (NodeId voter : cluster.voters(shard)) {
