@@ -120,7 +120,6 @@ SQL
   read_cpu
   since=$SECONDS before=$cpu
   sql <<SQL
-
 begin;
 insert into parent select g, g % 10, repeat(md5(g::text), 40), g from generate_series(1, $rows) g;
 insert into child select g, g from generate_series(1, $rows) g;

@@ -103,8 +103,7 @@ public final class DistributedSqlEngine implements SqlEngine {
     this.memory = memory;
     this.sequences = new Sequences(storage);
     this.catalogs = new CatalogCache(storage);
-    this.leases =
-        new CatalogLeases(storage, catalogs::layouts, config.catalogLease(), clock::monotonicNanos);
+    this.leases = new CatalogLeases(storage, catalogs::layouts, config.catalogLease(), clock);
     // Maintenance uses transactions and jobs, and is triggered by both, so they look it up late.
     this.transactions =
         new TransactionFactory(

@@ -2,6 +2,7 @@ package io.halcyon.sql.engine.catalog;
 
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.catalog.store.LeaseStore;
@@ -47,11 +48,13 @@ public final class CatalogLeases {
 
   private static final Duration MARGIN_MAX = Duration.ofMillis(500);
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
+  private static final Duration STRETCHED_MAX = Duration.ofMinutes(1);
 
   private final Storage storage;
   private final Function<StorageTransaction, LayoutCache> layouts;
   private final Duration duration;
   private final LongSupplier nanoTime;
+  private final PhysicalClock clock;
   private final long holder = Randomness.identity();
   private final AtomicBoolean requestInFlight = new AtomicBoolean();
   // Serializes changes of this process's stored lease row, and guards the three fields below.
@@ -66,6 +69,8 @@ public final class CatalogLeases {
   private volatile long notBeforeNanos;
   private volatile long usedNanos;
   private volatile boolean closed;
+  // Written under `storedLeaseLock`.
+  private long latestExpiry;
 
   /// @param layouts returns the layouts of the catalog version that a transaction reads
   /// @param duration the lease duration; zero disables leases
@@ -73,11 +78,12 @@ public final class CatalogLeases {
       Storage storage,
       Function<StorageTransaction, LayoutCache> layouts,
       Duration duration,
-      LongSupplier nanoTime) {
+      PhysicalClock clock) {
     this.storage = storage;
     this.layouts = layouts;
     this.duration = duration;
-    this.nanoTime = nanoTime;
+    this.nanoTime = clock::monotonicNanos;
+    this.clock = clock;
     this.notBeforeNanos = nanoTime.getAsLong();
     this.usedNanos = notBeforeNanos;
   }
@@ -93,7 +99,7 @@ public final class CatalogLeases {
     if (now - usedNanos > renewalNanos()) {
       usedNanos = now;
     }
-    if (lease == null || now - lease.term().takenNanos() > renewalNanos()) {
+    if (lease == null || now - lease.term().takenNanos() > renewalNanos(lease.term())) {
       acquireInBackground(now);
     }
     // The local clock only decides whether the lease is worth trying; correctness does not depend
@@ -111,6 +117,26 @@ public final class CatalogLeases {
     return duration.toNanos() / RENEWALS_PER_LEASE;
   }
 
+  private static long renewalNanos(CatalogLease.Term term) {
+    return lengthNanos(term) / RENEWALS_PER_LEASE;
+  }
+
+  private static long lengthNanos(CatalogLease.Term term) {
+    return HlcTimestamp.millisOf(term.expiry() - term.readAt()) * 1_000_000;
+  }
+
+  /// Returns the expiry for a lease that is taken now. A process that lacks CPU takes a longer one,
+  /// because it would otherwise do little but renew. DDL waits for the stored expiry, which never
+  /// goes back, since transactions may rely on an earlier term.
+  private long nextExpiry(long readAt) {
+    long millis = duration.toMillis();
+    if (clock.lacksCpu()) {
+      millis = Math.max(millis, Math.min(millis * clock.slowdown(), STRETCHED_MAX.toMillis()));
+    }
+    latestExpiry = Math.max(latestExpiry, readAt + HlcTimestamp.packMillis(millis));
+    return latestExpiry;
+  }
+
   /// Returns whether, by the local clock, a lease will block DDL for a while longer.
   public boolean isValid(CatalogLease lease) {
     return isValid(lease, nanoTime.getAsLong());
@@ -118,7 +144,8 @@ public final class CatalogLeases {
 
   private boolean isValid(CatalogLease lease, long now) {
     long margin = Math.min(duration.toNanos() / 4, MARGIN_MAX.toNanos());
-    return !lease.revoked() && now - lease.term().takenNanos() <= duration.toNanos() - margin;
+    CatalogLease.Term term = lease.term();
+    return !lease.revoked() && now - term.takenNanos() <= lengthNanos(term) - margin;
   }
 
   private static Thread inBackground(Runnable work) {
@@ -129,7 +156,7 @@ public final class CatalogLeases {
   private void renewAfter(CatalogLease lease, CatalogLease.Term term) {
     while (!lease.closed() && lease.term().equals(term)) {
       long now = nanoTime.getAsLong();
-      long untilDue = term.takenNanos() + renewalNanos() - now;
+      long untilDue = term.takenNanos() + renewalNanos(term) - now;
       if (now - usedNanos > IDLE_LENGTHS * duration.toNanos() && !lease.hasUsers()) {
         release(Duration.ZERO);
       } else if (!isValid(lease, now)) {
@@ -138,7 +165,8 @@ public final class CatalogLeases {
       } else if (untilDue <= 0) {
         acquireInBackground(now);
       }
-      LockSupport.parkNanos(untilDue > 0 ? untilDue : Math.min(RETRY.toNanos(), renewalNanos()));
+      LockSupport.parkNanos(
+          untilDue > 0 ? untilDue : Math.min(RETRY.toNanos() * clock.slowdown(), renewalNanos()));
     }
   }
 
@@ -189,7 +217,7 @@ public final class CatalogLeases {
         if (closed || fences.stream().anyMatch(fence -> fence.until() >= readAt)) {
           return false;
         }
-        long until = readAt + HlcTimestamp.packMillis(duration.toMillis());
+        long until = nextExpiry(readAt);
         LeaseStore.putLease(transaction, holder, until);
         transaction.commit();
         onGranted(read, new CatalogLease.Term(readAt, until, requestedNanos));

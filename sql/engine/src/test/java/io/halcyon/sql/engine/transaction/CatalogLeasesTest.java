@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.store.CatalogStore;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
@@ -37,15 +39,39 @@ class CatalogLeasesTest {
 
   private final InMemoryStorage storage = new InMemoryStorage();
   private final AtomicLong nanos = new AtomicLong();
+  private final AtomicInteger acquisitions = new AtomicInteger();
   private final CatalogLeases leases =
-      new CatalogLeases(storage, CatalogLeasesTest::layouts, LENGTH, nanos::get);
+      new CatalogLeases(storage, this::countedLayouts, LENGTH, new Clock());
   private final SharedMetadataLocks sharedLocks = new SharedMetadataLocks(storage);
   private final Semaphore asked = new Semaphore(0);
   private final Semaphore answered = new Semaphore(0);
+  private volatile int slowdown = 1;
   private int table;
+
+  private final class Clock implements PhysicalClock {
+    @Override
+    public long millis() {
+      return HlcTimestamp.millisOf(storage.now);
+    }
+
+    @Override
+    public long monotonicNanos() {
+      return nanos.get();
+    }
+
+    @Override
+    public int slowdown() {
+      return slowdown;
+    }
+  }
 
   private static LayoutCache layouts(StorageTransaction transaction) {
     return new LayoutCache(CatalogStore.load(transaction), SessionContext.FOR_TEXTS);
+  }
+
+  private LayoutCache countedLayouts(StorageTransaction transaction) {
+    acquisitions.incrementAndGet();
+    return layouts(transaction);
   }
 
   @BeforeEach
@@ -116,6 +142,28 @@ class CatalogLeasesTest {
     assertThat(isLeased()).isTrue();
     pass(999);
     assertThat(isLeased()).isFalse();
+  }
+
+  @Test
+  void aProcessThatLacksCpuTakesALongerLeaseWhoseExpiryNeverGoesBack() {
+    CatalogLease lease = Objects.requireNonNull(leases.enter());
+    long first = lease.until();
+    slowdown = 10;
+    pass(1_001);
+    await(() -> isLeased() && lease.until() > first);
+    long stretched = lease.until();
+    assertThat(HlcTimestamp.millisOf(stretched - first)).isGreaterThan(54_000);
+
+    slowdown = 1;
+    int before = acquisitions.get();
+    pass(30_000);
+    await(() -> isLeased() && acquisitions.get() > before);
+    int renewed = acquisitions.get();
+    // The next renewal begins only after that one has ended.
+    pass(11_000);
+    await(() -> isLeased() && acquisitions.get() > renewed);
+
+    assertThat(lease.until()).isEqualTo(stretched);
   }
 
   @Test
