@@ -32,6 +32,7 @@ import io.halcyon.rpc.http.HttpPage;
 import io.halcyon.rpc.memory.MessageMemoryPool;
 import io.halcyon.rpc.monitor.MetricSampler;
 import io.halcyon.rpc.monitor.ProcessResources;
+import io.halcyon.rpc.monitor.StallMonitor;
 import io.halcyon.rpc.tls.Tls;
 import io.halcyon.rpc.trace.Tracing;
 import io.netty.channel.ChannelFactory;
@@ -176,7 +177,7 @@ public final class Node implements AutoCloseable {
     this.bootstrap = new Bootstrap(config.membership(), directory, peers, hello(Optional.empty()));
     this.clockWatch =
         peers.clockWatch(clocks.time(), identityResolver.clockHost(addresses.rpc(), this::active));
-    this.stopMonitoringStalls = SystemClock.INSTANCE.monitorStalls();
+    this.stopMonitoringStalls = StallMonitor.INSTANCE.retain();
     metrics.watch(clock);
     metrics.watch(clocks.time());
     metrics.watch(storage);

@@ -242,7 +242,7 @@ final class PeriodicTasks implements AutoCloseable {
   private void schedulePeriodic(Duration period, int slowdownMax, Runnable task) {
     if (!closed) {
       IntSupplier slowdown = () -> Math.min(slowdownMax, resources.clock().physical().slowdown());
-      scheduled.add(BackgroundTimer.start(resources.timer(), period, slowdown, task));
+      scheduled.add(BackgroundTimer.start(resources.timer()::schedule, period, slowdown, task));
     }
   }
 

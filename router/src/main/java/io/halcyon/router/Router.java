@@ -80,6 +80,7 @@ import io.halcyon.rpc.http.HttpEndpoints;
 import io.halcyon.rpc.memory.MessageMemoryPool;
 import io.halcyon.rpc.monitor.MetricSampler;
 import io.halcyon.rpc.monitor.ProcessResources;
+import io.halcyon.rpc.monitor.StallMonitor;
 import io.halcyon.rpc.tls.Tls;
 import io.halcyon.rpc.trace.Tracing;
 import io.halcyon.rpc.version.Build;
@@ -183,7 +184,7 @@ public final class Router implements AutoCloseable {
         config.tls().open("router.tls", Tls::router, List.of(config.listen().host())).orElse(null);
     AddressBook addresses = new AddressBook(Map.of());
     view.onChange(map -> addresses.update(map.state()));
-    closers.push(SystemClock.INSTANCE.monitorStalls());
+    closers.push(StallMonitor.INSTANCE.retain());
     EventLoops loops = EventLoops.ofServer(tls, addresses, sockets);
     closers.push(loops::close);
     RouterMetrics metrics = new RouterMetrics();

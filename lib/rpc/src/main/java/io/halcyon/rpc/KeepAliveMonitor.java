@@ -43,7 +43,10 @@ final class KeepAliveMonitor {
     silentThirds = 0;
     timer =
         BackgroundTimer.start(
-            loop, Duration.ofNanos(thirdNanos), SystemClock.INSTANCE::slowdown, this::tick);
+            loop::schedule,
+            Duration.ofNanos(thirdNanos),
+            SystemClock.INSTANCE::slowdown,
+            this::tick);
   }
 
   /// Records that a message was received.

@@ -56,7 +56,8 @@ final class HostThreads implements AutoCloseable {
   /// Runs a check every second, or less often while the process lacks CPU.
   void everySecond(PhysicalClock clock, Runnable check) {
     var _ =
-        BackgroundTimer.start(watch, Duration.ofSeconds(1), clock::slowdown, () -> logged(check));
+        BackgroundTimer.start(
+            watch::schedule, Duration.ofSeconds(1), clock::slowdown, () -> logged(check));
   }
 
   void after(Duration delay, Runnable check) {

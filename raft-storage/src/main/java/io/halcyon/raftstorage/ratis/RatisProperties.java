@@ -65,7 +65,7 @@ final class RatisProperties {
         properties, time(config.stepDownWait()));
   }
 
-  /// Stretches the timeout of a group's first election, which Ratis reads anew for each attempt.
+  /// Stretches the timeout of a group's first election, which Ratis reads again for each attempt.
   static void stretchFirstElection(
       RaftProperties properties, RaftConfig config, PhysicalClock clock) {
     long nanos = clock.stretch(config.electionTimeoutMax().dividedBy(2).toNanos());

@@ -75,7 +75,7 @@ public final class PeerTransport implements AutoCloseable {
     for (EventExecutor loop : loops) {
       var _ =
           BackgroundTimer.start(
-              loop,
+              loop::schedule,
               Duration.ofMillis(period),
               () -> Math.min(SWEEP_SLOWDOWN_MAX, context.clock.slowdown()),
               () -> sweep(loop));

@@ -121,7 +121,7 @@ public final class Access {
   private static BackgroundTimer every(
       ScheduledExecutorService timer, Duration pause, Runnable task) {
     return BackgroundTimer.start(
-        timer,
+        timer::schedule,
         pause,
         () -> Math.min(SLOWDOWN_MAX, SystemClock.INSTANCE.slowdown()),
         () -> Thread.ofVirtual().name("halcyon-access").start(task));

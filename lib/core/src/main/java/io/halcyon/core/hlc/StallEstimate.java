@@ -8,9 +8,10 @@ package io.halcyon.core.hlc;
 ///
 /// @param peakSlowdown the greatest recent slowdown, which decays more slowly than the slowdown
 /// @param longestNanos the longest recent stall, which decays likewise
-record StallEstimate(Window lasting, Window recent, double peakSlowdown, double longestNanos) {
+public record StallEstimate(
+    Window lasting, Window recent, double peakSlowdown, double longestNanos) {
   /// A shorter delay is ordinary scheduling.
-  static final long STALL_NANOS_MIN = 20_000_000;
+  public static final long STALL_NANOS_MIN = 20_000_000;
 
   private static final long TIMER_SLACK_NANOS = 1_000_000;
 
@@ -21,13 +22,13 @@ record StallEstimate(Window lasting, Window recent, double peakSlowdown, double 
   /// One pause, however long, is no lasting lack of CPU.
   private static final long COUNTED_NANOS_MAX = 500_000_000;
 
-  static final StallEstimate NONE =
+  public static final StallEstimate NONE =
       new StallEstimate(new Window(4e9, 0, 2e9), new Window(1e9, 0, 1e9), 1, 0);
 
   /// Stalled time and all time, weighted by their age.
   ///
   /// @param memoryNanos the weight of the past falls to 1/e in this time
-  record Window(double memoryNanos, double stalledNanos, double totalNanos) {
+  public record Window(double memoryNanos, double stalledNanos, double totalNanos) {
     Window after(long elapsedNanos, long stallNanos) {
       double weight = Math.exp(-elapsedNanos / memoryNanos);
       double added = memoryNanos * (1 - weight);
@@ -42,7 +43,7 @@ record StallEstimate(Window lasting, Window recent, double peakSlowdown, double 
   }
 
   /// Returns the estimate after a sleep that ended `lateNanos` after it was due.
-  StallEstimate after(long sleepNanos, long lateNanos) {
+  public StallEstimate after(long sleepNanos, long lateNanos) {
     // Between stalls that take most of the time, shorter delays are part of the same lack of CPU.
     long stall =
         lateNanos < (lasting.slowdown() < 3 ? STALL_NANOS_MIN : TIMER_SLACK_NANOS) ? 0 : lateNanos;

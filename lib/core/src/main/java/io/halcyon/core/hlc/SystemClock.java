@@ -1,17 +1,28 @@
 package io.halcyon.core.hlc;
 
+import org.jspecify.annotations.Nullable;
+
 /// The machine's clock: the only class that reads time.
 public final class SystemClock implements PhysicalClock {
   public static final SystemClock INSTANCE = new SystemClock();
 
-  private final StallMonitor stalls = new StallMonitor(this);
+  private record Stalls(StallEstimate estimate, long dueNanos) {}
+
+  private volatile @Nullable Stalls stalls;
 
   private SystemClock() {}
 
-  /// Measures this process's stalls until the returned action has run. A server calls this; without
-  /// it, the process counts as healthy.
-  public Runnable monitorStalls() {
-    return stalls.retain();
+  /// Records what a server's monitor has measured. Without a report the process counts as healthy.
+  ///
+  /// @param dueNanos when the next report is due. Any time beyond that counts as a stall, because
+  ///   other threads may wake from a pause before the monitor does
+  public void reportStalls(StallEstimate estimate, long dueNanos) {
+    stalls = new Stalls(estimate, dueNanos);
+  }
+
+  /// Records that no more reports will come.
+  public void forgetStalls() {
+    stalls = null;
   }
 
   @Override
@@ -26,11 +37,15 @@ public final class SystemClock implements PhysicalClock {
 
   @Override
   public int slowdown() {
-    return stalls.slowdown();
+    Stalls known = stalls;
+    return known == null ? 1 : known.estimate().slowdown();
   }
 
   @Override
   public long stretch(long timeoutNanos) {
-    return stalls.stretch(timeoutNanos);
+    Stalls known = stalls;
+    return known == null
+        ? timeoutNanos
+        : known.estimate().stretch(timeoutNanos, monotonicNanos() - known.dueNanos());
   }
 }

@@ -1,9 +1,8 @@
 package io.halcyon.core.load;
 
 import java.time.Duration;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -11,18 +10,25 @@ import org.jspecify.annotations.Nullable;
 /// Runs a periodic task less often while its process lacks CPU. At a fixed rate, background work
 /// would take a growing share of a shrinking quota, and repeat the runs that a pause has skipped.
 ///
-/// Ends with its executor, or when it is closed. Thread-safe.
+/// Ends with its scheduler, or when it is closed. Thread-safe.
 public final class BackgroundTimer implements AutoCloseable {
-  private final ScheduledExecutorService executor;
+  /// Runs a task once after a delay, on a thread of the caller's.
+  @FunctionalInterface
+  public interface Scheduler {
+    /// @throws RejectedExecutionException if it has stopped
+    Future<?> schedule(Runnable task, long delay, TimeUnit unit);
+  }
+
+  private final Scheduler scheduler;
   private final long periodNanos;
   private final IntSupplier slowdown;
   private final Runnable task;
-  private volatile @Nullable ScheduledFuture<?> next;
+  private volatile @Nullable Future<?> next;
   private volatile boolean closed;
 
   private BackgroundTimer(
-      ScheduledExecutorService executor, Duration period, IntSupplier slowdown, Runnable task) {
-    this.executor = executor;
+      Scheduler scheduler, Duration period, IntSupplier slowdown, Runnable task) {
+    this.scheduler = scheduler;
     this.periodNanos = period.toNanos();
     this.slowdown = slowdown;
     this.task = task;
@@ -32,8 +38,8 @@ public final class BackgroundTimer implements AutoCloseable {
   ///
   /// @param slowdown multiplies the period; see {@link io.halcyon.core.hlc.PhysicalClock#slowdown}
   public static BackgroundTimer start(
-      ScheduledExecutorService executor, Duration period, IntSupplier slowdown, Runnable task) {
-    BackgroundTimer timer = new BackgroundTimer(executor, period, slowdown, task);
+      Scheduler scheduler, Duration period, IntSupplier slowdown, Runnable task) {
+    BackgroundTimer timer = new BackgroundTimer(scheduler, period, slowdown, task);
     timer.schedule(0);
     return timer;
   }
@@ -50,7 +56,7 @@ public final class BackgroundTimer implements AutoCloseable {
 
   private void schedule(long delayNanos) {
     try {
-      next = executor.schedule(this::run, delayNanos, TimeUnit.NANOSECONDS);
+      next = scheduler.schedule(this::run, delayNanos, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException stopped) {
       closed = true;
     }
@@ -59,7 +65,7 @@ public final class BackgroundTimer implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    ScheduledFuture<?> scheduled = next;
+    Future<?> scheduled = next;
     if (scheduled != null) {
       scheduled.cancel(false);
     }

@@ -14,7 +14,8 @@ class BackgroundTimerTest {
     AtomicInteger slowdown = new AtomicInteger(1);
     AtomicInteger runs = new AtomicInteger();
     BackgroundTimer timer =
-        BackgroundTimer.start(loop, Duration.ofMillis(100), slowdown::get, runs::incrementAndGet);
+        BackgroundTimer.start(
+            loop::schedule, Duration.ofMillis(100), slowdown::get, runs::incrementAndGet);
     loop.pass(1_999);
     assertThat(runs.getAndSet(0)).isEqualTo(20);
 

@@ -102,7 +102,8 @@ public final class ClockWatch implements AutoCloseable {
 
   public void start() {
     ticks =
-        BackgroundTimer.start(loop, TICK, () -> clock.checked() ? clock.slowdown() : 1, this::tick);
+        BackgroundTimer.start(
+            loop::schedule, TICK, () -> clock.checked() ? clock.slowdown() : 1, this::tick);
   }
 
   /// Returns how long the nodes have been polled without any response.

@@ -1,12 +1,17 @@
-package io.halcyon.core.hlc;
+package io.halcyon.rpc.monitor;
 
+import io.halcyon.core.hlc.StallEstimate;
+import io.halcyon.core.hlc.SystemClock;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the {@link StallEstimate} of this process, on one thread that runs while any server of the
-/// process does. Thread-safe.
-final class StallMonitor {
+/// Keeps the {@link StallEstimate} of this process in the {@link SystemClock}, on one thread that
+/// runs while any server of the process does. Thread-safe.
+public final class StallMonitor {
+  /// The monitor of this process. All servers in it share its CPU.
+  public static final StallMonitor INSTANCE = new StallMonitor();
+
   private static final long SLEEP_NANOS = 130_000_000;
 
   /// After a stall the thread sleeps only briefly, because a sleep hides the stalls within it.
@@ -14,22 +19,14 @@ final class StallMonitor {
 
   private static final int SHORT_SLEEPS = 20;
 
-  /// @param dueNanos when the thread should wake
-  private record State(StallEstimate estimate, long dueNanos) {}
-
-  private final PhysicalClock clock;
-  private volatile @Nullable State state;
-
   // Guarded by this.
   private int users;
   private @Nullable Thread thread;
 
-  StallMonitor(PhysicalClock clock) {
-    this.clock = clock;
-  }
+  private StallMonitor() {}
 
   /// Monitors until the returned action has run.
-  synchronized Runnable retain() {
+  public synchronized Runnable retain() {
     if (users++ == 0) {
       Thread started = new Thread(this::run, "halcyon-stall-monitor");
       started.setDaemon(true);
@@ -48,46 +45,33 @@ final class StallMonitor {
     if (--users == 0) {
       LockSupport.unpark(thread);
       thread = null;
-      state = null;
+      SystemClock.INSTANCE.forgetStalls();
     }
   }
 
   private void run() {
     StallEstimate estimate = StallEstimate.NONE;
     int shortSleeps = 0;
-    long woke = clock.monotonicNanos();
+    long woke = SystemClock.INSTANCE.monotonicNanos();
     while (true) {
       long sleep = shortSleeps > 0 ? SHORT_SLEEP_NANOS : SLEEP_NANOS;
       long due = woke + sleep;
-      if (!publish(new State(estimate, due))) {
+      if (!publish(estimate, due)) {
         return;
       }
       LockSupport.parkNanos(sleep);
-      woke = clock.monotonicNanos();
+      woke = SystemClock.INSTANCE.monotonicNanos();
       estimate = estimate.after(sleep, woke - due);
       shortSleeps =
           woke - due >= StallEstimate.STALL_NANOS_MIN ? SHORT_SLEEPS : Math.max(0, shortSleeps - 1);
     }
   }
 
-  private synchronized boolean publish(State next) {
+  private synchronized boolean publish(StallEstimate estimate, long dueNanos) {
     boolean wanted = Thread.currentThread().equals(thread);
     if (wanted) {
-      state = next;
+      SystemClock.INSTANCE.reportStalls(estimate, dueNanos);
     }
     return wanted;
-  }
-
-  int slowdown() {
-    State known = state;
-    return known == null ? 1 : known.estimate().slowdown();
-  }
-
-  /// Counts a pause that has just ended too, since other threads may wake before the monitor's.
-  long stretch(long timeoutNanos) {
-    State known = state;
-    return known == null
-        ? timeoutNanos
-        : known.estimate().stretch(timeoutNanos, clock.monotonicNanos() - known.dueNanos());
   }
 }
