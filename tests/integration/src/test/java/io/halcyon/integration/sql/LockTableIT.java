@@ -86,8 +86,9 @@ class LockTableIT {
     try (SqlSession locker = sql.open();
         SqlSession other = sql.open()) {
       other.update("BEGIN ISOLATION LEVEL READ COMMITTED; " + NEXT);
-      locker.update(
-          "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT FROM other FOR UPDATE; LOCK t; " + NEXT);
+      locker.update("BEGIN; SELECT FROM other FOR UPDATE; LOCK t; " + NEXT);
+      // A replay cannot repeat this result.
+      assertThat(locker.query("TABLE t")).hasSize(1);
       other.update("COMMIT");
 
       failsWith("40001", () -> locker.update("COMMIT"));

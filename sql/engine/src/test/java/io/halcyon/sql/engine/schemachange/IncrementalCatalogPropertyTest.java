@@ -172,7 +172,7 @@ class IncrementalCatalogPropertyTest {
                 .isEqualTo(FullScans.concerned(base, change)));
   }
 
-  @SeededTest(runs = 4)
+  @SeededTest(runs = 2, regressions = 5462611082047578805L)
   void soDoChangesOfRolesAndPrivileges(RandomGenerator random) {
     overlapChanges(() -> RandomDdl.nextWithAuthorization(random), this::requireLossesNoticed);
   }
