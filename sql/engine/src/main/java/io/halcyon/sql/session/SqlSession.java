@@ -277,7 +277,7 @@ public final class SqlSession implements AutoCloseable {
   }
 
   /// Runs a statement under the statement timeout, and records it for a replay unless it is a
-  /// transaction by itself.
+  /// statement in autocommit mode.
   ///
   /// @param bytes the size of its parameters
   /// @param alone whether it is the only statement of its message
