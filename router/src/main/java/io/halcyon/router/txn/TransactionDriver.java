@@ -210,6 +210,11 @@ public final class TransactionDriver {
     if (!offloaded && coordinator.writes() + coordinator.locks() > LOOP_KEYS_MAX) {
       offload();
     }
+    if (command instanceof TxnCommand.Commit
+        && coordinator.writes() > LOOP_KEYS_MAX
+        && transactions.clock().lacksCpu()) {
+      coordinator.useSmallChunks();
+    }
     routing.beginCommand();
     timer.onCommand(command);
     stepCoordinator(new Input.CommandReceived(command));

@@ -249,6 +249,12 @@ public final class Coordinator {
     return context.isBusy() && committing != null;
   }
 
+  /// Makes later prepares and resolutions a quarter of their usual size. Other transactions wait
+  /// for one at a time, which takes long where CPU is short.
+  public void useSmallChunks() {
+    context.useSmallChunks();
+  }
+
   /// Sets the timeout for later lock waits; 0 restores the configured timeout.
   public void setLockTimeout(long millis) {
     context.setLockTimeout(millis);

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// The state and operations that a coordinator's tasks share: the attempt, the pending requests,
 /// cleanup, and returning results to the session.
 final class CoordinatorContext {
+  private static final int SMALL_CHUNK_DIVISOR = 4;
+
   /// A callback that runs when all intents are resolved, or all locks are released.
   interface CleanupCallback {
     void onComplete(CoordinatorStep step);
@@ -28,6 +30,7 @@ final class CoordinatorContext {
   private final CoordinatorConfig config;
   private final Routing routing;
   private final Attempt attempt;
+  private int chunkDivisor = 1;
   private final PendingRequests requests;
   // The transactions that block this one; reported to the anchor for deadlock detection.
   private List<TxnRef> waitsFor = List.of();
@@ -246,8 +249,7 @@ final class CoordinatorContext {
     for (List<Key> all :
         RequestChunker.byShard(routing, List.copyOf(new LinkedHashSet<>(keys)), key -> key)) {
       chunks.addAll(
-          RequestChunker.split(
-              all, RequestChunker::size, config.pieceBytesMax(), config.pieceKeysMax()));
+          RequestChunker.split(all, RequestChunker::size, chunkBytesMax(), chunkKeysMax()));
     }
     Set<List<Key>> open = new HashSet<>(chunks);
     for (List<Key> chunk : chunks) {
@@ -364,10 +366,22 @@ final class CoordinatorContext {
           RequestChunker.split(
               writes,
               write -> anchor + RequestChunker.size(write),
-              config.pieceBytesMax(),
-              config.pieceKeysMax()));
+              chunkBytesMax(),
+              chunkKeysMax()));
     }
     return chunks;
+  }
+
+  void useSmallChunks() {
+    chunkDivisor = SMALL_CHUNK_DIVISOR;
+  }
+
+  private long chunkBytesMax() {
+    return Math.ceilDiv(config.pieceBytesMax(), chunkDivisor);
+  }
+
+  private int chunkKeysMax() {
+    return Math.ceilDiv(config.pieceKeysMax(), chunkDivisor);
   }
 
   /// Returns the writes to send with the commit request: those on the anchor's shard, if they form

@@ -48,6 +48,20 @@ class ManyPiecesTest {
   }
 
   @Test
+  void smallChunksCommitTheSameWritesInFourTimesAsManyRequests() {
+    Session txn = large();
+    txn.coordinator().useSmallChunks();
+
+    txn.say(commit());
+    cluster.pass(50);
+
+    assertThat(txn.last()).isInstanceOf(TxnResult.Committed.class);
+    assertThat(txn.sent(Request.Prepare.class)).isEqualTo(4 * PIECES + 1);
+    assertThat(cluster.intentCount()).isZero();
+    assertThat(rows(cluster.begin(Isolation.SERIALIZABLE).say(get("b0")))).containsExactly("b0=x");
+  }
+
+  @Test
   void whatWasNotSentBeforeARollbackNeverIsAndAllIsResolvedInTurn() {
     Session txn = large();
     cluster.shardOf("b").hold();

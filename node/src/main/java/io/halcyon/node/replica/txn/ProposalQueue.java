@@ -74,7 +74,7 @@ public final class ProposalQueue {
     if (loads.tryStage(propose)) {
       return;
     }
-    if (propose.changes().size() >= LARGE_CHANGES) {
+    if (isLarge(propose)) {
       large.add(propose);
       return;
     }
@@ -87,6 +87,12 @@ public final class ProposalQueue {
     deferrableDeadlineNanos =
         deferrable.isEmpty() ? until : Math.min(deferrableDeadlineNanos, until);
     deferrable.add(propose);
+  }
+
+  /// Without enough CPU, fewer changes take as long, and routers send smaller chunks.
+  private boolean isLarge(Effect.Propose propose) {
+    int count = propose.changes().size();
+    return count >= LARGE_CHANGES || (count >= LARGE_CHANGES / 4 && clock.physical().lacksCpu());
   }
 
   /// Returns how long changes may wait to share an entry with others. Only cleanup waits, because
@@ -145,9 +151,7 @@ public final class ProposalQueue {
     keylessWrites.fill(writer, entry, readyCount() > 0 || !deferrable.isEmpty());
     // Small proposals that have waited for one large entry are not made to share the next.
     tookLarge =
-        !large.isEmpty()
-            && (ready.isEmpty() || !tookLarge)
-            && !Lists.any(ready, propose -> propose.changes().size() >= LARGE_CHANGES);
+        !large.isEmpty() && (ready.isEmpty() || !tookLarge) && !Lists.any(ready, this::isLarge);
     if (tookLarge) {
       ready.add(large.remove());
     }
