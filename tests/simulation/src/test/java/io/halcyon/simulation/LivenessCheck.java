@@ -61,12 +61,9 @@ final class LivenessCheck {
   /// @param stuck supplies what has not finished yet, or null
   void await(long boundMillis, String what, Supplier<@Nullable Object> stuck) {
     if (!runUntil(boundMillis, () -> stuck.get() == null)) {
-      StringBuilder state = new StringBuilder();
-      for (Machine machine : cluster.machines()) {
-        state.append(machine.describe()).append(cluster.isFaulty(machine.id()) ? " faulty" : "");
-      }
+
       long millis = scheduler.nanos(boundMillis) / Scheduler.MILLI;
-      throw violation(what + " within " + millis + " ms: " + stuck.get() + state);
+      throw violation(what + " within " + millis + " ms: " + stuck.get() + cluster.describe());
     }
   }
 

@@ -110,7 +110,7 @@ final class Machine {
     NodeProcess running = process;
     return "\n  "
         + id
-        + (running == null ? " down" : running.membership().describe())
+        + (running == null ? " down" : running.membership().describe() + running.lease().describe())
         + (running != null && running.serving() ? " serving" : "")
         + " "
         + rafts.values();

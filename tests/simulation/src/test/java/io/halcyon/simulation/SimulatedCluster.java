@@ -260,6 +260,15 @@ final class SimulatedCluster {
     }
   }
 
+  /// Describes every machine, for a run that makes no progress.
+  String describe() {
+    StringBuilder state = new StringBuilder();
+    for (Machine machine : machines) {
+      state.append(machine.describe()).append(isFaulty(machine.id()) ? " faulty" : "");
+    }
+    return state.toString();
+  }
+
   boolean tracing() {
     return trace.on();
   }

@@ -83,6 +83,12 @@ final class SimulatedLeases {
     return floor;
   }
 
+  String describe() {
+    return grantors.enabled()
+        ? ", " + grantors + " lists " + holders + ", floor " + floor.floor(node.hlc().peek())
+        : "";
+  }
+
   boolean valid() {
     return lease.valid(
         now(),
@@ -208,7 +214,12 @@ final class SimulatedLeases {
     publish();
     Grantors known = grantors;
     long hlc = cluster.hasMutation(ProtocolMutation.GRANT_WITHOUT_CLOCK) ? 0 : node.hlc().tick();
-    // Send no report, because it would mask a mutation of what the grant itself must carry.
+    // In production a grant has a report, which replaces one that lists a dead holder. During
+    // faults
+    // it has none, because that would mask a mutation of what the grant itself must carry.
+    if (!cluster.faultsActive() && cluster.checksLiveness()) {
+      node.send(holder.node.machine(), _ -> {});
+    }
     cluster
         .network()
         .send(

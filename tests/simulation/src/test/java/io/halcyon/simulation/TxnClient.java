@@ -104,9 +104,14 @@ final class TxnClient {
                         cluster.network().send(process, () -> onResult(program, attempt, result)));
               }
             });
-    cluster
-        .scheduler()
-        .after(cluster.scheduler().between(150, 1_200), process, () -> retry(program, attempt));
+    cluster.scheduler().after(timeout(), process, () -> retry(program, attempt));
+  }
+
+  /// Backs off over slow links, where attempts that come faster than they end would contend with
+  /// each other without limit.
+  private long timeout() {
+    boolean backsOff = cluster.settings().timeScale() > 1 && !cluster.faultsActive();
+    return cluster.scheduler().between(150, 1_200) * (backsOff ? 3 : 1);
   }
 
   private TxnRouter router() {

@@ -123,7 +123,7 @@ final class TxnMover {
         case Step.ClearTarget clear ->
             take(clear.session(), TxnState.Part.nothing(move.keys()), () -> done(true));
         case Step.Follow _ -> {
-          List<NodeId> voters = cluster.voters(move.from());
+          List<NodeId> voters = cluster.healthyVoters(move.from());
           source = voters.get(cluster.scheduler().random().nextInt(voters.size()));
           done(true);
         }
@@ -237,35 +237,54 @@ final class TxnMover {
           .network()
           .send(
               cluster.machine(from),
-              node -> {
-                TxnReplica replica = node.txnReplica(move.from());
-                boolean late = context.hasMutation(TxnMutation.MOVE_WITHOUT_FREEZE);
-                if (replica == null || (!late && replica.ownership().epoch() < epoch)) {
-                  return;
-                }
-                TxnState.Part part = replica.state().part(move.keys());
-                long mark = replica.state().mark();
-                cluster
-                    .network()
-                    .send(
-                        alive,
-                        () -> {
-                          if (once.first()) {
-                            // The source's deduplication horizon keeps advancing after it has given
-                            // up the keys.
-                            sourceState =
-                                new SourceState(
-                                    sourceState.bound(),
-                                    Math.max(sourceState.forgottenBefore(), mark),
-                                    sourceState.locks());
-                            take(
-                                session,
-                                part,
-                                () -> done(epoch > 0 || cluster.scheduler().chance(0.5)));
-                          }
-                        });
-              });
+              node ->
+                  whenDrained(
+                      node,
+                      epoch,
+                      once,
+                      () -> {
+                        TxnReplica replica = node.txnReplica(move.from());
+                        boolean late = context.hasMutation(TxnMutation.MOVE_WITHOUT_FREEZE);
+                        if (replica == null || (!late && replica.ownership().epoch() < epoch)) {
+                          return;
+                        }
+                        TxnState.Part part = replica.state().part(move.keys());
+                        long mark = replica.state().mark();
+                        cluster
+                            .network()
+                            .send(
+                                alive,
+                                () -> {
+                                  if (once.first()) {
+                                    // The source's deduplication horizon keeps advancing after it
+                                    // has given
+                                    // up the keys.
+                                    sourceState =
+                                        new SourceState(
+                                            sourceState.bound(),
+                                            Math.max(sourceState.forgottenBefore(), mark),
+                                            sourceState.locks());
+                                    take(
+                                        session,
+                                        part,
+                                        () -> done(epoch > 0 || cluster.scheduler().chance(0.5)));
+                                  }
+                                });
+                      }));
       giveUpAfter(once);
+    }
+
+    /// Over slow links a follower applies the release later than the request arrives, so it waits.
+    private void whenDrained(NodeProcess node, long epoch, Once once, Runnable read) {
+      TxnReplica replica = node.txnReplica(move.from());
+      if (cluster.settings().timeScale() > 1
+          && !once.done
+          && replica != null
+          && replica.ownership().epoch() < epoch) {
+        node.soon(() -> whenDrained(node, epoch, once, read));
+      } else {
+        read.run();
+      }
     }
 
     private void take(MoveSession session, TxnState.Part part, Runnable then) {

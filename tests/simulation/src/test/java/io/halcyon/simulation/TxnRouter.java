@@ -233,10 +233,12 @@ final class TxnRouter {
     }
     boolean outlived =
         result instanceof TxnResult.Failed failed && failed.reason() == TxnResult.Reason.TIMEOUT;
-    TxnOracle.check(
-        !outlived || !context.calmBefore(driver.bornNanos()),
-        "a transaction outlived its limit although nothing was broken",
-        driver);
+    if (outlived && context.calmBefore(driver.bornNanos())) {
+      throw LivenessCheck.violation(
+          "a transaction outlived its limit although nothing was broken: "
+              + driver
+              + cluster.describe());
+    }
     context.oracle().concluded(driver, result);
     Consumer<TxnResult> client = clients.remove(driver);
     if (client != null) {
