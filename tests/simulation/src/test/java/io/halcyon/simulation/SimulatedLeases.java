@@ -214,9 +214,8 @@ final class SimulatedLeases {
     publish();
     Grantors known = grantors;
     long hlc = cluster.hasMutation(ProtocolMutation.GRANT_WITHOUT_CLOCK) ? 0 : node.hlc().tick();
-    // In production a grant has a report, which replaces one that lists a dead holder. During
-    // faults
-    // it has none, because that would mask a mutation of what the grant itself must carry.
+    // Production sends each changed report to all peers, so none keeps listing a dead holder.
+    // During faults a report here would mask a mutation of what the grant itself must carry.
     if (!cluster.faultsActive() && cluster.checksLiveness()) {
       node.send(holder.node.machine(), _ -> {});
     }

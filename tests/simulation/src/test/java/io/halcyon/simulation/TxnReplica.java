@@ -303,8 +303,8 @@ final class TxnReplica implements RaftMember.Listener {
   private Request mutated(TermState leader, Request request) {
     return request instanceof Request.Read read
             && leader.moved != null
-            && context.writesWithDecision()
             && context.hasMutation(TxnMutation.READ_PASSES_RESERVATION)
+            && context.writesWithDecision()
         ? new Request.Read(
             leader.moved,
             read.readAt(),
