@@ -9,8 +9,7 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/// The server that a suite runs against: a {@link SharedCluster} of three nodes, with a database
-/// for the suite.
+/// The server that a suite runs against: a {@link SharedCluster}, with a database for the suite.
 ///
 /// With `-Dhalcyon.clients.address=HOST:PORT` there is no cluster, and the suites use the server
 /// there, which may be PostgreSQL itself. It must have a user and a database named halcyon.
@@ -19,9 +18,18 @@ public final class ClusterOfSuites implements BeforeAllCallback, AfterAllCallbac
   private static final String EXTERNAL_DATABASE = "halcyon";
   private static final String USER = "halcyon";
 
-  private final SharedCluster shared = SharedCluster.ofNodes(3);
+  private final SharedCluster shared;
   private String address = EXTERNAL_ADDRESS;
   private String database = EXTERNAL_DATABASE;
+
+  /// Uses the cluster of three nodes.
+  public ClusterOfSuites() {
+    this(3);
+  }
+
+  public ClusterOfSuites(int nodes) {
+    shared = SharedCluster.ofNodes(nodes);
+  }
 
   @Override
   public void beforeAll(ExtensionContext context) {

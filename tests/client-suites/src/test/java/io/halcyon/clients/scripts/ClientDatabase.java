@@ -3,6 +3,7 @@ package io.halcyon.clients.scripts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.clients.ClusterOfSuites;
+import io.halcyon.clients.Command;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -2,6 +2,8 @@ package io.halcyon.clients.scripts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.clients.Command;
+import io.halcyon.clients.LocalPostgres;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.io.IOException;

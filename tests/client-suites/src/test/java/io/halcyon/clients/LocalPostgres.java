@@ -1,4 +1,4 @@
-package io.halcyon.clients.scripts;
+package io.halcyon.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,7 +13,7 @@ import java.util.Map;
 
 /// A PostgreSQL 15 of a test's own, on loopback, with nothing durable. Needs Debian's
 /// `postgresql-15`, or the directory of `initdb` and `pg_ctl` in `PGBIN`.
-final class LocalPostgres implements AutoCloseable {
+public final class LocalPostgres implements AutoCloseable {
   private static final Path PROGRAMS =
       Path.of(System.getenv().getOrDefault("PGBIN", "/usr/lib/postgresql/15/bin"));
 
@@ -31,7 +31,7 @@ final class LocalPostgres implements AutoCloseable {
   /// Starts one whose first role is called like Halcyon's.
   ///
   /// @param directory an empty one, for its files
-  static LocalPostgres start(Path directory) throws IOException {
+  public static LocalPostgres start(Path directory) throws IOException {
     if (AS_ROOT) {
       Files.setOwner(
           directory,
@@ -67,7 +67,7 @@ final class LocalPostgres implements AutoCloseable {
     }
   }
 
-  String address() {
+  public String address() {
     return "127.0.0.1:" + port;
   }
 

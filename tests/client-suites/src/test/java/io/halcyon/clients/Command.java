@@ -1,4 +1,4 @@
-package io.halcyon.clients.scripts;
+package io.halcyon.clients;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /// Runs a program to its end. Stateless.
-final class Command {
+public final class Command {
   private static final long MINUTES_MAX = 20;
 
   private Command() {}
@@ -18,13 +18,13 @@ final class Command {
   /// What a program has said.
   ///
   /// @param code 127 if there is no such program
-  record Result(int code, String output) {
-    boolean succeeded() {
+  public record Result(int code, String output) {
+    public boolean succeeded() {
       return code == 0;
     }
   }
 
-  static Result run(Path directory, Map<String, String> environment, List<String> command) {
+  public static Result run(Path directory, Map<String, String> environment, List<String> command) {
     try {
       Path output = Files.createTempFile("halcyon-client", ".log");
       try {
