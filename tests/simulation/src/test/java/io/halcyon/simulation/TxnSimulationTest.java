@@ -237,7 +237,9 @@ class TxnSimulationTest {
 
   @Test
   void slowLinksAndSlowNodesFailNothingBesideAWatch() {
-    for (long seed : SimulationSeeds.of(new long[] {}, IMPATIENT / 2, GENERATED / 10)) {
+    // In seed 2248, two restarted transactions deadlocked unseen on upgrades of their earlier
+    // locks.
+    for (long seed : SimulationSeeds.of(new long[] {2248}, IMPATIENT / 2, GENERATED / 10)) {
       assertThat(TxnSimulation.runAtADistance(seed, Set.of(), false).violation())
           .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runAtADistance(seed, Set.of(), true)))
           .isEmpty();

@@ -177,6 +177,11 @@ public final class LockTable {
       index(owning, key, entry, nowMillis).heartbeatMillis = nowMillis;
       return List.of();
     }
+    if (held != null && mayQueue) {
+      // The queued upgrade keeps this lock, so deadlock detection must follow the attempt that
+      // waits.
+      held.renew(owner, held.requestedMillis, held.deadlineMillis);
+    }
     if (waiting != null) {
       waiting.renew(owner, nowMillis, untilMillis);
       waiting.mode = mode.covers(waiting.mode) ? mode : waiting.mode;

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.id.RequestId;
 import io.halcyon.txn.fake.FakeShard;
+import io.halcyon.txn.lock.Blocker;
 import io.halcyon.txn.lock.LockMode;
+import io.halcyon.txn.lock.LockTable;
 import io.halcyon.txn.participant.Request.Check;
 import io.halcyon.txn.participant.Request.WaitPolicy;
 import io.halcyon.txn.record.Change;
@@ -95,6 +97,20 @@ class ParticipantTest {
             restarted, List.of(KEY), new TxnOutcome.Aborted(Cause.COORDINATOR_SILENT), true));
 
     assertThat(shard.answer(call)).isInstanceOf(Response.Prepared.class);
+  }
+
+  @Test
+  void aLockThatALaterAttemptWantsToUpgradeIsReportedAsThatAttempts() {
+    TxnRef restarted = new TxnRef(new TxnId(txn(1).id().request(), 1, 1), KEY);
+    LockTable locks = new LockTable(1);
+    locks.acquire(txn(1), KEY, LockMode.SHARED, true, 0, Long.MAX_VALUE);
+    locks.acquire(txn(2), KEY, LockMode.SHARED, true, 0, Long.MAX_VALUE);
+
+    locks.acquire(restarted, KEY, LockMode.EXCLUSIVE, true, 0, Long.MAX_VALUE);
+
+    assertThat(locks.blockers(txn(2), KEY, LockMode.EXCLUSIVE, 0))
+        .extracting(Blocker::txn)
+        .containsExactly(restarted);
   }
 
   @Test
