@@ -289,7 +289,10 @@ public final class SqlSession implements AutoCloseable {
       Client client,
       Consumer<Client> action) {
     try (var _ = startStatementTimeout()) {
-      if (alone && state() == SessionState.IDLE && !(statement instanceof TransactionStatement)) {
+      // A COPY exchanges data with the client while it runs, so only a replay can repeat it.
+      boolean recorded =
+          statement instanceof TransactionStatement || statement instanceof DataStatement.Copy;
+      if (alone && state() == SessionState.IDLE && !recorded) {
         action.accept(client);
       } else {
         replay.run(TransactionReplay.Kind.of(statement), text, bytes, client, action);

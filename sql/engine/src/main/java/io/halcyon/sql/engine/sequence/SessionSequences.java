@@ -16,7 +16,6 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.pgcatalog.schema.RelationArgument;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
@@ -143,12 +142,14 @@ public final class SessionSequences {
   }
 
   public void forget() {
-    List.copyOf(taken.keySet()).forEach(sequence -> setCurrent(sequence, null));
+    taken.clear();
     last = null;
+    // No restart may bring the values back: the session may have another user by then.
+    onTransactionEnd();
   }
 
-  private void setCurrent(int sequence, @Nullable Long value) {
-    Long before = value == null ? taken.remove(sequence) : taken.put(sequence, value);
+  private void setCurrent(int sequence, long value) {
+    Long before = taken.put(sequence, value);
     if (!takenBefore.containsKey(sequence)) {
       takenBefore.put(sequence, before);
     }

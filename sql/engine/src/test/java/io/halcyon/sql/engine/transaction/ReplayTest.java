@@ -386,4 +386,28 @@ class ReplayTest {
     session.run("rollback");
     assertThat(counts()).containsExactly("0,0,1");
   }
+
+  @Test
+  void aReplayDoesNotBringBackTheSequenceValuesOfAPooledSessionsLastUser() {
+    session.run("select nextval('log_id_seq')");
+    session.session().reset();
+    session.run("begin");
+
+    commitAfterConflict("");
+
+    assertThat(fails("select currval('log_id_seq')").sqlState()).isEqualTo("55000");
+    assertThat(fails("select lastval()").sqlState()).isEqualTo("55000");
+  }
+
+  @Test
+  void aCopyInAutocommitModeIsReplayed() {
+    session.toCopy.add("1\t5\n".getBytes(UTF_8));
+    session.run("delete from marker");
+    conflict(1, "");
+
+    session.run("copy marker from stdin");
+
+    assertThat(commits).isEqualTo(2);
+    assertThat(session.run("select n from marker")).containsExactly("5");
+  }
 }
