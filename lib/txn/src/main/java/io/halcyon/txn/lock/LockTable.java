@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 /// Each key has a set of holders and one wait queue, ordered by age with the oldest request first.
 /// A request that is compatible with the holders still waits behind older conflicting requests, so
 /// a stream of shared locks does not starve an exclusive one. A holder that upgrades its lock goes
-/// before all others.
+/// before the others, because they may be waiting for that lock. But a `KEY_SHARED` lock blocks
+/// only `EXCLUSIVE` requests and is granted past all others, so a stream of its upgrades would
+/// starve those. These upgrades therefore wait by age, unless an `EXCLUSIVE` request or the upgrade
+/// of a stronger lock is ahead.
 ///
 /// The queue is ordered by age, not by arrival, because a deadlock victim is also chosen by age
 /// (the youngest). The victim's locks then do not pass to another young transaction that would soon
@@ -103,6 +106,27 @@ public final class LockTable {
         case UPGRADING -> upgrades;
         case QUEUED -> queue;
       };
+    }
+
+    /// Returns whether neither a request nor any upgrade can wait for the lock of another of them.
+    boolean waitsByAge(Owner owner, LockMode mode) {
+      return isWeak(owner, mode)
+          && upgrades.entrySet().stream()
+              .allMatch(upgrade -> isWeak(upgrade.getKey(), upgrade.getValue().mode));
+    }
+
+    private boolean isWeak(Owner owner, LockMode wanted) {
+      Claim held = holders.get(owner);
+      return wanted != LockMode.EXCLUSIVE && (held == null || held.mode == LockMode.KEY_SHARED);
+    }
+
+    /// Returns the oldest owner that is queued for an `EXCLUSIVE` lock; `limit` if none is older.
+    Owner firstExclusiveBefore(Owner limit) {
+      return queue.headMap(limit).entrySet().stream()
+          .filter(waiter -> waiter.getValue().mode == LockMode.EXCLUSIVE)
+          .map(Map.Entry::getKey)
+          .findFirst()
+          .orElse(limit);
     }
 
     void leaveQueue(Owner owner) {
@@ -293,15 +317,22 @@ public final class LockTable {
       return found;
     }
     Claim held = entry.holders.get(owning);
+    if (held == null && !entry.upgrades.containsKey(owning)) {
+      boolean byAge =
+          !entry.upgrades.isEmpty()
+              && entry.waitsByAge(owning, mode)
+              && entry.firstExclusiveBefore(owning).equals(owning);
+      before(byAge ? entry.upgrades.headMap(owning) : entry.upgrades, mode, nowMillis, found);
+      before(entry.queue.headMap(owning), mode, nowMillis, found);
+      return found;
+    }
+    before(entry.upgrades.headMap(owning), mode, nowMillis, found);
     if (held != null) {
-      before(entry.upgrades.headMap(owning), mode, nowMillis, found);
       // Waiting behind an upgrade that waits for this holder would be a needless deadlock.
       found.removeIf(upgrade -> !upgrade.mode().isCompatibleWith(held.mode));
-    } else if (entry.upgrades.containsKey(owning)) {
-      before(entry.upgrades.headMap(owning), mode, nowMillis, found);
-    } else {
-      before(entry.upgrades, mode, nowMillis, found);
-      before(entry.queue.headMap(owning), mode, nowMillis, found);
+    }
+    if (entry.waitsByAge(owning, mode)) {
+      before(entry.queue.headMap(entry.firstExclusiveBefore(owning)), mode, nowMillis, found);
     }
     return found;
   }

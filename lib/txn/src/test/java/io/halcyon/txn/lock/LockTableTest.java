@@ -90,6 +90,45 @@ class LockTableTest {
   }
 
   @Test
+  void aStreamOfUpgradesToSharedLocksDoesNotStarveAnOlderUpdate() {
+    has(2, LockMode.SHARED);
+    has(1, LockMode.NO_KEY_EXCLUSIVE);
+    assertThat(has(3, LockMode.KEY_SHARED)).isTrue();
+
+    assertThat(has(3, LockMode.SHARED)).isFalse();
+
+    locks.release(txn(2).id());
+    assertThat(has(1, LockMode.NO_KEY_EXCLUSIVE)).isTrue();
+    locks.release(txn(1).id());
+    assertThat(has(3, LockMode.SHARED)).isTrue();
+  }
+
+  @Test
+  void updatesGoByAgeWhetherOrNotTheyHoldAKeyShareLock() {
+    has(9, LockMode.NO_KEY_EXCLUSIVE);
+    has(1, LockMode.KEY_SHARED);
+    has(3, LockMode.KEY_SHARED);
+    List.of(4, 3, 2, 1).forEach(owner -> has(owner, LockMode.NO_KEY_EXCLUSIVE));
+    locks.release(txn(9).id());
+
+    for (int oldest = 1; oldest <= 4; oldest++) {
+      for (int owner = 4; owner >= oldest; owner--) {
+        assertThat(has(owner, LockMode.NO_KEY_EXCLUSIVE)).isEqualTo(owner == oldest);
+      }
+      locks.release(txn(oldest).id());
+    }
+  }
+
+  @Test
+  void anUpgradePassesAnOlderRequestThatWaitsForItsKeyShareLockThroughAnother() {
+    has(3, LockMode.KEY_SHARED);
+    has(1, LockMode.EXCLUSIVE);
+    has(2, LockMode.NO_KEY_EXCLUSIVE);
+
+    assertThat(has(3, LockMode.NO_KEY_EXCLUSIVE)).isTrue();
+  }
+
+  @Test
   void anUpgradeGoesBeforeThoseWhoHoldNothing() {
     has(1, LockMode.SHARED);
     has(2, LockMode.SHARED);
