@@ -120,15 +120,6 @@ public final class LockTable {
       return wanted != LockMode.EXCLUSIVE && (held == null || held.mode == LockMode.KEY_SHARED);
     }
 
-    /// Returns the oldest owner that is queued for an `EXCLUSIVE` lock; `limit` if none is older.
-    Owner firstExclusiveBefore(Owner limit) {
-      return queue.headMap(limit).entrySet().stream()
-          .filter(waiter -> waiter.getValue().mode == LockMode.EXCLUSIVE)
-          .map(Map.Entry::getKey)
-          .findFirst()
-          .orElse(limit);
-    }
-
     void leaveQueue(Owner owner) {
       upgrades.remove(owner);
       queue.remove(owner);
@@ -321,20 +312,34 @@ public final class LockTable {
       boolean byAge =
           !entry.upgrades.isEmpty()
               && entry.waitsByAge(owning, mode)
-              && entry.firstExclusiveBefore(owning).equals(owning);
+              && firstConflicting(entry.queue, LockMode.KEY_SHARED, owning).equals(owning);
       before(byAge ? entry.upgrades.headMap(owning) : entry.upgrades, mode, nowMillis, found);
       before(entry.queue.headMap(owning), mode, nowMillis, found);
       return found;
     }
-    before(entry.upgrades.headMap(owning), mode, nowMillis, found);
-    if (held != null) {
-      // Waiting behind an upgrade that waits for this holder would be a needless deadlock.
-      found.removeIf(upgrade -> !upgrade.mode().isCompatibleWith(held.mode));
-    }
+    // Waiting behind an upgrade that waits for this holder, or behind those that follow it, would
+    // be a needless deadlock.
+    Owner passed = held == null ? owning : firstConflicting(entry.upgrades, held.mode, owning);
+    before(entry.upgrades.headMap(passed), mode, nowMillis, found);
     if (entry.waitsByAge(owning, mode)) {
-      before(entry.queue.headMap(entry.firstExclusiveBefore(owning)), mode, nowMillis, found);
+      before(
+          entry.queue.headMap(firstConflicting(entry.queue, LockMode.KEY_SHARED, owning)),
+          mode,
+          nowMillis,
+          found);
     }
     return found;
+  }
+
+  /// Returns the oldest waiter that a lock in `mode` blocks; `limit` if none is older than that.
+  private static Owner firstConflicting(
+      NavigableMap<Owner, Claim> waiters, LockMode mode, Owner limit) {
+    for (Map.Entry<Owner, Claim> waiter : waiters.headMap(limit).entrySet()) {
+      if (!waiter.getValue().mode.isCompatibleWith(mode)) {
+        return waiter.getKey();
+      }
+    }
+    return limit;
   }
 
   private static void before(

@@ -129,6 +129,61 @@ class LockTableTest {
   }
 
   @Test
+  void anUpgradeDoesNotWaitBehindOneThatWaitsForItThroughAnother() {
+    has(1, LockMode.KEY_SHARED);
+    has(2, LockMode.KEY_SHARED);
+    has(3, LockMode.SHARED);
+    assertThat(has(1, LockMode.NO_KEY_EXCLUSIVE)).isFalse();
+    assertThat(has(2, LockMode.SHARED)).isFalse();
+
+    assertThat(has(3, LockMode.NO_KEY_EXCLUSIVE)).isTrue();
+  }
+
+  @SeededTest
+  void theOrderOfAQueueCausesNoDeadlock(RandomGenerator random) {
+    List<LockMode> modes = List.of(LockMode.values());
+    for (int round = 0; round < 40; round++) {
+      Map<Integer, LockMode> held = new HashMap<>();
+      Map<Integer, LockMode> wanted = new HashMap<>();
+      for (int request = 0; request < 10; request++) {
+        int owner = random.nextInt(1, 7);
+        LockMode mode = modes.get(random.nextInt(modes.size()));
+        LockMode weaker = held.get(owner);
+        if (wanted.containsKey(owner) || (weaker != null && weaker.covers(mode))) {
+          continue;
+        }
+        if (has(owner, mode)) {
+          held.put(owner, mode);
+        } else if (weaker != null
+            && wanted.entrySet().stream()
+                .anyMatch(other ->
+                    !weaker.isCompatibleWith(other.getValue())
+                        && held.containsKey(other.getKey())
+                        && !mode.isCompatibleWith(held.get(other.getKey())))) {
+          // Two upgrades that wait for each other's locks deadlock in any order.
+          locks.release(txn(owner).id());
+          held.remove(owner);
+        } else {
+          wanted.put(owner, mode);
+        }
+      }
+      held.keySet().stream()
+          .filter(owner -> !wanted.containsKey(owner))
+          .forEach(owner -> locks.release(txn(owner).id()));
+      for (int pass = 0; pass < 6; pass++) {
+        new HashMap<>(wanted)
+            .forEach((owner, mode) -> {
+              if (has(owner, mode)) {
+                wanted.remove(owner);
+                locks.release(txn(owner).id());
+              }
+            });
+      }
+      assertThat(wanted).as("still waiting; held before: %s", held).isEmpty();
+    }
+  }
+
+  @Test
   void anUpgradeGoesBeforeThoseWhoHoldNothing() {
     has(1, LockMode.SHARED);
     has(2, LockMode.SHARED);
