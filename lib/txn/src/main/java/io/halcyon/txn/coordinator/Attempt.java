@@ -458,7 +458,12 @@ final class Attempt {
         if (locked == null) {
           yield snapshot;
         }
-        yield isLockedForInsert(key) ? locked : Math.max(snapshot, locked);
+        if (isLockedForInsert(key)) {
+          yield locked;
+        }
+        // A lock after the end of the snapshot does not cover a write from before it.
+        boolean precedesEnd = endedSnapshot != 0 && write.snapshot() == 0;
+        yield precedesEnd ? snapshot : Math.max(snapshot, locked);
       }
       case READ_COMMITTED -> {
         // The write's check also replaces that of a lock or a validated read.

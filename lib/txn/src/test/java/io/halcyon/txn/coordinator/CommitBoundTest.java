@@ -139,6 +139,28 @@ class CommitBoundTest {
         .isInstanceOf(overwritten ? TxnResult.MustRestart.class : TxnResult.Committed.class);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLockAfterTheEndOfASnapshotHidesNoConflictOfAnEarlierWrite(boolean overwritten) {
+    cluster.put("a1", "old");
+    Session snapshot = cluster.begin(Isolation.SNAPSHOT);
+    snapshot.say(get("a1"));
+    snapshot.say(put("a1", "mine"));
+    cluster.put(overwritten ? "a1" : "a3", "new");
+    cluster.put("a2", "new");
+
+    snapshot.say(new TxnCommand.EndSnapshot());
+    snapshot.say(
+        new TxnCommand.Lock(
+            List.of(Key.of("a1"), Key.of("a2")), LockMode.EXCLUSIVE, WaitPolicy.WAIT),
+        TxnResult.Locked.class);
+    snapshot.say(put("a1", "mine again"));
+    snapshot.say(put("a2", "mine"));
+
+    assertThat(snapshot.say(new TxnCommand.Commit(Value.EMPTY, false)))
+        .isInstanceOf(overwritten ? TxnResult.MustRestart.class : TxnResult.Committed.class);
+  }
+
   @Test
   void aSnapshotAdvancesAsFarAsItsIsolationAndItsReadsAllow() {
     cluster.put("a1", "old");
