@@ -45,6 +45,7 @@ class ManySeedsTest {
           txn("holding", TxnSimulation::runHolding),
           txn("sequence", TxnSimulation::runSequence),
           txn("locking", TxnSimulation::runLocking),
+          txn("locking keys", TxnSimulation::runLockingKeys),
           txn("handing over", TxnSimulation::runHandingOver),
           txn("reading in one round", TxnSimulation::runReadingInOneRound),
           txn("slow disks", TxnSimulation::runWithSlowDisks),

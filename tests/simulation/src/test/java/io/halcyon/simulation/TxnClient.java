@@ -64,6 +64,8 @@ final class TxnClient {
       RandomGenerator random = cluster.scheduler().random();
       if (context.replaying() && random.nextInt(4) > 0) {
         run(TxnReplay.program(nextRequest(), context.locking(), random));
+      } else if (context.lockingKeys() && random.nextInt(5) > 0) {
+        run(TxnKeyLocks.program(nextRequest(), random));
       } else if (context.holding()) {
         run(
             random.nextBoolean()

@@ -45,6 +45,9 @@ final class TxnDriver {
   private final List<PushResult> learned = new ArrayList<>();
   private final Set<Key> prepared = new LinkedHashSet<>();
   private List<Key> presumed = List.of();
+  private final Set<Key> inserted = new LinkedHashSet<>();
+  // For each key that the last lock command has returned, whether it exists.
+  private final Map<Key, Boolean> found = new HashMap<>();
   private TxnCommand.@Nullable Patch patch;
   private final List<TxnLocks.Granted> locks = new ArrayList<>();
   private int locksAtSavepoint;
@@ -140,6 +143,11 @@ final class TxnDriver {
     return presumed;
   }
 
+  /// Returns the keys that this attempt has written because their locks found them absent.
+  Set<Key> inserted() {
+    return inserted;
+  }
+
   /// Returns this attempt's patch, if any.
   TxnCommand.@Nullable Patch patch() {
     return patch;
@@ -220,6 +228,7 @@ final class TxnDriver {
         locks.clear();
         written.clear();
         deleted.clear();
+        inserted.clear();
         prepared.clear();
         return new TxnCommand.Restart();
       }
@@ -245,15 +254,44 @@ final class TxnDriver {
       return;
     }
     for (Row row : locked.rows()) {
-      boolean held = row.version().exists() || !lock.existingOnly();
+      found.put(row.key(), row.version().exists());
+      boolean held = isVerified(lock, row);
       if (held) {
         locks.add(new TxnLocks.Granted(row, lock.mode(), context.nowNanos()));
       }
-      if (lock.mode() != LockMode.KEY_SHARED && !touched().contains(row.key())) {
+      if (lock.mode() != LockMode.KEY_SHARED
+          && !touched().contains(row.key())
+          && !isBesideTheSnapshot(lock, locked, row)) {
         seen.add(
             new Seen(held ? lock : new TxnCommand.Get(lock.keys()), locked.readAt(), List.of(row)));
       }
     }
+  }
+
+  /// Returns whether the session may rely on a row's lock. With a fixed snapshot, the lock of a new
+  /// key only makes other inserters wait.
+  private boolean isVerified(TxnCommand.Lock lock, Row row) {
+    boolean exists = row.version().exists();
+    boolean latest = isolation() == Isolation.READ_COMMITTED;
+    return (latest || !inserted.contains(row.key()))
+        && switch (lock.purpose()) {
+          case KEYS -> true;
+          case ROWS -> exists;
+          case INSERT ->
+              latest
+                  || (exists
+                      && isolation() == Isolation.SERIALIZABLE
+                      && !touched().contains(row.key()));
+          case INSERT_IF_ABSENT -> latest && !exists;
+        };
+  }
+
+  /// Returns whether a row is newer than the snapshot, as it may be if an insert finds a duplicate.
+  private boolean isBesideTheSnapshot(TxnCommand.Lock lock, TxnResult.Locked locked, Row row) {
+    return isolation() == Isolation.SNAPSHOT
+        && lock.purpose().inserts()
+        && row.version().timestamp() > locked.readAt()
+        && locked.rows().stream().anyMatch(each -> each.version().exists());
   }
 
   /// Releases the locks taken since the savepoint. Their rows count as plain reads from now on.
@@ -281,16 +319,27 @@ final class TxnDriver {
     while (next < program.steps().size()) {
       int step = next;
       next++;
-      switch (program.steps().get(step)) {
+      TxnProgram.Step taken = program.steps().get(step);
+      if (taken instanceof TxnProgram.Step.IfFound(Key key, TxnProgram.Step then)
+          && found.getOrDefault(key, false)) {
+        taken = then;
+      }
+      switch (taken) {
+        case TxnProgram.Step.IfFound _ -> {}
+        case TxnProgram.Step.Insert(Key key) -> {
+          if (!found.getOrDefault(key, true)) {
+            if (!touched().contains(key)) {
+              inserted.add(key);
+            }
+            return write(key, step);
+          }
+        }
         case TxnProgram.Step.Say say -> {
           track(say.command());
           return say.command();
         }
         case TxnProgram.Step.Write write -> {
-          Value value = program.value(coordinator.id(), step);
-          written.put(write.key(), value);
-          deleted.remove(write.key());
-          return new TxnCommand.Put(write.key(), value);
+          return write(write.key(), step);
         }
         case TxnProgram.Step.Update(Key key) -> {
           Value value = program.keyKeepingValue(coordinator.id(), step);
@@ -339,8 +388,16 @@ final class TxnDriver {
         report(), remember, notAfter, reliedOn == null ? List.of() : List.of(reliedOn));
   }
 
+  private TxnCommand write(Key key, int step) {
+    Value value = program.value(coordinator.id(), step);
+    written.put(key, value);
+    deleted.remove(key);
+    return new TxnCommand.Put(key, value);
+  }
+
   private void track(TxnCommand command) {
     switch (command) {
+      case TxnCommand.Lock _ -> found.clear();
       case TxnCommand.Put put -> {
         written.remove(put.key());
         deleted.add(put.key());
@@ -356,11 +413,11 @@ final class TxnDriver {
         }
         written.clear();
         written.putAll(atSavepoint);
+        found.clear();
       }
       case TxnCommand.Get _,
           TxnCommand.Scan _,
           TxnCommand.Ranges _,
-          TxnCommand.Lock _,
           TxnCommand.AssumeAbsent _,
           TxnCommand.Prefetch _,
           TxnCommand.EndPrefetch _,

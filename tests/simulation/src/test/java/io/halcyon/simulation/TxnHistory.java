@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Records every committed transaction with its reads and writes, and checks them at the end.
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// real-time edges is possible. The timestamp never decreases along an edge, and increases along an
 /// rw edge.
 final class TxnHistory {
+  /// @param absent the keys that it inserted, which must be absent until its commit
   private record Committed(
       TxnProgram program,
       Owner owner,
@@ -37,7 +39,7 @@ final class TxnHistory {
       long at,
       List<Seen> seen,
       Set<Key> wrote,
-      List<Key> presumed,
+      List<Key> absent,
       TxnCommand.@Nullable Patch patch) {}
 
   private final TxnReferenceModel model;
@@ -58,7 +60,7 @@ final class TxnHistory {
             at,
             List.copyOf(driver.seen()),
             driver.touched(),
-            driver.presumed(),
+            Stream.concat(driver.presumed().stream(), driver.inserted().stream()).toList(),
             driver.patch()));
   }
 
@@ -76,7 +78,7 @@ final class TxnHistory {
       unchangedAsReliedOn(each);
       locksHeld(each);
       patchedWhatWasThere(each);
-      each.presumed.forEach(key -> expect(each, key, Version.ABSENT, each.owner));
+      each.absent.forEach(key -> expect(each, key, Version.ABSENT, each.owner));
       switch (each.isolation) {
         case SERIALIZABLE -> asOfItsCommit(each);
         case SNAPSHOT ->

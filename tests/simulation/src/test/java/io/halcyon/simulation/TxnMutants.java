@@ -134,7 +134,7 @@ final class TxnMutants {
     return new Write(
         write.key(),
         write.value(),
-        TxnHeldRows.since(context, driver, write.basis()),
+        TxnHeldRows.since(context, driver, TxnKeyLocks.basis(context, driver, write)),
         write.kind(),
         write.keepsKey() || context.hasMutation(TxnMutation.KEY_CHANGES_PASS_KEY_SHARE),
         context.hasMutation(TxnMutation.WRITTEN_LOCKS_NOT_VERIFIED) ? 0 : write.grant());

@@ -172,6 +172,12 @@ public enum TxnMutation {
   END_OF_SCAN_NOT_RECORDED,
   /// A commit whose outcome is unknown is replayed.
   AMBIGUOUS_COMMIT_REPLAYED,
+  /// The write of a new key is not validated, although the commit does not verify its lock either.
+  INSERT_TRUSTS_ITS_LOCK,
+  /// A search reads a locked key instead of waiting, even if a commit has an intent on it.
+  SEARCH_PASSES_INTENT,
+  /// Writes from before the end of a snapshot are validated from the later snapshot.
+  WRITES_FOLLOW_THE_SNAPSHOT,
   /// Liveness: a call that has waited for a lock gets it, but is not answered until it is resent.
   LOCK_WAITER_NOT_WOKEN,
 
@@ -249,6 +255,11 @@ public enum TxnMutation {
   /// Returns whether the mutation concerns replays.
   public boolean ofReplay() {
     return compareTo(REPLAY_NOT_COMPARED) >= 0 && compareTo(AMBIGUOUS_COMMIT_REPLAYED) <= 0;
+  }
+
+  /// Returns whether the mutation concerns the locks of inserts and searches, or ended snapshots.
+  public boolean ofKeyLocks() {
+    return compareTo(INSERT_TRUSTS_ITS_LOCK) >= 0 && compareTo(WRITES_FOLLOW_THE_SNAPSHOT) <= 0;
   }
 
   /// Returns whether the mutation concerns erasures.

@@ -53,8 +53,9 @@ class TxnMutationTest {
       case STALE_INTENT_PAGE -> 9;
       case HANDOVER_OF_KEYS_GIVEN_UP, MOVE_WITHOUT_FREEZE, READ_LOCKS_NOT_VERIFIED -> 12;
       case MOVE_WITHOUT_INTENTS -> 13;
+      case KEY_SHARE_NOT_PINNED -> 17;
       case READ_WITHOUT_SNAPSHOT -> 18;
-      case KEY_SHARE_NOT_PINNED, REGROUP_WITHOUT_STATUS -> 23;
+      case REGROUP_WITHOUT_STATUS -> 23;
       case VALIDATION_OF_FIRST_PAGE -> 26;
       case DECISION_PASSES_READS -> 27;
       case SKIPPED_ROWS_REFRESHED -> 34;
@@ -83,6 +84,7 @@ class TxnMutationTest {
           PURGE_OF_UNOWNED,
           READ_ACROSS_MOVES ->
           363;
+      case INSERT_TRUSTS_ITS_LOCK -> 411;
       case MOVE_WITHOUT_RECORDS -> 626;
       case HANDOVER_RESUMED_WHEN_DEPOSED -> 955;
       case MOVE_WITHOUT_LOW_WATER -> 1037;
@@ -93,6 +95,9 @@ class TxnMutationTest {
 
   private static TxnSimulation.Result run(long seed, TxnMutation mutation) {
     Set<TxnMutation> mutations = EnumSet.of(mutation);
+    if (mutation.ofKeyLocks()) {
+      return TxnSimulation.runLockingKeys(seed, mutations, false);
+    }
     if (mutation.ofReplay()) {
       return TxnSimulation.runReplaying(seed, mutations, false);
     }

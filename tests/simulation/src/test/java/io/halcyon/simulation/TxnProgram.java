@@ -42,6 +42,12 @@ record TxnProgram(
     /// Like `Write`, but leaves the row's key columns unchanged.
     record Update(Key key) implements Step {}
 
+    /// Like `Write`, but only if the last lock command has found the key absent.
+    record Insert(Key key) implements Step {}
+
+    /// Takes a step only if the last lock command has found the key's row.
+    record IfFound(Key key, Step then) implements Step {}
+
     /// Assumes that keys are absent. Only the first attempt does so, because they may never be
     /// absent.
     record Presume(List<Key> keys) implements Step {}

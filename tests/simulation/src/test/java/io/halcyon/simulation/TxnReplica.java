@@ -325,7 +325,12 @@ final class TxnReplica implements RaftMember.Listener {
     evaluating = request;
     long millis = node.machine().clock().monotonicNanos() / Scheduler.MILLI;
     long hlc = node.hlc().tick();
+    state.hideIntents(
+        request instanceof Request.Lock lock
+            && lock.readsIfLocked() == Request.Lock.ReadsIfLocked.ABSENT
+            && context.hasMutation(TxnMutation.SEARCH_PASSES_INTENT));
     List<Effect> effects = participant.step(input, new StepTime(hlc, millis));
+    state.hideIntents(false);
     if (request instanceof Request.NextValues next
         && context.oracle().isNew(next)
         && Lists.any(effects, effect -> effect instanceof Effect.Reply(_, Response.Rows _, _, _))) {

@@ -219,6 +219,26 @@ public final class TxnSimulation {
     return run(seed, mutations, seed % 3 == 0, configure, tracing);
   }
 
+  /// Runs one seed in which transactions lock keys as SQL statements do. Most seeds add cached rows
+  /// and patches; some add moving keys, sessions that give up, lock handovers or spilled writes.
+  public static Result runLockingKeys(long seed, Set<TxnMutation> mutations, boolean tracing) {
+    Consumer<TxnSimulationContext> configure =
+        context -> {
+          context.lockKeys();
+          if (seed % 8 != 0) {
+            context.holdRows();
+          }
+          if (seed % 5 == 0) {
+            context.abandonAtRandom();
+          } else if (seed % 7 == 0) {
+            context.handOver();
+          } else if (seed % 11 == 0) {
+            context.spill();
+          }
+        };
+    return run(seed, mutations, seed % 3 == 0, configure, tracing);
+  }
+
   /// Runs one seed in which locks are handed over at planned leader changes. Every second seed also
   /// moves keys with their locks.
   public static Result runHandingOver(long seed, Set<TxnMutation> mutations, boolean tracing) {

@@ -40,6 +40,7 @@ final class TxnSimulationContext {
   private boolean holding;
   private boolean slowDisks;
   private boolean locking;
+  private boolean lockingKeys;
   private boolean handingOver;
   private final TxnLockChain lockChain = new TxnLockChain();
   private long participantsMade;
@@ -247,6 +248,16 @@ final class TxnSimulationContext {
 
   boolean locking() {
     return locking;
+  }
+
+  /// Makes most transactions lock keys as SQL statements do: see {@link TxnKeyLocks}.
+  void lockKeys() {
+    lockingKeys = true;
+    locking = true;
+  }
+
+  boolean lockingKeys() {
+    return lockingKeys;
   }
 
   /// Enables planned leader changes with lock handover.

@@ -155,6 +155,20 @@ class TxnSimulationTest {
   }
 
   @Test
+  void upgradesOfKeyShareLocksStarveNoOlderTransaction() {
+    assertThat(TxnSimulation.runLocking(2547, Set.of(), false).violation()).isEmpty();
+  }
+
+  @Test
+  void insertsSearchesAndEndedSnapshotsKeepTheirIsolationLevel() {
+    for (long seed : SimulationSeeds.of(new long[] {}, IMPATIENT, GENERATED / 10)) {
+      assertThat(TxnSimulation.runLockingKeys(seed, Set.of(), false).violation())
+          .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runLockingKeys(seed, Set.of(), true)))
+          .isEmpty();
+    }
+  }
+
+  @Test
   void aDeposedLeaderDoesNotServeWithoutTheLocksThatItsSuccessorTook() {
     assertThat(TxnSimulation.runHandingOver(5_300_849, Set.of(), false).violation()).isEmpty();
   }

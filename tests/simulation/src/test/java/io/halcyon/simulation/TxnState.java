@@ -40,6 +40,7 @@ final class TxnState implements ShardState {
   private final Map<RequestId, Key> requests = new HashMap<>();
   private final Map<OnKey, TxnOutcome> resolved = new HashMap<>();
   private long forgottenBefore;
+  private boolean hidesIntents;
   // The keys that the shard serves, which may be fewer than it stores.
   private Set<Key> owned;
 
@@ -51,6 +52,11 @@ final class TxnState implements ShardState {
   /// Returns the deduplication horizon.
   long mark() {
     return forgottenBefore;
+  }
+
+  /// Hides the intents of absent keys, for a mutation.
+  void hideIntents(boolean hides) {
+    hidesIntents = hides;
   }
 
   void owns(Set<Key> keys) {
@@ -229,7 +235,7 @@ final class TxnState implements ShardState {
 
   @Override
   public @Nullable Intent intent(Key key) {
-    return intents.get(key);
+    return hidesIntents && !at(key, Long.MAX_VALUE).exists() ? null : intents.get(key);
   }
 
   @Override
