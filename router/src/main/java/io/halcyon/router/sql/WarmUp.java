@@ -16,6 +16,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.parser.Scripts;
 import io.halcyon.sql.session.Identity;
+import io.halcyon.sql.session.SilentClient;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.statement.Prepared;
@@ -47,19 +48,29 @@ public final class WarmUp implements AutoCloseable {
   /// The user name that appears in the DDL log.
   private static final String USER = "(warm-up)";
 
-  private static final String SCRIPT =
+  private static final String SETUP =
       """
       CREATE TEMPORARY TABLE a (id bigint PRIMARY KEY, name varchar(20) NOT NULL UNIQUE,
         price numeric(10, 2) DEFAULT 0 CHECK (price >= 0), at timestamptz DEFAULT now());
       CREATE TEMPORARY TABLE b (id int PRIMARY KEY, a bigint REFERENCES a, note text);
       CREATE INDEX ON b (a);
       INSERT INTO a (id, name) VALUES (1, 'a'), (2, 'b') RETURNING *;
-      INSERT INTO b VALUES (1, 1, '') ON CONFLICT (id) DO UPDATE SET note = excluded.note;
-      UPDATE a SET price = price + 1 WHERE id = 1;
+      INSERT INTO b VALUES (1, 1, '') ON CONFLICT (id) DO UPDATE SET note = excluded.note
+      """;
+
+  /// Statements that run as a client's do, because autocommit mode and blind writes have code of
+  /// their own.
+  private static final List<String> AUTOCOMMIT_STATEMENTS =
+      List.of(
+          "INSERT INTO b VALUES (2, 2, '')",
+          "UPDATE a SET price = price + 1 WHERE id = 1",
+          "DELETE FROM b WHERE a = 2");
+
+  private static final String QUERIES =
+      """
       SELECT * FROM a WHERE id = 1;
       SELECT a.name, count(*), sum(price) FROM a JOIN b ON b.a = a.id
         WHERE a.id IN (1, 2) AND note LIKE '%' GROUP BY a.name ORDER BY 1 LIMIT 10;
-      DELETE FROM b WHERE a = 1;
       SELECT version(), current_schema(), typname FROM pg_type WHERE oid = 23
       """;
 
@@ -124,15 +135,21 @@ public final class WarmUp implements AutoCloseable {
             new Settings(USER, Map.of()),
             new Identity(
                 USER, USER, DatabaseDescriptor.FIRST_ID, 0, false, AuditAndQuotaHook.NONE))) {
-      for (Statement statement : Scripts.parse(SCRIPT).statements()) {
-        Prepared prepared = Objects.requireNonNull(session.prepare(statement, List.of()));
-        try (Rows rows = session.open(prepared, new Object[0], false)) {
-          for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
-            write(rows.columns(), batch.row(0), session.context());
-          }
+      runScript(session, SETUP);
+      AUTOCOMMIT_STATEMENTS.forEach(sql -> session.query(sql, SilentClient.INSTANCE));
+      runScript(session, QUERIES);
+    }
+  }
+
+  private static void runScript(SqlSession session, String script) {
+    for (Statement statement : Scripts.parse(script).statements()) {
+      Prepared prepared = Objects.requireNonNull(session.prepare(statement, List.of()));
+      try (Rows rows = session.open(prepared, new Object[0], false)) {
+        for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
+          write(rows.columns(), batch.row(0), session.context());
         }
-        session.commitImplicit();
       }
+      session.commitImplicit();
     }
   }
 

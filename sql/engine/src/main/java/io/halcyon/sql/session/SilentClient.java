@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A client that drops what it receives. Stateless.
-enum SilentClient implements Client {
+public enum SilentClient implements Client {
   INSTANCE;
 
   @Override
