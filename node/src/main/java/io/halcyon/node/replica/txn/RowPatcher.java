@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// Stateless.
 final class RowPatcher implements Patcher {
   static {
-    Thread.ofPlatform().name("load-sql-functions").daemon().start(RowPatch::loadFunctions);
+    Thread.ofPlatform().name("load-sql-functions").daemon().start(RowPatch::warmUp);
   }
 
   @Override

@@ -1,10 +1,15 @@
 package io.halcyon.sql.encoding;
 
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bytes.ByteSink;
+import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.kernel.Kernels;
+import io.halcyon.sql.type.Types;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,10 +52,28 @@ public final class RowPatch {
     return isComputed(patch) ? ComputedPatch.answer(patched, patch) : null;
   }
 
-  /// Preloads the built-in functions, because loading them takes too long for a shard's executor.
-  public static void loadFunctions() {
+  /// Loads the built-in functions and the code that evaluates patches, which takes too long for a
+  /// shard's executor. To do so it adds 1 to a sample row's only column, which holds 1.
+  ///
+  /// @return the patched row
+  public static byte @Nullable [] warmUp() {
     int int4pl = 177;
-    var _ = Kernels.has(Objects.requireNonNull(Functions.find(int4pl)));
+    Function plus = Objects.requireNonNull(Functions.find(int4pl));
+    var _ = Kernels.has(plus);
+    Position at = ExpressionCodec.NOWHERE;
+    List<BoundExpression> operands =
+        List.of(
+            new BoundExpression.Column(at, Types.INT4, -1, 0, 0, "", ""),
+            new BoundExpression.Constant(at, Types.INT4, -1, 1));
+    var sum = new BoundExpression.Call(at, plus, Types.INT4, -1, operands, false);
+    var patch =
+        new ComputedPatch(
+            List.of(),
+            new byte[] {RowCodec.FORMAT},
+            List.of(new ComputedPatch.Input(1, Types.INT4, 1)),
+            List.of(new ComputedPatch.Assignment(0, sum)),
+            List.of());
+    return apply(new byte[] {RowCodec.FORMAT}, patch.toBytes());
   }
 
   /// Returns whether a row has no {@linkplain OutOfLineValues out-of-line values}, which a patch
