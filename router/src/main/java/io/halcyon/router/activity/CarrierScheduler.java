@@ -13,7 +13,8 @@ import jdk.management.VirtualThreadSchedulerMXBean;
 /// Sessions are virtual threads, which the JVM never preempts, on one carrier thread per core. When
 /// all carriers are busy, this class starts a virtual thread as a probe. While the probe is not
 /// scheduled, it adds carriers, among which the operating system shares the cores. It removes them
-/// again when they are idle.
+/// again when they are idle. While the process lacks CPU it probes less often, and keeps spare
+/// carriers instead.
 ///
 /// The carriers belong to the whole process. Runs on an event loop.
 public final class CarrierScheduler implements AutoCloseable {
@@ -21,6 +22,9 @@ public final class CarrierScheduler implements AutoCloseable {
 
   /// The JVM's default of `jdk.virtualThreadScheduler.maxPoolSize`.
   private static final int MAX = 256;
+
+  /// A large transaction can occupy two carriers: one for its session and one for its strand.
+  private static final int SPARE = 2;
 
   private static final VirtualThreadSchedulerMXBean SCHEDULER =
       ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
@@ -57,15 +61,18 @@ public final class CarrierScheduler implements AutoCloseable {
     later();
     int carriers = count();
     int taken = SCHEDULER.getMountedVirtualThreadCount();
+    int least = SystemClock.INSTANCE.lacksCpu() ? Math.min(MAX, USUAL + SPARE) : USUAL;
     if (probeWaits) {
       if (carriers < MAX) {
         SCHEDULER.setParallelism(Math.min(MAX, carriers + 1 + carriers / 4));
         wake();
       }
+    } else if (carriers < least) {
+      SCHEDULER.setParallelism(least);
     } else if (taken >= carriers) {
       probeWaits = true;
       Thread.ofVirtual().name("halcyon-probe").start(() -> probeWaits = false);
-    } else if (carriers > USUAL && taken + 1 < carriers) {
+    } else if (carriers > least && taken + 1 < carriers) {
       SCHEDULER.setParallelism(carriers - 1);
     }
   }
