@@ -120,6 +120,7 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
     }
     long now = session.nowNanos();
     session.attemptTimeout().onResponse(sentNanos, now);
+    session.succeeded();
     if (now - sentNanos > session.retry().attemptTimeout().toNanos() / 2) {
       session.window().congested(generation);
     } else {
@@ -161,6 +162,7 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
     } else if (pause == 0) {
       attempt();
     } else {
+      pause = session.budgeted(pause, failure, attempts, deadlineNanos);
       session.later(this, Math.min(pause, Math.max(PAUSE_NANOS_MIN, remaining / 2)));
     }
   }

@@ -71,6 +71,7 @@ final class ProgramCall implements Session.Call {
 
   private void answered(OneShotResponse response) {
     session.attemptTimeout().onResponse(sentNanos, session.nowNanos());
+    session.succeeded();
     ProgramResult result;
     try {
       result = ProgramMessages.result(response);
@@ -114,6 +115,7 @@ final class ProgramCall implements Session.Call {
     if (remaining <= PAUSE_NANOS_MIN || askedToWaitTooLong) {
       end(conclusion(failure, true));
     } else {
+      pause = session.budgeted(pause, failure, attempts, deadlineNanos);
       session.later(this, Math.min(pause, Math.max(PAUSE_NANOS_MIN, remaining / 2)));
     }
   }

@@ -90,6 +90,7 @@ final class RetriedCalls {
                     routers > 1 ? Math.min(left, designedNanos + adaptive.nanos(sent)) : left,
                     session.traceparent());
         preferred.set(router);
+        session.succeeded();
         adaptive.onResponse(sent + Math.max(0, designedNanos), session.nowNanos());
         return response;
       } catch (HalcyonException e) {
@@ -113,7 +114,7 @@ final class RetriedCalls {
         pause += overloaded.retryAfter().toNanos();
       }
       boolean late = pause >= deadline - session.nowNanos();
-      if (late || !session.pause(pause)) {
+      if (late || !session.pause(session.budgeted(pause, failure, attempts, deadline))) {
         throw ended(failure, open, late);
       }
     }

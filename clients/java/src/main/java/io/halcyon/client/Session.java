@@ -50,6 +50,7 @@ final class Session implements AutoCloseable {
   private final Routers routers;
   private final CallWindow window;
   private final AttemptTimeout attemptTimeout;
+  private final ClientRetryBudget retryBudget;
   private final RouterChannels channels;
   private final WatchStreams watches;
   private final TransactionStreams transactions;
@@ -73,6 +74,7 @@ final class Session implements AutoCloseable {
     this.traceparent = traceparent;
     this.config = config;
     this.attemptTimeout = new AttemptTimeout(config.retry().attemptTimeout());
+    this.retryBudget = new ClientRetryBudget(config.addresses().size());
     this.loops = EventLoops.start(config.eventLoops(), config.tls());
     this.timers = loops.next();
     this.window = new CallWindow(WINDOW_PER_CONNECTION * config.connectionsPerRouter());
@@ -208,6 +210,21 @@ final class Session implements AutoCloseable {
 
   AttemptTimeout attemptTimeout() {
     return attemptTimeout;
+  }
+
+  /// Records a successful call, which adds to the retry budget.
+  void succeeded() {
+    retryBudget.onSuccess();
+  }
+
+  /// Charges a retry to the budget, and returns its backoff, lengthened if the budget is used up.
+  /// The budget takes at most half of the call's remaining time, so it fails no call by itself.
+  ///
+  /// @param attempts the attempts of the call so far
+  long budgeted(long pauseNanos, Failure failure, int attempts, long deadlineNanos) {
+    long now = nowNanos();
+    long delay = retryBudget.delayNanos(failure, attempts, now);
+    return Math.max(pauseNanos, Math.min(delay, (deadlineNanos - now) / 2));
   }
 
   RetryPolicy retry() {

@@ -37,6 +37,7 @@ final class TransactRun<T> {
   private Optional<byte[]> anchor;
   private int attempts;
   private int pauses;
+  private int failures;
   private boolean open;
   private int router;
 
@@ -66,6 +67,7 @@ final class TransactRun<T> {
     while (true) {
       Ending<T> ending = open ? statusThenSession() : session();
       if (ending instanceof Ending.Done<T> done) {
+        session.succeeded();
         return done.result();
       } else {
         pauseOrGiveUp(((Ending.Lost<T>) ending).why(), nextPauseNanos());
@@ -223,7 +225,7 @@ final class TransactRun<T> {
     if (outOfTime || attempts >= options.attemptsMax() || session.isClosed()) {
       throw open ? ambiguous(last) : new HalcyonException(last);
     }
-    if (!session.pause(pause)) {
+    if (!session.pause(session.budgeted(pause, last, ++failures, deadlineNanos))) {
       throw open ? ambiguous(last) : new HalcyonException(last);
     }
   }
