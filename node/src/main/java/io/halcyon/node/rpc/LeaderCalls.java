@@ -3,6 +3,7 @@ package io.halcyon.node.rpc;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcClock;
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.wire.OpKind;
@@ -21,6 +22,7 @@ import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txnwire.TxnCodec;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -36,12 +38,13 @@ import java.util.stream.Collectors;
 ///
 /// Owned by one thread; calls block.
 public final class LeaderCalls implements IntentSweeper.Leaders, AutoCloseable {
-  private static final int DEADLINE_MILLIS = 3_000;
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private final ClusterState state;
   private final Ring ring;
   private final EventLoops loops;
   private final HlcExchange hlc;
+  private final PhysicalClock clock;
   private final Map<String, FrameConnection> connections = new HashMap<>();
 
   /// The addresses of each shard's replicas, with the last one that responded at the head.
@@ -53,6 +56,7 @@ public final class LeaderCalls implements IntentSweeper.Leaders, AutoCloseable {
     this.ring = RingCodec.parse(state.getRing());
     this.loops = loops;
     this.hlc = HlcExchange.of(clock);
+    this.clock = clock.physical();
   }
 
   @Override
@@ -93,11 +97,12 @@ public final class LeaderCalls implements IntentSweeper.Leaders, AutoCloseable {
             address,
             to ->
                 FrameConnection.open(to, PipelineService.SHARDS, FrameConfig.DEFAULT, loops, hlc));
+    int millis = (int) TimeUnit.NANOSECONDS.toMillis(clock.stretch(TIMEOUT.toNanos()));
     connection.send(
         OpKind.TXN_CALL,
         shard,
         state.getRing().getEpoch(),
-        DEADLINE_MILLIS,
+        millis,
         body,
         0,
         body.length,
@@ -113,7 +118,7 @@ public final class LeaderCalls implements IntentSweeper.Leaders, AutoCloseable {
           }
         });
     // The event loop enforces the deadline, but stops when the node closes.
-    return answer.orTimeout(2L * DEADLINE_MILLIS, TimeUnit.MILLISECONDS);
+    return answer.orTimeout(2L * millis, TimeUnit.MILLISECONDS);
   }
 
   @Override
