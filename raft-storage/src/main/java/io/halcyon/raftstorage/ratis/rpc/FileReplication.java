@@ -125,7 +125,12 @@ public final class FileReplication {
       }
     }
     return atLeast(voters.size() / 2 + 1, copies)
-        .orTimeout(2 * timeout.toMillis(), TimeUnit.MILLISECONDS);
+        .orTimeout(2 * stretchedTimeout().toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /// A transfer that times out goes on, while its data is sent again as a file or through the log.
+  private Duration stretchedTimeout() {
+    return Duration.ofNanos(transport.clock().stretch(timeout.toNanos()));
   }
 
   private static CompletableFuture<Void> atLeast(int needed, List<CompletableFuture<Void>> copies) {
@@ -166,7 +171,7 @@ public final class FileReplication {
                   division.getInfo().getCurrentTerm(),
                   file,
                   content);
-          var _ = transport.request(to, RaftCall.STAGE.service, message, timeout).join();
+          var _ = transport.request(to, RaftCall.STAGE.service, message, stretchedTimeout()).join();
         },
         sending.computeIfAbsent(to, _ -> pool("raft-file-send-" + to + "-", TRANSFERS_PER_PEER)));
   }
