@@ -85,8 +85,11 @@ public record ClusterVersions(int oldest, int newest) {
   /// settings and traces.
   public static final int PLACEMENT = 15;
 
+  /// A large prepare is one record, and every router's transactions validate their roles.
+  public static final int INTENT_BATCHES = 16;
+
   /// The cluster versions that this build supports.
-  public static final ClusterVersions BUILD = new ClusterVersions(1, PLACEMENT);
+  public static final ClusterVersions BUILD = new ClusterVersions(1, INTENT_BATCHES);
 
   public ClusterVersions {
     if (oldest < 1 || newest < oldest) {
