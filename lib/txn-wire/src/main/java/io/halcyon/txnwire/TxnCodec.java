@@ -6,6 +6,7 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import com.google.protobuf.WireFormat;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.proto.internal.v1.LoadClassCode;
 import io.halcyon.proto.internal.v1.TxnCall;
 import io.halcyon.proto.internal.v1.TxnCallResult;
 import io.halcyon.txn.participant.Request;
@@ -32,11 +33,25 @@ public final class TxnCodec {
   /// A response, with the time that its call has waited for other transactions.
   public record Timed(Response response, long lockWaitMillis) {}
 
+  /// A request, with the way in which it counts as load.
+  public record Classified(Request request, LoadClass loadClass) {}
+
   /// @throws HalcyonException with `Invalid` if the message would exceed {@link
   ///   #MESSAGE_BYTES_MAX}; the sender must split it or commit in two phases
   /// @throws IllegalArgumentException for an `Apply`, which only the node creates
   public static byte[] encode(Request request) {
     return bytes(RequestEncoder.encode(request));
+  }
+
+  /// As {@link #encode(Request)}.
+  public static byte[] encode(Request request, LoadClass loadClass) {
+    TxnCall call = RequestEncoder.encode(request);
+    return bytes(
+        switch (loadClass) {
+          case KEYED -> call;
+          case FAN_OUT -> call.toBuilder().setLoadClass(LoadClassCode.LOAD_CLASS_FAN_OUT).build();
+          case BULK -> call.toBuilder().setLoadClass(LoadClassCode.LOAD_CLASS_BULK).build();
+        });
   }
 
   /// @throws HalcyonException with `Invalid` if the message would be larger than {@link
@@ -55,6 +70,18 @@ public final class TxnCodec {
   /// @throws HalcyonException with `Invalid` if the bytes are not a request within the bounds
   public static Request decodeRequest(byte[] buffer, int offset, int length) {
     return RequestDecoder.decode(parse(TxnCall.parser(), buffer, offset, length));
+  }
+
+  /// As {@link #decodeRequest(byte[], int, int)}.
+  public static Classified decodeCall(byte[] buffer, int offset, int length) {
+    TxnCall call = parse(TxnCall.parser(), buffer, offset, length);
+    return new Classified(
+        RequestDecoder.decode(call),
+        switch (call.getLoadClass()) {
+          case LOAD_CLASS_UNSPECIFIED, UNRECOGNIZED -> LoadClass.KEYED;
+          case LOAD_CLASS_FAN_OUT -> LoadClass.FAN_OUT;
+          case LOAD_CLASS_BULK -> LoadClass.BULK;
+        });
   }
 
   /// Returns whether an encoded request is a prepare, a refresh or a resolution, without decoding

@@ -34,11 +34,11 @@ import io.halcyon.node.replica.read.Fragments;
 import io.halcyon.node.replica.read.ReadDispatcher;
 import io.halcyon.node.replica.read.Reads;
 import io.halcyon.node.replica.state.EvaluationExecutors;
-import io.halcyon.node.replica.state.HotKeySampler;
 import io.halcyon.node.replica.state.InFlightEntry;
 import io.halcyon.node.replica.state.IntentStats;
 import io.halcyon.node.replica.state.LeaderState;
 import io.halcyon.node.replica.state.Lease;
+import io.halcyon.node.replica.state.LoadSampler;
 import io.halcyon.node.replica.state.LogHandle;
 import io.halcyon.node.replica.state.ReplicaData;
 import io.halcyon.node.replica.state.ReplicaMetrics;
@@ -102,7 +102,6 @@ public final class Replica implements ReplicaMetrics.Source {
   // The state that leaders and followers share.
   private final LogHandle logHandle;
   private final LogBound bound;
-  private final HotKeySampler hotKeySampler;
   private final ShardExecutor executor;
   private final ReplicaData data;
   private final ReplicaRole role;
@@ -154,9 +153,8 @@ public final class Replica implements ReplicaMetrics.Source {
 
     logHandle = new LogHandle(shard);
     bound = new LogBound(clock.config().boundLead().toMillis());
-    hotKeySampler = new HotKeySampler(physical);
     executor = new ShardExecutor(executors, physical::monotonicNanos, this::step);
-    data = new ReplicaData(shard, logHandle, hotKeySampler);
+    data = new ReplicaData(shard, logHandle, new LoadSampler(physical));
     role =
         new ReplicaRole(
             shard, logHandle, bound, lease, executor, failure -> listener.failed(shard, failure));
@@ -272,7 +270,13 @@ public final class Replica implements ReplicaMetrics.Source {
         new ProposalQueue(data, clock, floor, this::checkRecords, loads, config.entryBytesMax());
     var responder =
         new ParticipantResponder(
-            floor, lease, clusterVersion, replicationSpans, preconditions, writeResponder);
+            floor,
+            lease,
+            clusterVersion,
+            replicationSpans,
+            preconditions,
+            writeResponder,
+            data.load());
     return new ParticipantHost(
         role,
         data,
@@ -467,7 +471,7 @@ public final class Replica implements ReplicaMetrics.Source {
 
   /// Returns this replica's recent request rate, in total and by virtual node and hot key.
   public ReplicaLoad load(Ring ring) {
-    return hotKeySampler.load(ring);
+    return data.load().load(ring);
   }
 
   @Override

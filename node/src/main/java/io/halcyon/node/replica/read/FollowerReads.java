@@ -16,6 +16,7 @@ import io.halcyon.node.replica.state.ReplicaMetrics;
 import io.halcyon.node.replica.state.ReplicaRole;
 import io.halcyon.node.replica.txn.ParticipantCallQueue;
 import io.halcyon.node.replica.txn.ParticipantPreconditions;
+import io.halcyon.node.replica.txn.RequestLoad;
 import io.halcyon.node.replica.write.InternalWrites;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.transaction.StoredShardState;
@@ -138,8 +139,8 @@ public final class FollowerReads {
     ShardStore store = data.store();
     long closed = readableTimestamp(role, data, lease);
     Ownership ownership = data.ownership();
-    if (!(TxnCodec.decodeRequest(call.buffer(), call.bodyOffset(), call.bodyLength())
-            instanceof Request.Read read)
+    var decoded = TxnCodec.decodeCall(call.buffer(), call.bodyOffset(), call.bodyLength());
+    if (!(decoded.request() instanceof Request.Read read)
         || ParticipantPreconditions.checkSpans(
                 ownership, call.epoch(), read.spans(), Function.identity())
             != null) {
@@ -148,6 +149,11 @@ public final class FollowerReads {
     var state = new StoredShardState(store, StoredKey::token, ownership::owns);
     Optional<Response.Rows> rows =
         store.onSnapshot(() -> Optional.ofNullable(ClosedReader.read(state, closed, read)));
-    return data.ownership() == ownership && data.store() == store ? rows.orElse(null) : null;
+    if (rows.isEmpty() || data.ownership() != ownership || data.store() != store) {
+      return null;
+    }
+    RequestLoad.recordRequest(data.load(), read, decoded.loadClass());
+    RequestLoad.recordResponse(data.load(), read, decoded.loadClass(), rows.get());
+    return rows.get();
   }
 }

@@ -265,6 +265,10 @@ public final class Fragments {
                           && clock.physical().monotonicNanos() - begun < SLICE.toNanos(),
                   new AtomicBoolean()));
       PageCounts counts = run.counts();
+      if (!request.getBulk()) {
+        data.load().recordRows(counts.read());
+        counts.colocated().forEach(data.load()::recordRows);
+      }
       ShardFragmentResponse.Builder response =
           ShardFragmentResponse.newBuilder()
               .setOfTokens(keyFilter.tokens != null)

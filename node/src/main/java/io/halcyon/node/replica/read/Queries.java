@@ -9,6 +9,7 @@ import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.replica.command.Command;
 import io.halcyon.node.replica.command.Expiry;
 import io.halcyon.node.replica.ownership.Purge;
+import io.halcyon.node.replica.state.LoadSampler;
 import io.halcyon.node.replica.state.Ownership;
 import io.halcyon.node.replica.state.PendingKeys;
 import io.halcyon.node.replica.state.ReplicaData;
@@ -101,6 +102,11 @@ final class Queries {
     @Override
     public @Nullable Failure checkOwnership(Ownership ownership) {
       return ownership.check(request.buffer(), keyOffset, keyLength);
+    }
+
+    @Override
+    public void record(LoadSampler load) {
+      load.recordKey(request.buffer(), keyOffset, keyLength);
     }
 
     @Override
@@ -205,6 +211,11 @@ final class Queries {
         }
       }
       return null;
+    }
+
+    @Override
+    public void record(LoadSampler load) {
+      keys.forEach(load::recordKey);
     }
 
     @Override
@@ -323,6 +334,11 @@ final class Queries {
     }
 
     @Override
+    public void record(LoadSampler load) {
+      load.recordRange(true);
+    }
+
+    @Override
     public long readAt() {
       return request.getReadTimestamp();
     }
@@ -381,7 +397,8 @@ final class Queries {
           request.getReverse() && restEnd != null ? restEnd.bytes() : rest.start().bytes());
     }
 
-    private static byte[] scanned(ShardScanResponse.Builder response, byte @Nullable [] resume) {
+    private byte[] scanned(ShardScanResponse.Builder response, byte @Nullable [] resume) {
+      data.load().recordRows(response.getItemsCount());
       if (resume != null) {
         response.setMore(true).setResume(ByteString.copyFrom(resume));
       }

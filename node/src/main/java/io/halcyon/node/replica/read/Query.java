@@ -1,6 +1,7 @@
 package io.halcyon.node.replica.read;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.node.replica.state.LoadSampler;
 import io.halcyon.node.replica.state.Ownership;
 import io.halcyon.node.replica.state.PendingKeys;
 import io.halcyon.raftstorage.engine.ShardStore;
@@ -22,6 +23,9 @@ interface Query {
 
   /// Returns why the shard must not serve this read, or null.
   @Nullable Failure checkOwnership(Ownership ownership);
+
+  /// Counts this read as load, once its ownership is checked.
+  void record(LoadSampler load);
 
   /// Returns the requested timestamp; 0 for now.
   long readAt();

@@ -125,7 +125,10 @@ public final class Reads {
         Failure refused = query.checkOwnership(ownership);
         if (refused != null) {
           reply.fail(refused);
-        } else if (query.readAt() < 0) {
+          return;
+        }
+        query.record(data.load());
+        if (query.readAt() < 0) {
           reply.fail(tooFar(query.readAt()));
         } else if (leader != null && role.isBoundReady()) {
           begin(leader);

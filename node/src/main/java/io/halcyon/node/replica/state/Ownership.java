@@ -12,31 +12,28 @@ import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.proto.v1.RingRecord;
 import org.jspecify.annotations.Nullable;
 
-/// The tokens that a shard owns according to its own replicated record (rule R1). Immutable, except
-/// for the {@link HotKeySampler} that it updates.
+/// The tokens that a shard owns according to its own replicated record (rule R1). Immutable.
 public final class Ownership {
   /// Name of the replicated record.
   public static final byte[] META = "ownership".getBytes(java.nio.charset.StandardCharsets.UTF_8);
 
   private final ShardId shard;
   private final @Nullable Ring ring;
-  private final HotKeySampler hotKeySampler;
 
-  private Ownership(ShardId shard, @Nullable Ring ring, HotKeySampler hotKeySampler) {
+  private Ownership(ShardId shard, @Nullable Ring ring) {
     this.shard = shard;
     this.ring = ring;
-    this.hotKeySampler = hotKeySampler;
   }
 
   /// Returns the ownership of a shard that owns nothing yet, or of the system shard, which owns all
   /// system keys.
-  static Ownership none(ShardId shard, HotKeySampler hotKeySampler) {
-    return new Ownership(shard, null, hotKeySampler);
+  static Ownership none(ShardId shard) {
+    return new Ownership(shard, null);
   }
 
-  static Ownership parse(ShardId shard, byte[] record, HotKeySampler hotKeySampler) {
+  static Ownership parse(ShardId shard, byte[] record) {
     try {
-      return new Ownership(shard, RingCodec.parse(RingRecord.parseFrom(record)), hotKeySampler);
+      return new Ownership(shard, RingCodec.parse(RingRecord.parseFrom(record)));
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
       throw new InvariantViolation("ownership record of shard " + shard + " is unreadable: " + e);
     }
@@ -46,17 +43,8 @@ public final class Ownership {
     return ring == null ? new Epoch(0) : ring.epoch();
   }
 
-  /// Returns why the shard must not serve a request for this stored key, or null. An accepted
-  /// request is counted in the load sample.
+  /// Returns why the shard must not serve a request for this stored key, or null.
   public @Nullable Failure check(byte[] buffer, int offset, int length) {
-    Failure refused = refusal(buffer, offset, length);
-    if (refused == null && ring != null) {
-      hotKeySampler.recordRequest(buffer, offset, length);
-    }
-    return refused;
-  }
-
-  private @Nullable Failure refusal(byte[] buffer, int offset, int length) {
     if (length < 2 || length > StoredKey.KEY_BYTES_MAX + 1) {
       return new Failure.Invalid(
           "a key must have 1 to " + StoredKey.KEY_BYTES_MAX + " bytes, not " + (length - 1));
@@ -114,6 +102,6 @@ public final class Ownership {
 
   /// Returns whether the shard owns the key at the start of a buffer.
   public boolean owns(byte[] buffer, int length) {
-    return refusal(buffer, 0, length) == null;
+    return check(buffer, 0, length) == null;
   }
 }

@@ -14,20 +14,25 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaData {
   private final ShardId shard;
   private final LogHandle logHandle;
-  private final HotKeySampler hotKeySampler;
+  private final LoadSampler loadSampler;
   private final IntentPresence intents = new IntentPresence();
   private volatile Ownership ownership;
   private volatile @Nullable ShardStore restored;
 
-  public ReplicaData(ShardId shard, LogHandle logHandle, HotKeySampler hotKeySampler) {
+  public ReplicaData(ShardId shard, LogHandle logHandle, LoadSampler loadSampler) {
     this.shard = shard;
     this.logHandle = logHandle;
-    this.hotKeySampler = hotKeySampler;
-    this.ownership = Ownership.none(shard, hotKeySampler);
+    this.loadSampler = loadSampler;
+    this.ownership = Ownership.none(shard);
   }
 
   public ShardId shard() {
     return shard;
+  }
+
+  /// Returns the sample of the requests for this data.
+  public LoadSampler load() {
+    return loadSampler;
   }
 
   /// Returns the current store. A snapshot replaces it.
@@ -68,9 +73,7 @@ public final class ReplicaData {
 
   /// Returns the ownership that a record would give this shard; none if the record is null.
   public Ownership parseOwnership(byte @Nullable [] record) {
-    return record == null
-        ? Ownership.none(shard, hotKeySampler)
-        : Ownership.parse(shard, record, hotKeySampler);
+    return record == null ? Ownership.none(shard) : Ownership.parse(shard, record);
   }
 
   public void setOwnership(Ownership owned) {

@@ -6,6 +6,7 @@ import io.halcyon.node.replica.state.Ownership;
 import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
+import io.halcyon.txnwire.LoadClass;
 
 /// A request to the participant, with the callback for its response.
 public sealed interface ParticipantCall {
@@ -24,7 +25,7 @@ public sealed interface ParticipantCall {
   /// A coordinator's request.
   ///
   /// @param checked the ownership against which the request's keys were checked
-  record Remote(Request request, Reply reply, long session, Ownership checked)
+  record Remote(Request request, LoadClass loadClass, Reply reply, long session, Ownership checked)
       implements ParticipantCall {}
 
   /// A read outside a transaction.

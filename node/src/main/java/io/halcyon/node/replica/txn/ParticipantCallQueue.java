@@ -115,8 +115,9 @@ public final class ParticipantCallQueue {
   /// Returns null if the call was refused.
   private @Nullable ParticipantCall decode(OpRequest request, Reply reply, long session) {
     try {
-      Request parsed =
-          TxnCodec.decodeRequest(request.buffer(), request.bodyOffset(), request.bodyLength());
+      TxnCodec.Classified call =
+          TxnCodec.decodeCall(request.buffer(), request.bodyOffset(), request.bodyLength());
+      Request parsed = call.request();
       Ownership checked = data.ownership();
       Failure refused =
           ParticipantPreconditions.checkOwner(clusterVersion, checked, parsed, request.epoch());
@@ -124,7 +125,8 @@ public final class ParticipantCallQueue {
         refused = new Failure.ClockSkew("the request names a time too far in the future");
       }
       if (refused == null) {
-        return new ParticipantCall.Remote(parsed, reply, session, checked);
+        RequestLoad.recordRequest(data.load(), parsed, call.loadClass());
+        return new ParticipantCall.Remote(parsed, call.loadClass(), reply, session, checked);
       }
       reply.fail(refused);
     } catch (HalcyonException e) {

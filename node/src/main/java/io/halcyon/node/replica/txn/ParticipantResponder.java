@@ -7,6 +7,7 @@ import io.halcyon.node.replica.command.PendingWrite;
 import io.halcyon.node.replica.command.SingleWrite;
 import io.halcyon.node.replica.state.InFlightEntry;
 import io.halcyon.node.replica.state.Lease;
+import io.halcyon.node.replica.state.LoadSampler;
 import io.halcyon.node.replica.write.ReplicationSpans;
 import io.halcyon.node.replica.write.WritePreconditions;
 import io.halcyon.node.replica.write.WriteResponder;
@@ -34,6 +35,7 @@ public final class ParticipantResponder {
   private final ReplicationSpans replicationSpans;
   private final WritePreconditions preconditions;
   private final WriteResponder writeResponder;
+  private final LoadSampler load;
 
   public ParticipantResponder(
       FloorKeeper floor,
@@ -41,13 +43,15 @@ public final class ParticipantResponder {
       IntSupplier clusterVersion,
       ReplicationSpans replicationSpans,
       WritePreconditions preconditions,
-      WriteResponder writeResponder) {
+      WriteResponder writeResponder,
+      LoadSampler load) {
     this.floor = floor;
     this.lease = lease;
     this.clusterVersion = clusterVersion;
     this.replicationSpans = replicationSpans;
     this.preconditions = preconditions;
     this.writeResponder = writeResponder;
+    this.load = load;
   }
 
   /// @param entry the entry that the call has waited for; null if there is none
@@ -67,6 +71,7 @@ public final class ParticipantResponder {
     }
     switch (call) {
       case ParticipantCall.Remote remote -> {
+        RequestLoad.recordResponse(load, remote.request(), remote.loadClass(), response);
         if (remote.reply().reserve(response.rowBytes())) {
           afterFloor(call, shown, () -> send(remote, response, lockWaitMillis));
         }

@@ -10,6 +10,7 @@ import io.halcyon.node.replica.state.Ownership;
 import io.halcyon.node.replica.state.ReplicaData;
 import io.halcyon.node.replica.state.ReplicaRole;
 import java.time.Duration;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The checks that a single write must pass before it is evaluated, in plain mode or by the
@@ -55,7 +56,7 @@ public final class WritePreconditions {
     return write.isAllowedIn(term) ? null : role.notLeader();
   }
 
-  /// Returns why this replica must not serve a command, or null.
+  /// Returns why this replica must not serve a command, or null. Counts its keys as load.
   ///
   /// @param forgottenBeforeMillis see {@link
   ///   io.halcyon.raftstorage.engine.ShardStore#forgottenBeforeMillis}
@@ -81,6 +82,9 @@ public final class WritePreconditions {
       if (refused != null) {
         return refused;
       }
+    }
+    if (!(command instanceof Command.Load)) {
+      data.load().recordWrites(command.keys(), Function.identity());
     }
     return checkRequestAge(command.id(), forgottenBeforeMillis);
   }

@@ -16,7 +16,6 @@ import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.core.id.Epoch;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.core.testing.FakeClock;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.testing.Answer;
 import io.halcyon.node.testing.Requests;
@@ -32,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Rule R1: a shard serves only what its own replicated record says it owns.
 class OwnershipR1Test {
   private static final ShardId OTHER = new ShardId(2);
-  private static final HotKeySampler HEAT = new HotKeySampler(new FakeClock());
   private static final RingRecord SHARED =
       TestShard.ring(TestShard.SHARD, OTHER).toBuilder().setEpoch(2).build();
 
@@ -157,7 +155,7 @@ class OwnershipR1Test {
 
   @Test
   void aRangeIsReadOnlyForWhoKnowsWhatTheShardOwns() {
-    Ownership owned = Ownership.parse(TestShard.SHARD, SHARED.toByteArray(), HEAT);
+    Ownership owned = Ownership.parse(TestShard.SHARD, SHARED.toByteArray());
     assertThat(owned.checkRange(2)).isNull();
     assertThat(owned.checkRange(1)).isEqualTo(new Failure.NotOwner(TestShard.SHARD, new Epoch(2)));
     // This replica is behind; another is not.
@@ -167,8 +165,8 @@ class OwnershipR1Test {
   @Test
   void keysOutsideTheKeyspaceOrTheLimitsAreInvalid() {
     Ownership data =
-        Ownership.parse(TestShard.SHARD, TestShard.ring(TestShard.SHARD).toByteArray(), HEAT);
-    Ownership system = Ownership.none(ShardId.SYSTEM, HEAT);
+        Ownership.parse(TestShard.SHARD, TestShard.ring(TestShard.SHARD).toByteArray());
+    Ownership system = Ownership.none(ShardId.SYSTEM);
     assertThat(data.check(key("a"))).isNull();
     assertThat(data.owns(key("a"))).isTrue();
     assertThat(data.check(new byte[0])).isInstanceOf(Failure.Invalid.class);
@@ -184,10 +182,10 @@ class OwnershipR1Test {
 
   @Test
   void anUnreadableRecordIsABrokenInvariant() {
-    assertThatThrownBy(() -> Ownership.parse(TestShard.SHARD, new byte[] {-1, -1, -1}, HEAT))
+    assertThatThrownBy(() -> Ownership.parse(TestShard.SHARD, new byte[] {-1, -1, -1}))
         .isInstanceOf(InvariantViolation.class);
     byte[] empty = RingRecord.getDefaultInstance().toByteArray();
-    assertThatThrownBy(() -> Ownership.parse(TestShard.SHARD, empty, HEAT))
+    assertThatThrownBy(() -> Ownership.parse(TestShard.SHARD, empty))
         .isInstanceOf(InvariantViolation.class);
   }
 }

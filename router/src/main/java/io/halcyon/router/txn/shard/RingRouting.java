@@ -8,6 +8,7 @@ import io.halcyon.txn.coordinator.Routing;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
+import io.halcyon.txnwire.LoadClass;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -64,14 +65,28 @@ public final class RingRouting implements Routing {
     if (span.isPoint()) {
       return List.of(shardOf(span.start()));
     }
-    Map.Entry<Key, Colocated> known = colocated.floorEntry(span.start());
-    if (known != null && within(span, known.getValue().end())) {
-      return List.of(new ShardId(commandMap.ownerOf(known.getValue().token())));
+    Colocated known = enclosing(span);
+    if (known != null) {
+      return List.of(new ShardId(commandMap.ownerOf(known.token())));
     }
     Key end = span.end();
     return commandMap.shardsOf(span.start().bytes(), end == null ? null : end.bytes()).stream()
         .map(ShardId::new)
         .toList();
+  }
+
+  private @Nullable Colocated enclosing(Span span) {
+    Map.Entry<Key, Colocated> known = colocated.floorEntry(span.start());
+    return known != null && within(span, known.getValue().end()) ? known.getValue() : null;
+  }
+
+  /// Returns how a client's request counts as load. The ranges of one read are of one kind.
+  public LoadClass loadClass(Request request) {
+    if (request instanceof Request.Read read && !read.spans().isEmpty()) {
+      Span first = read.spans().getFirst();
+      return first.isPoint() || enclosing(first) != null ? LoadClass.KEYED : LoadClass.FAN_OUT;
+    }
+    return LoadClass.KEYED;
   }
 
   private static boolean within(Span span, @Nullable Key end) {

@@ -14,6 +14,7 @@ import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
+import io.halcyon.txnwire.LoadClass;
 import io.halcyon.txnwire.TxnCodec;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
@@ -133,9 +134,7 @@ public final class TxnShardClient {
     send(shard, epoch, request, reply, null, 0);
   }
 
-  /// @param reservation the memory reservation for returned rows
-  /// @param staleMillis the initial age of the snapshot; if positive, a read goes to the nearest
-  ///   replica first
+  /// Sends a request that counts as a client's.
   public void send(
       ShardId shard,
       long epoch,
@@ -143,9 +142,23 @@ public final class TxnShardClient {
       Reply reply,
       @Nullable MessageReservation reservation,
       int staleMillis) {
+    send(shard, epoch, request, LoadClass.KEYED, reply, reservation, staleMillis);
+  }
+
+  /// @param reservation the memory reservation for returned rows
+  /// @param staleMillis the initial age of the snapshot; if positive, a read goes to the nearest
+  ///   replica first
+  public void send(
+      ShardId shard,
+      long epoch,
+      Request request,
+      LoadClass loadClass,
+      Reply reply,
+      @Nullable MessageReservation reservation,
+      int staleMillis) {
     byte[] body;
     try {
-      body = TxnCodec.encode(request);
+      body = TxnCodec.encode(request, loadClass);
     } catch (HalcyonException e) {
       reply.onFailure(e.failure());
       return;

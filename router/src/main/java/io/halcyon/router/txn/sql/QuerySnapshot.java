@@ -174,6 +174,7 @@ final class QuerySnapshot implements ReadOnlySnapshot, UncoordinatedQuery {
           send.shard(),
           routing.epoch(send.request()),
           send.request(),
+          routing.loadClass(send.request()),
           call,
           reservation,
           staleMillis);

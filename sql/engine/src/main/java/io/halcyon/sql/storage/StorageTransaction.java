@@ -213,6 +213,9 @@ public interface StorageTransaction {
   /// Fails early, as the writes would, if this many keys exceed the limit of a transaction.
   default void requireWritable(long keys) {}
 
+  /// Declares that the transaction does bulk work from now on, which shards do not count as load.
+  default void markBulk() {}
+
   /// Returns the size in bytes above which per-row state should spill to a [#diskMap]. Returns
   /// `Long.MAX_VALUE` if there is no spill space; the writes are then bounded by memory too.
   default long spillBytes() {

@@ -200,11 +200,13 @@ final class DmlRunner {
     }
   }
 
-  /// Fails as soon as the source has more rows than a transaction could write.
+  /// Marks a large source as bulk work, and fails as soon as it has more rows than a transaction
+  /// could write.
   private void requireWritable(BoundDml dml, long rows) {
     if (rows < Batch.ROWS) {
       return;
     }
+    transaction.storage().markBulk();
     TableDescriptor table = layout(dml).table();
     boolean writesEach =
         dml instanceof BoundDml.Insert insert

@@ -258,6 +258,7 @@ public final class RowLoad implements AutoCloseable {
   }
 
   private void begin() {
+    transaction.storage().markBulk();
     TableDescriptor before = transaction.snapshot().table(table);
     int number = StorageIdAllocator.allocateShadow(storage, before.group());
     TableDescriptor after =

@@ -292,6 +292,7 @@ public final class AnalyzeRunner {
 
     void add(TableDescriptor table, List<Integer> columns, EngineTransaction reader) {
       RelationDescriptor relation = table.relation(reader.snapshot().schemaName(table.schema()));
+      reader.storage().markBulk();
       Sample sample =
           new TableSampler(reader.tables(), context, cancelled)
               .sample(relation, columns, storage.clusterVersion() >= TableSampler.AT_SHARDS_LEVEL);

@@ -106,6 +106,7 @@ public record SchemaChangeRunner(
       SessionContext session, boolean implicit, IntSupplier positions) {
     WriteAccess.require(transaction, statement);
     transaction.beginDdl();
+    transaction.storage().markBulk();
     return new DdlExecutor(transaction, session, transaction.engineStorage(), positions)
         .run(statement, implicit);
   }

@@ -175,6 +175,11 @@ abstract class ForwardingTransaction implements StorageTransaction {
   }
 
   @Override
+  public void markBulk() {
+    inner.markBulk();
+  }
+
+  @Override
   public long spillBytes() {
     return inner.spillBytes();
   }

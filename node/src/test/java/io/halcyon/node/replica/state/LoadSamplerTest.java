@@ -12,16 +12,18 @@ import io.halcyon.node.testing.TestShard;
 import io.halcyon.proto.v1.ReplicaLoad;
 import io.halcyon.proto.v1.VnodeLoad;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-class HotKeySamplerTest {
+class LoadSamplerTest {
   private static final Ring RING = RingCodec.parse(TestShard.ring(TestShard.SHARD));
 
   private final FakeClock clock = new FakeClock();
-  private final HotKeySampler hotKeySampler = new HotKeySampler(clock);
+  private final LoadSampler loadSampler = new LoadSampler(clock);
 
   private void ask(byte[] key) {
-    hotKeySampler.recordRequest(key, 0, key.length);
+    loadSampler.recordKey(key, 0, key.length);
   }
 
   @Test
@@ -32,7 +34,7 @@ class HotKeySamplerTest {
       ask(key("cold" + i));
       clock.advance(Duration.ofNanos(100_000));
     }
-    ReplicaLoad load = hotKeySampler.load(RING);
+    ReplicaLoad load = loadSampler.load(RING);
     // Of 2,048 samples: five standard deviations.
     assertThat(load.getRate()).isCloseTo(20_000, within(3_000.0));
     assertThat(load.getHotKeysList())
@@ -50,12 +52,45 @@ class HotKeySamplerTest {
   }
 
   @Test
+  void aRangeReadCountsAsOneRequestAndAnotherForEveryHundredRows() {
+    for (int i = 0; i < 100_000; i++) {
+      loadSampler.recordRange(i % 4 == 0);
+      loadSampler.recordRows(200);
+      clock.advance(Duration.ofNanos(100_000));
+    }
+    ReplicaLoad load = loadSampler.load(RING);
+    assertThat(load.getRangeRate()).isCloseTo(10_000, within(2_000.0));
+    assertThat(load.getFanOutRate()).isCloseTo(2_500, within(1_000.0));
+    assertThat(load.getRowRate()).isCloseTo(20_000, within(4_000.0));
+    assertThat(load.getRate()).isEqualTo(load.getRangeRate() + load.getRowRate());
+    assertThat(load.getVnodesList()).isEmpty();
+  }
+
+  @Test
+  void everyLargePageCounts() {
+    loadSampler.recordRows(90_000);
+    assertThat(loadSampler.load(RING).getRate()).isEqualTo(30);
+  }
+
+  @Test
+  void writesOfAHundredKeysAtOnceDoNotCount() {
+    for (int i = 0; i < 100; i++) {
+      loadSampler.recordWrites(Collections.nCopies(100, key("a")), Function.identity());
+    }
+    assertThat(loadSampler.load(RING).getRate()).isZero();
+    for (int i = 0; i < 100; i++) {
+      loadSampler.recordWrites(Collections.nCopies(99, key("a")), Function.identity());
+    }
+    assertThat(loadSampler.load(RING).getRate()).isPositive();
+  }
+
+  @Test
   void whatWasLongAgoDoesNotCount() {
     for (int i = 0; i < 10_000; i++) {
       ask(key("hot"));
     }
     clock.advance(Duration.ofMinutes(1));
-    assertThat(hotKeySampler.load(RING)).isEqualTo(ReplicaLoad.getDefaultInstance());
+    assertThat(loadSampler.load(RING)).isEqualTo(ReplicaLoad.getDefaultInstance());
   }
 
   @Test
@@ -64,7 +99,7 @@ class HotKeySamplerTest {
     for (int i = 0; i < 10_000; i++) {
       ask(longKey);
     }
-    assertThat(hotKeySampler.load(RING).getRate()).isPositive();
-    assertThat(hotKeySampler.load(RING).getHotKeysList()).isEmpty();
+    assertThat(loadSampler.load(RING).getRate()).isPositive();
+    assertThat(loadSampler.load(RING).getHotKeysList()).isEmpty();
   }
 }
